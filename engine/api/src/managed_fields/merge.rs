@@ -31,7 +31,7 @@ pub(super) fn merge(shape: Shape, live: &Value, config: &Value) -> Value {
     }
 }
 
-/// Merges two lists. The configuration's elements keep their order. An element that only the live list has stays behind
+/// Merges two lists. The configuration's elements keep their order. An element that only the live list has stays after
 /// its predecessor.
 fn merge_items(item: Shape, live: &[(Box<str>, &Value)], config: &[(Box<str>, &Value)]) -> Vec<Value> {
     let there: BTreeMap<&str, &Value> = live.iter().map(|(element, value)| (&**element, *value)).collect();

@@ -73,8 +73,8 @@ fn apply_element_directives(
     Ok(changes)
 }
 
-/// Returns the order that [`arrange`] uses as the server's. It consists of the server's elements and as many new
-/// elements of the patch as the patch deletes, because upstream reuses the positions of deleted elements.
+/// Returns the `server_order` for [`arrange`]: the server's elements, followed by one new element of the patch for each
+/// element that the patch deletes. Upstream reuses the positions of deleted elements in this way.
 pub(super) fn known_order(server: &[Value], patch: &[Value], merge_key: Option<&str>) -> Vec<Value> {
     let (deletions, elements): (Vec<&Value>, Vec<&Value>) = patch.iter().partition(|item| is_deletion(item));
     let deleted = deletions.iter().filter(|item| index(server, item, merge_key).is_some()).count();
@@ -82,8 +82,8 @@ pub(super) fn known_order(server: &[Value], patch: &[Value], merge_key: Option<&
     server.iter().chain(new.take(deleted)).cloned().collect()
 }
 
-/// Orders a merged list. Elements of the patch follow `order`, and the others follow the server's order. The server's
-/// order also decides between elements of the two groups if it contains both. Deletions come last.
+/// Orders a merged list. Elements of the patch follow `order`, and the others follow `server_order`. Of one element
+/// from each group, the patch's comes first, unless `server_order` has both in the opposite order. Deletions come last.
 pub(super) fn arrange(
     merged: Vec<Value>,
     order: &[Value],

@@ -99,8 +99,8 @@ enum Element {
     TextOrNumber,
     Texts,
     Number,
-    /// A schema, or another value that is allowed instead of one. Upstream decodes it separately and does not report
-    /// unknown fields.
+    /// A JSON schema or an alternative to it, such as a boolean. Upstream decodes this value separately and does not
+    /// report unknown fields in it.
     SchemaOr(Arc<Struct>),
     Any,
 }
