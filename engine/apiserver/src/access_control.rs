@@ -63,7 +63,7 @@ impl AccessControl {
         authn::authenticate(self, request).await
     }
 
-    /// Asks the authorizers in order. Returns the first decision, or the reasons of all.
+    /// Asks the authorizers in order. Returns the first Allow or Deny, or else NoOpinion with all their reasons.
     pub async fn decide(&self, attributes: &Attributes) -> Decision {
         if is_master(&attributes.user) {
             return Decision::Allow(String::new());

@@ -111,8 +111,8 @@ impl Server {
             let registry = Arc::new(Registry::new(world, component, store, backends, allocators, leases));
             registry.start_eager_caches().await;
             if config.public_address.is_some() || registry.cache(&namespaces::KIND).revision() > 1 {
-                // Webhooks or policies may exist, or another server may create them. Otherwise the first one starts its
-                // cache.
+                // Start these caches now if webhooks or policies may already exist, or if another server may create
+                // them. Otherwise each cache starts when the first object of its kind is created.
                 registry.start_cache(&mutating_admission_policy_bindings::KIND);
                 registry.start_cache(&mutating_webhook_configurations::KIND);
                 registry.start_cache(&validating_webhook_configurations::KIND);

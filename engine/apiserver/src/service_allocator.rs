@@ -100,8 +100,8 @@ impl Allocation for ServiceAllocation<'_> {
         self.allocate_health_check_node_port(object, old, &allocated)
     }
 
-    /// The records of the Service's addresses and, if it gets an address or port that `old` did not have, the
-    /// allocation key.
+    /// Returns the IPAddress keys of the Service. Adds the allocation key if the Service gets an address or a port that
+    /// `old` did not have.
     fn related_keys(&mut self, object: &Object, old: Option<&Object>) -> RelatedKeys {
         let (ips, ports) = ips_and_ports(object);
         let (old_ips, old_ports) = old.map(ips_and_ports).unwrap_or_default();

@@ -62,8 +62,8 @@ pub(crate) fn from_yaml(text: &[u8]) -> Result<(Value, ParseReport), serde_yaml:
     Ok((value, ParseReport { duplicates, is_yaml: true, ..ParseReport::default() }))
 }
 
-/// Returns the duplicate and the unknown fields of JSON in the order of the document. Below and beside an unknown field
-/// its duplicates are not reported. `unknown` has texts such as `unknown field "spec.foo"`.
+/// Returns the duplicate and the unknown fields of JSON in the order of the document. An unknown field is reported
+/// once, and duplicates of it or inside it are not reported. `unknown` has messages such as `unknown field "spec.foo"`.
 pub(crate) fn with_unknown(text: &[u8], unknown: &[String]) -> Vec<String> {
     let (found, unknown) = (RefCell::default(), unknown.iter().map(String::as_str).collect());
     let reader = Reader { unknown: Some(&unknown), ..Reader::new(Some(String::new()), &found) };
@@ -101,7 +101,7 @@ struct Reader<'a> {
     /// Path of the value; `None` in the first pass.
     path: Option<String>,
     found: &'a RefCell<Vec<String>>,
-    /// Texts about unknown fields, to be added to `found` at their place.
+    /// Messages about unknown fields. Each is added to `found` when the parser reaches its field.
     unknown: Option<&'a BTreeSet<&'a str>>,
 }
 
@@ -115,7 +115,7 @@ impl<'a> Reader<'a> {
         Reader { path: self.path.as_ref().map(join), ..*self }
     }
 
-    /// Whether the field is unknown, which is reported once.
+    /// Whether the field is unknown. If so, adds its message to `found`, unless it is there already.
     fn is_unknown(&self) -> bool {
         let Some((path, unknown)) = self.path.as_ref().zip(self.unknown) else { return false };
         let text = format!("unknown field {path:?}");

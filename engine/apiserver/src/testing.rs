@@ -113,7 +113,7 @@ impl Backbone {
     async fn boot(world: &World) -> Backbone {
         let etcd = Etcd::boot(world, EtcdConfig { members: 1, ..EtcdConfig::default() }).await;
         let component = world.component("apiServer/0");
-        // Tests without a node life cycle controller have nobody who removes the taint of a new node.
+        // Most tests run no node lifecycle controller, so nothing would remove the taint of a new node.
         let plugins = PluginSettings::parse("", "TaintNodesByCondition", &[]).expect("the names are valid");
         let config = ServerConfig {
             etcd: etcd.client("apiServer/0").into(),

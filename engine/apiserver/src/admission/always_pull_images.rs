@@ -1,5 +1,5 @@
-//! AlwaysPullImages: lets nodes pull every image again, so that a pod needs credentials even for images that its node has.
-//! Counterpart: `plugin/pkg/admission/alwayspullimages`.
+//! AlwaysPullImages: makes nodes pull every image again, so that a pod needs credentials even for an image that is
+//! already on its node. Counterpart: `plugin/pkg/admission/alwayspullimages`.
 
 use std::collections::BTreeSet;
 

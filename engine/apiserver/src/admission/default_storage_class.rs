@@ -24,7 +24,7 @@ impl Plugin for DefaultStorageClass {
     }
 
     async fn admit(&self, attributes: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Status> {
-        // An empty name is a choice, too: the claim then gets only volumes without a class.
+        // An empty class name counts as set: it requests a volume without a class.
         let has_class = |claim: &Object| {
             claim.at(CLASS_NAME).is_some()
                 || claim.metadata.annotations.contains_key(persistent_volumes::CLASS_ANNOTATION)

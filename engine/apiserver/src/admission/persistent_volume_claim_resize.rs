@@ -1,5 +1,5 @@
-//! PersistentVolumeClaimResize: lets only bound claims grow whose storage class allows it. Counterpart:
-//! `plugin/pkg/admission/storage/persistentvolume/resize`.
+//! PersistentVolumeClaimResize: a claim may grow only if it is bound and its storage class allows expansion.
+//! Counterpart: `plugin/pkg/admission/storage/persistentvolume/resize`.
 
 use labkit_api::{Object, Quantity, Status};
 use serde_json::Value;

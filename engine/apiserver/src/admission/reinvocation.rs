@@ -19,7 +19,7 @@ struct State {
     output: Option<Object>,
     /// Called mutators with `reinvocationPolicy: IfNeeded` that have seen every change so far.
     called: BTreeSet<String>,
-    /// Those that have not seen a later change.
+    /// Called mutators with `reinvocationPolicy: IfNeeded` that missed a later change and must be called again.
     outdated: BTreeSet<String>,
 }
 
@@ -56,7 +56,7 @@ impl Reinvocation {
         }
     }
 
-    /// Whether to call a mutator. In the second run, only those are called that missed a change.
+    /// Whether to call a mutator. The second run calls only the mutators that missed a change.
     pub fn allows(&self, mutator: &str) -> bool {
         let state = self.state();
         !state.is_second_run || state.outdated.contains(mutator)
@@ -74,7 +74,8 @@ impl Reinvocation {
         }
     }
 
-    /// Calls all mutators so far once more, even if nothing changes. Upstream does so after every mutating policy.
+    /// Requests a second run for all `IfNeeded` mutators called so far, even if nothing changed. Upstream does so after
+    /// every mutating policy.
     pub fn repeat_all(&self) {
         let mut state = self.state();
         if !state.is_second_run {

@@ -21,7 +21,7 @@ const DEFAULT: &str = "default";
 const VOLUME_PREFIX: &str = "kube-api-access-";
 /// Directory of a container with the token, the cluster's certificate and the namespace.
 const MOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
-/// Lifetime of the token: an hour and 7 s, by which upstream recognizes the tokens of this volume.
+/// Lifetime of the token: an hour and 7 s. Upstream recognizes the tokens of this volume by this unusual value.
 const EXPIRATION_SECONDS: i64 = 3607;
 
 #[derive(Debug)]

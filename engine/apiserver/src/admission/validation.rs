@@ -140,7 +140,7 @@ where
     }
 }
 
-/// The same for a deletion.
+/// Like [`RecordedChange`], for a deletion.
 pub(crate) struct RecordedDeletion<'a>(pub &'a ResourceRequest);
 
 #[async_trait::async_trait]

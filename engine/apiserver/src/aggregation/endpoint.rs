@@ -17,7 +17,7 @@ const SERVICE_NAME: &str = "kubernetes.io/service-name";
 pub(crate) struct Endpoint {
     /// Host and port of the service, for messages.
     pub authority: String,
-    /// Address of the pod; `None` for a service without one.
+    /// Address and port of the pod; `None` if no pod backs the service.
     pub pod: Option<(IpAddr, u16)>,
 }
 

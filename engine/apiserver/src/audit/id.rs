@@ -8,8 +8,8 @@ use rand::RngCore;
 /// Header with the ID of a request in the audit log. The client may choose it.
 pub(crate) const AUDIT_ID: HeaderName = HeaderName::from_static("audit-id");
 
-/// Returns the ID that the client sent. Otherwise adds a new one to the request. It depends on the method, the path and
-/// the number of such requests before, so that a request has the same ID when a student's work is repeated.
+/// Returns the ID that the client sent, or else adds a new ID to the request. A new ID depends on the method, the path
+/// and the number of earlier requests with both, so that a replay of a student's work gets the same IDs.
 pub(crate) fn ensure(world: &World, request: &mut Request) -> HeaderValue {
     if let Some(given) = request.headers().get(AUDIT_ID).filter(|given| !given.is_empty()) {
         return given.clone();

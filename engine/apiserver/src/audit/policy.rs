@@ -25,7 +25,7 @@ pub(crate) enum Level {
     RequestResponse,
 }
 
-/// The moments at which a request has an event.
+/// The stages of a request at which an audit event can be written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(super) enum Stage {
     RequestReceived,

@@ -147,7 +147,7 @@ impl Audit {
         self.add_annotation_at(Level::Metadata, key, value);
     }
 
-    /// The same for an annotation that only events of this level or a higher one have.
+    /// Like [`Audit::add_annotation`], but only if the request is audited at `level` or higher.
     pub fn add_annotation_at(&self, level: Level, key: &str, value: impl FnOnce() -> String) {
         let Some(recorder) = self.0.as_ref().filter(|recorder| recorder.rule.level >= level) else { return };
         let value = value();

@@ -34,9 +34,9 @@ pub struct RequestReport {
     /// The authenticated user; empty if authentication failed.
     pub user: String,
     pub groups: Vec<String>,
-    /// The user in whose name the request is made, if it is another one.
+    /// The impersonated user, if the request has one.
     pub impersonated_user: Option<String>,
-    /// `None` if the request ended before.
+    /// `None` if the request ended before authorization.
     pub authorization: Option<Authorization>,
     /// The first phase of admission, in which plugins can change the object.
     pub mutation: Vec<PluginResult>,
@@ -55,7 +55,7 @@ pub struct RequestReport {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Authorization {
     pub allowed: bool,
-    /// Such as the binding that allows the request. Some authorizers give none.
+    /// The authorizer's reason, such as the binding that allows the request. May be empty.
     pub reason: String,
 }
 

@@ -34,11 +34,11 @@ pub(crate) struct Attributes {
 /// Decision of an authorizer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Decision {
-    /// The reason.
+    /// Allows the request, with a reason.
     Allow(String),
-    /// The reason; empty if the authorizer simply has no rule for the request. The next authorizer decides.
+    /// Leaves the decision to the next authorizer. The reason is empty if this one simply has no rule for the request.
     NoOpinion(String),
-    /// The reason. No other authorizer decides. Only webhooks deny.
+    /// Denies the request, with a reason. Later authorizers are not asked. Only webhooks deny.
     Deny(String),
 }
 

@@ -65,7 +65,7 @@ impl Registry {
         Some(Arc::new(Change::new(key.clone(), entry, *is_deletion, previous, *cause, *time)))
     }
 
-    /// Returns an object in the version `kind`, which may be another one than that of the request.
+    /// Converts an object to the version of `kind`, which may differ from the version of the request.
     pub async fn convert_object(&self, kind: &Kind, object: Object) -> Result<Object, Status> {
         match conversion(kind) {
             Some(conversion) => convert_one(self, conversion, &kind.api_version(), object).await,
@@ -129,7 +129,8 @@ async fn convert(
     checked.collect()
 }
 
-/// Returns the objects in a response, or why the conversion failed. In `v1`, the response must name its request.
+/// Returns the objects in a response, or why the conversion failed. In `v1`, the response must have the uid of the
+/// request.
 fn converted_objects(mut review: Value, asked: &Value, uid: &str) -> Result<Vec<Value>, String> {
     let names = |review: &Value| {
         let text = |name: &str| review[name].as_str().unwrap_or_default().to_owned();

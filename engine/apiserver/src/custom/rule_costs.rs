@@ -78,7 +78,7 @@ fn json_bytes_min(schema: &Schema) -> f64 {
         "object" => {
             let fields = schema.limits.required.iter();
             let fields = fields.filter_map(|name| Some((name, schema.properties.get(name)?)));
-            // The server fills in the others.
+            // A field with a default can be omitted, because the server fills it in.
             let fields = fields.filter(|(_, field)| field.default.is_none());
             2.0 + fields.map(|(name, field)| name.len() as f64 + 4.0 + json_bytes_min(field)).sum::<f64>()
         }

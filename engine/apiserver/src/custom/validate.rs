@@ -327,7 +327,7 @@ fn check_alternatives(schema: &Schema, value: &Value, path: &str) -> Outcome {
     outcome
 }
 
-/// Returns the branch with the most checks, or the first of several.
+/// Returns the branch with the most checks. The first one wins a tie.
 fn best_branch(all: Vec<Outcome>) -> Outcome {
     let mut best = Outcome::default();
     for (index, one) in all.into_iter().enumerate() {

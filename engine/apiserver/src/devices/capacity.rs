@@ -38,7 +38,7 @@ pub(crate) fn validate(capacity: &Value, is_shared: bool, path: &str) -> Vec<Sta
     }
 }
 
-/// Reads a quantity. The decoder has already refused other texts.
+/// Reads a quantity. The decoder has already refused invalid ones.
 fn quantity(of: &Value, field: &str) -> Option<Quantity> {
     of.get(field).and_then(|value| Quantity::from_value(value).ok())
 }

@@ -99,8 +99,8 @@ impl HttpsServer {
                 return error_response(&crate::storage::error::timeout(why));
             }
         };
-        // Keeps the clock from being fast-forwarded while a request is handled. Streams do not, because they can last
-        // for hours.
+        // The guard keeps the clock from being fast-forwarded while a request is handled. Streams take no guard,
+        // because they can last for hours.
         let streams = query.contains("watch=") || query.contains("follow=");
         let in_flight = (!streams).then(|| self.world.clock().external_request());
         let target =

@@ -87,8 +87,8 @@ async fn transfer_messages(upgrade: OnUpgrade, pipe: Pipe) {
         }
     };
     let outward = async {
-        // kubectl creates its streams while it already reads, and discards messages for a stream that does not exist
-        // yet. A real container takes long enough to start; a simulated one does not.
+        // kubectl starts to read before it has created all its streams, and discards messages for a stream that does
+        // not exist yet. A real container starts slowly enough to hide this race; a simulated one does not.
         to_client.send(Message::Ping(Bytes::new())).await.ok()?;
         let _some_clients_do_not_answer = tokio::time::timeout(PONG_MAX, answered.notified()).await;
         tokio::time::sleep(STREAMS_MAX).await;

@@ -22,8 +22,8 @@ pub(crate) use prepare::{
 pub use strategy::Strategy;
 pub use subresource::Subresource;
 
-/// A kind that the server has an endpoint for. The file of a kind names its Rust type, which determines group, version,
-/// plural, scope and schema, and sets whatever differs from [`Kind::defaults_for`].
+/// A kind that the server has an endpoint for. Each kind has a file that passes its Rust type to [`Kind::defaults_for`]
+/// and overrides the fields that differ. The type determines group, version, plural, scope and schema.
 pub struct Kind {
     pub group: &'static str,
     pub version: &'static str,

@@ -116,7 +116,8 @@ pub(super) fn validate_policies(spec: &Value, path: &str) -> Vec<StatusCause> {
     errors
 }
 
-/// Validates a required value of a fixed set. Go formats the set as a list without commas.
+/// Validates a required field that must have one of the `supported` values. The message lists them without commas, as
+/// Go does.
 fn validate_choice(value: &str, path: String, supported: &[&str]) -> Option<StatusCause> {
     if value.is_empty() {
         let values: Vec<String> = supported.iter().map(|value| field::quoted(value)).collect();

@@ -201,8 +201,8 @@ impl Strategy for Pods {
     }
 }
 
-/// Restores the old object. The version of the new one remains, so that a stale update still fails, and the managers of
-/// its fields.
+/// Restores the old object, but keeps two fields of the new one: managedFields, and resourceVersion so that a stale
+/// update still fails.
 fn restore_all_but_managed_fields(object: &mut Object, old: &Object) {
     let version = std::mem::take(&mut object.metadata.resource_version);
     let managed_fields = std::mem::take(&mut object.metadata.managed_fields);

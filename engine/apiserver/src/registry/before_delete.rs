@@ -95,7 +95,7 @@ fn set_grace_period(
     Some((marked, GracePeriod::Seconds(seconds)))
 }
 
-/// Sets the deletion timestamp if it is missing. Returns whether it was.
+/// Sets the deletion timestamp if it is missing. Returns whether the object changed.
 fn set_deletion_timestamp(kind: &Kind, object: &mut Object, now: Timestamp) -> bool {
     if object.metadata.is_being_deleted() {
         return false;

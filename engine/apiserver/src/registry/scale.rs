@@ -21,8 +21,8 @@ pub(crate) fn scale_for_read(kind: &Kind, workload: &Object) -> Result<Object, S
     }
 }
 
-/// The error for a workload that does not exist. For built-in kinds it names the subresource, and upstream counts that
-/// of ReplicationControllers to the group `autoscaling`.
+/// The error for a workload that does not exist. For built-in kinds it names the subresource. For
+/// ReplicationControllers it names the group `autoscaling`, as upstream does.
 pub(crate) fn not_found(kind: &Kind, name: &str) -> Status {
     let mut resource = kind.resource();
     if kind.strategy.scale_paths().is_none() {

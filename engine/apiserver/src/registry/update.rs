@@ -170,8 +170,8 @@ fn prepare_update(
     Ok(object)
 }
 
-/// Returns a stored object without the fields that requests drop. An object that cannot be decoded this way is returned
-/// unchanged.
+/// Returns a stored object without the fields that the decoding of a request would drop. If the object cannot be
+/// decoded, it is returned unchanged.
 fn without_dropped_fields(kind: &Kind, object: Object) -> Object {
     if kind.custom.is_some() {
         return object;

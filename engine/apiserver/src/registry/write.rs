@@ -87,6 +87,6 @@ pub(crate) trait Allocation: Send {
     /// The attempt succeeded at this revision.
     fn record_success(&mut self, revision: i64);
 
-    /// The attempt failed because of another server. Returns when a new one can succeed.
+    /// Handles a conflict with another server's write. Waits until a new attempt can succeed.
     async fn resolve_conflict(&mut self, conflict: Conflict) -> Result<(), Status>;
 }

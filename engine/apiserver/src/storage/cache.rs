@@ -287,7 +287,7 @@ impl Cache {
         self.lock_state().objects.len()
     }
 
-    /// Whether the cache was started and has objects, or may have some because it has no list yet.
+    /// Whether the cache is running and either has objects or has not finished its first list.
     pub fn may_have_objects(&self) -> bool {
         let has_objects = |state: &State| state.list_count == 0 || !state.objects.is_empty();
         self.is_running() && has_objects(&self.lock_state())

@@ -17,7 +17,7 @@ use crate::resource_request::ResourceRequest;
 use crate::storage::relative_key;
 use crate::verbs::create::{body, created_status};
 
-/// Number of evicted pods that a budget may wait for. Counterpart: `MaxDisruptedPodSize`.
+/// Maximum number of entries in a budget's `status.disruptedPods`. Counterpart: `MaxDisruptedPodSize`.
 const DISRUPTED_PODS_MAX: usize = 2000;
 /// Seconds after which a client tries again while the controller has not seen the budget yet.
 const RETRY_SECONDS: i32 = 10;
@@ -88,7 +88,7 @@ async fn use_budget(request: &ResourceRequest, dry_run: bool, now: Time) -> Resu
     registry.update(&pod_disruption_budgets::KIND, namespace, name, update, change).await.map(drop)
 }
 
-/// Whether the eviction of a pod that is not ready uses no disruption.
+/// Whether a pod that is not ready can be evicted without counting against the budget.
 fn spares_unready_pods(budget: &Object) -> bool {
     let (healthy, desired) = (count(budget, "currentHealthy"), count(budget, "desiredHealthy"));
     budget.str_at(&["spec", "unhealthyPodEvictionPolicy"]) == Some("AlwaysAllow")

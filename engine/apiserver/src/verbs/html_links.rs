@@ -8,7 +8,7 @@ use http::header::CONTENT_TYPE;
 use labkit_client::{Body, Response};
 use regex::bytes::{Captures, Regex};
 
-/// An attribute with a path on the same server. A path that begins with two slashes names another one.
+/// Matches an attribute with a path on the same server. A value that begins with `//` refers to another server.
 static LINK: LazyLock<Regex> = LazyLock::new(|| {
     let names = "action|background|cite|data|formaction|href|icon|longdesc|manifest|poster|src|usemap";
     Regex::new(&format!(

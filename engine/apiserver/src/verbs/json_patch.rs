@@ -34,7 +34,7 @@ pub(crate) fn read(
     serde_json::from_value(value).map_err(|_| rejected_patch())
 }
 
-/// Returns the duplicate fields of a patch, and those that no operation has, in the order of the document.
+/// Returns the duplicate and the unknown fields of a patch, in the order of the document.
 pub(super) fn strict_errors(text: &[u8], patch: &Value) -> Vec<String> {
     const KNOWN: [&str; 4] = ["op", "path", "from", "value"];
     let mut unknown = Vec::new();

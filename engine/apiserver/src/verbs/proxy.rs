@@ -142,8 +142,8 @@ fn ready_endpoints<'a>(subsets: &'a [Value], port_name: &str) -> Vec<(&'a Value,
     found
 }
 
-/// Returns the address of an endpoint if it is the one of a pod in the namespace. Otherwise users who can write
-/// Endpoints could reach every address through the API server.
+/// Returns the address of an endpoint only if it belongs to a pod in the namespace. Without this check, users who can
+/// write Endpoints could reach any address through the API server.
 async fn address_of_pod(request: &ResourceRequest, endpoint: &Value) -> Option<IpAddr> {
     let (namespace, reference) = (&request.info.namespace, endpoint.get("targetRef")?);
     if text(reference, "namespace") != namespace {

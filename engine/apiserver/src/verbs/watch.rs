@@ -28,7 +28,7 @@ use crate::storage::cache::{Cache, Cursor};
 use crate::storage::change_window::Change;
 use crate::storage::entry::to_json;
 
-/// `--min-request-timeout`: a watch without a timeout ends after a random time between one and two times this.
+/// `--min-request-timeout`: a watch without a timeout ends after a random time between this value and twice this value.
 const LIFETIME_MIN: Duration = Duration::from_secs(1800);
 
 /// Interval of bookmarks, and how long before the end of the watch the last one is sent.

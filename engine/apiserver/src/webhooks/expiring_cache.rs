@@ -24,7 +24,7 @@ impl<V: Clone> ExpiringCache<V> {
         (now < *expires).then(|| value.clone())
     }
 
-    /// Stores a value until `expires`. A full cache first forgets what has expired, then what expires next.
+    /// Stores a value until `expires`. A full cache first evicts expired values, then the value that expires next.
     pub fn insert(&self, key: String, value: V, now: Duration, expires: Duration) {
         let mut entries = self.entries();
         if entries.len() >= ENTRIES_MAX {

@@ -13,7 +13,7 @@ use super::response;
 use crate::registry::Registry;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
-/// Upstream's backoff after a server error: five attempts, each pause half as long again as the one before.
+/// Upstream's backoff after a server error: five attempts, with pauses that grow by a factor of 1.5.
 const ATTEMPTS: u32 = 5;
 const FIRST_PAUSE: Duration = Duration::from_millis(500);
 

@@ -45,7 +45,7 @@ pub(super) async fn send(
     let (address, port) =
         found.pod.ok_or_else(|| format!("dial tcp {}: connect: no route to host", found.authority))?;
     let backends = &registry.backends;
-    // The server connects to the address of the service, so errors name that one.
+    // Upstream connects to the address of the service, so errors name that address and not the pod's.
     let of_service = |error: String| error.replace(&format!("{address}:{port}"), &found.authority);
     let presented = backends.certificates(address, port).await.map_err(of_service)?;
     let now = registry.world.clock().now();

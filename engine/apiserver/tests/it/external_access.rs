@@ -1,4 +1,4 @@
-//! Tokens and permissions that other programs judge: webhooks and issuers of JSON Web Tokens; bootstrap tokens and ABAC.
+//! Authentication and authorization by webhooks, issuers of JSON Web Tokens, bootstrap tokens and ABAC.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;

@@ -5,7 +5,7 @@ use super::*;
 const NAMESPACES: &str = "/api/v1/namespaces";
 const SHOP_PODS: &str = "/api/v1/namespaces/shop/pods";
 
-/// What the level restricted objects to in a pod without security context.
+/// The violations of the restricted level by a pod without a security context.
 const VIOLATIONS: &str = "\"restricted:latest\": allowPrivilegeEscalation != false (container \"c\" must set \
     securityContext.allowPrivilegeEscalation=false), unrestricted capabilities (container \"c\" must set \
     securityContext.capabilities.drop=[\"ALL\"]), runAsNonRoot != true (pod or container \"c\" must set \

@@ -1,4 +1,4 @@
-//! The checks of the level baseline. They refuse known ways out of a container.
+//! The checks of the baseline level. They prevent known privilege escalations.
 
 use std::collections::BTreeSet;
 
@@ -75,7 +75,7 @@ pub(super) fn capabilities(pod: Pod<'_>) -> Option<Violation> {
     })
 }
 
-/// Returns the containers that add other capabilities than these, and the capabilities.
+/// Returns the containers that add capabilities outside `allowed`, and those capabilities.
 pub(super) fn containers_adding<'a>(pod: Pod<'a>, allowed: &[&str]) -> (Vec<&'a str>, BTreeSet<&'a str>) {
     let mut added = BTreeSet::new();
     let containers = containers_with(pod, |container| {
@@ -132,7 +132,7 @@ pub(super) fn users(noun: &str, names: &[&str]) -> String {
     format!("{} {}", named(noun, names), if names.len() == 1 { "uses" } else { "use" })
 }
 
-/// The kubelet sends probes and hooks, so another host than the pod would be reached from the node.
+/// Refuses `host` in probes and hooks. The kubelet sends these requests, so a pod could make its node contact any host.
 pub(super) fn probe_and_lifecycle_hosts(pod: Pod<'_>) -> Option<Violation> {
     let handlers =
         ["livenessProbe", "readinessProbe", "startupProbe", "lifecycle/postStart", "lifecycle/preStop"];

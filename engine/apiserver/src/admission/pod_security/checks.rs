@@ -1,4 +1,5 @@
-//! The checks of the levels, and which of them a version has. Counterpart: `k8s.io/pod-security-admission/policy`.
+//! The checks of each level, and the Kubernetes versions they apply to. Counterpart:
+//! `k8s.io/pod-security-admission/policy`.
 
 use std::collections::BTreeMap;
 
@@ -16,13 +17,13 @@ pub(super) struct Pod<'a> {
 }
 
 impl<'a> Pod<'a> {
-    /// All containers in upstream's order, which messages show.
+    /// All containers, in the order in which upstream's messages list them.
     pub fn containers(self) -> impl Iterator<Item = &'a Value> {
         let lists = ["initContainers", "containers", "ephemeralContainers"];
         lists.into_iter().flat_map(move |field| list(self.spec, field))
     }
 
-    /// Whether root in the pod is another user on the node.
+    /// Whether the pod has its own user namespace (`hostUsers: false`), so that its root is not the node's root.
     pub fn has_user_namespace(self) -> bool {
         self.spec.get("hostUsers").and_then(Value::as_bool) == Some(false)
     }
@@ -32,7 +33,7 @@ impl<'a> Pod<'a> {
     }
 }
 
-/// What a check objects to.
+/// The result of a failed check.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Violation {
     /// A short name such as `host namespaces`.
@@ -46,8 +47,8 @@ type Check = fn(Pod<'_>) -> Option<Violation>;
 /// The versions of a check, each with the minor version of Kubernetes that introduced it.
 type Versions = &'static [(u64, Check)];
 
-/// The checks of the level baseline, sorted by upstream's IDs. If there is a second number, a check of the level restricted
-/// replaces this one there, since that minor version.
+/// The checks of the baseline level, sorted by upstream's IDs. `Some(minor)` means that from this minor version on, the
+/// restricted level replaces the check with a stricter one.
 const BASELINE: &[(Versions, Option<u64>)] = &[
     (&[(0, baseline::app_armor_profile)], None),
     (&[(0, baseline::capabilities)], Some(22)),
@@ -71,7 +72,7 @@ const BASELINE: &[(Versions, Option<u64>)] = &[
     (&[(0, baseline::windows_host_process)], None),
 ];
 
-/// The checks that only the level restricted has, sorted by upstream's IDs.
+/// The additional checks of the restricted level, sorted by upstream's IDs.
 const RESTRICTED: &[Versions] = &[
     &[(8, restricted::privilege_escalation), (25, restricted::privilege_escalation_1_25)],
     &[(22, restricted::capabilities), (25, restricted::capabilities_1_25)],
@@ -82,7 +83,7 @@ const RESTRICTED: &[Versions] = &[
     &[(19, restricted::seccomp_profile), (25, restricted::seccomp_profile_1_25)],
 ];
 
-/// Returns what the checks of a level object to.
+/// Runs the checks of a level and returns the pod's violations.
 pub(super) fn violations(policy: LevelVersion, pod: Pod<'_>) -> Vec<Violation> {
     if policy.level == Level::Privileged {
         return Vec::new();
@@ -127,13 +128,14 @@ pub(super) fn quoted<T: AsRef<str>>(items: impl IntoIterator<Item = T>) -> Strin
     quoted.join(", ")
 }
 
-/// Returns the names of the containers that a check objects to.
+/// Returns the names of the containers for which `is_bad` is true.
 pub(super) fn containers_with<'a>(pod: Pod<'a>, mut is_bad: impl FnMut(&'a Value) -> bool) -> Vec<&'a str> {
     let bad = pod.containers().filter(|container| is_bad(container));
     bad.map(|container| text(container, "name")).collect()
 }
 
-/// Finds the security contexts that a check objects to. Returns their owners, such as `pod and container "a"`, or `None`.
+/// Names the pod and the containers whose security context is bad, such as `pod and container "a"`. Returns `None` if
+/// there are none.
 pub(super) fn setters<'a>(pod: Pod<'a>, mut is_bad: impl FnMut(&'a Value) -> bool) -> Option<String> {
     let mut has_bad_context = |value: &'a Value| value.get("securityContext").is_some_and(&mut is_bad);
     let is_pod_bad = has_bad_context(pod.spec);

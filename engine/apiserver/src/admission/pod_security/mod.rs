@@ -187,7 +187,7 @@ fn warnings_about_pods(namespace: &str, policy: LevelVersion, pods: Vec<Arc<Obje
     warnings
 }
 
-/// Moves pods behind the others if an earlier pod has the same controller: they are probably equal.
+/// Moves all but the first pod of each controller to the end, because replicas probably have the same violations.
 fn put_replicas_last(pods: Vec<Arc<Object>>) -> Vec<Arc<Object>> {
     let mut controllers = BTreeSet::new();
     let (mut pods, replicas): (Vec<_>, Vec<_>) = pods.into_iter().partition(|pod| {

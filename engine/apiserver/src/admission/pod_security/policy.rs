@@ -77,7 +77,7 @@ impl fmt::Display for LevelVersion {
 }
 
 impl Policy {
-    /// Reads the six labels. An invalid `enforce` counts as `restricted`, so that a mistake does not open a namespace.
+    /// Reads the six labels. An invalid `enforce` counts as `restricted`, so that a typo does not disable enforcement.
     /// Without the label `warn`, warnings follow `enforce`.
     pub fn of_labels(labels: &BTreeMap<String, String>) -> (Policy, Vec<StatusCause>) {
         let mut labels = Labels { labels, errors: Vec::new() };
@@ -108,7 +108,7 @@ struct Labels<'a> {
 }
 
 impl Labels<'_> {
-    /// Returns the value of a label if it exists. An invalid one is recorded and replaced.
+    /// Parses a label if it exists. For an invalid value, records an error and returns `if_invalid`.
     fn parse<T>(
         &mut self,
         name: &str,
@@ -128,7 +128,7 @@ impl Labels<'_> {
 mod tests {
     use super::*;
 
-    /// Shows enforced and warned policy and the errors of labels such as `enforce=baseline`.
+    /// Checks the `enforce` policy, the `warn` policy and the errors for labels such as `enforce=baseline`.
     #[track_caller]
     fn check(labels: &[&str], enforce: &str, warn: &str, errors: &[&str]) {
         let split = |label: &&str| {

@@ -1,4 +1,4 @@
-//! The checks that only the level restricted has. They demand the usual hardening of a pod.
+//! The additional checks of the restricted level. They enforce common practices for hardening a pod.
 
 use std::collections::BTreeSet;
 

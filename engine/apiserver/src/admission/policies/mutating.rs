@@ -140,7 +140,7 @@ impl Invocation<'_> {
     }
 }
 
-/// Returns the first error as the message of a 403 response, and all as its causes.
+/// Returns a 403 response if there are errors. The first error is its message, and each error is one of its causes.
 fn refuse(attributes: &Attributes<'_>, object: &Object, errors: &[PolicyError]) -> Result<(), Status> {
     let Some(first) = errors.first() else { return Ok(()) };
     let mut status = attributes.forbidden(Some(object), "");

@@ -21,12 +21,12 @@ pub(super) struct Call<'a> {
     request: Value,
 }
 
-/// Why a call has no verdict.
+/// The error of a webhook call.
 #[derive(Debug)]
 pub(super) enum CallError {
     /// The webhook cannot be called, or its response is invalid. The failure policy applies.
     Failed(String),
-    /// The request is refused in any case.
+    /// The request is refused, whatever the failure policy is.
     Refused(Status),
 }
 

@@ -95,7 +95,8 @@ fn selector<'de, D: Deserializer<'de>>(deserializer: D) -> Result<LabelSelector,
     LabelSelector::from_value(&value).map_err(serde::de::Error::custom)
 }
 
-/// Compiles an expression. Its errors are those of an evaluation, because a stored expression was valid once.
+/// Compiles an expression. A compile error is kept and reported as an evaluation error, because the expression was
+/// valid when it was stored.
 pub(in crate::admission) fn expression<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Result<Expression, String>, D::Error> {

@@ -1,5 +1,5 @@
-//! The public keys of an issuer, fetched for its first token, and again for a token that none of them fits. Counterpart:
-//! `RemoteKeySet` of go-oidc.
+//! The public keys of an issuer. They are fetched for its first token, and again when no key matches a token.
+//! Counterpart: `RemoteKeySet` of go-oidc.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
