@@ -294,8 +294,8 @@ impl Link {
     }
 }
 
-/// Delivers items in their order. While one is on its way, the next ones already follow, so that a slow link delays all of
-/// them by the same time.
+/// Delivers items in order, with several in flight at once. A slow link therefore delays each item by the same time,
+/// and the delays do not add up.
 fn in_flight<S, F>(mut items: S, deliver: impl Fn(S::Item) -> F) -> impl Stream<Item = F::Output>
 where
     S: Stream + Unpin,

@@ -42,7 +42,7 @@ pub fn class_of_claim(claim: &PersistentVolumeClaim) -> &str {
     annotation(&claim.metadata, CLASS_ANNOTATION).or(class).unwrap_or_default()
 }
 
-/// Whether the user chose a class. The empty name is a choice, too: no class.
+/// Whether the claim sets a storage class. An empty name counts as set: it requests a volume without a class.
 pub fn has_class(claim: &PersistentVolumeClaim) -> bool {
     annotation(&claim.metadata, CLASS_ANNOTATION).is_some()
         || claim.spec.as_ref().is_some_and(|spec| spec.storage_class_name.is_some())
