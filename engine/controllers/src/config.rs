@@ -37,13 +37,13 @@ pub struct ControllerManagerConfig {
     pub concurrent_horizontal_pod_autoscaler_syncs: usize,
     /// Interval between two reconciles of an autoscaler.
     pub horizontal_pod_autoscaler_sync_period: Duration,
-    /// Time in which an autoscaler without its own window keeps the largest recommendation.
+    /// Default stabilization window for scaling down. An autoscaler uses the largest recommendation within it.
     pub horizontal_pod_autoscaler_downscale_stabilization: Duration,
-    /// Relative deviation from an autoscaler's target that changes nothing.
+    /// Relative deviation from an autoscaler's target that is too small to cause scaling.
     pub horizontal_pod_autoscaler_tolerance: f64,
     /// Time after a pod's start in which the CPU usage counts only if the pod is ready.
     pub horizontal_pod_autoscaler_cpu_initialization_period: Duration,
-    /// Time after a pod's start in which a change to not ready belongs to the start.
+    /// Time after a pod's start in which a change to not ready counts as its initial readiness.
     pub horizontal_pod_autoscaler_initial_readiness_delay: Duration,
     /// Whether the persistentvolume-binder-controller provisions hostPath volumes for `kubernetes.io/host-path`.
     pub enable_hostpath_provisioner: bool,

@@ -39,9 +39,9 @@ impl Context {
         Context { client, config, informers, recorder }
     }
 
-    /// Returns the context of the controller `name`. Its requests and events carry this name, and its requests use the
-    /// service account `account`, if it is not empty and the configuration says so. Informers always use the identity of
-    /// the process.
+    /// Returns the context of the controller `name`. Its requests and events carry this name. With
+    /// `--use-service-account-credentials`, its requests use the service account `account`, unless that is empty.
+    /// Informers always use the identity of the process.
     pub fn of(&self, name: &str, account: &str) -> Context {
         let mut client = self.client.with_user_agent(name);
         if self.config.use_service_account_credentials && !account.is_empty() {

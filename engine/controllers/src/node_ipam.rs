@@ -54,7 +54,7 @@ impl NodeRanges {
             Some(None) => self.queue.add(change.key.clone(), change.cause),
             None => {
                 self.blocks().release(&change.key.name);
-                // A node that got no range can have this one.
+                // Retry the nodes that have no range yet, because they can use the freed one.
                 for node in self.nodes.list().iter().filter(|node| pod_cidr(node).is_none()) {
                     self.queue.add(key(&**node), change.cause);
                 }

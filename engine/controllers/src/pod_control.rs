@@ -48,7 +48,8 @@ pub(crate) async fn create_pod<C: Kind>(
     }
 }
 
-/// Deletes a pod. A pod that is gone already is no error. Without a deletion the owner no longer expects its event.
+/// Deletes a pod. It is not an error if the pod is already gone. If nothing was deleted, the owner stops expecting a
+/// deletion event.
 pub(crate) async fn delete_pod<C: Kind>(
     context: &Context,
     expectations: &Expectations,

@@ -24,7 +24,7 @@ pub(crate) async fn run(context: Context) {
     let ranges = context.informers.service_cidrs().clone();
     let addresses = context.informers.ip_addresses().clone();
     let (queue, stores) = (WorkQueue::default(), (ranges.store(), addresses.store()));
-    // Any changed range may be one that a deleted range waits for.
+    // Queue all ranges, because a change of one may allow the deletion of another.
     let range_changes = for_each_change(ranges.subscribe(), |change| {
         stores.0.list().iter().for_each(|range| queue.add(name(&**range).to_owned(), change.cause));
     });

@@ -5,8 +5,8 @@ use labkit_client::{Client, Kind};
 use crate::objects::key;
 use crate::worker::ReconcileError;
 
-/// Writes a status that follows from other objects, such as pods. `set` sets it. If the cached `object` is outdated, the
-/// latest version gets the same status.
+/// Writes a status that is computed from other objects, such as pods. `set` stores the status in an object. If the
+/// cached `object` is outdated, the same status is written to the latest version.
 pub(crate) async fn write_status<K: Kind + PartialEq>(
     client: &Client,
     object: &K,

@@ -33,8 +33,9 @@ impl Timetable {
         self.schedule.next(after, &self.zone).ok_or_else(invalid)
     }
 
-    /// Returns the last time between `since` and `now` at which a job was due. It assumes the same interval between all
-    /// times. Like upstream it therefore skips the times before a long pause, if several were missed.
+    /// Returns the last time between `since` and `now` at which a job was due. Like upstream, it assumes that the
+    /// scheduled times are evenly spaced. If several were missed, it can therefore overlook those before a long gap in
+    /// the schedule.
     fn last(&self, since: Timestamp, now: Timestamp) -> Result<Option<Due>, String> {
         let first = self.next(since)?;
         if now < first {

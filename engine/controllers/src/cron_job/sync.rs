@@ -90,7 +90,7 @@ impl CronJobs {
         });
         let surplus = ended.len().saturating_sub(limit);
         for job in ended.into_iter().take(surplus) {
-            // A failure is an event. The next reconcile tries again.
+            // `delete_job` reports a failure as an event. The next reconcile tries again.
             let _ = self.delete_job(cron_job, job).await;
         }
     }
@@ -162,7 +162,7 @@ impl CronJobs {
     async fn schedule(&self, cron_job: &mut CronJob, spec: &CronJobSpec) -> Result<(), ReconcileError> {
         let timetable = match timetable(cron_job) {
             Ok(timetable) => timetable,
-            // Only a change of the spec can help.
+            // Do not retry: the schedule stays invalid until the spec changes.
             Err((reason, message)) => {
                 self.event(cron_job, EventType::Warning, reason, message);
                 return Ok(());

@@ -56,7 +56,7 @@ impl DaemonSets {
         Ok(History { hash, old, collision_count })
     }
 
-    /// Deletes a second revision with the current template. Its pods get the hash of the other one before.
+    /// Deletes a duplicate of the current revision, after relabeling its pods with `current_hash`.
     async fn replace_duplicate(
         &self,
         duplicate: &ControllerRevision,

@@ -15,7 +15,8 @@ use crate::objects::{key, name, uid};
 use crate::owners::controller_of;
 use crate::worker::ReconcileError;
 
-/// The controllers of pods that have a cache. Others are asked for their scale.
+/// Finds the desired replicas of pods' controllers: in an informer's cache if the kind has one, otherwise through the
+/// subresource `scale`.
 pub(super) struct Scales {
     client: Client,
     replication_controllers: Informer<ReplicationController>,

@@ -80,7 +80,7 @@ pub(super) fn disrupted_pods(
         match Duration::try_from((since.0 + DELETION_TIMEOUT).duration_since(now)) {
             Ok(left) => {
                 disrupted.expected.insert(name(&**pod).to_owned(), since.clone());
-                // One more second, so that the time is over at the next check.
+                // Wait one more second, so that the timeout has expired at the next check.
                 let wait = left + Duration::from_secs(1);
                 disrupted.recheck_after = Some(disrupted.recheck_after.map_or(wait, |least| least.min(wait)));
             }

@@ -145,7 +145,7 @@ fn endpoints(slice: &EndpointSlice) -> &[Endpoint] {
     slice.endpoints.as_deref().unwrap_or_default()
 }
 
-/// Updates slices that would be deleted instead of creating new ones.
+/// Replaces each pair of a deletion and a creation by one update of the existing slice.
 fn reuse(changes: &mut Changes) {
     while !changes.create.is_empty()
         && let Some(gone) = changes.delete.pop()

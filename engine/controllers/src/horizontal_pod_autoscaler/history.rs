@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::autoscaling::v2::{HPAScalingPolicy, HPAScalingRules, HorizontalPodAutoscalerBehavior};
 
-/// Without a behavior, one change may double the replicas, and may always reach this number.
+/// Without `spec.behavior`, one step may scale up to twice the replicas or to this number, whichever is larger.
 const SCALE_UP_MINIMUM: i32 = 4;
 
 /// What an autoscaler recommended and did. It is lost when the controller manager restarts, like upstream.

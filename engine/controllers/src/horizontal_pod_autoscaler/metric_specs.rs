@@ -17,7 +17,7 @@ pub(super) struct MetricFailure {
     /// Reason of the event and of the condition ScalingActive.
     pub reason: &'static str,
     pub message: String,
-    /// Start of the message when it is the first failure of an autoscaler.
+    /// Prefix of `message` in the autoscaler's error, which reports the first metric that failed.
     pub context: String,
 }
 

@@ -36,7 +36,7 @@ pub(super) async fn read(
     Ok(usages.collect())
 }
 
-/// Formats an error like client-go, which replaces the message of a server that does not know the request.
+/// Formats an error like client-go, which uses its own messages for the status codes 404 and 503.
 fn failure(error: &Error) -> String {
     let request = "(get pods.metrics.k8s.io)";
     match error.status().map(|status| status.code) {

@@ -53,7 +53,8 @@ pub(crate) async fn run(context: Context) {
     futures::join!(changes, reconciles);
 }
 
-/// Key and uid of an autoscaler. An object that replaces a deleted one has another id, so each has one turn per period.
+/// Key and uid of an autoscaler. The uid separates a recreated autoscaler from the deleted one, so that it is still
+/// reconciled only once per period.
 type AutoscalerId = (ObjectKey, String);
 
 struct Autoscaling {
@@ -87,7 +88,7 @@ impl Autoscaling {
         self.queue.add_after((change.key.clone(), new.to_owned()), period);
     }
 
-    /// Reconciles an autoscaler. Its next turn follows after the sync period, also after a failure.
+    /// Reconciles an autoscaler and queues it again after the sync period, even if the reconcile failed.
     async fn take_turn(&self, id: AutoscalerId) -> Result<(), ReconcileError> {
         let found = self.autoscalers.get(&id.0).filter(|found| uid(&**found) == id.1);
         let Some(autoscaler) = found else {

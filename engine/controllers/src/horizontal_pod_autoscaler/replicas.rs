@@ -200,7 +200,7 @@ fn group(
     groups
 }
 
-/// Whether the measured CPU time may be that of the pod's start. It says little about later usage.
+/// Whether the CPU sample may come from the pod's startup. Such a sample says little about later usage.
 fn is_starting(pod: &Pod, usage: &Usage, startup: Startup, now: Timestamp) -> bool {
     let started = pod.status.as_ref().and_then(|status| status.start_time.as_ref());
     let (Some(ready), Some(started)) = (condition(pod, "Ready"), started) else { return true };

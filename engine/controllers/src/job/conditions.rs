@@ -24,7 +24,8 @@ pub(super) fn find<'a>(status: &'a JobStatus, condition_type: &str) -> Option<&'
     conditions.find(|condition| condition.type_ == condition_type && condition.status == "True")
 }
 
-/// Returns a time as the API server stores it, in whole seconds. Otherwise a written status would differ from its copy.
+/// Returns a time as the API server stores it, in whole seconds. Otherwise the stored status would differ from the
+/// computed one.
 pub(super) fn time(now: Timestamp) -> Time {
     Time(labkit_api::Time::new(now).0)
 }
@@ -40,7 +41,8 @@ pub(super) fn condition(condition_type: &str, reason: &str, message: &str, now: 
     }
 }
 
-/// Adds or replaces a condition. Returns false if it is already set. An absent condition does not become False.
+/// Adds or replaces a condition. Returns false if it is already set. A new condition with the status False is not
+/// added.
 pub(super) fn set(status: &mut JobStatus, condition: JobCondition) -> bool {
     let mut conditions = status.conditions.iter_mut().flatten();
     match conditions.find(|present| present.type_ == condition.type_) {

@@ -39,8 +39,8 @@ pub(super) struct IndexState {
     pub counted: Indexes,
     /// `None` without `backoffLimitPerIndex`.
     pub failed: Option<Indexes>,
-    /// The last failed pod of each index that waits for a new pod. The new pod continues its failure count, so it keeps
-    /// its finalizer until then.
+    /// For each index that waits for a new pod, the last failed pod. It keeps its finalizer until the new pod has taken
+    /// over its failure count.
     pub replaceable: BTreeMap<i32, Arc<Pod>>,
 }
 

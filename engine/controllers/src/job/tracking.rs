@@ -47,7 +47,7 @@ pub(super) fn count(state: &JobState, finish: Option<&JobCondition>, status: &mu
         }
         if phase(pod) == "Succeeded" {
             match &state.indexes {
-                // The index is enough to count a pod once.
+                // An Indexed job records the index instead of the uid. That also prevents counting a pod twice.
                 Some(indexes) => new_indexes.extend(
                     completion_index(pod)
                         .filter(|index| state.is_countable(pod) && !indexes.counted.contains(*index)),

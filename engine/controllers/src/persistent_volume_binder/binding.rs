@@ -131,7 +131,7 @@ impl Binder {
     }
 }
 
-/// Returns the volume with a reference to the claim, or `None` if it has one.
+/// Returns the volume with a reference to the claim, or `None` if it already has that reference.
 fn bound_volume(volume: &PersistentVolume, claim: &PersistentVolumeClaim) -> Option<PersistentVolume> {
     let bound_uid = volume.spec.as_ref().and_then(|spec| spec.claim_ref.as_ref()?.uid.as_deref());
     let is_reserved = is_bound_to(volume, claim);
@@ -147,7 +147,7 @@ fn bound_volume(volume: &PersistentVolume, claim: &PersistentVolumeClaim) -> Opt
     Some(bound)
 }
 
-/// Returns the claim with the name of the volume, or `None` if it has one.
+/// Returns the claim bound to the volume, or `None` if it already is.
 fn bound_claim(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<PersistentVolumeClaim> {
     let is_named = volume_name(claim) == name(volume);
     if is_named && has_annotation(claim, BIND_COMPLETED) {

@@ -29,9 +29,9 @@ use crate::worker::{for_each_change, run_workers};
 /// Counterpart: `--pvclaimbinder-sync-period`.
 const SYNC_PERIOD: Duration = Duration::from_secs(15);
 
-/// The binding of the object is complete. Only claims have it.
+/// Annotation of a claim whose binding is complete.
 const BIND_COMPLETED: &str = "pv.kubernetes.io/bind-completed";
-/// The controller chose the other object. Without it the user did.
+/// Annotation of a claim or a volume that the controller bound. It is absent if the user set the binding.
 const BOUND_BY_CONTROLLER: &str = "pv.kubernetes.io/bound-by-controller";
 /// Name of the provisioner that created the volume.
 const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";

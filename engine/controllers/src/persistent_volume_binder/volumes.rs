@@ -32,7 +32,7 @@ impl Binder {
         } else if volume_name(&claim).is_empty() {
             self.continue_binding(&volume, &claim);
         } else if has_annotation(&*volume, PROVISIONED_BY) && reclaim_policy(&volume) == "Delete" {
-            // The volume was created for this claim, which has another one now.
+            // The volume was provisioned for this claim, but the claim is now bound to another volume.
             return self.release(volume).await;
         } else {
             return self.unbind(&volume).await;

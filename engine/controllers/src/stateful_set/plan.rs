@@ -36,7 +36,8 @@ pub(super) enum Step {
 pub(super) struct Plan {
     /// Groups of steps. If a step of a group fails, the next groups have to wait.
     pub groups: Vec<Vec<Step>>,
-    /// The pod with an old template to delete last, so that the next reconcile creates it with the new template.
+    /// A pod with an old template. It is deleted after all steps, and the next reconcile creates it with the new
+    /// template.
     pub outdated: Option<Arc<Pod>>,
 }
 
