@@ -205,7 +205,8 @@ impl Type {
 /// A walk over the syntax tree. `variables` contains the variables in scope, innermost last.
 pub(crate) struct Estimator {
     pub variables: Vec<(String, Type)>,
-    /// Whether operations that cel-go performs without reading every byte count as if they did.
+    /// Whether to estimate for actual values: every operation then costs the size of its arguments, even where cel-go
+    /// charges less, and type errors are ignored.
     pub counts_bytes: bool,
 }
 

@@ -65,7 +65,7 @@ pub(crate) fn check_result(node: &IdedExpr, wanted: ResultType) -> Result<(), St
     Err(format!("must evaluate to {} but got {found}", wanted.name()))
 }
 
-/// Whether an element of a list is certainly no JSONPatch.
+/// Whether an element of a list is known not to be a JSONPatch.
 fn is_other(item: &IdedExpr) -> bool {
     match &item.expr {
         Expr::Struct(made) => made.type_name != JSON_PATCH,

@@ -53,7 +53,7 @@ fn to_result<'b, 'v>(value: Value) -> FunctionResult<'b, 'v> {
     Ok(CowVal::Owned(value))
 }
 
-/// Parses an address as Kubernetes does: an IPv4 address in the form of IPv6 is none.
+/// Parses an address as Kubernetes does: IPv4-mapped IPv6 addresses are invalid.
 fn parse_address(text: &str) -> Option<IpAddr> {
     text.parse().ok().filter(|address| !matches!(address, IpAddr::V6(six) if six.to_ipv4_mapped().is_some()))
 }
