@@ -44,7 +44,7 @@ pub struct LeafSpec {
     /// DNS names and IP addresses, for servers.
     pub names: Vec<String>,
     pub usage: Usage,
-    /// First and last second. `None` is a year from now on.
+    /// Start and end of the validity period. `None` means one year from now.
     pub validity: Option<(Timestamp, Timestamp)>,
 }
 
