@@ -35,7 +35,7 @@ pub(crate) fn decide(
         Ok(filters) => filters.filter_beside(node, &cluster.nominations.ahead_of(pod, node)),
         Err(rejected) => Err(rejected.clone()),
     };
-    // The node on which other pods had to end for this one is not compared with the others.
+    // If the pod fits its nominated node, where it has preempted other pods, choose that node without scoring.
     let nominated = cluster.nominations.node_of(&pod.key);
     let nominated = cluster.nodes.iter().find(|node| Some(node.name.as_str()) == nominated);
     if let Some(node) = nominated.filter(|node| filter(node).is_ok()) {

@@ -27,7 +27,7 @@ impl Default for SchedulerConfig {
 
 impl SchedulerConfig {
     /// Parses flags. The keys are upstream's flag names without dashes, such as `leader-elect`. The error lists every
-    /// invalid value. For an unknown flag, it is upstream's.
+    /// invalid value. An unknown flag gets upstream's error message.
     ///
     /// The value of `config` is the text of the configuration file, because a lab has no files. Upstream has replaced the
     /// flag `scheduler-name` by a field of the profile. It is supported here for labs with two schedulers.

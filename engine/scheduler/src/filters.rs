@@ -11,7 +11,7 @@ use crate::framework::{Cluster, FilterPlugin, NodeFilter, Rejection};
 pub(crate) type Rejected = (&'static str, Rejection);
 
 pub(crate) struct Filters<'a> {
-    /// The plugins that allow only some nodes, and the names of those.
+    /// The plugins that allow only some nodes, each with the names of the allowed nodes.
     named: Vec<(&'static str, BTreeSet<String>)>,
     filters: Vec<(&'static str, Box<dyn NodeFilter + 'a>)>,
 }
@@ -51,8 +51,8 @@ impl<'a> Filters<'a> {
         }
     }
 
-    /// Like [`Filters::filter`], but the node must also have room for these pods, which are not there yet. Their absence must
-    /// not be required either, because they may go elsewhere.
+    /// Like [`Filters::filter`], but the node must pass both with and without the nominated pods `others`, because they
+    /// may still be scheduled elsewhere. Counterpart: `RunFilterPluginsWithNominatedPods`.
     pub fn filter_beside(&mut self, node: &NodeInfo, others: &[Arc<PodInfo>]) -> Result<(), Rejected> {
         if !others.is_empty() {
             let mut full = node.clone();

@@ -69,8 +69,8 @@ pub(crate) trait FilterPlugin: Sync {
     /// Prepares the filter for a pod. Counterpart: `PreFilter`.
     fn prepare<'a>(&'a self, pod: &'a PodInfo, cluster: &'a Cluster<'a>) -> Prepared<'a>;
 
-    /// Returns the names of the only nodes that come into question, or `None` for all nodes. The others are rejected before
-    /// any filter runs. Counterpart: `PreFilterResult`.
+    /// Returns the names of the only eligible nodes, or `None` for all nodes. The others are rejected before any filter
+    /// runs. Counterpart: `PreFilterResult`.
     fn node_names(&self, _pod: &PodInfo) -> Option<BTreeSet<String>> {
         None
     }

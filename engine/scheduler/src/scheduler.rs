@@ -101,7 +101,7 @@ enum Next {
         node: String,
         volumes: Option<Plan>,
     },
-    /// The pod has no node. The pods of the candidate have to leave theirs.
+    /// The pod fits no node. If there is a candidate, its victims are preempted.
     Report {
         failure: Failure,
         candidate: Option<Candidate>,
@@ -183,7 +183,7 @@ impl Scheduler {
     fn pod_changed(&mut self, change: Change<Pod>) {
         let now = Instant::now();
         let Some(new) = change.new.filter(|pod| !has_ended(pod)) else {
-            // A pod that waits for its victims also takes a place on its node.
+            // A nominated pod also reserves room on its node.
             let is_nominated = self.nominations.node_of(&change.key).is_some();
             self.queue.remove(&change.key);
             self.cache.remove(&change.key);
@@ -211,7 +211,8 @@ impl Scheduler {
         }
     }
 
-    /// Follows `status.nominatedNodeName`. It may still be missing after a decision, until the patch has arrived.
+    /// Updates the nomination from `status.nominatedNodeName`. An empty field removes the nomination only if it was set
+    /// before, because the scheduler's own patch may not have arrived yet.
     fn update_nomination(&mut self, old: Option<&Pod>, new: &Arc<PodInfo>) {
         match (old.and_then(nominated_node_of), nominated_node_of(&new.pod)) {
             (_, Some(node)) => self.nominations.set(new.clone(), node),
@@ -288,7 +289,7 @@ impl Scheduler {
         (outcome, Next::Report { failure, candidate: preemption.and_then(Result::ok) })
     }
 
-    /// Deletes the victims in the background. The pod keeps its claim to the node meanwhile.
+    /// Deletes the victims in the background. The pod stays nominated for the node meanwhile.
     fn spawn_eviction(&mut self, pod: Arc<PodInfo>, candidate: Candidate) {
         let behind = self.nominations.behind(&pod, &candidate.node);
         behind.iter().for_each(|other| self.nominations.remove(&other.key));
@@ -309,7 +310,7 @@ impl Scheduler {
         world.trace().record(self.client.from(), self.client.from(), decision)
     }
 
-    /// Binds the pod in the background, and its volumes before.
+    /// Binds the pod's volumes and then the pod, in the background.
     fn spawn_binding(&self, queued: QueuedPod, node: String, volumes: Option<Plan>) {
         let (client, stores) = (self.client.clone(), self.stores.clone());
         let recorder = self.own_profile(&queued.info.pod).recorder.clone();

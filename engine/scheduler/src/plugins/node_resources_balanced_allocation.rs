@@ -12,7 +12,8 @@ impl ScorePlugin for NodeResourcesBalancedAllocation {
         "NodeResourcesBalancedAllocation"
     }
 
-    /// A pod without requests is not scored: it changes no node, so all of them would go to the most balanced one.
+    /// A pod without requests is not scored. Such pods do not change a node's balance, so they would all go to the most
+    /// balanced node.
     fn score(&self, pod: &PodInfo, feasible: &[&NodeInfo], _cluster: &Cluster<'_>) -> Option<Scores> {
         let wanted = pod.requests.cpu_memory();
         (wanted != CpuMemory::default())

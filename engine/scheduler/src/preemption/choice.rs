@@ -7,8 +7,9 @@ use jiff::Timestamp;
 use super::Candidate;
 use super::victims::start_time;
 
-/// Returns the candidate with the fewest violated budgets. Then count the highest priority of a victim, the sum of the
-/// priorities, the number of victims, and the youngest most important victim. The first name wins a tie.
+/// Returns the candidate with the fewest violated budgets. Ties are broken in this order: the lowest priority of the
+/// most important victim, the lowest sum of priorities, the fewest victims, the latest start of the most important
+/// victim, and the first node name.
 pub(super) fn best(candidates: Vec<Candidate>) -> Option<Candidate> {
     candidates.into_iter().min_by_key(cost)
 }

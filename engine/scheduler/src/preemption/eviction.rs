@@ -9,8 +9,8 @@ use serde_json::json;
 use super::{Candidate, DISRUPTION_TARGET, REASON};
 use crate::cache::PodInfo;
 
-/// Deletes the victims, and reports the reason in their conditions and events. `behind` are pods with lower priorities that
-/// waited for the same node. They may find another one.
+/// Deletes the victims, and reports the reason in their conditions and events. `behind` contains the pods with lower
+/// priorities that were nominated for the same node. They lose their nomination.
 pub(crate) async fn evict(
     client: Client,
     recorder: EventRecorder,

@@ -12,8 +12,8 @@ use crate::cache::{NodeInfo, PodInfo};
 use crate::filters::Filters;
 use crate::framework::Cluster;
 
-/// Removes all pods with lower priorities. If the pod fits then, returns as many of them as possible, the most important
-/// ones first. The error contains the reasons why the pod does not fit anyway.
+/// Selects the victims on a node. Removes all pods with lower priorities, then adds back as many as possible, the most
+/// important ones first. Fails with the filter's reasons if the pod does not fit even without all of them.
 pub(super) fn select(
     pod: &PodInfo,
     node: &NodeInfo,
@@ -44,7 +44,7 @@ pub(super) fn select(
         }
         victims.sort_by_key(|other| importance(other));
     }
-    // The filters are used for the next node, too.
+    // Restore the state of the filters, because the next node uses them too.
     removed.iter().chain(&victims).for_each(|other| filters.add_pod(other, &mut trial));
     fits.map_err(|(_, rejection)| rejection.reasons)?;
     Ok(Candidate { node: node.name.clone(), victims, violations })

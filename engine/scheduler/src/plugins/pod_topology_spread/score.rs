@@ -50,8 +50,7 @@ struct Topology<'a> {
     pods: BTreeMap<&'a str, i64>,
     /// The number of matching pods in each domain with a feasible node. Empty for host names, whose domains are the nodes.
     domains: BTreeMap<&'a str, i64>,
-    /// Grows with the number of domains. Otherwise a topology with few domains, which have many pods each, would decide
-    /// alone.
+    /// Grows with the number of domains. Otherwise a topology with a few large domains would dominate the score.
     weight: f64,
 }
 

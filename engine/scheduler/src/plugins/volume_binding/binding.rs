@@ -13,7 +13,7 @@ use super::claims::is_bound;
 use super::{Plan, SELECTED_NODE};
 use crate::objects::Objects;
 
-/// The controller or the scheduler chose the volume. Without it the user did.
+/// Annotation of a volume that the controller or the scheduler chose. It is absent if the user chose the volume.
 const BOUND_BY_CONTROLLER: &str = "pv.kubernetes.io/bound-by-controller";
 
 /// Counterpart: `bindTimeoutSeconds`.
@@ -51,7 +51,7 @@ impl Plan {
         }
     }
 
-    /// Forgets what [`Plan::assume`] assumed and was not written.
+    /// Reverts [`Plan::assume`]: restores the plan's objects from the informers' caches.
     pub fn forget(&self, stores: &VolumeStores, objects: &mut Objects) {
         for key in self.bindings.iter().map(|(volume, _)| volume_key(volume)) {
             match stores.volumes.get(&key) {
