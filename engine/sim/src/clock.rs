@@ -50,7 +50,7 @@ struct Inner {
     frozen_signal: Notify,
 }
 
-/// Blocks a frozen clock. Tokio does not jump to the next timer while a blocking task runs.
+/// The blocking task that keeps a clock frozen. Tokio does not jump to the next timer while a blocking task runs.
 #[derive(Debug)]
 struct Stop {
     release: mpsc::Sender<()>,
@@ -145,8 +145,8 @@ impl Clock {
         self.now().duration_since(host_date())
     }
 
-    /// Advances the time by `by` at once and fires all timers in order. In more than a day, all machines are suspended for
-    /// most of the time: see [`date_shift`].
+    /// Advances the time by `by` at once and fires all timers in order. If `by` is more than a day, all machines are
+    /// suspended for most of it: see [`date_shift`].
     pub async fn fast_forward(&self, by: Duration) {
         for part in date_shift::parts(by) {
             self.shift_date(SignedDuration::try_from(part.suspended).unwrap_or(SignedDuration::MAX));

@@ -25,7 +25,7 @@ pub(crate) struct DateShifts {
     added: Notify,
 }
 
-/// A part of a long time: the machines are suspended, then they run.
+/// One part of a fast-forward: the machines are suspended, then they run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Part {
     pub suspended: Duration,

@@ -157,12 +157,12 @@ impl World {
         }
     }
 
-    /// Makes races have the same winners as in another world, which [`World::winners`] returned.
+    /// Sets the expected winners of races. `winners` comes from [`World::winners`] of another world.
     pub fn reproduce_winners(&self, winners: BTreeMap<String, String>) {
         self.races().expected_winners = winners;
     }
 
-    /// Whether `who` may win this race. If another winner is to be reproduced, `who` should wait for it for a while.
+    /// Whether `who` may win this race. If another winner is expected, `who` should wait a while to let that one win.
     pub fn may_win(&self, race: &str, who: &str) -> bool {
         self.races().expected_winners.get(race).is_none_or(|winner| winner == who)
     }
