@@ -36,7 +36,7 @@ fn the_same_seed_gives_the_same_report(lab: &LabFolder) {
 
 macro_rules! test_labs {
     ($($test:ident)*) => {
-        /// A test for each lab, called as the lab.
+        /// One test per lab, named after the lab.
         mod lint {
             $(
                 #[test]

@@ -23,7 +23,7 @@ pub fn run(data: &[u8]) {
     }
 }
 
-/// Parses the two lines. Returns `None` if one of them is no JSON.
+/// Parses the two lines. Returns `None` if one of them is not JSON.
 pub(crate) fn documents(data: &[u8]) -> Option<(Value, Value)> {
     let text = std::str::from_utf8(data).ok()?;
     let (target, patch) = text.split_once('\n')?;
