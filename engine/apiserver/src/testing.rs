@@ -26,7 +26,7 @@ use crate::{
 
 /// An etcd member, an API server and an administrator's client. Clones share them.
 #[derive(Debug, Clone)]
-pub struct Backbone {
+pub struct TestApiServer {
     pub world: World,
     pub client: Client,
     servers: Arc<SingleServer>,
@@ -101,16 +101,16 @@ fn no_kubelet(node: &str) -> KubeletError {
 }
 
 /// Runs a test in virtual time, and fails it if a component panicked.
-pub fn run<F: Future>(seed: u64, test: impl FnOnce(Backbone) -> F) -> F::Output {
+pub fn run<F: Future>(seed: u64, test: impl FnOnce(TestApiServer) -> F) -> F::Output {
     labkit_sim::run(Pace::Virtual, seed, |world| async move {
-        let output = test(Backbone::boot(&world).await).await;
+        let output = test(TestApiServer::boot(&world).await).await;
         assert_eq!(world.bugs(), [""; 0]);
         output
     })
 }
 
-impl Backbone {
-    async fn boot(world: &World) -> Backbone {
+impl TestApiServer {
+    async fn boot(world: &World) -> TestApiServer {
         let etcd = Etcd::boot(world, EtcdConfig { members: 1, ..EtcdConfig::default() }).await;
         let component = world.component("apiServer/0");
         // Most tests run no node lifecycle controller, so nothing would remove the taint of a new node.
@@ -130,7 +130,7 @@ impl Backbone {
         let servers = Arc::new(SingleServer(component, server.transport()));
         let admin = UserInfo::new("kubernetes-admin", &["system:masters"]);
         let client = Client::new(world, "kubectl", admin, "kubectl", servers.clone());
-        Backbone { world: world.clone(), client, servers }
+        TestApiServer { world: world.clone(), client, servers }
     }
 
     /// Creates a client for a component.

@@ -8,7 +8,7 @@ use k8s_openapi::api::apps::v1::{Deployment, ReplicaSet};
 use k8s_openapi::api::coordination::v1::Lease;
 use k8s_openapi::api::core::v1::{Event, Node, Pod};
 use labkit_api::UserInfo;
-use labkit_apiserver::testing::{self, Backbone};
+use labkit_apiserver::testing::{self, TestApiServer};
 use labkit_client::{Change, Client, DeleteOptions, Informer, Kind, ListParams};
 use labkit_controllers::ControllerManagerConfig;
 use labkit_sim::{Component, World};
@@ -21,7 +21,7 @@ const STEP: Duration = Duration::from_secs(1);
 pub struct TestCluster {
     pub world: World,
     pub client: Client,
-    backbone: Backbone,
+    api_server: TestApiServer,
 }
 
 /// Number of seeds to test, from `LABKIT_SEEDS`.
@@ -31,14 +31,15 @@ pub fn seeds() -> u64 {
 
 /// Starts etcd and the API server in virtual time, then runs the test.
 pub fn run<F: Future>(seed: u64, test: impl FnOnce(TestCluster) -> F) -> F::Output {
-    testing::run(seed, |backbone| async move {
-        test(TestCluster { world: backbone.world.clone(), client: backbone.client.clone(), backbone }).await
+    testing::run(seed, |api_server| async move {
+        test(TestCluster { world: api_server.world.clone(), client: api_server.client.clone(), api_server })
+            .await
     })
 }
 
 impl TestCluster {
     pub fn client_of(&self, component: &str, user: &str) -> Client {
-        self.backbone.client_of(component, UserInfo::new(user, &[]), user)
+        self.api_server.client_of(component, UserInfo::new(user, &[]), user)
     }
 
     /// Starts a controller manager as the component `controllerManager/<index>`.

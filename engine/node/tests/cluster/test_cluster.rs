@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{Event, Pod};
 use labkit_api::{Object, ObjectKey, UserInfo};
-use labkit_apiserver::testing::{self, Backbone};
+use labkit_apiserver::testing::{self, TestApiServer};
 use labkit_client::{Body, Client, DeleteOptions, Kind, ListParams, Output};
 use labkit_node::{Catalogue, Image, LogOptions, Machine, NodeConfig, SessionOptions};
 use labkit_scheduler::{Decisions, SchedulerConfig};
@@ -20,7 +20,7 @@ pub struct TestCluster {
     pub world: World,
     pub client: Client,
     pub decisions: Decisions,
-    backbone: Backbone,
+    api_server: TestApiServer,
     machines: Arc<Mutex<BTreeMap<String, Machine>>>,
 }
 
@@ -36,13 +36,13 @@ pub fn run_with<F: Future>(
     images: BTreeMap<String, Image>,
     test: impl FnOnce(TestCluster) -> F,
 ) -> F::Output {
-    testing::run(seed, |backbone| async move {
-        let (world, client) = (backbone.world.clone(), backbone.client.clone());
+    testing::run(seed, |api_server| async move {
+        let (world, client) = (api_server.world.clone(), api_server.client.clone());
         let cluster = TestCluster {
             world,
             client,
             decisions: Decisions::default(),
-            backbone,
+            api_server,
             machines: Arc::default(),
         };
         cluster.start_scheduler();
@@ -63,7 +63,7 @@ impl TestCluster {
     fn start_scheduler(&self) {
         let component = self.world.component("scheduler/0");
         let user = UserInfo::new("system:kube-scheduler", &[]);
-        let client = self.backbone.client_of("scheduler/0", user, "kube-scheduler");
+        let client = self.api_server.client_of("scheduler/0", user, "kube-scheduler");
         let config = SchedulerConfig { leader_elect: false, ..SchedulerConfig::default() };
         component.spawn(labkit_scheduler::run(client, config, self.decisions.clone()));
     }
@@ -90,7 +90,7 @@ impl TestCluster {
         let component = self.world.component(&name);
         let user = UserInfo::new(&format!("system:node:{node}"), &["system:nodes"]);
         component.spawn(labkit_node::run_kubelet(
-            self.backbone.client_of(&name, user, "kubelet"),
+            self.api_server.client_of(&name, user, "kubelet"),
             self.machine(node),
         ));
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use k8s_openapi::api::coordination::v1::Lease;
 use k8s_openapi::api::core::v1::{Event, Node, Pod};
 use labkit_api::{ObjectKey, UserInfo};
-use labkit_apiserver::testing::{self, Backbone};
+use labkit_apiserver::testing::{self, TestApiServer};
 use labkit_client::{Client, Decode, Kind, ListParams};
 use labkit_scheduler::{Decision, Decisions, SchedulerConfig};
 use labkit_sim::{Component, Record, World};
@@ -17,14 +17,14 @@ pub struct TestCluster {
     pub world: World,
     pub client: Client,
     decisions: Decisions,
-    backbone: Backbone,
+    api_server: TestApiServer,
 }
 
 /// Starts etcd and the API server, then runs the test.
 pub fn run<F: Future>(seed: u64, test: impl FnOnce(TestCluster) -> F) -> F::Output {
-    testing::run(seed, |backbone| async move {
-        let (world, client) = (backbone.world.clone(), backbone.client.clone());
-        test(TestCluster { world, client, decisions: Decisions::default(), backbone }).await
+    testing::run(seed, |api_server| async move {
+        let (world, client) = (api_server.world.clone(), api_server.client.clone());
+        test(TestCluster { world, client, decisions: Decisions::default(), api_server }).await
     })
 }
 
@@ -38,7 +38,7 @@ impl TestCluster {
         let name = format!("scheduler/{index}");
         let component = self.world.component(&name);
         let user = UserInfo::new("system:kube-scheduler", &[]);
-        let client = self.backbone.client_of(&name, user, "kube-scheduler");
+        let client = self.api_server.client_of(&name, user, "kube-scheduler");
         component.spawn(labkit_scheduler::run(client, config, self.decisions.clone()));
         component
     }
