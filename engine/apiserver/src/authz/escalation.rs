@@ -81,7 +81,7 @@ pub(crate) async fn check(
 /// Returns the granted permissions that no held rule covers, formatted for the error message.
 pub(crate) fn uncovered_permissions(granted: &[Value], held: &[Value]) -> Vec<String> {
     let mut verbs_of: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for part in granted.iter().flat_map(break_down) {
+    for part in granted.iter().flat_map(permissions_of) {
         if held.iter().any(|rule| covers(rule, &part)) {
             continue;
         }
@@ -107,7 +107,7 @@ struct Permission {
     url: Option<String>,
 }
 
-fn break_down(rule: &Value) -> Vec<Permission> {
+fn permissions_of(rule: &Value) -> Vec<Permission> {
     let texts = |field: &str| -> Vec<String> {
         list(rule, field).iter().filter_map(Value::as_str).map(str::to_owned).collect()
     };

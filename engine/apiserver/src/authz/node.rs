@@ -29,7 +29,7 @@ pub(crate) fn authorize(registry: &Registry, rules: &[Value], attributes: &Attri
     if node.is_empty() {
         return Decision::NoOpinion(format!("unknown node for user {:?}", attributes.user.name));
     }
-    let judged = match (attributes.group.as_str(), attributes.resource.as_str()) {
+    let decision = match (attributes.group.as_str(), attributes.resource.as_str()) {
         _ if attributes.path.is_some() => None,
         ("", "secrets" | "configmaps") => Some(authorize_read(attributes)),
         ("", "persistentvolumeclaims") if attributes.subresource == "status" => {
@@ -51,7 +51,7 @@ pub(crate) fn authorize(registry: &Registry, rules: &[Value], attributes: &Attri
         ("", "pods") => Some(authorize_pod(node, attributes)),
         _ => None,
     };
-    match judged {
+    match decision {
         None if rules.iter().any(|rule| rbac::rule_allows(rule, attributes)) => {
             Decision::Allow(String::new())
         }

@@ -33,14 +33,14 @@ struct SchemaErrors {
     rules: Vec<StatusCause>,
 }
 
-/// Validates a whole schema. `judges_rules` is set if the schema is structural, because rules can be checked only then.
+/// Validates a whole schema. `checks_rules` is set if the schema is structural, because rules can be checked only then.
 pub(crate) fn validate(
     schema: &Value,
     path: &str,
-    judges_rules: bool,
+    checks_rules: bool,
     costs: &mut Costs,
 ) -> Vec<StatusCause> {
-    let place = SchemaContext { is_root: true, has_rules: judges_rules, ..SchemaContext::default() };
+    let place = SchemaContext { is_root: true, has_rules: checks_rules, ..SchemaContext::default() };
     let mut found = SchemaErrors::default();
     visit(schema, path, &place, Some(1.0), costs, &mut found);
     found.schema.append(&mut found.rules);

@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[track_caller]
-    fn judged(schema: Value, is_root: bool, expected: &[&str]) {
+    fn check_rules(schema: Value, is_root: bool, expected: &[&str]) {
         let site = RulePosition { path: "s", is_root, uncorrelated: None, cardinality: Some(1.0) };
         let found = messages(validate_rules(&Schema::parse(&schema), &site, &mut Costs::default()));
         assert_eq!(found.len(), expected.len(), "{found:?}");
@@ -276,24 +276,28 @@ mod tests {
 
     #[test]
     fn rule_costs_are_checked_in_definitions() {
-        judged(sized(json!({"rule": "self.min <= self.size && self == oldSelf"})), false, &[]);
-        judged(
+        check_rules(sized(json!({"rule": "self.min <= self.size && self == oldSelf"})), false, &[]);
+        check_rules(
             sized(json!({"rule": "self.mni <= self.size"})),
             false,
             &[
                 "compilation failed: ERROR: <input>:1:5: undefined field 'mni'\n | self.mni <= self.size\n | ....^",
             ],
         );
-        judged(sized(json!({"rule": "self.min <="})), false, &["compilation failed: ERROR: <input>:1:"]);
-        judged(sized(json!({"rule": "self.size"})), false, &["cel expression must evaluate to a bool"]);
-        judged(
+        check_rules(sized(json!({"rule": "self.min <="})), false, &["compilation failed: ERROR: <input>:1:"]);
+        check_rules(sized(json!({"rule": "self.size"})), false, &["cel expression must evaluate to a bool"]);
+        check_rules(
             sized(json!({"rule": "true", "optionalOldSelf": true})),
             false,
             &["may not be set if oldSelf is not used in rule"],
         );
-        judged(sized(json!({"rule": "self.metadata.name == 'a'"})), true, &[]);
+        check_rules(sized(json!({"rule": "self.metadata.name == 'a'"})), true, &[]);
         let costly = json!({"rule": "self.list.all(x, self.list.all(y, x != y || x == 'a'))"});
-        judged(sized(costly), false, &["estimated rule cost exceeds budget by factor of more than 100x"]);
+        check_rules(
+            sized(costly),
+            false,
+            &["estimated rule cost exceeds budget by factor of more than 100x"],
+        );
     }
 
     #[test]

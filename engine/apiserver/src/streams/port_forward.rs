@@ -296,7 +296,7 @@ mod tests {
         frames
     }
 
-    fn said(id: u32, fin: bool, text: &'static str) -> Frame {
+    fn data_frame(id: u32, fin: bool, text: &'static str) -> Frame {
         Frame::Data { id, fin, bytes: Bytes::from_static(text.as_bytes()) }
     }
 
@@ -316,10 +316,10 @@ mod tests {
             }
             let expected = [
                 Frame::Ping { id: 9 },
-                said(3, false, "hello"),
-                said(3, false, "!"),
-                said(1, true, ""),
-                said(3, true, ""),
+                data_frame(3, false, "hello"),
+                data_frame(3, false, "!"),
+                data_frame(1, true, ""),
+                data_frame(3, true, ""),
             ];
             assert_eq!(answers(&mut pipe, 5).await, expected);
         });
@@ -331,7 +331,7 @@ mod tests {
             let mut client = Client::new();
             pipe.sender.send(client.syn_stream(1, &headers("data", "81"))).await.unwrap();
             pipe.sender.send(client.syn_stream(3, &headers("error", "81"))).await.unwrap();
-            assert_eq!(answers(&mut pipe, 2).await, [said(3, true, "no 81"), said(1, true, "")]);
+            assert_eq!(answers(&mut pipe, 2).await, [data_frame(3, true, "no 81"), data_frame(1, true, "")]);
         });
     }
 

@@ -78,7 +78,7 @@ async fn use_budget(request: &ResourceRequest, dry_run: bool, now: Time) -> Resu
             return Err(Status::failure(500, "", message));
         }
     };
-    if !is_ready(&pod) && spares_unready_pods(budget) {
+    if !is_ready(&pod) && may_evict_unready_pods(budget) {
         return Ok(());
     }
     let update = UpdateOptions { subresource: Some(Subresource::Status), dry_run };
@@ -89,7 +89,7 @@ async fn use_budget(request: &ResourceRequest, dry_run: bool, now: Time) -> Resu
 }
 
 /// Whether a pod that is not ready can be evicted without counting against the budget.
-fn spares_unready_pods(budget: &Object) -> bool {
+fn may_evict_unready_pods(budget: &Object) -> bool {
     let (healthy, desired) = (count(budget, "currentHealthy"), count(budget, "desiredHealthy"));
     budget.str_at(&["spec", "unhealthyPodEvictionPolicy"]) == Some("AlwaysAllow")
         || (healthy >= desired && desired > 0)
@@ -212,10 +212,10 @@ mod tests {
     #[test]
     fn an_unready_pod_needs_no_disruption_if_enough_others_are_healthy() {
         let status = |healthy| json!({"currentHealthy": healthy, "desiredHealthy": 2});
-        assert!(spares_unready_pods(&budget(status(2))));
-        assert!(!spares_unready_pods(&budget(status(1))));
+        assert!(may_evict_unready_pods(&budget(status(2))));
+        assert!(!may_evict_unready_pods(&budget(status(1))));
         let mut always = budget(status(1));
         always.set_at(&["spec", "unhealthyPodEvictionPolicy"], json!("AlwaysAllow"));
-        assert!(spares_unready_pods(&always));
+        assert!(may_evict_unready_pods(&always));
     }
 }

@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn containers_must_keep_to_themselves() {
+    fn containers_must_not_be_privileged_or_reach_the_host() {
         let context = |context: serde_json::Value| containers(&json!({"securityContext": context}));
         let both = "containers \"a\", \"b\"";
         let privileged = format!("privileged ({both} must not set securityContext.privileged=true)");
