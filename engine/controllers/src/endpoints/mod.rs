@@ -52,7 +52,7 @@ pub(crate) async fn run(context: Context) {
         services.synced().await;
         pods.synced().await;
         endpoints.synced().await;
-        controller.queue_leftovers();
+        controller.queue_existing_endpoints();
         let workers = controller.context.config.concurrent_endpoint_syncs;
         run_workers(&controller.queue, workers, |key| controller.reconcile(key)).await
     };
@@ -86,7 +86,7 @@ impl EndpointsController {
     }
 
     /// Queues all Endpoints once. Their services may have been deleted while no controller was running.
-    fn queue_leftovers(&self) {
+    fn queue_existing_endpoints(&self) {
         for endpoints in self.endpoints.list() {
             let annotations = endpoints.metadata.annotations.as_ref();
             if !annotations.is_some_and(|annotations| annotations.contains_key(LEADER)) {

@@ -48,7 +48,7 @@ pub(crate) async fn run(context: Context) {
     let reconciles = async {
         autoscalers.synced().await;
         pods.synced().await;
-        run_workers(&controller.queue, workers, |id| controller.take_turn(id)).await
+        run_workers(&controller.queue, workers, |id| controller.reconcile_and_requeue(id)).await
     };
     futures::join!(changes, reconciles);
 }
@@ -89,7 +89,7 @@ impl Autoscaling {
     }
 
     /// Reconciles an autoscaler and queues it again after the sync period, even if the reconcile failed.
-    async fn take_turn(&self, id: AutoscalerId) -> Result<(), ReconcileError> {
+    async fn reconcile_and_requeue(&self, id: AutoscalerId) -> Result<(), ReconcileError> {
         let found = self.autoscalers.get(&id.0).filter(|found| uid(&**found) == id.1);
         let Some(autoscaler) = found else {
             self.memories().remove(&id);
