@@ -32,7 +32,7 @@ pub(crate) fn decide(
     let mut filters = Filters::prepare(&plugins.filters, pod, cluster);
     let mut outcome = Outcome { rejects_all: filters.is_err(), ..Outcome::default() };
     let mut filter = |node: &NodeInfo| match &mut filters {
-        Ok(filters) => filters.filter_beside(node, &cluster.nominations.ahead_of(pod, node)),
+        Ok(filters) => filters.filter_with_nominated_pods(node, &cluster.nominations.ahead_of(pod, node)),
         Err(rejected) => Err(rejected.clone()),
     };
     // If the pod fits its nominated node, where it has preempted other pods, choose that node without scoring.

@@ -53,7 +53,11 @@ impl<'a> Filters<'a> {
 
     /// Like [`Filters::filter`], but the node must pass both with and without the nominated pods `others`, because they
     /// may still be scheduled elsewhere. Counterpart: `RunFilterPluginsWithNominatedPods`.
-    pub fn filter_beside(&mut self, node: &NodeInfo, others: &[Arc<PodInfo>]) -> Result<(), Rejected> {
+    pub fn filter_with_nominated_pods(
+        &mut self,
+        node: &NodeInfo,
+        others: &[Arc<PodInfo>],
+    ) -> Result<(), Rejected> {
         if !others.is_empty() {
             let mut full = node.clone();
             others.iter().for_each(|other| self.add_pod(other, &mut full));

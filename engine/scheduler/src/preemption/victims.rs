@@ -29,14 +29,14 @@ pub(super) fn select(
     let ahead = cluster.nominations.ahead_of(pod, node);
     let mut trial = node.clone();
     removed.iter().for_each(|other| filters.remove_pod(other, &mut trial));
-    let fits = filters.filter_beside(&trial, &ahead);
+    let fits = filters.filter_with_nominated_pods(&trial, &ahead);
     let (mut victims, mut violations) = (Vec::new(), 0);
     if fits.is_ok() {
         let (protected, others) = split_by_budget(std::mem::take(&mut removed), cluster);
         let count = protected.len();
         for (index, other) in protected.into_iter().chain(others).enumerate() {
             filters.add_pod(&other, &mut trial);
-            if filters.filter_beside(&trial, &ahead).is_err() {
+            if filters.filter_with_nominated_pods(&trial, &ahead).is_err() {
                 filters.remove_pod(&other, &mut trial);
                 violations += usize::from(index < count);
                 victims.push(other);
