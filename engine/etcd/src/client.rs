@@ -24,7 +24,7 @@ const BACK_OFF_MAX: Duration = Duration::from_secs(1);
 
 /// Checks the certificates of a client's connections.
 pub trait Handshake: Debug + Send + Sync {
-    /// Returns the reason why this member cannot be connected.
+    /// Checks the connection to a member. The error says why it is refused.
     fn check(&self, member: &str) -> Result<(), String>;
 }
 

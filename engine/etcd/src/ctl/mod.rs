@@ -39,7 +39,7 @@ pub struct Terminal {
     pub input: String,
     /// Disk with the files that the command's arguments name.
     pub files: Disk,
-    /// Members by the further host names that `--endpoints` may contain, such as `127.0.0.1`.
+    /// Maps host aliases that `--endpoints` may contain, such as `127.0.0.1`, to member names.
     pub hosts: BTreeMap<String, String>,
 }
 

@@ -1,4 +1,4 @@
-//! What etcdctl prints without a connection: its version, its usage, and errors in flags, which the usage follows.
+//! Output of etcdctl that needs no connection: the version, the usage, and errors about invalid flags.
 
 use std::fmt::Write as _;
 
@@ -65,7 +65,7 @@ pub fn run_unconnected(args: &[&str]) -> Option<CtlOutput> {
     Some(refused(&error, &usage))
 }
 
-/// Returns the error for a word such as `-keys-only`, whose letters are flags.
+/// Returns the error for a word such as `-keys-only`. With a single dash, etcdctl reads its letters as short flags.
 fn unknown_shorthand(command: Option<&Command>, word: &str) -> Option<String> {
     let letter = word.strip_prefix('-')?.chars().next().filter(|letter| *letter != '-')?;
     let is_interactive = letter == 'i' && command.is_some_and(|command| command.words == ["txn"]);

@@ -35,7 +35,7 @@ impl Maintenance for Endpoint {
             (AlarmAction::Get, _) => admin::AlarmRequest::List { member_id, kind },
             (AlarmAction::Deactivate, _) => admin::AlarmRequest::Disarm { member_id, kind },
             (AlarmAction::Activate, Some(kind)) => admin::AlarmRequest::Activate { member_id, kind },
-            // Upstream activates an alarm without a kind, which no request shows.
+            // Upstream accepts an alarm without a kind, but never lists it. So this responds with an empty list.
             (AlarmAction::Activate, None) => admin::AlarmRequest::List { member_id: u64::MAX, kind },
         };
         expect_response!(self.call(&request, api::Request::Alarm(alarm)).await, Alarm)

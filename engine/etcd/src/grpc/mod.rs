@@ -132,7 +132,8 @@ fn with_http2(config: Arc<rustls::ServerConfig>) -> Arc<rustls::ServerConfig> {
 }
 
 async fn connection(socket: TcpStream, tls: Option<TlsAcceptor>, mut endpoint: Endpoint) {
-    // Without this option, small responses wait for the client's acknowledgements. An error only has that effect.
+    // Without this option, small responses wait for the client's acknowledgements. An error is ignored, because it only
+    // makes responses slower.
     let _ = socket.set_nodelay(true);
     match tls {
         None => http(socket, endpoint).await,
@@ -204,7 +205,7 @@ fn with_go_error_text(mut response: hyper::Response<Body>) -> hyper::Response<Bo
     response
 }
 
-/// A member, as its external clients reach it.
+/// A member's endpoint for external clients.
 #[derive(Debug, Clone)]
 struct Endpoint {
     cluster: Arc<Cluster>,

@@ -95,7 +95,7 @@ async fn unhealthy(endpoint: &Endpoint, query: &str) -> Option<String> {
     );
     match tokio::time::timeout(HEALTH_TIMEOUT, read).await {
         Err(_elapsed) => Some("QGET ERROR:context deadline exceeded".to_owned()),
-        // A member that rejects the read for lack of permission works.
+        // A member that rejects the read for lack of permission is still healthy.
         Ok(Err(crate::EtcdError::UserEmpty) | Ok(_)) => None,
         Ok(Err(error)) => Some(format!("QGET ERROR:{error}")),
     }

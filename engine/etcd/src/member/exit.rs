@@ -1,6 +1,6 @@
-//! Notices that a member exits by itself.
+//! Messages with which a member reports that it exits.
 
-/// Notice that a member exits by itself.
+/// Tells the cluster that a member exits by itself.
 #[derive(Debug)]
 pub(crate) struct Exit {
     pub id: u64,

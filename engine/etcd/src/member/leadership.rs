@@ -197,7 +197,7 @@ impl Member {
             };
             if ended {
                 let reason = match &self.metrics().running_state {
-                    // The source is the error of the log, without openraft's terms for what it was doing.
+                    // Report the log's own error, without the context that openraft adds.
                     Err(openraft::error::Fatal::StorageError(error)) => {
                         error.source().map_or_else(|| error.to_string(), ToString::to_string)
                     }

@@ -51,12 +51,12 @@ pub struct MemberConfig {
     pub initial_cluster_token: String,
     /// Whether the member joins an existing cluster (`--initial-cluster-state=existing`).
     pub joins: bool,
-    /// The number of members in it is ignored; `initial_cluster` determines it.
+    /// Its number of members is ignored; `initial_cluster` determines the members.
     pub etcd: EtcdConfig,
     pub peer_tls: tls::TlsFiles,
 }
 
-/// Open sockets for a member. The flag of each one is set if it uses TLS.
+/// Open sockets for a member. The `bool` says whether a socket uses TLS.
 #[derive(Debug)]
 pub struct Listeners {
     pub peers: Vec<(TcpListener, bool)>,

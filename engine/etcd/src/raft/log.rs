@@ -230,7 +230,7 @@ impl Log {
         self.status.size_exceeded.notified().await;
     }
 
-    /// Returns the index up to which entries can be purged if `bytes` of the entries up to index `last` must stay.
+    /// Returns the highest index that can be purged while keeping `bytes` of entries that end at index `last`.
     pub fn purge_index(&self, last: u64, mut bytes: usize) -> Option<u64> {
         let inner = self.locked();
         let upto = inner.position(last + 1);

@@ -365,7 +365,7 @@ fn a_member_that_lost_its_data_directory_does_not_start() {
         let (founders, mut processes) = start_three(&world, false).await;
         let m3 = processes.remove("m3").unwrap();
         m3.wait_ready().await;
-        // After a read or write, the other members have applied that m3 has started.
+        // A write ensures that each of the other members has applied the entry which records m3's start.
         for other in processes.values() {
             put(&client_with_long_deadline(other), "k", "v").await.unwrap();
         }
