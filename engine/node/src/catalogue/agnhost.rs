@@ -11,11 +11,11 @@ use rand::Rng;
 use super::{Exits, HttpAnswer, HttpService, Image, LaterAnswer, OnSigterm, OtherPaths, TextDuration};
 use crate::program::ProgramRequest;
 
-/// The name of the program, with which the catalogue marks the image.
+/// The program's name. The catalogue lists it among the image's programs to identify agnhost.
 pub(crate) const PROGRAM: &str = "agnhost";
 /// The subcommands that work on the container's files, as a script for the simulated shell.
 pub(crate) const SCRIPT: &str = include_str!("agnhost.sh");
-/// Where the image has the program.
+/// Paths of the program in the image.
 pub(crate) const SCRIPT_PATHS: [&str; 2] = ["/agnhost", "/agnhost-2"];
 const OF_SCRIPT: [&str; 5] = ["dns-server-list", "dns-suffix", "entrypoint-tester", "etc-hosts", "mounttest"];
 /// How long the subcommand `liveness` is healthy.
@@ -39,8 +39,8 @@ pub struct UdpServer {
 /// Flags with their values.
 type Flags<'a> = BTreeMap<&'a str, &'a str>;
 
-/// Returns the image as its subcommand makes it, and the request without the subcommand. Returns `None` for other
-/// images.
+/// Returns the image with the behaviour of the requested subcommand, and the request without the subcommand. Returns
+/// `None` for other images.
 pub(crate) fn with_subcommand(image: &Image, request: &ProgramRequest) -> Option<(Image, ProgramRequest)> {
     if !image.contents.is_some_and(|contents| contents.programs.contains(&PROGRAM)) {
         return None;
@@ -50,7 +50,7 @@ pub(crate) fn with_subcommand(image: &Image, request: &ProgramRequest) -> Option
         Some((program, words)) => (program.as_str(), [words, &request.arguments[..]].concat()),
     };
     if !SCRIPT_PATHS.contains(&format!("/{}", program.trim_start_matches('/')).as_str()) {
-        // A shell could start agnhost, too.
+        // The command may be a shell that starts agnhost, which is not supported.
         return Some((refused(image, "labkit starts agnhost only without a shell"), request.clone()));
     }
     if words.first().is_some_and(|name| OF_SCRIPT.contains(&name.as_str())) {

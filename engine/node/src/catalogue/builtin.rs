@@ -67,7 +67,7 @@ fn server(size_bytes: u64, logs: &[&str]) -> Image {
     Image { size_bytes, logs: logs.iter().map(|line| (*line).to_owned()).collect(), ..Image::default() }
 }
 
-/// An image of Kubernetes' tests for updates: a page names the picture of its version.
+/// An image from Kubernetes' rolling-update tests. It serves `/data.json`, which names a picture: `kitten.jpg`.
 fn pet(name: &str) -> Image {
     let body = format!("{{\n  \"image\": \"{name}.jpg\"\n}}\n");
     let paths = BTreeMap::from([("/data.json".to_owned(), HttpAnswer { body, ..HttpAnswer::default() })]);

@@ -18,12 +18,12 @@ pub struct Contents {
     pub newest: Option<(u32, u32)>,
 }
 
-/// Tags of official images that are not versions, or their first word.
+/// Words that a tag of an official image can begin with, if it does not begin with a version.
 const TAG_WORDS: [&str; 17] = [
     "latest", "stable", "mainline", "alpine", "slim", "perl", "lts", "rolling", "edge", "musl", "glibc",
     "uclibc", "bullseye", "bookworm", "trixie", "jammy", "noble",
 ];
-/// Number of versions after the newest one that are accepted, because images outlive this list.
+/// Number of versions after the newest known one that are accepted, because new versions keep being released.
 const LATER_VERSIONS: u32 = 5;
 
 impl Contents {

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-/// Where Docker's official images are. Only they have names without a path.
+/// Prefix of Docker's official images. A name without a path, such as `nginx`, refers to one of them.
 const OFFICIAL: &str = "docker.io/library/";
 
 /// Registries with copies of official images.

@@ -1,4 +1,4 @@
-//! Decides whether a new pod fits the node. A pod that was bound without the scheduler may not. Counterpart:
+//! Decides whether a new pod fits the node. A pod that was bound without the scheduler may not fit. Counterpart:
 //! `pkg/kubelet/lifecycle/predicate.go`.
 
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ use super::pod_worker::PodWorker;
 use super::qos::qos_class;
 use crate::config::NodeConfig;
 
-/// Resources that can be used up, each with the reason of a pod that does not fit. The order is upstream's.
+/// Resources that can run out, each with the reason that a rejected pod gets. The order is upstream's.
 const RESOURCES: [(&str, &str); 6] = [
     ("pods", "OutOfpods"),
     ("cpu", "OutOfcpu"),
@@ -28,7 +28,7 @@ const RESOURCES: [(&str, &str); 6] = [
     ("hugepages-2Mi", "OutOfhugepages-2Mi"),
 ];
 
-/// What a pod takes from its node.
+/// The resources that a pod uses on its node.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Share {
     requests: ResourceList,
@@ -84,7 +84,7 @@ pub(super) fn refusal<'a>(
     share.ports.iter().any(conflict).then(|| ("NodePorts", message.to_owned()))
 }
 
-/// Returns why the node cannot give a running pod other resources. `Infeasible` means that it never can.
+/// Returns why the node cannot resize a running pod. `Infeasible` means that it never can.
 pub(super) fn resize_refusal<'a>(
     config: &NodeConfig,
     share: &Share,
@@ -124,7 +124,7 @@ impl PodWorker {
         affinity_refusal(spec, node, |name| labels.get(name).map(String::as_str))
     }
 
-    /// Reports a pod as failed that does not fit the node. None of its containers starts.
+    /// Reports a pod that does not fit the node as failed. None of its containers starts.
     pub(super) fn reject(&mut self, (reason, message): Failure) {
         self.kubelet.events.pod(&self.pod, EventType::Warning, reason, message.clone());
         let status = PodStatus {

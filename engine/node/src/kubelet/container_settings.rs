@@ -130,7 +130,7 @@ impl PodWorker {
         environment(&self.pod_facts(&allocatable), container, &values, links)
     }
 
-    /// Returns the inputs of the pod's own values, for variables and files.
+    /// Returns the data that the downward API needs for variables and files.
     pub(super) fn pod_facts<'a>(&'a self, allocatable: &'a ResourceList) -> PodFacts<'a> {
         let machine = &self.kubelet.machine;
         let (pod_ip, host_ip) = (machine.pod(&self.id.uid).address, machine.config().internal_ip);

@@ -204,7 +204,8 @@ impl PodWorker {
         }
     }
 
-    /// Records why a container waits. A new reason emits its events, and the next sync, one relist later, reports it.
+    /// Records why a container waits. If the reason is new, calls `emit` to record events. The next sync, one relist
+    /// later, reports the reason in the pod's status.
     fn set_waiting(
         &mut self,
         own: ContainerRef<'_>,

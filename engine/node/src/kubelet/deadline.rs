@@ -1,5 +1,5 @@
-//! Ends pods before their containers do: at their `activeDeadlineSeconds`, or to free memory. Counterparts:
-//! `active_deadline.go`, `killPodNow`.
+//! Ends pods early: at their `activeDeadlineSeconds`, or to free memory. Counterparts: `active_deadline.go`,
+//! `killPodNow`.
 
 use std::time::Duration;
 

@@ -8,7 +8,7 @@ use k8s_openapi::api::core::v1::{Container, ObjectFieldSelector, Pod, ResourceFi
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity as ApiQuantity;
 use labkit_api::Quantity;
 
-/// Inputs of a pod's own values.
+/// The data that the downward API can expose.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct PodFacts<'a> {
     pub pod: &'a Pod,

@@ -21,10 +21,11 @@ use crate::machine::RuntimeEvent;
 /// Minimum available memory: the hard threshold `memory.available<100Mi`.
 const THRESHOLD: i128 = 100 << 20;
 const MONITORING_INTERVAL: Duration = Duration::from_secs(10);
-/// How long the node reports pressure after its end. Counterpart: `evictionPressureTransitionPeriod`.
+/// How long the node keeps reporting memory pressure after the pressure has ended. Counterpart:
+/// `evictionPressureTransitionPeriod`.
 const TRANSITION_PERIOD: Duration = Duration::from_secs(300);
 
-/// The uid of a pod that must go, and the message for its status.
+/// The uid of a pod to evict, and the message for its status.
 pub(super) type Eviction = (String, String);
 
 /// Bytes of memory that each container of a pod uses, by its name.
@@ -89,8 +90,8 @@ fn request(pod: &Pod, container: &str) -> i128 {
     amount.and_then(|amount| Quantity::parse(&amount.0).ok()).unwrap_or_default().value()
 }
 
-/// The pod with the lowest rank is evicted first: one that uses more than it requests, then that of the lowest priority,
-/// then that which exceeds its request most.
+/// The pod with the lowest rank is evicted first. Pods are ranked by whether they exceed their request, then by
+/// priority, then by how much they exceed their request.
 fn rank(pod: &Pod, usage: &PodUsage) -> (bool, i32, Reverse<i128>) {
     let excess: i128 = usage.iter().map(|(container, used)| used - request(pod, container)).sum();
     let priority = pod.spec.as_ref().and_then(|spec| spec.priority).unwrap_or_default();

@@ -17,7 +17,7 @@ use super::probe::{port_name, port_number};
 use crate::machine::{Machine, PodId};
 use crate::program::FOREVER;
 
-/// What a container gets at least between SIGTERM and SIGKILL, however long its hook took. Counterpart:
+/// Minimum time between SIGTERM and SIGKILL, however long the `preStop` hook took. Counterpart:
 /// `minimumGracePeriodInSeconds`.
 pub(super) const GRACE_MIN: Duration = Duration::from_secs(2);
 

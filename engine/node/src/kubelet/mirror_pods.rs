@@ -1,6 +1,6 @@
 //! Mirror pods: the objects in the API that show static pods. Counterpart: `pkg/kubelet/pod/mirror_client.go`.
 //!
-//! The task starts with the first static pod or mirror pod, so other nodes pay nothing.
+//! The task starts with the first static pod or mirror pod, so a node without any does not run it.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -16,7 +16,7 @@ use super::static_pods::HASH;
 
 /// Annotation of a mirror pod: the hash of its static pod.
 pub(super) const MIRROR: &str = "kubernetes.io/config.mirror";
-/// Delay before a failed write is retried, as long as the node has no object, for example.
+/// Delay before a failed write is retried. Writes fail, for example, until the node is registered.
 const RETRY: Duration = Duration::from_secs(2);
 
 /// Creates and deletes the mirror pods of a node.
@@ -53,7 +53,7 @@ impl MirrorPods {
         self.update(key, |pair| pair.own = pod);
     }
 
-    /// Sets the mirror pod that the API has, or has no longer.
+    /// Records the mirror pod that is in the API, or `None` if it was deleted.
     pub fn set_mirror(&mut self, key: &ObjectKey, pod: Option<Arc<Pod>>) {
         self.update(key, |pair| pair.mirror = pod);
     }

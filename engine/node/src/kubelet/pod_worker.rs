@@ -46,11 +46,11 @@ pub(crate) enum WorkerEvent {
     PodRemoved,
     /// The state of one of the pod's containers changed.
     ContainersChanged,
-    /// A config map or a secret changed that the pod refers to.
+    /// A config map or a secret that the pod refers to has changed.
     SourceChanged,
     /// The node needs the pod's memory. The message is for the pod's status.
     Evicted(String),
-    /// Why the node cannot give the pod the resources that it asks for, or `None` if it has them now.
+    /// Why a resize is pending, or `None` if it is no longer pending.
     ResizePending(Option<Failure>),
 }
 

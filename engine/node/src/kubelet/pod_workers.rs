@@ -32,10 +32,10 @@ pub(super) struct PodWorkers {
 
 struct WorkerHandle {
     inbox: mpsc::UnboundedSender<(WorkerEvent, Option<RecordId>)>,
-    /// What the pod takes from the node. `None` if it does not fit or has ended.
+    /// The resources that the pod uses on the node. `None` if it does not fit or has ended.
     share: Option<Share>,
     allocation: Allocation,
-    /// The pod whose resources the node does not have now, and why.
+    /// The pod with a pending resize, and the reason why the node cannot grant it now.
     pending: Option<(Arc<Pod>, Failure)>,
     task: JoinHandle<()>,
 }

@@ -131,7 +131,7 @@ impl PodWorker {
         self.resize.error = error;
     }
 
-    /// Reports that the node does not have the resources that the pod asks for now.
+    /// Records why a resize is pending, and emits an event if the reason is new. `None` clears it.
     pub(super) fn set_pending_resize(&mut self, pending: Option<Failure>) {
         if let Some((reason, message)) = pending.as_ref().filter(|_| pending != self.resize.pending) {
             let event = if *reason == "Infeasible" { "ResizeInfeasible" } else { "ResizeDeferred" };

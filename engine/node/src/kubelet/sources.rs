@@ -31,7 +31,7 @@ pub(super) type SourceName = (SourceKind, String);
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct SourceData {
     pub data: BTreeMap<String, Vec<u8>>,
-    /// A config map's values that are not text. They become files, but no environment variables.
+    /// A config map's values that are not text. They become files, but not environment variables.
     pub binary_data: BTreeMap<String, Vec<u8>>,
 }
 

@@ -89,7 +89,7 @@ impl PodWorker {
         Ok(Token::new(text, issued, expires.unwrap_or(issued)))
     }
 
-    /// Returns how long all tokens of the pod's volumes stay as they are.
+    /// Returns the time until the next token in the pod's volumes must be renewed.
     pub(super) fn tokens_last(&self) -> Option<Duration> {
         let renew_at = self.tokens.values().map(|token| token.renew_at).min()?;
         Duration::try_from(renew_at.duration_since(self.kubelet.now())).ok()

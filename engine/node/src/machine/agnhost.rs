@@ -1,5 +1,5 @@
-//! What `agnhost` answers to clients that need more than a path: it sends requests for them, returns their address, and
-//! reads datagrams. Counterpart: `test/images/agnhost/netexec`.
+//! Responses of `agnhost` that depend on more than the request's path: it dials other hosts for a client, returns the
+//! client's address, and answers datagrams. Counterpart: `test/images/agnhost/netexec`.
 
 use std::net::Ipv4Addr;
 use std::time::Duration;
@@ -18,7 +18,7 @@ use crate::query::query_value;
 const TRIES_MAX: u32 = 100;
 /// How long `/dial` waits for a response.
 const RESPONSE_MAX: Duration = Duration::from_secs(5);
-/// Linux' range of ports for clients.
+/// Linux's range of ports for clients.
 const CLIENT_PORTS: std::ops::RangeInclusive<u16> = 32768..=60999;
 
 /// Extension of a request that came over the pod network.

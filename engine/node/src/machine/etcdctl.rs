@@ -60,8 +60,8 @@ impl Machine {
     }
 }
 
-/// Runs `etcdctl` on the machine itself. In the trace, its requests differ from those of containers: whoever repeats the
-/// commands of a machine must not repeat these requests, too.
+/// Runs `etcdctl` on the machine itself. Its requests get their own client name in the trace. A replay repeats the
+/// command, so it must be able to recognize these requests and skip them.
 pub(super) async fn run_on_host(
     machine: &Machine,
     words: &[String],

@@ -147,7 +147,8 @@ impl Machine {
         exits.code
     }
 
-    /// Marks a container as exited whose process could not start. The kubelet learns it from the failed request.
+    /// Marks a container as exited because its process could not start. The kubelet learns of this from the failed
+    /// request.
     pub(super) fn start_failed(&self, uid: &str, id: &str, why: &str) {
         let finished = self.world().clock().now();
         let mut state = self.locked();

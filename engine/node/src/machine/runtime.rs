@@ -183,7 +183,7 @@ pub(crate) struct StoredImage {
     pub size_bytes: u64,
 }
 
-/// What ends a running container: signals to its processes, SIGKILL, and the notice of its end.
+/// Handles for stopping a container: its processes for signals, a sender for SIGKILL, and a receiver for its exit.
 type Handles = (Processes, watch::Sender<bool>, watch::Receiver<bool>);
 
 impl Machine {

@@ -72,8 +72,8 @@ impl Machine {
 }
 
 impl Pod {
-    /// Returns the mounts of a new container. A file or directory of the kubelet's files is copied, so that later updates
-    /// do not reach it, as upstream.
+    /// Returns the mounts of a new container. A `subPath` of a volume that the kubelet writes is copied, so it gets no
+    /// later updates, as upstream.
     pub(super) fn mounts(&self, requests: &[MountRequest], now: Timestamp) -> Vec<Mount> {
         let mount = |request: &MountRequest| {
             let known = self.volumes.get(&request.volume)?;

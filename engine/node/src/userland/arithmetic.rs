@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 /// Maximum nesting depth of an expression.
 const DEPTH_MAX: usize = 60;
 
-/// Binary operators, each with its precedence. A longer operator precedes its own start.
+/// Binary operators, each with its precedence. An operator is listed before its prefixes: `||` before `|`.
 const BINARY: [(&str, u8); 18] = [
     ("||", 1),
     ("&&", 2),

@@ -64,12 +64,12 @@ pub(super) fn base(path: &str) -> &str {
     path.trim_end_matches('/').rsplit('/').next().unwrap_or_default()
 }
 
-/// Returns the start of all paths in a directory.
+/// Returns the prefix that all paths in a directory share: `/etc/` for `/etc`.
 pub(super) fn inside(directory: &str) -> String {
     if directory == "/" { "/".to_owned() } else { format!("{directory}/") }
 }
 
-/// Creates a directory and all its missing parents. Existing directories are no error.
+/// Creates a directory and all its missing parents. An existing directory is not an error.
 pub(super) fn make_missing_directories(
     path: &str,
     is_directory: impl Fn(&str) -> Option<bool>,
@@ -190,12 +190,12 @@ impl Files {
         volume.node(&inner)
     }
 
-    /// Returns whether the path is a directory, or `None` if it does not exist.
     /// Whether the path is in a tmpfs.
     pub fn is_in_memory(&self, path: &str) -> bool {
         self.resolve(path, true).is_ok_and(|path| self.locate(&path).0.is_in_memory())
     }
 
+    /// Returns whether the path is a directory, or `None` if it does not exist.
     pub fn is_directory(&self, path: &str) -> Option<bool> {
         let path = self.resolve(path, true).ok()?;
         let (volume, inner, _) = self.locate(&path);
@@ -252,7 +252,7 @@ impl Files {
         volume.make_link(&inner, target, now)
     }
 
-    /// Creates a directory and all its missing parents. Existing directories are no error.
+    /// Creates a directory and all its missing parents. An existing directory is not an error.
     pub fn make_directories(&self, path: &str, now: Timestamp) -> Result<(), FileError> {
         make_missing_directories(path, |path| self.is_directory(path), |path| self.make_directory(path, now))
     }

@@ -11,7 +11,7 @@ use super::signals::Signal;
 
 /// Maximum number of processes of a container.
 const PROCESSES_MAX: usize = 200;
-/// Id of a container's first process. The kernel does not let a signal end it that it does not handle.
+/// Id of a container's first process. The kernel delivers a signal to this process only if it has a handler for it.
 const FIRST: u32 = 1;
 
 /// The processes of a container. Clones share them.

@@ -120,7 +120,7 @@ impl Volume {
                 .make_directories(parent(&path), now)
                 .and_then(|()| fresh.write(&path, content, false, now))
                 .and_then(|()| fresh.set_mode(&path, *mode));
-            // The API limits an object to 1 MiB, so that only invalid paths fail.
+            // Only an invalid path can fail here. The size cannot, because the API limits an object to 1 MiB.
             let _invalid_paths_are_skipped = written;
         }
         let is_same = |old: &Node, new: &Node| (&old.content, old.mode) == (&new.content, new.mode);
@@ -237,7 +237,7 @@ impl Volume {
         Ok(())
     }
 
-    /// Creates a directory and all its missing parents. Existing directories are no error.
+    /// Creates a directory and all its missing parents. An existing directory is not an error.
     pub fn make_directories(&self, path: &str, now: Timestamp) -> Result<(), FileError> {
         make_missing_directories(path, |path| self.is_directory(path), |path| self.make_directory(path, now))
     }

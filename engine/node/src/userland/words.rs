@@ -6,7 +6,7 @@ use super::files::{Files, absolute};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Piece {
     pub text: String,
-    /// Quoted text is no pattern.
+    /// Quoted text is never treated as a pattern.
     pub quoted: bool,
     /// Whether separators in the text end a field. Only the result of an unquoted expansion is split.
     pub is_split: bool,
@@ -35,7 +35,7 @@ pub(super) fn fields(pieces: &[Piece], separators: &str, files: &Files, director
                 add(&mut fields, &mut is_open, &rest[..end], false);
             }
             let (_, after, is_blank) = next_field(rest, separators);
-            // Two separators that are no white space have an empty field between them.
+            // Two adjacent separators other than white space produce an empty field.
             if end == 0 && !is_open && !is_blank {
                 add(&mut fields, &mut is_open, "", true);
             }
@@ -88,7 +88,7 @@ pub(super) fn pattern(pieces: &[Piece]) -> String {
     pattern
 }
 
-/// Returns the files that match a pattern, or the field itself if it is no pattern or nothing matches.
+/// Returns the files that match a pattern, or the field itself if it is not a pattern or nothing matches.
 fn matched(field: &[Piece], files: &Files, directory: &str) -> Vec<String> {
     let is_pattern = field.iter().any(|piece| !piece.quoted && piece.text.contains(SPECIAL));
     let text = joined(field);

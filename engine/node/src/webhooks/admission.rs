@@ -55,7 +55,7 @@ fn add_label(request: &Value) -> Answer {
     }
 }
 
-/// Refuses a marked object, or the deletion of another one.
+/// Refuses to write an object marked `webhook-disallow`, and to delete one marked `webhook-nondeletable`.
 fn check_data(request: &Value, kind: &str) -> Answer {
     let is_deletion = request["operation"] == "DELETE";
     let object = if is_deletion { &request["oldObject"] } else { &request["object"] };

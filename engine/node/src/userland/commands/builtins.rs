@@ -155,7 +155,7 @@ async fn source(call: &mut Invocation<'_>, file: Option<&str>) -> Flow {
     }
 }
 
-/// Runs `sh`, `sh -c TEXT` or `sh FILE`. The shell of this invocation is new.
+/// Runs `sh`, `sh -c TEXT` or `sh FILE`. `call.shell` is already the new shell.
 pub(super) async fn shell(call: &mut Invocation<'_>) -> i32 {
     let mut arguments = call.arguments().to_vec();
     let mut is_text = false;
@@ -168,7 +168,7 @@ pub(super) async fn shell(call: &mut Invocation<'_>) -> i32 {
             break;
         }
         is_text |= letters.contains('c');
-        // A container's shell is a login shell or an interactive one only in the way that it reads its start files.
+        // `-l` and `-i` are ignored: in a container they only affect which start-up files the shell reads.
         letters.retain(|letter| !matches!(letter, 'c' | 'i' | 'l' | 's'));
         if let Err(refused) = super::variables::set_options(call.shell, &letters, is_set, &mut arguments) {
             let _nobody_reads = call.io.stderr.write(format!("sh: {refused}\n")).await;

@@ -44,7 +44,7 @@ impl<'a> Call<'a> {
         self.options.has(letter)
     }
 
-    /// Returns the arguments that are no options.
+    /// Returns the arguments that are not options.
     pub(super) fn operands(&self) -> &[String] {
         &self.options.operands
     }

@@ -1,4 +1,4 @@
-//! `expr`: arithmetic, comparisons and matches whose words are arguments.
+//! `expr`: arithmetic, comparisons and pattern matching. Each operand and operator is a separate argument.
 
 use super::call::{CommandResult, ProgramCall};
 use super::regular_expression::compile;
@@ -37,7 +37,7 @@ fn is_null(value: &str) -> bool {
     value.is_empty() || value == "0"
 }
 
-/// Evaluates a chain of operators of the first level, whose operands are of the next.
+/// Evaluates a chain of the operators in `levels[0]`. Their operands may use the remaining levels.
 fn operation(words: &mut &[String], levels: &[&[&str]]) -> Result<String, &'static str> {
     let Some((operators, tighter)) = levels.split_first() else { return operand(words) };
     let mut left = operation(words, tighter)?;

@@ -5,7 +5,7 @@ use super::super::words::matches;
 use super::Invocation;
 use super::call::CommandResult;
 
-/// What a path must fulfil, and what happens to it.
+/// The tests that a path must pass, and the action to apply to it.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Expression<'a> {
     names: Vec<(&'a str, bool)>,
@@ -38,7 +38,7 @@ pub(super) async fn run(call: &mut Invocation<'_>) -> CommandResult {
             }
         };
         if expression.deletes {
-            // Directories follow their contents.
+            // Delete the contents of a directory before the directory itself.
             found.reverse();
         }
         for (own, node) in found {

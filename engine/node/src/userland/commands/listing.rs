@@ -30,7 +30,7 @@ async fn list(call: &ProgramCall<'_>) -> CommandResult {
     call.print(files.iter().map(|entry| line(call, entry)).collect::<String>()).await?;
     let has_titles = names.len() > 1 || call.has('R');
     let mut is_first = files.is_empty();
-    // A stack, so that each directory precedes its own directories.
+    // Used as a stack, so that each directory is followed by its subdirectories.
     directories.reverse();
     while let Some((name, _)) = directories.pop() {
         if has_titles {

@@ -17,8 +17,8 @@ const fn syntax(name: &'static str, letters: &'static str, operands: &'static st
     Syntax { name, letters, operands }
 }
 
-/// The commands that share this module. `echo`, `expr`, `find`, `kill`, `printf`, `tar`, `test` and the builtins that take no
-/// options parse their arguments themselves.
+/// The commands whose options this module parses. `echo`, `expr`, `find`, `kill`, `printf`, `tar`, `test` and the
+/// builtins that take no options parse their arguments themselves.
 const COMMANDS: &[Syntax] = &[
     syntax("awk", "+F:f:v:", "[PROGRAM] [FILE]..."),
     syntax("base64", "dw:", "[FILE]"),

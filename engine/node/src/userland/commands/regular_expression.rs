@@ -13,7 +13,7 @@ pub(super) fn compile(pattern: &str, is_extended: bool, ignores_case: bool) -> O
 /// Compiles a pattern in the syntax of the `regex` crate.
 pub(super) fn compile_translated(pattern: &str, ignores_case: bool) -> Option<Regex> {
     let mut builder = RegexBuilder::new(pattern);
-    // The comparison without case needs tables for Unicode, which the program does not contain.
+    // Case-insensitive matching in Unicode mode needs tables that are not compiled into the binary.
     builder.case_insensitive(ignores_case).unicode(!ignores_case).size_limit(PATTERN_MAX).build().ok()
 }
 

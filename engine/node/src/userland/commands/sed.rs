@@ -243,7 +243,7 @@ impl Parser {
         compile(pattern, self.is_extended, ignores_case).ok_or_else(|| format!("bad regex '{pattern}'"))
     }
 
-    /// Returns the text up to the separator, which a backslash makes ordinary.
+    /// Returns the text up to the next separator that is not escaped with a backslash.
     fn until(&mut self, separator: char) -> Option<String> {
         let mut text = String::new();
         loop {

@@ -40,7 +40,7 @@ impl Drop for Task {
     }
 }
 
-/// Number of jobs from which a shell forgets those that have ended.
+/// When a shell has this many jobs, it forgets those that have ended.
 const JOBS_MAX: usize = 100;
 
 /// A background job.

@@ -178,7 +178,7 @@ impl Shell {
         .boxed()
     }
 
-    /// Runs the commands of a text, which may contain other texts.
+    /// Runs the commands of a script. This counts as a step, because scripts can run each other endlessly.
     async fn nested_list(&mut self, list: &[Arc<Statement>], io: &Io) -> Flow {
         self.pace.step().await;
         self.list(list, io.clone()).await

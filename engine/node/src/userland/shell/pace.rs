@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// Duration of a step. It grows by itself after each thousand steps, up to its maximum.
+/// Initial duration of a step. Every thousand steps add this much again, up to [`STEP_MAX`].
 const STEP: Duration = Duration::from_millis(1);
 const STEP_MAX: Duration = Duration::from_millis(100);
 

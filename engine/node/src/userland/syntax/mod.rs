@@ -7,7 +7,7 @@ mod words;
 
 use std::sync::Arc;
 
-/// Statements that run one after the other. Background jobs and functions share them with the list.
+/// Statements that run one after the other. They are in an `Arc`, because background jobs and functions keep them.
 pub(super) type List = Vec<Arc<Statement>>;
 /// A word before expansion.
 pub(super) type Word = Vec<Part>;

@@ -3,7 +3,7 @@
 use super::commands::OPERATORS;
 use super::{List, Operation, Parser, Part, SyntaxError, Word, parse};
 
-/// The operators of `${name...}`. A longer one precedes its own start.
+/// The operators of `${name...}`. An operator is listed before its prefixes: `##` before `#`.
 const OPERATIONS: [(&str, Operation); 12] = [
     (":-", Operation::Default { empty_is_unset: true }),
     ("-", Operation::Default { empty_is_unset: false }),

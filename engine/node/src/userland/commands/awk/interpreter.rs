@@ -18,7 +18,7 @@ pub(super) const FIELDS_MAX: usize = 100_000;
 /// Separates the parts of an index such as `a[1, 2]`.
 pub(super) const SUBSEP: &str = "\x1c";
 
-/// How a statement ends, if not with the next one.
+/// A jump that interrupts the normal sequence of statements.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Jump {
     Next,

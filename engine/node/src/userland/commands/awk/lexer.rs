@@ -59,7 +59,7 @@ pub(super) fn tokens(text: &str) -> Result<Vec<Token>, String> {
     Ok(tokens)
 }
 
-/// Whether a slash after this word divides.
+/// Whether a slash after this token is a division and not the start of a regular expression.
 fn ends_operand(token: &Token) -> bool {
     match token {
         Token::Number(_) | Token::Text(_) | Token::Pattern(_) | Token::Name(_) => true,

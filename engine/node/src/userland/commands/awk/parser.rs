@@ -21,7 +21,7 @@ pub(super) enum Pattern {
     End,
     Always,
     Expression(Expression),
-    /// From a line where the first holds to one where the second does.
+    /// Matches from a line that satisfies the first expression to a line that satisfies the second.
     Range(Expression, Expression),
 }
 
@@ -57,7 +57,7 @@ pub(super) enum Expression {
     Binary(&'static str, Box<Expression>, Box<Expression>),
     /// Variable, operator of an assignment such as `+`, or `""` for a plain one, and the value.
     Assign(Box<Expression>, &'static str, Box<Expression>),
-    /// Variable, what is added, and whether the result is the value before.
+    /// The variable, the amount to add, and whether the result is the old value (`i++`).
     Increment(Box<Expression>, f64, bool),
     In(Vec<Expression>, String),
     Choice(Box<Expression>, Box<Expression>, Box<Expression>),

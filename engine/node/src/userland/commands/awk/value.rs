@@ -41,7 +41,7 @@ impl Value {
         }
     }
 
-    /// Returns the number of a value that is compared as one.
+    /// Returns the value as a number if awk compares it numerically.
     pub fn as_number(&self) -> Option<f64> {
         match self {
             Value::Unset => Some(0.0),

@@ -146,7 +146,8 @@ async fn request(
     })
 }
 
-/// Returns the shorter one of `--max-time` and `--connect-timeout`, because a connection takes no time after its start.
+/// Returns the shorter of `--max-time` and `--connect-timeout`. Both limit the same time here, because an open
+/// connection transfers its data instantly.
 fn time_limit(options: &Options) -> Result<Duration, CurlError> {
     let mut limit = Duration::MAX;
     for name in ["m", "connect-timeout"] {

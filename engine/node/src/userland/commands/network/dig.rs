@@ -212,7 +212,7 @@ fn data(data: &RecordData) -> (&'static str, String) {
     }
 }
 
-/// Aligns fields at their columns with tabs. A field whose column has passed follows after a space.
+/// Aligns fields at their columns with tabs. If the line already reaches a field's column, adds one space instead.
 fn columns(name: &str, fields: &[(usize, &str)]) -> String {
     let (mut line, mut width) = (name.to_owned(), name.len());
     for (column, field) in fields {

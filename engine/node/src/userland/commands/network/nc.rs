@@ -1,4 +1,4 @@
-//! `nc` as a client: checks ports, and sends what it reads from stdin. Messages are busybox'.
+//! `nc` as a client: checks ports, and sends what it reads from stdin. Messages are those of busybox.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
-//! `nslookup` with the messages of BIND's, which the image `dnsutils` contains. Unlike busybox' version, it applies the
-//! search list to names with dots.
+//! `nslookup` with the messages of BIND's version, which the image `dnsutils` contains. Unlike busybox's version, it
+//! applies the search list to names with dots.
 
 use labkit_network::dns::{Answer, Question, RecordData, RecordType, ResponseCode};
 

@@ -1,4 +1,4 @@
-//! `ping` with busybox' messages.
+//! `ping` with busybox's messages.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! `wget` with busybox' options and messages.
+//! `wget` with busybox's options and messages.
 
 use std::time::Duration;
 
