@@ -1,4 +1,4 @@
-//! The rules that lead from the host ports of a node to its pods. Counterpart: the CNI plugin `portmap`.
+//! The rules that forward the host ports of a node to its pods. Counterpart: the CNI plugin `portmap`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
@@ -42,7 +42,7 @@ pub(crate) fn add_rules(nat: &mut Table, pods: &BTreeMap<String, PodPorts>) {
                     [source, address.map(Match::Destination), Some(Match::Protocol(protocol, Some(from)))];
                 own.into_iter().flatten().collect::<Vec<_>>()
             };
-            // Packets from the pod itself and from the node's loopback address need another source to find back.
+            // Masquerade packets from the pod itself and from the node's loopback address, so that replies can return.
             for source in [pod.address, Ipv4Addr::LOCALHOST] {
                 nat.append(&chain, Rule::new(matches(Some(Cidr::of(source))), Target::Jump(MARK.to_owned())));
             }

@@ -1,10 +1,10 @@
-//! The network of a cluster as data: the rules of each node, the way of a packet through them, and names. No real
-//! packet is sent: a connection with its content is one request, which these rules lead to its destination.
+//! The network of a cluster as data: the rules of each node, the route of a packet through them, and DNS names. No real
+//! packet is sent: a connection and its content are one request, which the rules route to its destination.
 //!
 //! - [`packet`]: [`Packet`], [`Protocol`] and [`Cidr`]. [`message`]: what processes send each other.
 //! - [`iptables`]: the rules, their text, and the passage of a packet through them.
 //! - [`kernel`]: [`Kernel`], the state of a node that outlives its processes. `host_ports`: its rules for host ports.
-//! - [`route`]: the way of a packet from node to node.
+//! - [`route`]: the route of a packet from node to node.
 //! - [`kube_proxy`]: [`run_kube_proxy`], which writes the rules for services.
 //! - [`policy`]: [`run_policy_agent`], which enforces network policies.
 //! - [`dns`]: [`DnsServer`], the names of services and pods.

@@ -29,7 +29,7 @@ pub enum Reply {
     Http(http::Response<Bytes>),
     Text(Bytes),
     Dns(Answer),
-    /// `ttl` is the number of machines that the answer could still have passed.
+    /// `ttl` is the reply's remaining time to live, in hops.
     Pong {
         ttl: u8,
     },

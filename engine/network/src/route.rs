@@ -1,4 +1,4 @@
-//! The way of a packet from node to node: each one applies its rules and forwards the packet.
+//! The route of a packet from node to node. Each node applies its rules and forwards the packet.
 
 use std::net::Ipv4Addr;
 
@@ -10,7 +10,8 @@ use crate::kernel::Kernel;
 use crate::packet::Packet;
 use crate::policy::{Direction, PolicyStep};
 
-/// Maximum number of nodes on a way. A node port uses at most three: the client's, the addressed one, the pod's.
+/// Maximum number of nodes on a route. A node port needs at most three: the client's node, the addressed node and the
+/// pod's node.
 const HOPS_MAX: usize = 8;
 
 /// The addresses of a cluster.
@@ -29,7 +30,7 @@ pub enum Place {
     /// The node itself.
     Node(String),
     ApiServer,
-    /// The address is in a range of the cluster, but nothing has it.
+    /// The address is in a range of the cluster, but is not in use.
     Unused,
     /// Any other address. Nothing outside of the cluster answers.
     Outside,
@@ -59,7 +60,7 @@ pub enum End {
     Arrived(Place),
     Refused,
     Dropped,
-    /// The address belongs to the cluster's network, but nothing has it.
+    /// The address belongs to the cluster's network, but is not in use.
     NoRoute,
     /// The packet leaves the cluster.
     Lost,

@@ -64,7 +64,7 @@ impl Question {
         Question { name: name.trim_end_matches('.').to_ascii_lowercase(), record_type }
     }
 
-    /// Returns the question for the name of an address.
+    /// Returns the PTR question for a reverse lookup of an address.
     pub fn of_address(address: Ipv4Addr) -> Question {
         let [a, b, c, d] = address.octets();
         Question::new(&format!("{d}.{c}.{b}.{a}.in-addr.arpa"), RecordType::Ptr)

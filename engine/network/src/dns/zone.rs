@@ -14,7 +14,7 @@ use crate::kube_proxy::SERVICE_NAME;
 
 /// The cluster's domain.
 const DOMAIN: &str = "cluster.local";
-/// Maximum number of names that lead to other names.
+/// Maximum length of a chain of CNAME records.
 const ALIASES_MAX: usize = 8;
 
 /// The API's objects that the zone is made of.
@@ -237,7 +237,7 @@ fn is_named(metadata: &ObjectMeta, namespace: &str, name: &str) -> bool {
     metadata.namespace.as_deref() == Some(namespace) && metadata.name.as_deref() == Some(name)
 }
 
-/// Returns the name of a service, which is the name of this object by default.
+/// Returns the fully qualified name of a service. Without `service`, the name in `metadata` is used.
 fn host_of(metadata: &ObjectMeta, service: Option<&str>) -> String {
     let service = service.or(metadata.name.as_deref()).unwrap_or_default();
     format!("{service}.{}.svc.{DOMAIN}", metadata.namespace.as_deref().unwrap_or_default())

@@ -37,7 +37,7 @@ pub enum Match {
     Marked(bool),
     /// The connection has this state. Only new connections are evaluated.
     State(&'static str),
-    /// Matches one of `of` packets.
+    /// Matches with the probability 1/`of`.
     Random {
         of: u32,
     },
@@ -46,7 +46,7 @@ pub enum Match {
         list: String,
         seconds: u32,
     },
-    /// Records the source in this list. Matches always.
+    /// Records the source in this list. Always matches.
     RecordRecent {
         list: String,
     },

@@ -49,7 +49,7 @@ pub enum Outcome {
     Dropped,
 }
 
-/// The way of a packet through the rules of one node.
+/// The path of a packet through the rules of one node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Walk {
     /// Rules that applied. A jump to a chain where no rule applies is left out.

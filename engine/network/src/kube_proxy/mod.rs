@@ -1,4 +1,4 @@
-//! kube-proxy in iptables mode: writes rules that lead the addresses of services to their endpoints.
+//! kube-proxy in iptables mode: writes rules that forward the addresses of services to their endpoints.
 //!
 //! - `service_port`: [`ServicePort`], what the rules need of a service and its endpoint slices.
 //! - `endpoints`: selects the endpoints that traffic policies allow.

@@ -177,7 +177,7 @@ impl<'a> ServiceRules<'a> {
             }
         }
         for (endpoint, remaining) in endpoints.iter().zip((1..=endpoints.len()).rev()) {
-            // The last rule matches always.
+            // The last rule always matches.
             let of = u32::try_from(remaining).unwrap_or(u32::MAX);
             let random = (of > 1).then_some(Match::Random { of });
             let matches = [text(endpoint)].into_iter().chain(random);
@@ -187,7 +187,7 @@ impl<'a> ServiceRules<'a> {
 
     fn write_endpoint(&self, nat: &mut Table, endpoint: &Endpoint) {
         let (chain, name) = (self.endpoint_chain(endpoint), comment(&self.port.name));
-        // A pod that reaches itself through the service needs another source address for the answer's way back.
+        // Hairpin traffic: a pod that reaches itself through the service must be masqueraded, so that replies return.
         let own = Match::Source { range: Cidr::of(endpoint.address), is_negated: false };
         nat.append(&chain, Rule::new([own, name.clone()], jump(MARK)));
         let record = self.port.affinity_seconds.map(|_| Match::RecordRecent { list: chain.clone() });

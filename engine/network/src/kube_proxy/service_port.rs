@@ -10,7 +10,7 @@ use k8s_openapi::api::discovery::v1::EndpointSlice;
 
 use crate::packet::Protocol;
 
-/// Label of an endpoint slice with the name of its service.
+/// The label that names an endpoint slice's service.
 pub(crate) const SERVICE_NAME: &str = "kubernetes.io/service-name";
 /// Services with this label are left to another proxy.
 const OTHER_PROXY: &str = "service.kubernetes.io/service-proxy-name";

@@ -44,7 +44,7 @@ enum Peer {
 enum PortRange {
     Any(Protocol),
     Numbers(Protocol, u16, u16),
-    /// A port that the destination's pod names.
+    /// A named port of the destination pod.
     Name(Protocol, String),
 }
 
@@ -78,7 +78,7 @@ impl Policy {
         self.namespace == pod.namespace && self.pods.matches(&pod.labels) && self.rules(direction).is_some()
     }
 
-    /// Whether a rule allows the packet. `destination` is the pod that names ports.
+    /// Whether a rule allows the packet. Named ports are looked up in the pod `destination`.
     pub fn allows(
         &self,
         direction: Direction,
