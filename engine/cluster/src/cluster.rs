@@ -341,7 +341,7 @@ fn administrator() -> UserInfo {
     UserInfo::new("kubernetes-admin", &["kubeadm:cluster-admins", "system:masters"])
 }
 
-/// Returns the caller that `kubectl` on this computer is.
+/// Returns the [`Caller`] for `kubectl` on this computer.
 fn kubectl(authority: &Authority, world: &World) -> Caller {
     let leaf = admin_certificate(authority, world);
     let config = kubeconfig("labkit", "https://127.0.0.1:6443", authority.cert_pem(), "admin", &leaf);

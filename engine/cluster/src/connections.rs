@@ -23,7 +23,7 @@ use crate::target::Target;
 /// Number of times that Linux sends the first packet of a TCP connection (`tcp_syn_retries` + 1). It doubles the wait
 /// after each one, from one second on.
 const TCP_ATTEMPTS: u32 = 7;
-/// Time until Linux reports that no machine has an address of its own network.
+/// Time until Linux reports that an address on the local network is unreachable.
 const ARP_TIMEOUT: Duration = Duration::from_secs(3);
 /// Ranges of the nodes and the pods.
 const CLUSTER_RANGES: [&str; 2] = ["10.0.0.0/24", "10.244.0.0/16"];
@@ -212,7 +212,7 @@ async fn run_in<T: Send + 'static>(
     answered.await.ok()
 }
 
-/// Waits until a packet and its answer have passed all links. Linux repeats only packets of TCP.
+/// Waits until a packet and its answer have passed all links. Only TCP packets are retransmitted.
 async fn round_trip(world: &World, path: &[String], protocol: Protocol) -> Result<(), ConnectError> {
     if path.len() < 2 {
         return Ok(());

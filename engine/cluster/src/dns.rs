@@ -8,7 +8,7 @@ use crate::add_on;
 
 const NAMESPACE: &str = "kube-system";
 const NAME: &str = "coredns";
-/// Name of the service, which is older than CoreDNS.
+/// Name of the DNS service. It dates from kube-dns, which CoreDNS replaced.
 const SERVICE: &str = "kube-dns";
 const RBAC: &str = "rbac.authorization.k8s.io/v1";
 

@@ -1,4 +1,4 @@
-//! Predicts the way of a packet without sending it, for `labkit explain packet`.
+//! Predicts the route of a packet without sending it, for `labkit explain packet`.
 
 use std::net::Ipv4Addr;
 
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cluster::{Cluster, Inner};
 
-/// A packet of a pod and its way.
+/// A pod's packet and its route.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PacketReport {
@@ -19,7 +19,7 @@ pub struct PacketReport {
     pub sent: Packet,
     /// The nodes on the way, with the rules and policies that applied.
     pub hops: Vec<Hop>,
-    /// The packet at the end of its way.
+    /// The packet at the end of its route.
     pub arrived: Packet,
     pub outcome: PacketOutcome,
 }
@@ -36,24 +36,24 @@ pub enum PacketOutcome {
     /// A rule drops the packet.
     DroppedByRule,
     DroppedByPolicy,
-    /// Nothing has the address.
+    /// No pod or node has the destination address.
     NoRoute,
-    /// The packet leaves the cluster. For the address of a service, no rule leads to its pods.
+    /// The packet leaves the cluster. This also happens if no rule forwards a service's address to its pods.
     Lost,
 }
 
-/// Why a packet cannot be explained. The names are those of the arguments.
+/// Why a packet cannot be explained. Each variant contains the name as the user gave it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ExplainError {
     /// No pod with this name has an address.
     NoPod(String),
     /// The name is neither an address nor that of a service or a node.
     UnknownHost(String),
-    /// The service has no address of its own: it is headless, or an external name.
+    /// The service has no cluster IP: it is headless, or of type `ExternalName`.
     NoClusterIp(String),
 }
 
-/// The addresses of a cluster, with copies of the kernels: predictions change nothing.
+/// A view of the cluster's network that uses copies of the kernels, so that a prediction changes nothing.
 struct Preview<'a>(&'a Inner);
 
 impl Topology for Preview<'_> {

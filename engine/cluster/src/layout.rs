@@ -10,7 +10,7 @@ use labkit_node::{NodeConfig, SystemProgram};
 use crate::spec::{ClusterSpec, NodesSpec};
 use crate::target::Target;
 
-/// The range of all pods. The machines have parts of it.
+/// The cluster's pod CIDR. Each node gets a subnet of it.
 pub(crate) const POD_RANGE: &str = "10.244.0.0/16";
 
 const ROLE: &str = "node-role.kubernetes.io/control-plane";
@@ -32,8 +32,8 @@ impl ClusterSpec {
     }
 }
 
-/// Returns the names of the control-plane nodes: `master`, or `master1`, `master2` and so on, one for each replica of the
-/// component with the most.
+/// Returns the names of the control-plane nodes: `master`, or `master1`, `master2` and so on. The component with the
+/// most replicas determines their number.
 pub(crate) fn control_plane_nodes(spec: &ClusterSpec) -> Vec<String> {
     if spec.control_plane.is_none() {
         return Vec::new();
@@ -66,7 +66,7 @@ pub(crate) fn address(index: u8) -> Ipv4Addr {
     Ipv4Addr::new(10, 0, 0, 1 + index)
 }
 
-/// Returns the component that a program on a node is, or `None` if the cluster has no such component.
+/// Returns the component that corresponds to a program on a node, or `None` if the cluster has no such component.
 pub(crate) fn target_of(spec: &ClusterSpec, node: &str, program: SystemProgram) -> Option<Target> {
     if program == SystemProgram::KubeProxy {
         return spec.network.is_some().then(|| Target::KubeProxy(node.to_owned()));

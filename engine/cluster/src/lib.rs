@@ -13,7 +13,7 @@
 //! - `control_plane`: nodes whose kubelets run the control plane as static pods.
 //! - [`balancer`]: the load balancer in front of the API servers.
 //! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault.
-//! - `explain`: predicts the way of a packet.
+//! - `explain`: predicts the route of a packet.
 //! - [`slow_motion`]: delivers Raft messages one at a time.
 //! - [`serve`]: opens sockets for real clients, in wall pace.
 //! - [`timeline`]: formats the trace as one line per message.

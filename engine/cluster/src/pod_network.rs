@@ -28,13 +28,13 @@ const DIAL_MAX: Duration = Duration::from_secs(30);
 /// The pod network of a cluster.
 #[derive(Debug)]
 pub(crate) struct PodNetwork {
-    /// A weak reference, because the cluster owns the owners of this value.
+    /// A weak reference, because the cluster owns the components that own this value.
     pub cluster: Weak<Inner>,
 }
 
 impl PodNetwork {
-    /// Lets the machine that has a pod's address answer, and returns the answer over the simulated link. `None` stands for a
-    /// closed port. Errors have Go's text.
+    /// Runs `respond` on the machine of the pod with this address, and returns the result over the simulated link.
+    /// `respond` returns `None` for a closed port. Errors have Go's text.
     fn ask<T, F>(
         &self,
         address: IpAddr,

@@ -11,8 +11,8 @@ use crate::cluster::Inner;
 use crate::layout::control_plane_nodes;
 use crate::target::Target;
 
-/// Returns the files that an API server writes its audit log to: those of its container, or those of its node, which
-/// the container sees at the same paths. `None` without control-plane nodes.
+/// Returns the file system for an API server's audit log. This is the container's file system if a container started
+/// the server, otherwise the node's; the paths are the same. Returns `None` without control-plane nodes.
 pub(crate) fn log_files(inner: &Inner, index: u8) -> Option<Arc<dyn LogFiles>> {
     let target = Target::ApiServer(index);
     let node = control_plane_nodes(&inner.spec).into_iter().nth(usize::from(index))?;

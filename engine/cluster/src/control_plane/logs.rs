@@ -13,7 +13,8 @@ use crate::target::Target;
 /// Maximum number of lines that wait for a container.
 const WAITING_MAX: usize = 1000;
 
-/// The log of a component. It goes to the component's container; without one, the newest lines wait for the next.
+/// The log of a component. Lines go to the component's container. While there is no container, the newest lines are
+/// buffered.
 #[derive(Clone, Default)]
 pub(super) struct ComponentLog(Arc<Mutex<State>>);
 

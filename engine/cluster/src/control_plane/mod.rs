@@ -46,7 +46,8 @@ use crate::target::Target;
 
 const MIRROR: &str = "kubernetes.io/config.mirror";
 
-/// What the containers of the control plane changed, and the logs of the components.
+/// State of the control plane's components: the settings and files from their containers, their logs, and their
+/// certificates.
 #[derive(Debug, Default)]
 pub(crate) struct ControlPlane {
     settings: Mutex<BTreeMap<Target, Settings>>,

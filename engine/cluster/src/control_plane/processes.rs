@@ -83,8 +83,8 @@ async fn start(
     Ok(target)
 }
 
-/// Parses a command. Pure. The fixed flags must have their values, because labkit connects the components itself.
-/// Those that the command lacks are returned, too.
+/// Parses a command. Pure. The flags in `fixed` must keep their values, because labkit connects the components itself.
+/// Returns the settings, and the fixed flags that are missing from the command.
 fn parse(command: &[String], fixed: &Flags) -> Result<(Settings, Flags), String> {
     let mut settings = Settings { flags: Flags::new(), verbosity: manifests::VERBOSITY };
     let mut missing = fixed.clone();

@@ -84,7 +84,7 @@ fn members(cluster: &Cluster, group: &str) -> Result<Group, FaultError> {
     let mut members = Group::default();
     for name in group.split(',').map(str::trim).filter(|name| !name.is_empty()) {
         match cluster.resolve(name)? {
-            // The link of a machine is that of its processes and containers.
+            // A fault on a machine's link also affects its processes and containers.
             Target::Node(node) => {
                 let kubelet = Target::Kubelet(node.clone()).component();
                 members.names.insert(kubelet.clone());

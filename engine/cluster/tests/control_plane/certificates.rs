@@ -12,7 +12,7 @@ const EXPIRED: &str = "x509: certificate has expired or is not yet valid: curren
 const RESTART: &str = "for name in etcd apiserver controller scheduler; do \
                        crictl stop $(crictl ps | grep $name | cut -d' ' -f1); done";
 
-/// Returns the error that kubectl has, or an empty text.
+/// Returns the error that kubectl gets, or an empty string.
 async fn kubectl_error(cluster: &Cluster) -> String {
     let client = cluster.kubectl("kubectl").unwrap().with_timeout(Duration::from_secs(5));
     client.api::<Node>().get("", "master").await.err().map(|error| error.to_string()).unwrap_or_default()

@@ -6,21 +6,21 @@ use labkit_pki::{Certificate, Kubeconfig, Leaf};
 use super::list::{KUBELET_CONF, KUBERNETES, PKI};
 use crate::target::Target;
 
-/// The certificates of a component's run.
+/// The certificates that a component uses from one start to its next restart.
 #[derive(Debug, Default)]
 pub(crate) struct Credentials {
-    /// Number of the run. A client that keeps no connections has 0.
+    /// Identifies this run of the component. It is 0 for a client that keeps no connections open.
     pub run: u64,
-    /// The certificate that its clients check.
+    /// The server certificate.
     pub serving: Option<Certificate>,
-    /// Authorities of its clients.
+    /// The CAs that the component trusts for client certificates.
     pub client_authorities: Vec<Certificate>,
     pub for_api_servers: Option<ClientIdentity>,
     pub for_etcd: Option<ClientIdentity>,
     pub for_kubelets: Option<ClientIdentity>,
 }
 
-/// The certificate of a client, and the authorities of the servers.
+/// A client certificate, and the CAs that the client trusts for server certificates.
 #[derive(Debug, Clone)]
 pub(crate) struct ClientIdentity {
     pub certificate: Certificate,
@@ -28,7 +28,7 @@ pub(crate) struct ClientIdentity {
 }
 
 impl Credentials {
-    /// Reads the files of a component. The error is that of the component.
+    /// Reads a component's certificate files. The error is the message that the component would print.
     pub fn read(machine: &Machine, target: &Target) -> Result<Credentials, String> {
         let none = Credentials::default();
         Ok(match target {

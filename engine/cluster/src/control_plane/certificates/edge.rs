@@ -1,7 +1,7 @@
 //! TLS between an API server and clients outside of the lab, with the certificates that the server has read.
 //!
-//! These clients have the date of this computer, and not that of the lab. So they get the certificate with dates that are
-//! as far from theirs as the real ones are from the lab's: after `labkit clock +366d`, kubectl sees an expired one.
+//! These clients use the host's clock, not the lab's. The certificate's validity period is therefore shifted by the
+//! difference between the two clocks: after `labkit clock +366d`, kubectl sees an expired certificate.
 
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
@@ -17,7 +17,8 @@ use crate::cluster::Inner;
 use crate::layout::node_of;
 use crate::target::Target;
 
-/// A certificate that is issued again for each difference between the clocks, in minutes.
+/// A certificate that is reissued whenever the difference between the clocks changes. The difference is counted in
+/// whole minutes.
 #[derive(Debug)]
 struct DatedCertificate {
     clock: Clock,

@@ -1,4 +1,4 @@
-//! The certificates of the control plane: kubeadm's files, and the checks of TLS without its handshakes.
+//! The certificates of the control plane: kubeadm's files, and certificate checks without real TLS handshakes.
 //!
 //! - `list`: the certificates with kubeadm's names. `install`: writes them to new nodes.
 //! - `renewal`: their expiry dates, and new ones. `credentials`: reads them when a component starts.
@@ -6,8 +6,8 @@
 //! - `replacement`: wrong certificates, for faults.
 //! - `edge`: TLS for clients outside of the lab. `rotation`: kubelets renew their own certificate.
 //!
-//! Components are connected by simulated links, which need no encryption. A client and a server compare their
-//! certificates when the client connects, and have the errors of Go's `crypto/tls`.
+//! Components are connected by simulated links, which need no encryption. A client and a server verify each other's
+//! certificates when the client connects. Errors have the same text as in Go's `crypto/tls`.
 
 mod credentials;
 mod edge;
@@ -46,9 +46,9 @@ pub(crate) struct Certificates(Mutex<State>);
 struct State {
     runs: u64,
     read: BTreeMap<Target, Arc<Credentials>>,
-    /// Runs of clients and servers that are connected.
+    /// Open connections, as pairs of the client's and the server's [`Credentials::run`].
     connected: BTreeSet<(u64, u64)>,
-    /// Runs of clients and servers for which the server has found the authority of the client's certificate.
+    /// Pairs of runs for which the server has already verified the issuer of the client's certificate.
     known: BTreeSet<(u64, u64)>,
 }
 

@@ -7,7 +7,7 @@ use labkit_sim::World;
 
 use super::list::{AUTHORITIES, CERTIFICATES, CertificateEntry, PKI, authority};
 
-/// The library that writes certificates supports no more.
+/// Maximum number of organizations in a subject. The library that writes certificates has this limit.
 const ORGANIZATIONS_MAX: usize = 2;
 
 /// When a certificate expires.
@@ -16,9 +16,9 @@ pub(in crate::control_plane) struct Expiration {
     pub name: &'static str,
     /// `None` if the file is missing.
     pub expires: Option<Timestamp>,
-    /// Name of the CA. `None` for a CA.
+    /// Name of the issuing CA. `None` if the certificate is itself a CA.
     pub authority: Option<&'static str>,
-    /// Whether the key of the CA is elsewhere.
+    /// Whether the CA is external: its key is not on the node.
     pub is_external: bool,
 }
 
@@ -50,12 +50,12 @@ pub(in crate::control_plane) fn expirations(machine: &Machine) -> Result<[Vec<Ex
     Ok([certificates.collect::<Result<_, String>>()?, authorities.collect::<Result<_, String>>()?])
 }
 
-/// What became of a certificate.
+/// The result of renewing a certificate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::control_plane) enum Renewal {
     Renewed,
     Missing,
-    /// The key of this CA is elsewhere.
+    /// This CA is external: its key is not on the node.
     External(&'static str),
 }
 

@@ -22,7 +22,8 @@ pub(crate) struct SavedFile {
 const AUTHORITIES_IN_USE: [&str; 2] = ["ca", "etcd-ca"];
 const SERVERS: [&str; 2] = ["apiserver", "etcd-server"];
 
-/// Replaces an authority with another one of the same name. Returns the previous files, or the names that exist.
+/// Replaces a CA with another one of the same name. Returns the previous files. If `name` is unknown, the error lists
+/// the valid names.
 pub(crate) fn swap_authority(inner: &Inner, name: &str) -> Result<Vec<SavedFile>, Vec<&'static str>> {
     let entry = AUTHORITIES.iter().find(|entry| entry.name == name && AUTHORITIES_IN_USE.contains(&name));
     let entry = entry.ok_or_else(|| AUTHORITIES_IN_USE.to_vec())?;
@@ -35,7 +36,8 @@ pub(crate) fn swap_authority(inner: &Inner, name: &str) -> Result<Vec<SavedFile>
     Ok(saved)
 }
 
-/// Replaces the certificate of a server with one for other names. Returns the previous files, or the names that exist.
+/// Replaces a server's certificate with one for other host names. Returns the previous files. If `name` is unknown, the
+/// error lists the valid names.
 pub(crate) fn misname(inner: &Inner, name: &str) -> Result<Vec<SavedFile>, Vec<&'static str>> {
     let entry = CERTIFICATES.iter().find(|entry| entry.name == name && SERVERS.contains(&name));
     let entry = entry.ok_or_else(|| SERVERS.to_vec())?;

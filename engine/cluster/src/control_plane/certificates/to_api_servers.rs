@@ -17,7 +17,7 @@ use crate::target::Target;
 /// Users with this prefix have a token and not a certificate.
 const SERVICE_ACCOUNT: &str = "system:serviceaccount:";
 
-/// The API servers, as a client with certificates reaches them.
+/// Connects a client to the API servers, with certificate checks on both sides.
 #[derive(Debug)]
 pub(crate) struct SecuredServers {
     /// A weak reference, because the cluster owns the components that own this value.
@@ -25,7 +25,7 @@ pub(crate) struct SecuredServers {
     pub caller: Caller,
 }
 
-/// Whose certificate a client has.
+/// The client that presents a certificate.
 #[derive(Debug, Clone)]
 pub(crate) enum Caller {
     /// A component, which keeps its connections.
@@ -100,7 +100,8 @@ impl Connection {
         }))
     }
 
-    /// Whether the server accepts the client's certificate. Runs in the server's component, whose log has the reason.
+    /// Whether the server accepts the client's certificate. Runs in the server's component, so that the reason for a
+    /// rejection goes to the server's log.
     fn is_authentic(&self, request: &Request) -> bool {
         let user = request.extensions().get::<UserInfo>();
         if user.is_some_and(|user| user.name.starts_with(SERVICE_ACCOUNT)) {

@@ -12,7 +12,7 @@ use crate::cluster::Inner;
 use crate::layout::node_of;
 use crate::target::Target;
 
-/// A client that cannot connect tries again and again. Its log has a line for this period.
+/// Minimum time between two log lines about a failed connection, because the client keeps retrying.
 const LOG_PERIOD: Duration = Duration::from_secs(5);
 
 /// The certificates of an API server's connections to etcd.

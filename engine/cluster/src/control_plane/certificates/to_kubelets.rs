@@ -8,7 +8,7 @@ use super::refusal;
 use crate::cluster::Inner;
 use crate::target::Target;
 
-/// Whether a kubelet accepts the certificate of an API server. The kubelet's log has the reason.
+/// Whether a kubelet accepts the certificate of an API server. The kubelet logs the reason for a rejection.
 pub(crate) fn authenticate(inner: &Inner, server: &Component, kubelet: &Component, node: &str) -> bool {
     let certificates = &inner.control_plane.certificates;
     let index = server.name().strip_prefix("apiServer/").and_then(|index| index.parse().ok());
