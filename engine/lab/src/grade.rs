@@ -242,8 +242,8 @@ async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut
     }
 }
 
-/// Whether a submission was made before the lab changed. `labkit submit` then recorded the observed results but not how
-/// the lab was played; a handwritten submission refers to a fault that it does not inject.
+/// Whether a submission was made for an earlier version of the lab. Such a submission has no `played`. It either has
+/// `observed` values from an older `labkit submit`, or refers to a fault that the earlier version injected.
 fn is_for_earlier_version(lab: &Lab, submission: &Submission) -> bool {
     if submission.played.is_some() {
         return false;

@@ -62,7 +62,7 @@ struct State {
     done: BTreeMap<usize, Vec<CheckReport>>,
     /// Checks of the current task that failed when they were last judged.
     failed: BTreeSet<String>,
-    /// Those that passed.
+    /// Checks of the current task that passed when they were last judged.
     passed: BTreeSet<String>,
     /// Indexes of the hints given for the current task, in order.
     hints: Vec<usize>,
@@ -152,7 +152,7 @@ impl Session {
         &self.lab().tasks[index]
     }
 
-    /// Whether the student has asked how the current task stands.
+    /// Whether the student has checked the current task at least once.
     pub fn was_checked(&self) -> bool {
         let state = self.locked();
         !(state.failed.is_empty() && state.passed.is_empty())

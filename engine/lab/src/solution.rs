@@ -1,5 +1,5 @@
-//! The directive `{{solution}}` in a README. It stands below a heading and marks this section as the solution: the book
-//! folds it away, and the copy for students lacks it.
+//! The directive `{{solution}}` in a README. It marks the section that contains it as the solution. The book collapses
+//! this section, and the copy for students omits it.
 
 /// Returns the level of a heading: 2 for `## The way`.
 pub fn heading_level(line: &str) -> Option<usize> {
@@ -7,10 +7,10 @@ pub fn heading_level(line: &str) -> Option<usize> {
     (level > 0 && line[level..].starts_with(' ')).then_some(level)
 }
 
-/// Returns a README without the sections of the solution.
+/// Returns a README without its solution sections.
 pub fn without_solution(readme: &str) -> String {
     let mut kept: Vec<&str> = Vec::new();
-    // The place and the level of the last heading that was kept, and the level of the section that is left out.
+    // The position and level of the last heading that was kept, and the level of the section being omitted.
     let (mut heading, mut left_out) = ((0, 0), None);
     let mut is_code = false;
     for line in readme.split_inclusive('\n') {

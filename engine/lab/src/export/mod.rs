@@ -166,7 +166,7 @@ fn whole_millis(duration: Duration) -> Duration {
 /// skipped with `labkit clock` is never shortened, so a replay may take longer.
 const REPLAY_MAX: Duration = Duration::from_secs(110 * 60);
 
-/// Moments in order, each with the time that the step at this moment takes by itself.
+/// Points in time, in order. Each has the duration of the step that starts then.
 #[derive(Debug, Default)]
 struct Moments(Vec<(Duration, Duration)>);
 

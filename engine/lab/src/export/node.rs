@@ -1,6 +1,6 @@
-//! Records what a student does on a node with `labkit node`. A command becomes a step when it ends. The step has the time
-//! of the command's last input, or of its start: so the replay changes the cluster at the same time. What is typed in a
-//! terminal becomes a step with each Enter key.
+//! Records what a student does on a node with `labkit node`. A command becomes a step when it ends. The step gets the
+//! time of the command's last input, or of its start if there was no input, so that the replay changes the cluster at
+//! the same time. In a terminal, each Enter key records a step.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -175,7 +175,7 @@ pub(super) fn broken_links(files: &dyn Files, folder: &str, path: &str, text: &s
 }
 
 /// Commands in the code blocks of each task, without comments. Commands before the first task have an empty task id.
-/// Diagrams are no commands.
+/// Diagrams do not count as commands.
 pub(crate) fn commands_by_task(text: &str) -> BTreeMap<String, Vec<String>> {
     let mut commands: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let (mut task, mut fenced, mut is_diagram) = (String::new(), false, false);

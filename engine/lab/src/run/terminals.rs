@@ -31,7 +31,7 @@ struct Terminal {
 
 #[derive(Debug, Default)]
 struct Screen {
-    /// What was printed since the last keys.
+    /// The output since the last input.
     text: Vec<u8>,
     has_ended: bool,
 }

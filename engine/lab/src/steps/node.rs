@@ -130,7 +130,7 @@ impl StepVerb for NodeCommand {
         }
     }
 
-    /// Who may stop a component may also work on the node that runs it.
+    /// A lab that allows `stop` or `fault` also allows commands on nodes.
     fn is_equivalent_to(&self, verbs: &[&str]) -> bool {
         verbs.iter().any(|verb| ["stop", "fault"].contains(verb))
     }

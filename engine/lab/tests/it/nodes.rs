@@ -12,7 +12,7 @@ const POD: &str =
     "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: nginx}]}\n";
 const WRITE: &str = "mkdir -p /etc/kubernetes/manifests && cat > /etc/kubernetes/manifests/web.yaml";
 
-/// A lab in which a static pod has to come, and then to go.
+/// A lab in which the student creates a static pod and then removes it.
 fn lab() -> LabFolder {
     let check = |count: &str| {
         format!("[{{id: pods, title: {{en: p, ko: p}}, points: 1, count: {{of: {{kind: Pod}}, {count}}}}}]")

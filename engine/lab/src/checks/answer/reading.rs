@@ -49,7 +49,7 @@ const QUOTES: [(char, char); 8] =
 pub(super) fn normalized(text: &str) -> String {
     let text: String = text.nfkc().filter(|c| !matches!(c, '\u{200b}' | '\u{2060}' | '\u{feff}')).collect();
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
-    // An entry of a YAML list is copied with its dash.
+    // Students may copy an entry of a YAML list together with its dash.
     let mut bare = text.strip_prefix("- ").unwrap_or(&text);
     loop {
         let inner = QUOTES.iter().find_map(|(open, close)| bare.strip_prefix(*open)?.strip_suffix(*close));
