@@ -21,7 +21,7 @@ use crate::timeline::timeline;
 static DIRECTIVE: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"^\s*\{\{\s*([A-Za-z]+)(?:\s+(\S+))?\s*\}\}\s*$").expect("a constant"));
 
-/// The end of a section that is folded away.
+/// Closes a collapsed section.
 const UNFOLDED: &str = "\n</details>\n";
 
 /// Data for the directives of a chapter.
@@ -42,7 +42,7 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec
     let mut expanded = String::with_capacity(content.len());
     let mut errors = Vec::new();
     let mut fence: Option<Fence> = None;
-    // The level of the last heading, and that of the section that is folded away.
+    // The level of the last heading, and the level of the collapsed section if this line is inside one.
     let (mut section, mut folded) = (0, None);
     for (number, line) in (1..).zip(content.lines()) {
         if let Some(open) = &mut fence {

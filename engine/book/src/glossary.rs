@@ -32,7 +32,8 @@ impl Glossary {
         Glossary(terms)
     }
 
-    /// Links the terms that a text has in bold. `up` leads from the text's folder to the book's root.
+    /// Links the bold terms in a text to the glossary. `up` is the relative path from the text's folder to the book's
+    /// root.
     pub fn link(&self, text: &str, up: &str) -> String {
         let link = |bold: &Captures<'_>| match self.anchor(&bold[1]) {
             Some(anchor) => format!("[{}]({up}glossary.md#{anchor})", &bold[0]),

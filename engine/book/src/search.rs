@@ -25,7 +25,8 @@ const WORD_MAX: usize = 80;
 /// Folders with pages that repeat the words of the labs.
 const REFERENCE: [&str; 2] = ["reference/", "contributing/"];
 
-/// A text counts less the longer it is. The texts in [`REFERENCE`] count as if they were longer by this factor.
+/// Search ranks longer texts lower. The length of each text in [`REFERENCE`] is multiplied by this factor, so that
+/// these texts rank below the labs.
 const REFERENCE_LENGTH: u64 = 25;
 
 /// The parts of mdBook's index that are needed to build another one.
@@ -108,8 +109,8 @@ impl Language for AllWords {
         self.0.code()
     }
 
-    /// Splits at spaces and hyphens, as the browser splits the words to search for. Parts of a word such as `etcd/leader`
-    /// are found, too.
+    /// Splits at spaces and hyphens, as the browser splits a query. The parts of a word such as `etcd/leader` are
+    /// indexed, too.
     fn tokenize(&self, text: &str) -> Vec<String> {
         let is_separator = |c: char| c.is_whitespace() || c == '-';
         let mut words = Vec::new();
@@ -125,7 +126,7 @@ impl Language for AllWords {
         words
     }
 
-    /// Omits English's first step, which removes all letters but ASCII.
+    /// Returns the English pipeline without its trimmer, which removes non-ASCII letters.
     fn make_pipeline(&self) -> Pipeline {
         let mut pipeline = self.0.make_pipeline();
         pipeline.queue.retain(|step| step.name() != "trimmer");
