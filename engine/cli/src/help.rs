@@ -183,7 +183,7 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
             Language::Ko => korean_errors::report(&error, &screen),
             Language::En => None,
         };
-        // A closed stdout or stderr is no error here.
+        // A closed stdout or stderr is not an error here.
         let _ = match in_korean {
             Some(report) => write!(std::io::stderr(), "{report}"),
             None => error.print(),

@@ -352,7 +352,7 @@ impl Reader {
         let alone = BTreeMap::from([(name.clone(), value.clone())]);
         let mut spec = ClusterSpec { etcd: Some(EtcdSpec::default()), ..ClusterSpec::default() };
         spec.api_server = Some(ApiServerSpec::default());
-        // `labkit up` checks whether there is a node for the log.
+        // The audit log needs a control-plane node. Assume one here; `labkit up` checks later that it exists.
         spec.control_plane = (name == "audit-log-path").then(ControlPlaneSpec::default);
         match component {
             "apiServer" => spec.api_server = Some(ApiServerSpec { flags: alone, ..Default::default() }),
@@ -455,8 +455,8 @@ impl Reader {
         etcd.external = Some(ExternalEtcd { endpoints, ca, cert, key });
     }
 
-    /// Whether the file names certificates of the external etcd, and none of them exists, as in the example of a
-    /// textbook.
+    /// Whether the file names certificates for the external etcd and none of them exists. This is typical of an example
+    /// copied from a textbook.
     fn describes_another_computer(&self, read: impl Fn(&Path) -> std::io::Result<String>) -> bool {
         let named = ["caFile", "certFile", "keyFile"].map(|name| self.at(&format!("etcd.external.{name}")));
         let mut files =

@@ -47,7 +47,7 @@ pub struct CourseKey {
 }
 
 impl CourseKey {
-    /// The key of all labs that were selected by path. They share one.
+    /// The key shared by all labs that were selected by path.
     pub fn of_labs_by_path() -> CourseKey {
         CourseKey { title: "(labs by path)".to_owned(), ..CourseKey::default() }
     }

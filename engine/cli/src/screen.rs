@@ -206,10 +206,10 @@ pub fn wrap(text: &str, width: usize, indent: &str) -> String {
     out.replace(NO_BREAK, " ")
 }
 
-/// A blank at which no line ends. It is printed as an ordinary one.
+/// A non-breaking space. It is printed as an ordinary space.
 pub const NO_BREAK: char = '\u{a0}';
 
-/// Programs whose commands are in texts.
+/// Programs whose command lines are kept on one line when text is wrapped.
 const PROGRAMS: [&str; 3] = ["labkit ", "kubectl ", "etcdctl "];
 
 /// Splits a line into words. A command after a colon or in backticks counts as one word if it fits, so that it can be

@@ -127,7 +127,7 @@ fn index_after_etcd(arguments: &[OsString], global: &BTreeMap<String, bool>) -> 
     None
 }
 
-/// Splits `-name=one` into `name` and `one`. Returns `None` for arguments that are no flag, and for flags of one
+/// Splits `-name=one` into `name` and `one`. Returns `None` for arguments that are not flags, and for flags of one
 /// letter.
 fn split_flag(word: &OsStr) -> Option<(String, Option<OsString>)> {
     let word = word.to_str()?;

@@ -16,7 +16,7 @@ pub fn run(screen: &Screen, arguments: AnswerArguments) -> Outcome {
         return list(screen, ask(screen, &lab, &Request::Check {})?);
     };
     let (id, value) = question_and_answer(id, arguments.value, arguments.more);
-    // The pages show where the answer goes as `...`.
+    // The lab pages use `...` as a placeholder for the answer.
     if matches!(value.trim(), "" | "..." | "…") {
         return Err(Failure::usage(localized!(
             screen.language,

@@ -270,7 +270,7 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
             "Serving {url} (Ctrl-C ends)",
             "{url}에서 책을 볼 수 있습니다 (Ctrl-C로 종료)"
         ));
-        // The script of the live page asks for events only on a server of this name.
+        // The page's script requests live events only if the `Server` header has this value.
         let name = warp::reply::with::header("server", "labkit");
         let routes = live::events().or(warp::fs::dir(folder)).with(name);
         let served = warp::serve(routes).incoming(listener).run();

@@ -136,7 +136,7 @@ fn is_open(check: &CheckView) -> bool {
     !matches!(check.verdict, CheckStatus::Passed | CheckStatus::SoFar | CheckStatus::Skipped)
 }
 
-/// Returns the line of a check and, if it `explains`, what is missing. The hint is for tasks that can still be solved.
+/// Returns the line of a check and, if `explains` is set, what is missing. The hint is omitted once the task is over.
 fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over: bool) -> Vec<String> {
     let language = screen.language;
     let (mark, style, word) = status_label(screen, check);
@@ -155,7 +155,7 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     let look = localized!(language, "look at", "살펴볼 것");
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
-    // A hint says in words what an expression, requests and whole objects say as code.
+    // Expressions, requests and whole objects are hard to read. They are omitted if the check has a hint.
     let is_code = (check.expects_expression || check.expects_messages) && hint.is_some();
     let shows_found = !is_code || !(check.expects_messages || found.contains(['{', '[']));
     let rows = [

@@ -93,7 +93,7 @@ fn print(screen: &Screen, result: &LintResult) {
     }
 }
 
-/// Prints the results of mutation testing. A mutant with full marks is no error, but the author should make a check
+/// Prints the results of mutation testing. A mutant with full marks is not an error, but the author should make a check
 /// stricter, or declare why the mutant is as good as the solution.
 fn print_mutants(screen: &Screen, result: &LintResult) {
     let (language, mutants, seeds) = (screen.language, result.mutants, result.mutant_seeds);

@@ -20,7 +20,7 @@ use template::{TemplateValues, write};
 
 static LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-lab");
 
-/// Maximum length of a lab's or a course's name. It is used in labels, whose limit this is.
+/// Maximum length of a lab's or a course's name. The name is used in Kubernetes labels, which have this limit.
 const NAME_MAX: usize = 63;
 
 pub fn lab(screen: &Screen, arguments: &NewLabArguments) -> Outcome {

@@ -111,7 +111,7 @@ pub fn print_components(screen: &Screen, components: &[ComponentView]) {
     }
 }
 
-/// Whether the lab lets students find out themselves what is broken.
+/// Whether the lab hides its faults, so that students have to diagnose them.
 pub fn hides_faults(components: &[ComponentView]) -> bool {
     components.iter().any(|component| component.state == ComponentState::Hidden)
 }

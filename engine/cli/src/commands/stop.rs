@@ -64,7 +64,7 @@ fn end(screen: &Screen, lab: &LabState) -> Result<(), Failure> {
     for signal in [nix::sys::signal::Signal::SIGTERM, nix::sys::signal::Signal::SIGKILL] {
         let process = lab.process_id().filter(|_| lab.is_running()).and_then(|pid| i32::try_from(pid).ok());
         let Some(process) = process else { break };
-        // The process may have ended since the check. That is no error.
+        // The process may have ended since the check. That is not an error.
         let _ = nix::sys::signal::kill(nix::unistd::Pid::from_raw(process), signal);
         if lab.wait_until_ended(END_TIMEOUT) {
             break;

@@ -72,7 +72,7 @@ pub enum Request {
         namespace: String,
         name: String,
     },
-    /// Explains the way of the next packet from a pod.
+    /// Explains the route of the next packet from a pod.
     ExplainPacket {
         from: String,
         host: String,
@@ -83,7 +83,7 @@ pub enum Request {
     ExplainApiCall {
         audit_id: String,
     },
-    /// Returns the same for all requests that are still recorded, oldest first.
+    /// Returns the API server's decisions about all requests that are still recorded, oldest first.
     RecordedRequests {},
     /// Returns the report so far, with the messages that match the query.
     Timeline {

@@ -55,7 +55,7 @@ pub enum ComponentState {
     Running,
     Paused,
     Down,
-    /// The lab does not show it, because students find out themselves what is broken.
+    /// The lab hides the state, so that students have to diagnose the fault.
     Hidden,
 }
 
@@ -135,7 +135,7 @@ pub struct CheckView {
     pub verdict: CheckStatus,
     /// Id of the question that this check waits for.
     pub unanswered: Option<String>,
-    /// Whether the check fails now, but passes as soon as the cluster is as it asks.
+    /// Whether the check fails now, but will pass as soon as the cluster reaches the expected state.
     #[serde(default)]
     pub can_still_pass: bool,
     /// In English. `in_korean` has the Korean texts.

@@ -89,7 +89,8 @@ async fn serve_connection(live: Arc<LiveLab>, stream: UnixStream) {
             }
             Ok(Request::CheckOnChange { after }) => tokio::select! {
                 biased;
-                // A client that waits for a change sends nothing, so this is the end of the connection.
+                // A client sends nothing while it waits for a change, so a finished read means that it has
+                // disconnected.
                 _ = lines.next_line() => return,
                 reply = verbs::check_on_change(&live, after) => reply,
             },

@@ -61,7 +61,7 @@ pub(super) async fn serve(
     let mut env = Vec::new();
     let mut set = |name: &str, value: String| env.push((name.to_owned(), value));
     set("LABKIT_LAB", place.name.clone());
-    // A variable that the terminal has already would override `--lang`.
+    // If the terminal already has this variable, overwrite it. Otherwise its old value would override `--lang`.
     let is_set = std::env::var_os(LAB_LANGUAGE_VARIABLE).is_some();
     if is_set || options.language != language_of_system() {
         set(LAB_LANGUAGE_VARIABLE, options.language.code().to_owned());

@@ -426,7 +426,7 @@ async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
 
 async fn hint(live: &LiveLab) -> Hints {
     if live.session.was_checked() {
-        // What the student has done since then decides which hint is next.
+        // Check again, because the next hint depends on what the student has done since the last check.
         points(live).await;
     }
     let hints = live.session.hint();

@@ -35,7 +35,7 @@ pub struct StudentSubmission {
 pub struct Class {
     /// Sorted by student.
     pub submissions: Vec<StudentSubmission>,
-    /// Names of files that are no submissions.
+    /// Names of files that are not submissions.
     pub ignored: Vec<String>,
 }
 

@@ -7,7 +7,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use crate::screen::{Screen, Style};
 
-/// Returns the message for a wrong command line, or `None` for something that is no error, such as `--help`.
+/// Returns the message for a wrong command line, or `None` for something that is not an error, such as `--help`.
 pub(super) fn report(error: &clap::Error, screen: &Screen) -> Option<String> {
     let what = describe(error)?;
     let mut out = format!("{} {what}\n", screen.paint_error(Style::Red, "오류:"));

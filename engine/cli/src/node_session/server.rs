@@ -33,7 +33,7 @@ async fn first_request(
     let (mut input, mut line) = (BufReader::new(read), String::new());
     input.read_line(&mut line).await.ok()?;
     let mut request: serde_json::Value = serde_json::from_str(&line).ok()?;
-    // A lab gets the same request, among others that have a verb.
+    // The client sends the same request as to a lab, where `verb` selects the type of request. It is not needed here.
     request.as_object_mut()?.remove("verb");
     Some((serde_json::from_value(request).ok()?, input, output))
 }

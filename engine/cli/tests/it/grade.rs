@@ -196,7 +196,7 @@ fn grading_resumes_after_ctrl_c() {
 fn a_full_disk_is_reported_and_leaves_no_partial_files() {
     let home = Home::new();
     three_students(&home);
-    // No file can be larger than 4 KiB. The full reports are, the smaller files are not.
+    // Limit files to 4 KiB. The full reports exceed this limit; the other files fit.
     let limited = "trap '' XFSZ; ulimit -f 8; exec \"$0\" grade vault class --out grades";
     let mut command = Command::new("sh");
     command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());

@@ -177,7 +177,7 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
     assert!(gone.err.contains(&format!("on the etcd at {client}")), "{}", gone.err);
 }
 
-/// The example of a lecture: an external etcd that this computer cannot know.
+/// An example from a lecture. It names an external etcd that does not exist on this computer.
 const TEXTBOOK: &str = r#"apiVersion: kubeadm.k8s.io/v1beta3
 kind: ClusterConfiguration
 metadata:

@@ -139,7 +139,7 @@ async fn ask<T: DeserializeOwned>(lab: &LabState, request: &Request) -> Option<T
         match serde_json::from_str(&lines.next_line().await.ok()??).ok()? {
             control::Reply::Done(value) => return serde_json::from_value(value).ok(),
             control::Reply::Failed { .. } => return None,
-            // Warnings are repeated to the next command in a terminal.
+            // The lab repeats a warning in its reply to the next command from a terminal.
             control::Reply::Progress { .. } | control::Reply::Warning(_) => {}
         }
     }

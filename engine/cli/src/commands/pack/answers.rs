@@ -1,7 +1,7 @@
 //! Obfuscates answers that a lab's file contains as constants, such as `equals: "'etcd3'"`. A student's copy has an
 //! expression with the same value that spells the answer as indexes into a shuffled alphabet. The checks work as
-//! before, but reading the file reveals no answer. It is no protection: students can evaluate the expression or try
-//! answers.
+//! before, but reading the file reveals no answer. This is not real protection: students can evaluate the expression or
+//! try answers.
 
 use std::fmt::Write as _;
 

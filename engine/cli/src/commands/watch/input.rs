@@ -109,7 +109,7 @@ struct Keyboard {
 }
 
 impl Keyboard {
-    /// Returns `None` if stdin is no terminal, or if this process is in the background.
+    /// Returns `None` if stdin is not a terminal, or if this process is in the background.
     fn open() -> Option<Keyboard> {
         if !stdin().is_terminal() || !is_foreground() {
             return None;
