@@ -17,7 +17,8 @@ pub(crate) const PROGRAM: &str = "agnhost";
 pub(crate) const SCRIPT: &str = include_str!("agnhost.sh");
 /// Paths of the program in the image.
 pub(crate) const SCRIPT_PATHS: [&str; 2] = ["/agnhost", "/agnhost-2"];
-const OF_SCRIPT: [&str; 5] = ["dns-server-list", "dns-suffix", "entrypoint-tester", "etc-hosts", "mounttest"];
+const SCRIPT_SUBCOMMANDS: [&str; 5] =
+    ["dns-server-list", "dns-suffix", "entrypoint-tester", "etc-hosts", "mounttest"];
 /// How long the subcommand `liveness` is healthy.
 const HEALTHY: Duration = Duration::from_secs(10);
 
@@ -53,7 +54,7 @@ pub(crate) fn with_subcommand(image: &Image, request: &ProgramRequest) -> Option
         // The command may be a shell that starts agnhost, which is not supported.
         return Some((refused(image, "labkit starts agnhost only without a shell"), request.clone()));
     }
-    if words.first().is_some_and(|name| OF_SCRIPT.contains(&name.as_str())) {
+    if words.first().is_some_and(|name| SCRIPT_SUBCOMMANDS.contains(&name.as_str())) {
         let program = if program == PROGRAM { SCRIPT_PATHS[0] } else { program };
         let command = [&[program.to_owned()], &words[..]].concat();
         return Some((image.clone(), ProgramRequest { command, arguments: Vec::new(), ..request.clone() }));

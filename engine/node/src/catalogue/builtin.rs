@@ -25,8 +25,8 @@ pub(super) fn catalogue() -> Catalogue {
         ("registry.k8s.io/kube-scheduler", system(SystemProgram::Scheduler, 3, 25)),
         ("registry.k8s.io/kube-proxy", system(SystemProgram::KubeProxy, 1, 20)),
         ("registry.k8s.io/e2e-test-images/agnhost", with_usage(0, 6, server(57_000_000, &[]))),
-        ("registry.k8s.io/e2e-test-images/kitten", pet("kitten")),
-        ("registry.k8s.io/e2e-test-images/nautilus", pet("nautilus")),
+        ("registry.k8s.io/e2e-test-images/kitten", update_test_image("kitten")),
+        ("registry.k8s.io/e2e-test-images/nautilus", update_test_image("nautilus")),
         ("busybox", with_usage(0, 1, shell(2_160_000))),
         ("alpine", with_usage(0, 1, shell(3_640_000))),
         ("debian", with_usage(0, 2, shell(48_000_000))),
@@ -68,7 +68,7 @@ fn server(size_bytes: u64, logs: &[&str]) -> Image {
 }
 
 /// An image from Kubernetes' rolling-update tests. It serves `/data.json`, which names a picture: `kitten.jpg`.
-fn pet(name: &str) -> Image {
+fn update_test_image(name: &str) -> Image {
     let body = format!("{{\n  \"image\": \"{name}.jpg\"\n}}\n");
     let paths = BTreeMap::from([("/data.json".to_owned(), HttpAnswer { body, ..HttpAnswer::default() })]);
     let service = HttpService { port: 80, paths, ..HttpService::default() };

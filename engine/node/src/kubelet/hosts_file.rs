@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1::PodSpec;
 
 use super::resolv_conf::CLUSTER_DOMAIN;
 
-const OF_POD: &str = "\
+const POD_HOSTS_HEADER: &str = "\
 # Kubernetes-managed hosts file.
 127.0.0.1\tlocalhost
 ::1\tlocalhost ip6-localhost ip6-loopback
@@ -29,7 +29,7 @@ pub(super) fn hosts_file(spec: &PodSpec, host: Host<'_>, of_node: &str) -> Strin
     let Host { name, namespace, address } = host;
     let mut text = match spec.host_network {
         Some(true) => format!("# Kubernetes-managed hosts file (host network).\n{of_node}"),
-        _ => OF_POD.to_owned(),
+        _ => POD_HOSTS_HEADER.to_owned(),
     };
     if let Some(address) = address.filter(|_| spec.host_network != Some(true)) {
         let names = match spec.subdomain.as_deref().filter(|subdomain| !subdomain.is_empty()) {
@@ -60,7 +60,7 @@ mod tests {
         let address = Some(Ipv4Addr::new(10, 244, 1, 2));
         let text =
             hosts_file(&spec, Host { name: "web", namespace: "shop", address }, "127.0.0.1\tlocalhost\n");
-        assert_eq!(text.strip_prefix(OF_POD).unwrap_or(&text), expected);
+        assert_eq!(text.strip_prefix(POD_HOSTS_HEADER).unwrap_or(&text), expected);
     }
 
     #[test]

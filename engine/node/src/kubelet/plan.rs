@@ -43,7 +43,7 @@ pub(crate) fn plan(
     let runs = |run: &&ContainerView| matches!(run.state, ContainerState::Running { .. });
     let why_to_stop = |run: &ContainerView| {
         let has_other_image =
-            long_running(spec).any(|own| own.name == run.name && is_of_other_image(run, own));
+            long_running(spec).any(|own| own.name == run.name && has_image_changed(run, own));
         let name = &run.name;
         let changed = format!("Container {name} definition changed, will be restarted");
         let resized = || run.is_outdated.then(|| format!("Container {name} resize requires restart"));
@@ -77,7 +77,7 @@ pub(super) fn long_running(spec: &PodSpec) -> impl Iterator<Item = &Container> {
 }
 
 /// Whether a container runs another image than its spec now names.
-fn is_of_other_image(run: &ContainerView, container: &Container) -> bool {
+fn has_image_changed(run: &ContainerView, container: &Container) -> bool {
     let Some(image) = &container.image else { return false };
     ImageName::parse(image).map_or(true, |image| image.to_string() != run.image)
 }
@@ -132,7 +132,7 @@ fn should_start(spec: &PodSpec, view: &PodView, sandbox: &str, container: &Conta
             ContainerState::Created => true,
             ContainerState::Running { .. } => run.sandbox != sandbox,
             ContainerState::Exited { code, .. } => {
-                restarts(spec, container, code) || run.is_outdated || is_of_other_image(run, container)
+                restarts(spec, container, code) || run.is_outdated || has_image_changed(run, container)
             }
         },
     }
@@ -172,7 +172,7 @@ fn has_finished(spec: &PodSpec, view: &PodView, has_ended: bool) -> bool {
         last_run(view, &container.name).is_some_and(|run| {
             let has_exited =
                 matches!(run.state, ContainerState::Exited { code, .. } if !restarts(spec, container, code));
-            has_exited && (has_ended || !(run.is_outdated || is_of_other_image(run, container)))
+            has_exited && (has_ended || !(run.is_outdated || has_image_changed(run, container)))
         })
     })
 }

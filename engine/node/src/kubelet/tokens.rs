@@ -90,7 +90,7 @@ impl PodWorker {
     }
 
     /// Returns the time until the next token in the pod's volumes must be renewed.
-    pub(super) fn tokens_last(&self) -> Option<Duration> {
+    pub(super) fn time_until_token_renewal(&self) -> Option<Duration> {
         let renew_at = self.tokens.values().map(|token| token.renew_at).min()?;
         Duration::try_from(renew_at.duration_since(self.kubelet.now())).ok()
     }

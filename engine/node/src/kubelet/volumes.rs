@@ -44,7 +44,7 @@ impl PodWorker {
                 }
             }
         }
-        if let Some(left) = self.tokens_last() {
+        if let Some(left) = self.time_until_token_renewal() {
             // A renewal that failed is tried again later.
             self.refresh_at = Some(Instant::now() + if left.is_zero() { RETRY } else { left });
         }
