@@ -13,7 +13,7 @@ use crate::packet::Protocol;
 /// The label that names an endpoint slice's service.
 pub(crate) const SERVICE_NAME: &str = "kubernetes.io/service-name";
 /// Services with this label are left to another proxy.
-const OTHER_PROXY: &str = "service.kubernetes.io/service-proxy-name";
+const PROXY_NAME_LABEL: &str = "service.kubernetes.io/service-proxy-name";
 /// How long a client keeps its endpoint by default: 3 hours.
 const AFFINITY_SECONDS: i32 = 10_800;
 
@@ -97,7 +97,7 @@ fn service_port(
 ) -> Option<ServicePort> {
     let spec = service.spec.as_ref()?;
     let is_for_other_proxy =
-        service.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(OTHER_PROXY));
+        service.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(PROXY_NAME_LABEL));
     if is_for_other_proxy || spec.type_.as_deref() == Some("ExternalName") {
         return None;
     }
