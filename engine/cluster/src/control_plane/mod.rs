@@ -30,8 +30,8 @@ use labkit_sim::World;
 
 pub(crate) use self::audit::log_files;
 pub(crate) use self::certificates::{
-    Caller, Certificates, EtcdHandshake, SavedFile, SecuredServers, authenticate_at_kubelet, misname,
-    readers, restore, server_tls, swap_authority,
+    Caller, Certificates, EtcdHandshake, SavedFile, SecuredServers, authenticate_at_kubelet, readers,
+    restore, server_tls, set_wrong_names, swap_authority,
 };
 pub(crate) use self::etcdctl::{run as etcdctl, run_unconnected as etcdctl_unconnected};
 pub(crate) use self::files::write as write_files;

@@ -3,7 +3,7 @@
 
 use super::{FaultError, Remedy};
 use crate::cluster::Cluster;
-use crate::control_plane::{SavedFile, misname, readers, restore, swap_authority};
+use crate::control_plane::{SavedFile, readers, restore, set_wrong_names, swap_authority};
 use crate::process;
 use crate::target::Target;
 
@@ -15,7 +15,7 @@ pub(super) async fn inject_wrong_names(
     cluster: &Cluster,
     name: &str,
 ) -> Result<(String, Remedy), FaultError> {
-    inject(cluster, name, misname(&cluster.inner, name)).await
+    inject(cluster, name, set_wrong_names(&cluster.inner, name)).await
 }
 
 async fn inject(

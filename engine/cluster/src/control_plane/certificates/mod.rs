@@ -30,7 +30,7 @@ use self::credentials::{ClientIdentity, Credentials};
 pub(crate) use self::edge::server_tls;
 pub(super) use self::install::install;
 pub(super) use self::renewal::{Expiration, Renewal, expirations, renew, renewable};
-pub(crate) use self::replacement::{SavedFile, misname, readers, restore, swap_authority};
+pub(crate) use self::replacement::{SavedFile, readers, restore, set_wrong_names, swap_authority};
 pub(crate) use self::to_api_servers::{Caller, SecuredServers};
 pub(crate) use self::to_etcd::EtcdHandshake;
 pub(crate) use self::to_kubelets::authenticate as authenticate_at_kubelet;

@@ -38,7 +38,7 @@ pub(crate) fn swap_authority(inner: &Inner, name: &str) -> Result<Vec<SavedFile>
 
 /// Replaces a server's certificate with one for other host names. Returns the previous files. If `name` is unknown, the
 /// error lists the valid names.
-pub(crate) fn misname(inner: &Inner, name: &str) -> Result<Vec<SavedFile>, Vec<&'static str>> {
+pub(crate) fn set_wrong_names(inner: &Inner, name: &str) -> Result<Vec<SavedFile>, Vec<&'static str>> {
     let entry = CERTIFICATES.iter().find(|entry| entry.name == name && SERVERS.contains(&name));
     let entry = entry.ok_or_else(|| SERVERS.to_vec())?;
     let ca = authority(entry.authority).file;
