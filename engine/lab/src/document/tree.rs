@@ -22,7 +22,7 @@ const DEPTH_MAX: usize = 48;
 /// Maximum number of values in a document after alias expansion.
 const VALUES_MAX: usize = 50_000;
 /// Number of bytes after which a long text counts as an additional value.
-const TEXT_OF_ONE_VALUE: usize = 256;
+const TEXT_BYTES_PER_VALUE: usize = 256;
 /// Maximum nesting depth of a manifest.
 const MANIFEST_DEPTH_MAX: usize = 96;
 /// Maximum number of values in a manifest after alias expansion.
@@ -170,7 +170,7 @@ pub(crate) fn exceeded_limit(text: &str) -> Option<Text> {
             Err(_) => return None,
         };
         let complete = match event {
-            Event::Scalar(text, _, anchor, _) => Some((anchor, 1 + text.len() / TEXT_OF_ONE_VALUE)),
+            Event::Scalar(text, _, anchor, _) => Some((anchor, 1 + text.len() / TEXT_BYTES_PER_VALUE)),
             Event::Alias(anchor) => Some((0, anchors.get(&anchor).copied().unwrap_or(1))),
             Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
                 open.push((anchor, 1));
@@ -328,7 +328,7 @@ impl<'a> Reader<'a> {
     ) -> Node {
         self.refuse_tag(tag, &span);
         // A long text counts as several values, because aliases copy it.
-        let values = 1 + text.len() / TEXT_OF_ONE_VALUE;
+        let values = 1 + text.len() / TEXT_BYTES_PER_VALUE;
         self.values += values;
         let value = match Scalar::parse_from_cow_and_metadata(text.clone(), style, None) {
             Some(Scalar::Boolean(value)) => Value::Bool(value),

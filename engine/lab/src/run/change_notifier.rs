@@ -13,7 +13,7 @@ use crate::clients::GRADER;
 const SETTLE_TIME: Duration = Duration::from_millis(1);
 
 /// Maximum number of the grader's trace records to remember. Older records cause no new messages.
-const OWN_MAX: usize = 20_000;
+const GRADER_RECORDS_MAX: usize = 20_000;
 
 /// Counts the changes in the cluster and notifies waiting tasks.
 #[derive(Debug, Clone)]
@@ -41,8 +41,8 @@ impl ChangeNotifier {
                     seen = record.id;
                     is_changed |= is_relevant(&record, &mut own);
                 }
-                if own.len() > OWN_MAX {
-                    own = own.split_off(&seen.saturating_sub(OWN_MAX as u64 / 2));
+                if own.len() > GRADER_RECORDS_MAX {
+                    own = own.split_off(&seen.saturating_sub(GRADER_RECORDS_MAX as u64 / 2));
                 }
                 if is_changed {
                     sender.send_modify(|count| *count += 1);
