@@ -22,7 +22,7 @@ static DIRECTIVE: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"^\s*\{\{\s*([A-Za-z]+)(?:\s+(\S+))?\s*\}\}\s*$").expect("a constant"));
 
 /// Closes a collapsed section.
-const UNFOLDED: &str = "\n</details>\n";
+const DETAILS_END: &str = "\n</details>\n";
 
 /// Data for the directives of a chapter.
 #[derive(Debug, Clone, Copy)]
@@ -70,13 +70,13 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec
             section = heading_level(line).unwrap_or(section);
             if heading_level(line).is_some_and(|level| folded.is_some_and(|folded| level <= folded)) {
                 folded = None;
-                push_line(&mut expanded, UNFOLDED);
+                push_line(&mut expanded, DETAILS_END);
             }
             push_line(&mut expanded, line);
         }
     }
     if folded.is_some() {
-        push_line(&mut expanded, UNFOLDED);
+        push_line(&mut expanded, DETAILS_END);
     }
     if errors.is_empty() { Ok(expanded) } else { Err(errors) }
 }

@@ -27,7 +27,7 @@ const REFERENCE: [&str; 2] = ["reference/", "contributing/"];
 
 /// Search ranks longer texts lower. The length of each text in [`REFERENCE`] is multiplied by this factor, so that
 /// these texts rank below the labs.
-const REFERENCE_LENGTH: u64 = 25;
+const REFERENCE_LENGTH_FACTOR: u64 = 25;
 
 /// The parts of mdBook's index that are needed to build another one.
 #[derive(Deserialize)]
@@ -78,7 +78,7 @@ fn replace_index(script: &str) -> Option<String> {
         let url = urls.get(number.parse::<usize>().ok()?)?;
         if REFERENCE.iter().any(|folder| url.starts_with(folder)) {
             for length in lengths.as_object_mut()?.values_mut() {
-                *length = Value::from(length.as_u64()? * REFERENCE_LENGTH);
+                *length = Value::from(length.as_u64()? * REFERENCE_LENGTH_FACTOR);
             }
         }
     }
