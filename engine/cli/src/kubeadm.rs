@@ -406,7 +406,7 @@ impl Reader {
                 return;
             }
         };
-        if self.describes_another_computer(&read) {
+        if self.lacks_all_etcd_certificates(&read) {
             let (endpoints, members) = (endpoints.join(", "), endpoints.len());
             self.warnings.push(localized!(
                 self.language,
@@ -457,7 +457,7 @@ impl Reader {
 
     /// Whether the file names certificates for the external etcd and none of them exists. This is typical of an example
     /// copied from a textbook.
-    fn describes_another_computer(&self, read: impl Fn(&Path) -> std::io::Result<String>) -> bool {
+    fn lacks_all_etcd_certificates(&self, read: impl Fn(&Path) -> std::io::Result<String>) -> bool {
         let named = ["caFile", "certFile", "keyFile"].map(|name| self.at(&format!("etcd.external.{name}")));
         let mut files =
             named.iter().flatten().filter_map(Value::as_str).filter(|file| !file.is_empty()).peekable();

@@ -66,7 +66,7 @@ fn book_language(screen: &Screen) -> labkit_book::Language {
 
 /// Returns the report of the running lab, else of the last run.
 fn report(screen: &Screen, arguments: &TimelineArguments, query: &Query) -> Result<Report, Failure> {
-    if !is_of_last_run(arguments)? {
+    if !shows_last_run(arguments)? {
         let lab = select_lab(screen, arguments.selector.name.as_deref())?;
         return ask(screen, &lab, &Request::Timeline { query: query.clone() });
     }
@@ -234,8 +234,8 @@ fn at(screen: &Screen, arguments: &TimelineArguments, revision: i64, object: Opt
         );
         return Err(Failure::usage(message).next(next));
     }
-    let past = match is_of_last_run(arguments)? {
-        true => past_of_last_run(screen, revision, object.as_ref())?,
+    let past = match shows_last_run(arguments)? {
+        true => store_of_last_run(screen, revision, object.as_ref())?,
         false => {
             let lab = select_lab(screen, arguments.selector.name.as_deref())?;
             ask(screen, &lab, &Request::Past { revision, object })?
@@ -253,11 +253,11 @@ fn at(screen: &Screen, arguments: &TimelineArguments, revision: i64, object: Opt
 }
 
 /// Whether to show the last run: with `--last`, or if no lab is running.
-fn is_of_last_run(arguments: &TimelineArguments) -> Result<bool, Failure> {
+fn shows_last_run(arguments: &TimelineArguments) -> Result<bool, Failure> {
     Ok(arguments.last || (arguments.selector.name.is_none() && State::open()?.running().is_empty()))
 }
 
-fn past_of_last_run(
+fn store_of_last_run(
     screen: &Screen,
     revision: i64,
     object: Option<&ObjectOrKey>,

@@ -41,7 +41,7 @@ pub fn run(screen: &Screen, arguments: &TourArguments) -> Outcome {
     tour.boot(&lab);
     tour.crash(&report);
     tour.timeline(&report);
-    tour.red_check(&report);
+    tour.show_checks(&report);
     tour.next_steps();
     Ok(if report.bugs.is_empty() { Exit::Passed } else { Exit::Bug })
 }
@@ -172,7 +172,7 @@ impl Tour<'_> {
         ));
     }
 
-    fn red_check(&self, report: &Report) {
+    fn show_checks(&self, report: &Report) {
         let (screen, language) = (self.screen, self.screen.language);
         self.head(&localized!(
             language,
