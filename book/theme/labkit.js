@@ -84,10 +84,11 @@
   window.labkit = { draw, drawn: () => drawing };
 
   const redrawOnTheme = () => {
-    let dark = isDark();
+    const background = () => getComputedStyle(root).getPropertyValue("--bg");
+    let drawnOn = background();
     new MutationObserver(() => {
-      if (isDark() === dark) return;
-      dark = isDark();
+      if (background() === drawnOn) return;
+      drawnOn = background();
       draw();
     }).observe(root, { attributes: true, attributeFilter: ["class"] });
   };
