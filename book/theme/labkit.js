@@ -1,5 +1,6 @@
 // What the pages do in the browser: the language switch in the menu bar, diagrams in the colours of the theme,
-// the filter of timelines, the text of the copy button, and mdBook's own labels in Korean. Without it every page can still be read.
+// the filter of timelines, the order of search results, the text of the copy button, and mdBook's own labels in Korean.
+// Without it every page can still be read.
 "use strict";
 
 (() => {
@@ -116,6 +117,22 @@
     timeline.querySelector(".filters").classList.add("usable");
   };
 
+  /** Moves the reference to the end of the search results, and shortens "Title » Title". */
+  const tidyResults = () => {
+    const list = document.getElementById("mdbook-searchresults");
+    if (!list) return;
+    const reference = new URL(`${path_to_root}reference/`, location.href).href;
+    const observer = new MutationObserver(() => {
+      for (const link of list.querySelectorAll("li > a")) {
+        link.textContent = link.textContent.replace(/^(.+) » \1$/, "$1");
+        if (link.href.startsWith(reference)) list.append(link.parentElement);
+      }
+      // These changes are no new results.
+      observer.takeRecords();
+    });
+    observer.observe(list, { childList: true });
+  };
+
   const korean = {
     "Toggle Table of Contents": "목차 열기/닫기", "Change theme": "테마 바꾸기", "Toggle Searchbar": "검색", "Search (`/`)": "검색 (`/`)",
     "Print this book": "이 책 인쇄", "Previous chapter": "이전 장", "Next chapter": "다음 장", "Copy to clipboard": "복사",
@@ -163,6 +180,7 @@
   switchLanguage();
   translate();
   redrawOnTheme();
+  tidyResults();
   document.querySelectorAll(".timeline").forEach(filterTimeline);
   draw();
 })();
