@@ -65,17 +65,17 @@ tasks:
     title: {en: "Delete the Deployment, its pods first", ko: "Deployment를 Pod부터 지우기"}
     hints:
       - afterFailed: pods-first
-        en: "Use kubectl delete with --cascade=foreground, then labkit clock +70s: the pods take a minute to stop. If the Deployment is gone already, create it again: kubectl create deployment web -n shop --image=shop:1"
-        ko: "kubectl delete에 --cascade=foreground를 쓰고 labkit clock +70s를 실행하세요. Pod가 멈추는 데 1분이 걸립니다. Deployment가 이미 사라졌다면 다시 만드세요: kubectl create deployment web -n shop --image=shop:1"
+        en: "Use kubectl delete with --cascade=foreground, then labkit clock +70s: the pods take a minute to stop. If the Deployment is gone already, create it again: `kubectl create deployment web -n shop --image=shop:1`. If the namespace is being deleted, too, nothing can be created in it: labkit reset begins anew."
+        ko: "kubectl delete에 --cascade=foreground를 쓰고 labkit clock +70s를 실행하세요. Pod가 멈추는 데 1분이 걸립니다. Deployment가 이미 사라졌다면 다시 만드세요: `kubectl create deployment web -n shop --image=shop:1`. 네임스페이스까지 지우는 중이라면 그 안에 아무것도 만들 수 없습니다. labkit reset으로 새로 시작하세요."
       - afterFailed: pods-first
-        en: "If the namespace is being deleted, too, nothing can be created in it: labkit reset begins anew."
-        ko: "네임스페이스까지 지우는 중이라면 그 안에 아무것도 만들 수 없습니다. labkit reset으로 새로 시작하세요."
+        en: "`kubectl delete deployment web -n shop --cascade=foreground --wait=false`, then `labkit clock +70s`"
+        ko: "`kubectl delete deployment web -n shop --cascade=foreground --wait=false` 다음에 `labkit clock +70s`를 실행하세요."
       - afterFailed: waits-for
         en: "While the pods stop, the Deployment has a list metadata.finalizers with one entry."
         ko: "Pod가 멈추는 동안 Deployment의 metadata.finalizers 목록에 항목이 하나 있습니다."
       - afterFailed: waits-for
-        en: "Missed it? Create the Deployment again and repeat: kubectl create deployment web -n shop --image=shop:1. The name begins with foreground."
-        ko: "놓쳤다면 Deployment를 다시 만들어 되풀이하세요: kubectl create deployment web -n shop --image=shop:1. 이름은 foreground로 시작합니다."
+        en: "Missed it? Create the Deployment again and repeat: `kubectl create deployment web -n shop --image=shop:1`. The name begins with foreground."
+        ko: "놓쳤다면 Deployment를 다시 만들어 되풀이하세요: `kubectl create deployment web -n shop --image=shop:1`. 이름은 foreground로 시작합니다."
     checks:
       - id: pods-first
         title: {en: The pods went before the Deployment, ko: Pod가 Deployment보다 먼저 사라졌다}
@@ -93,11 +93,11 @@ tasks:
     title: {en: Delete the namespace, ko: 네임스페이스 지우기}
     hints:
       - afterFailed: deleted
-        en: "kubectl delete namespace shop --wait=false, then labkit clock +1m"
-        ko: "kubectl delete namespace shop --wait=false 다음에 labkit clock +1m을 실행하세요."
+        en: "kubectl delete namespace shop --wait=false, then labkit clock +1m. Did you delete it before, and create a new shop while this task was still open? Then delete the new one, too, and go on with task 3."
+        ko: "kubectl delete namespace shop --wait=false 다음에 labkit clock +1m을 실행하세요. 이미 지웠는데 이 과제가 끝나기 전에 shop을 새로 만들었나요? 그렇다면 새 네임스페이스도 지우고 과제 3부터 이어서 하세요."
       - afterFailed: blocker
-        en: "kubectl get all shows built-in kinds only. kubectl describe namespace shop names the kind that is left. The answer is the name of the object of this kind."
-        ko: "kubectl get all은 내장된 종류만 보여 줍니다. 남은 오브젝트의 종류는 kubectl describe namespace shop에 나옵니다. 답은 그 종류인 오브젝트의 이름입니다."
+        en: "kubectl describe namespace shop names the kind that is left. The answer is not this kind, but the name of its one object. If you have removed the object already, look at the output of the first two commands of the page."
+        ko: "남은 오브젝트의 종류는 kubectl describe namespace shop에 나옵니다. 답은 종류가 아니라 그 종류인 오브젝트의 이름입니다. 오브젝트를 이미 없앴다면 본문 맨 앞에 있는 두 명령의 출력을 다시 보세요."
       - afterFailed: blocker
         en: "kubectl get databases -n shop"
         ko: "kubectl get databases -n shop"
@@ -119,8 +119,8 @@ tasks:
     title: {en: Follow the advice from the Internet, ko: 인터넷에서 찾은 방법 따라 하기}
     hints:
       - afterFailed: ghost
-        en: "Remove the finalizer of the namespace as the page shows, while the Database still has its own. If the Database is gone, you know the right way already: labkit next leaves this task, labkit reset begins anew."
-        ko: "Database의 파이널라이저는 그대로 두고, 본문에 나온 대로 네임스페이스의 파이널라이저를 지우세요. Database가 이미 사라졌다면 올바른 방법을 아는 것입니다. labkit next로 이 과제를 건너뛰거나 labkit reset으로 새로 시작하세요."
+        en: "Remove the finalizer of the namespace as the page shows, while the Database still has its own. Is the Database gone already (orders = null)? The end of this task on the page shows how to create it again. Or leave this task without its points: labkit next"
+        ko: "Database의 파이널라이저는 그대로 두고, 본문에 나온 대로 네임스페이스의 파이널라이저를 지우세요. Database가 이미 사라졌나요(orders = null)? 다시 만드는 방법은 본문에서 이 과제의 끝에 있습니다. 점수 없이 이 과제를 건너뛰려면: labkit next"
     checks:
       - id: ghost
         title: {en: "The namespace is gone, and the Database is not", ko: "네임스페이스는 사라졌는데 Database는 남아 있다"}
