@@ -24,8 +24,8 @@ tasks:
         en: 'Is etcd3 cut off? labkit fault shows it. If not, type this, with the quotes: labkit fault partition "etcd3 | etcd1, etcd2". Then write green to the other two.'
         ko: 'etcd3이 고립되어 있나요? labkit fault로 볼 수 있습니다. 아니라면 따옴표까지 그대로 입력하세요: labkit fault partition "etcd3 | etcd1, etcd2". 그런 다음 나머지 둘에 green을 씁니다.'
       - afterFailed: green
-        en: "Write green to etcd1 and etcd2, with the second of the two put commands on the page."
-        ko: "본문에 있는 두 put 명령 가운데 두 번째 것으로 etcd1과 etcd2에 green을 쓰세요."
+        en: "Write green to etcd1 and etcd2, with the second of the two put commands on the page. Is color blue? Then you began the next task while this one was still open. Write green again, and repeat the next task when this one is done."
+        ko: "본문에 있는 두 put 명령 가운데 두 번째 것으로 etcd1과 etcd2에 green을 쓰세요. color가 blue인가요? 이 과제가 끝나기 전에 다음 과제를 시작한 것입니다. green을 다시 쓰고, 이 과제가 끝난 뒤에 다음 과제를 한 번 더 하세요."
       - afterFailed: together
         en: "Heal the partition: labkit fault heal"
         ko: "네트워크 분할을 복구하세요: labkit fault heal"

@@ -29,14 +29,14 @@ tasks:
     title: {en: Bring the prices back, ko: 가격표 되살리기}
     hints:
       - afterFailed: restored
-        en: "Each change of the key has a revision. etcdctl get --rev=N shows the key as it was at revision N."
-        ko: "키가 바뀔 때마다 리비전이 붙습니다. etcdctl get --rev=N은 리비전 N일 때의 키를 보여 줍니다."
+        en: "Each change of the key has a revision. etcdctl get --rev=N shows the key as it was at revision N. If etcd says that the revision has been compacted, more than forty minutes have passed in the lab. Begin anew: labkit reset"
+        ko: "키가 바뀔 때마다 리비전이 붙습니다. etcdctl get --rev=N은 리비전 N일 때의 키를 보여 줍니다. 리비전이 컴팩션되었다고 나오면 실습에서 40분이 넘게 지난 것입니다. 새로 시작하세요: labkit reset"
       - afterFailed: restored
         en: "The last version has the mistake in it: coffee for 45. You want the one before: kubectl delete configmap prices, and create it again from that revision."
         ko: "마지막 버전에는 커피가 45원이라는 실수가 들어 있습니다. 그 앞 버전이 필요합니다. kubectl delete configmap prices로 지우고 그 리비전으로 다시 만드세요."
       - afterFailed: restored
-        en: "If etcd says that the revision has been compacted, more than forty minutes have passed in the lab. Begin anew: labkit reset"
-        ko: "리비전이 컴팩션되었다고 나오면 실습에서 40분이 넘게 지난 것입니다. 새로 시작하세요: labkit reset"
+        en: "etcdctl get --rev=12 --print-value-only /registry/configmaps/default/prices | kubectl create -f -"
+        ko: "etcdctl get --rev=12 --print-value-only /registry/configmaps/default/prices | kubectl create -f -"
     checks:
       - id: restored
         title: {en: The ConfigMap prices has the right prices again, ko: ConfigMap prices에 올바른 가격이 다시 들어 있다}
