@@ -49,14 +49,14 @@ tasks:
         en: "Scale the Deployment to six replicas: `kubectl scale deployment web --replicas=6`"
         ko: "Deployment의 레플리카를 여섯 개로 늘리세요: `kubectl scale deployment web --replicas=6`"
       - afterFailed: removed
-        en: "Apply the file without the line: `kubectl apply -f shared.yaml`. This removes the field only if the file that was applied before had the line."
-        ko: "그 줄이 없는 파일을 적용하세요: `kubectl apply -f shared.yaml`. 바로 전에 적용한 파일에 그 줄이 있었을 때만 필드가 지워집니다."
+        en: "`kubectl apply -f shared.yaml` removes the field only if the file that was applied before had the line. If you have applied shared.yaml already and six pods stayed, begin again: `kubectl apply -f web.yaml`, `kubectl scale deployment web --replicas=6`, `kubectl apply -f shared.yaml`"
+        ko: "`kubectl apply -f shared.yaml`은 바로 전에 적용한 파일에 그 줄이 있었을 때만 필드를 지웁니다. shared.yaml을 이미 적용했는데 Pod 여섯 개가 그대로라면 처음부터 다시 하세요: `kubectl apply -f web.yaml`, `kubectl scale deployment web --replicas=6`, `kubectl apply -f shared.yaml`"
       - afterFailed: removed
-        en: "From the beginning: `kubectl apply -f web.yaml`, `kubectl scale deployment web --replicas=6`, `kubectl apply -f shared.yaml`"
-        ko: "처음부터 다시 하려면: `kubectl apply -f web.yaml`, `kubectl scale deployment web --replicas=6`, `kubectl apply -f shared.yaml`"
+        en: "`kubectl apply view-last-applied deployment web` shows the copy. Before you apply shared.yaml, the copy has to have the line, and the Deployment six replicas."
+        ko: "사본은 `kubectl apply view-last-applied deployment web`으로 볼 수 있습니다. shared.yaml을 적용하기 전에 사본에는 그 줄이 있어야 하고, Deployment의 레플리카는 여섯 개여야 합니다."
       - afterFailed: left
-        en: "Count the pods right after `kubectl apply -f shared.yaml`, and answer in digits. Did all six stay? Then you had applied this file before, and the copy no longer had the line: apply web.yaml, scale to six, and apply shared.yaml again."
-        ko: "`kubectl apply -f shared.yaml` 직후에 Pod를 세어 숫자로 답하세요. 여섯 개가 그대로 남았다면 전에 이미 이 파일을 적용해서 사본에 지울 줄이 없었던 것입니다. web.yaml을 적용하고 레플리카를 여섯 개로 늘린 다음 shared.yaml을 다시 적용하세요."
+        en: "The question is about the apply that removed the field. If your answer is from an earlier try, in which all six pods stayed, count them again and answer again, in digits: `kubectl get pods`. If you have scaled up since, `kubectl get events --field-selector reason=ScalingReplicaSet` shows how many were left."
+        ko: "필드를 지운 apply 뒤의 Pod 수를 묻는 것입니다. 여섯 개가 그대로 남았던 앞선 시도에서 답했다면 `kubectl get pods`로 다시 세어 숫자로 새로 답하세요. 그 뒤에 레플리카를 늘렸다면 몇 개가 남았었는지는 `kubectl get events --field-selector reason=ScalingReplicaSet`에 나옵니다."
     checks:
       - id: scaled
         title: {en: The Deployment had six replicas, ko: Deployment의 레플리카가 여섯 개였다}
@@ -84,8 +84,8 @@ tasks:
     title: {en: Do it again without losing a pod, ko: Pod를 잃지 않고 다시 하기}
     hints:
       - afterFailed: copy
-        en: "Begin with the old file and six replicas: `kubectl apply -f web.yaml`, then `kubectl scale deployment web --replicas=6`"
-        ko: "예전 파일과 레플리카 여섯 개로 시작하세요: `kubectl apply -f web.yaml` 다음에 `kubectl scale deployment web --replicas=6`"
+        en: "Begin with the old file and six replicas: `kubectl apply -f web.yaml`, then `kubectl scale deployment web --replicas=6`. Then replace the copy before you apply the new file."
+        ko: "예전 파일과 레플리카 여섯 개로 시작하세요: `kubectl apply -f web.yaml` 다음에 `kubectl scale deployment web --replicas=6`. 그런 다음 새 파일을 적용하기 전에 사본부터 바꾸세요."
       - afterFailed: copy
         en: "With six replicas, the line has to leave the copy before you apply the new file: `kubectl apply set-last-applied -f shared.yaml`"
         ko: "레플리카가 여섯 개일 때, 새 파일을 적용하기 전에 사본에서 먼저 그 줄을 빼야 합니다: `kubectl apply set-last-applied -f shared.yaml`"

@@ -44,20 +44,20 @@ tasks:
     title: {en: Sell each seat once, ko: 좌석마다 한 번만 팔기}
     hints:
       - afterFailed: refused
-        en: "Make both copies before you send either of them back. Was Ben refused before you had sold A1 twice? Then send his copy again: `kubectl replace -f ben.yaml`"
-        ko: "사본 두 개를 모두 만든 뒤에 하나씩 되돌려 보내야 합니다. A1을 두 번 팔기 전에 Ben이 거부당했다면 Ben의 사본을 다시 보내세요: `kubectl replace -f ben.yaml`"
+        en: "Make both copies before you send either of them back. If A2 is sold already, free it: `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. Then make both copies anew, and send Ann's and then Ben's."
+        ko: "사본 두 개를 모두 만든 뒤에 하나씩 되돌려 보내야 합니다. A2가 이미 팔렸다면 다시 비우세요: `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. 그런 다음 사본 두 개를 새로 만들고 Ann의 것, Ben의 것 순서로 보내세요."
       - afterFailed: refused
-        en: "If A2 is sold already, free it: `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. Then make both copies anew, and run `kubectl replace -f ann.yaml` and `kubectl replace -f ben.yaml`."
-        ko: "A2가 이미 팔렸다면 다시 비우세요: `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. 그런 다음 사본 두 개를 새로 만들고 `kubectl replace -f ann.yaml`과 `kubectl replace -f ben.yaml`을 실행하세요."
+        en: "Was Ben refused before you had sold A1 twice? Then it is enough to send his copy again: `kubectl replace -f ben.yaml`"
+        ko: "A1을 두 번 팔기 전에 Ben이 거부당했다면 Ben의 사본만 다시 보내면 됩니다: `kubectl replace -f ben.yaml`"
       - afterFailed: event
         en: "The watch prints the type first. If it prints ADDED, it began without a version, and shows what is there now. It has to begin at the resourceVersion in ben.yaml."
         ko: "watch는 type을 먼저 출력합니다. ADDED가 나왔다면 버전 없이 시작해서 지금 있는 것을 보여 준 것입니다. ben.yaml에 있는 resourceVersion부터 watch해야 합니다."
       - afterFailed: seated
-        en: "Whoever was refused reads the map again and takes the seat that is still free, A3."
-        ko: "거부당한 사람은 좌석표를 다시 읽고, 아직 비어 있는 A3에 이름을 써야 합니다."
+        en: "If A3 is still free, whoever was refused reads the map again and takes it. Do both seats belong to the same person? Then A3 is for the other one. If that is Ann: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
+        ko: "A3이 아직 비어 있다면, 거부당한 사람이 좌석표를 다시 읽고 A3에 이름을 써야 합니다. 두 좌석이 모두 한 사람의 것인가요? 그렇다면 A3은 다른 사람의 자리입니다. 그 사람이 Ann이라면: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
       - afterFailed: seated
-        en: "Do both seats belong to the same person? Then A3 is for the other one. If that is Ann: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
-        ko: "두 좌석이 모두 한 사람의 것인가요? 그렇다면 A3은 다른 사람의 자리입니다. 그 사람이 Ann이라면: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
+        en: "`kubectl get configmap seats -o yaml` shows who has which seat. If A2 is still free, sell it first: make both copies, and send them back."
+        ko: "좌석의 주인은 `kubectl get configmap seats -o yaml`로 볼 수 있습니다. A2가 아직 비어 있다면 A2부터 파세요. 사본 두 개를 만들어 되돌려 보내면 됩니다."
     checks:
       - id: refused
         title: {en: A write with an old version was refused, ko: 오래된 버전으로 보낸 쓰기가 거부되었다}

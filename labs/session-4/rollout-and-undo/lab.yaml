@@ -75,14 +75,14 @@ tasks:
     title: {en: "Understand it, and undo it", ko: 이해하고 되돌리기}
     hints:
       - afterFailed: serving
-        en: "kubectl get pods: count the pods that are 1/1 and Running before you undo the update. Answer with a number."
-        ko: "업데이트를 되돌리기 전에 kubectl get pods에서 1/1, Running인 Pod를 세어 보세요. 답은 숫자로 쓰세요."
+        en: "The question is about the time before the undo: how many pods were 1/1 and Running in kubectl get pods? Undone already? Then work it out: of four pods, a quarter may be unavailable during an update. Answer with a number."
+        ko: "되돌리기 전의 상태를 묻는 것입니다. kubectl get pods에서 1/1, Running인 Pod는 몇 개였나요? 이미 되돌렸다면 계산해 보세요. 업데이트하는 동안에는 Pod 네 개 중 4분의 1까지 Available이 아니어도 됩니다. 답은 숫자로 쓰세요."
       - afterFailed: serving
-        en: "Undone already? Of four pods, a quarter may be unavailable during an update."
-        ko: "이미 되돌렸나요? 업데이트하는 동안에는 Pod 네 개 중 4분의 1까지 Available이 아니어도 됩니다."
+        en: "The Deployment stopped one of its four old pods, and none of the new ones became ready."
+        ko: "Deployment는 예전 Pod 네 개 중 하나를 멈췄고, 새 Pod는 하나도 준비되지 않았습니다."
       - afterFailed: back
-        en: "Nobody undoes the update for you. Did you undo it twice? Then web is at nginx:1.72 again. Either way, type this once: kubectl rollout undo deployment web"
-        ko: "아무도 대신 되돌려 주지 않습니다. 두 번 되돌렸다면 다시 nginx:1.72가 된 것입니다. 어느 쪽이든 이 명령을 한 번 실행하세요: kubectl rollout undo deployment web"
+        en: "Nobody undoes the update for you. Did you undo it twice? Then web is at nginx:1.72 again. Either way, type this once: `kubectl rollout undo deployment web`. After other updates, or if you deleted the Deployment, see labkit hint."
+        ko: "아무도 대신 되돌려 주지 않습니다. 두 번 되돌렸다면 다시 nginx:1.72가 된 것입니다. 어느 쪽이든 이 명령을 한 번 실행하세요: `kubectl rollout undo deployment web`. 중간에 다른 업데이트도 했거나 Deployment를 지웠다면 labkit hint를 보세요."
       - afterFailed: back
         en: "If there were other updates in between, find the revision with nginx:1.26: kubectl rollout history deployment web --revision=N. Then kubectl rollout undo deployment web --to-revision=N"
         ko: "중간에 다른 업데이트도 했다면 nginx:1.26인 리비전을 찾으세요: kubectl rollout history deployment web --revision=N. 그런 다음 kubectl rollout undo deployment web --to-revision=N을 실행합니다."
