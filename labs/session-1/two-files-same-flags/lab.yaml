@@ -87,11 +87,11 @@ tasks:
         en: "This task is about clusters on whose nodes nobody may log in. Send a pod there: `kubectl debug node/master`"
         ko: "노드에 로그인할 수 없는 클러스터라고 생각하세요. 노드로 Pod를 보내면 됩니다: `kubectl debug node/master`"
       - afterFailed: detailed
-        en: "Change --v=2 into --v=3 in the file that is in use. Then give the kubelet some time: labkit clock +20s"
-        ko: "실제로 쓰이는 파일에서 --v=2를 --v=3으로 바꾸세요. 그런 다음 kubelet을 기다립니다: labkit clock +20s"
+        en: "Change --v=2 into --v=3 in the file that is in use. Then give the kubelet some time: `labkit clock +20s`. If `kubectl` does not answer any more, `labkit reset` begins anew."
+        ko: "실제로 쓰이는 파일에서 --v=2를 --v=3으로 바꾸세요. 그런 다음 kubelet을 기다립니다: `labkit clock +20s`. `kubectl`이 더는 응답하지 않으면 `labkit reset`으로 새로 시작하세요."
       - afterFailed: detailed
-        en: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/--v=2/--v=3/ /host/etc/kubernetes/manifests/kube-apiserver.yaml. If `kubectl` does not answer any more, `labkit reset` begins anew."
-        ko: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/--v=2/--v=3/ /host/etc/kubernetes/manifests/kube-apiserver.yaml을 실행하세요. `kubectl`이 더는 응답하지 않는다면 `labkit reset`으로 처음부터 다시 시작하세요."
+        en: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/--v=2/--v=3/ /host/etc/kubernetes/manifests/kube-apiserver.yaml"
+        ko: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/--v=2/--v=3/ /host/etc/kubernetes/manifests/kube-apiserver.yaml"
       - afterFailed: who
         en: "kubectl logs -n kube-system kube-apiserver-master | grep resp=401 shows the refused requests. Each line names the program as userAgent."
         ko: "kubectl logs -n kube-system kube-apiserver-master | grep resp=401을 실행하면 거부된 요청이 나옵니다. 프로그램 이름은 userAgent에 있습니다."

@@ -31,8 +31,8 @@ tasks:
         en: "While two of three members are down, nobody has a majority, and no number is accepted. What is past stays: labkit reset begins anew. Kill the leader alone."
         ko: "멤버 셋 중 둘이 죽어 있는 동안에는 과반이 없어 번호가 하나도 확인되지 않습니다. 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하고 리더 하나만 죽이세요."
       - afterFailed: outage-measured
-        en: "A number keeps the revision at which it was written, not the time. Put a clock before each line of the watch, as the page shows, and look for the largest step."
-        ko: "번호에는 기록된 리비전만 남고 시각은 남지 않습니다. 본문에 나온 대로 watch의 각 줄 앞에 시각을 붙이고, 간격이 가장 큰 곳을 찾아보세요."
+        en: "A number keeps the revision at which it was written, not the time. Put a clock before each line of the watch, as the page shows, and look for the largest step. If the watch did not run during the pause, labkit reset begins anew."
+        ko: "번호에는 기록된 리비전만 남고 시각은 남지 않습니다. 본문에 나온 대로 watch의 각 줄 앞에 시각을 붙이고, 간격이 가장 큰 곳을 찾아보세요. 쓰기가 멈춘 동안 watch를 실행하고 있지 않았다면 labkit reset으로 새로 시작하세요."
       - afterFailed: new-leader
         en: "etcdctl endpoint status --cluster -w table: one row says IS LEADER true. etcdctl member list -w table has the name that goes with its ID."
         ko: "etcdctl endpoint status --cluster -w table의 IS LEADER 열을 보세요. 그 ID의 이름은 etcdctl member list -w table에 있습니다."

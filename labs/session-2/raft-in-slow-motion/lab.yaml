@@ -22,14 +22,14 @@ tasks:
     title: {en: "Write a value, and lose the leader", ko: "값을 쓰고, 리더를 잃기"}
     hints:
       - afterFailed: confirmed
-        en: "Four things have to happen, in this order: etcdctl gets its OK, etcd1 dies, etcd3 starts, and the messages are released. labkit raft shows how far you are."
-        ko: "네 가지 일이 이 순서로 일어나야 합니다. etcdctl이 OK를 받고, etcd1이 죽고, etcd3이 시작되고, 붙잡아 둔 메시지가 풀려야 합니다. 어디까지 왔는지는 labkit raft로 볼 수 있습니다."
+        en: "Four things have to happen, in this order: etcdctl gets its OK, etcd1 dies, etcd3 starts, and the messages are released. labkit raft shows how far you are. If etcd1 died before the OK, only labkit reset helps."
+        ko: "네 가지 일이 이 순서로 일어나야 합니다. etcdctl이 OK를 받고, etcd1이 죽고, etcd3이 시작되고, 붙잡아 둔 메시지가 풀려야 합니다. 어디까지 왔는지는 labkit raft로 볼 수 있습니다. OK가 나오기 전에 etcd1이 죽었다면 labkit reset으로 새로 시작해야 합니다."
       - afterFailed: confirmed
         en: "If etcd1 died before etcdctl printed OK, begin anew with labkit reset. Deliver messages until cat answer shows OK, and only then kill the leader."
         ko: "etcdctl이 OK를 출력하기 전에 etcd1을 죽였다면 labkit reset으로 새로 시작하세요. cat answer에 OK가 나올 때까지 메시지를 전달한 다음에 리더를 죽입니다."
       - afterFailed: message
-        en: "The line above each table names the message that you delivered: sender, receiver, kind. PutResponse is not one of them: it goes to etcdctl, not to a member."
-        ko: "표 위의 줄에 전달한 메시지의 보낸 멤버, 받은 멤버, 종류가 나옵니다. PutResponse는 멤버가 아니라 etcdctl에게 가는 응답이므로 답이 아닙니다."
+        en: "The line above each table names the message that you delivered: sender, receiver, kind. PutResponse is not one of them: it goes to etcdctl, not to a member. If the first message was a Propose, you asked a follower: labkit reset begins anew."
+        ko: "표 위의 줄에 전달한 메시지의 보낸 멤버, 받은 멤버, 종류가 나옵니다. PutResponse는 멤버가 아니라 etcdctl에게 가는 응답이므로 답이 아닙니다. 첫 메시지가 Propose였다면 팔로워에게 요청한 것이니 labkit reset으로 새로 시작하세요."
       - afterFailed: message
         en: "Did a message of the kind Propose come first? Then etcdctl asked a follower, which answers one message later. labkit reset begins anew; take the address of etcd1, as the page shows."
         ko: "Propose라는 메시지가 먼저 나왔나요? 그렇다면 etcdctl이 팔로워에게 요청한 것이고, 팔로워는 메시지 하나만큼 늦게 응답합니다. labkit reset으로 새로 시작해서, 본문에 나온 대로 etcd1의 주소를 쓰세요."

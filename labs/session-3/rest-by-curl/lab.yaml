@@ -32,8 +32,8 @@ tasks:
         en: "Send the pod without containers together with your certificate."
         ko: "컨테이너가 없는 Pod를 인증서와 함께 보내세요."
       - afterFailed: taken
-        en: "Send a pod that has a container and is called web, while the first web is still there."
-        ko: "처음부터 있던 web을 지우지 않은 채로, 컨테이너가 있고 이름이 web인 Pod를 보내세요."
+        en: "Send a pod that has a container and is called web, while the first web is still there. If you have deleted it already, send this pod twice."
+        ko: "처음부터 있던 web을 지우지 않은 채로, 컨테이너가 있고 이름이 web인 Pod를 보내세요. 이미 지웠다면 그 Pod를 두 번 보내세요."
       - afterFailed: created
         en: "The new pod has to be called shop: kubectl run shop --image=nginx --dry-run=client -o json > pod.json, then send pod.json again."
         ko: "새 Pod의 이름은 shop이어야 합니다: kubectl run shop --image=nginx --dry-run=client -o json > pod.json 다음에 pod.json을 다시 보내세요."

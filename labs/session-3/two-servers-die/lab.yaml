@@ -44,8 +44,8 @@ tasks:
         en: "`labkit fault start apiServer/0`, then `labkit fault kill apiServer/2`. `kubectl create configmap salami` and `kubectl delete configmap margherita` do the rest. After 20 seconds, the dead server is off the list."
         ko: "`labkit fault start apiServer/0` 다음에 `labkit fault kill apiServer/2`를 실행하세요. 그리고 `kubectl create configmap salami`와 `kubectl delete configmap margherita`를 실행하면 됩니다. 죽은 서버는 20초쯤 뒤에 목록에서 빠집니다."
       - afterFailed: margherita
-        en: "The watch has to begin at the version of funghi. Without a version, it shows the orders of now, and a cancelled one is not among them."
-        ko: "funghi의 버전부터 watch해야 합니다. 버전을 주지 않으면 지금 있는 주문만 나오는데, 취소된 주문은 거기에 없습니다."
+        en: "The watch has to begin at the version of funghi. Without a version, it shows the orders of now, and a cancelled one is not among them. If the watch prints ERROR, order and cancel the margherita once more, and watch from the version of this new order."
+        ko: "funghi의 버전부터 watch해야 합니다. 버전을 주지 않으면 지금 있는 주문만 나오는데, 취소된 주문은 거기에 없습니다. watch에 ERROR가 나오면 margherita를 한 번 더 주문했다가 취소하고, 그 새 주문의 버전부터 watch하세요."
       - afterFailed: margherita
         en: "Each change has a type and a name. Which type stands before margherita?"
         ko: "변경마다 type과 name이 있습니다. margherita 앞에 있는 type은 무엇인가요?"

@@ -81,11 +81,11 @@ tasks:
     title: {en: Let guests in, ko: 손님 들여보내기}
     hints:
       - afterFailed: stamped
-        en: "Each guest is a pod: kubectl run ann --image=nginx"
-        ko: "손님 한 명이 Pod 하나입니다: kubectl run ann --image=nginx"
+        en: "Each guest is a pod: `kubectl run ann --image=nginx`. Is the message failed calling webhook? Then you have sent the doorman outside too early. labkit reset begins anew."
+        ko: "손님 한 명이 Pod 하나입니다: `kubectl run ann --image=nginx`. failed calling webhook이라고 나오나요? 문지기를 너무 일찍 내보냈기 때문입니다. labkit reset으로 새로 시작하세요."
       - afterFailed: stamped
-        en: "Is the message failed calling webhook? Then you have sent the doorman outside too early. labkit reset begins anew."
-        ko: "failed calling webhook이라고 나오나요? 문지기를 너무 일찍 내보냈기 때문입니다. labkit reset으로 새로 시작하세요."
+        en: "A guest gets the stamp only while the doorman runs: kubectl get pods -n club"
+        ko: "손님은 문지기가 실행 중일 때만 도장을 받습니다: kubectl get pods -n club"
     checks:
       - id: stamped
         title: {en: A guest is inside and has the stamp, ko: 도장을 받은 손님이 안에 있다}
@@ -96,11 +96,11 @@ tasks:
     title: {en: Find what blocks, ko: 막고 있는 설정 찾기}
     hints:
       - afterFailed: locked-out
-        en: "Delete the pod of the doorman, and give the cluster some time to replace it: kubectl delete pods --all -n club, then labkit clock +1m"
-        ko: "문지기의 Pod를 지우고, 클러스터가 대신할 Pod를 만들 시간을 주세요: kubectl delete pods --all -n club 다음에 labkit clock +1m"
+        en: "Delete the pod of the doorman, and give the cluster some time to replace it: kubectl delete pods --all -n club, then `labkit clock +1m`. Did he come back at once? Then the webhook does not ask about the namespace club any more. labkit reset begins anew."
+        ko: "문지기의 Pod를 지우고, 클러스터가 대신할 Pod를 만들 시간을 주세요: kubectl delete pods --all -n club 다음에 `labkit clock +1m`. 문지기가 바로 돌아왔나요? 그렇다면 웹훅이 더 이상 club 네임스페이스를 확인하지 않는 것입니다. labkit reset으로 새로 시작하세요."
       - afterFailed: locked-out
-        en: "Did he come back at once? Then the webhook does not ask about the namespace club any more. labkit reset begins anew."
-        ko: "문지기가 바로 돌아왔나요? 그렇다면 웹훅이 더 이상 club 네임스페이스를 확인하지 않는 것입니다. labkit reset으로 새로 시작하세요."
+        en: "The ReplicaSet reports each attempt that fails: kubectl get events -n club --field-selector reason=FailedCreate"
+        ko: "ReplicaSet은 실패한 시도를 이벤트로 남깁니다: kubectl get events -n club --field-selector reason=FailedCreate"
       - afterFailed: configuration
         en: "The message says: failed calling webhook \"hand.club.example\". Which configuration has this webhook?"
         ko: "메시지에 failed calling webhook \"hand.club.example\"이라고 나옵니다. 이 웹훅은 어느 설정에 들어 있나요?"
@@ -128,8 +128,8 @@ tasks:
         en: "After the patch of the page, kubectl rollout restart deployment doorman -n club brings him back. Then delete his pod once more: kubectl delete pods --all -n club"
         ko: "본문의 patch 명령을 실행한 다음 kubectl rollout restart deployment doorman -n club을 실행하면 문지기가 돌아옵니다. 그런 다음 Pod를 한 번 더 지우세요: kubectl delete pods --all -n club"
       - afterFailed: back
-        en: "Two things are necessary: the doorman has a pod, and a guest has come in after him. kubectl get pods -A --show-labels shows both. Only new pods get a stamp, and only if the configuration stamps exists: kubectl run dan --image=nginx"
-        ko: "두 가지가 필요합니다. 문지기의 Pod가 있어야 하고, 그 뒤에 들어온 손님이 있어야 합니다. kubectl get pods -A --show-labels에 둘 다 나옵니다. 도장은 설정 stamps가 있을 때 새로 만든 Pod만 받습니다: kubectl run dan --image=nginx"
+        en: "Two things are necessary: the doorman has a pod, and a guest has come in after him. kubectl get pods -A --show-labels shows both. Only new pods get a stamp, and only if the configuration stamps exists: `kubectl run dan --image=nginx`. If you have deleted stamps, put your copy back, or type labkit reset."
+        ko: "두 가지가 필요합니다. 문지기의 Pod가 있어야 하고, 그 뒤에 들어온 손님이 있어야 합니다. kubectl get pods -A --show-labels에 둘 다 나옵니다. 도장은 설정 stamps가 있을 때 새로 만든 Pod만 받습니다: `kubectl run dan --image=nginx`. stamps를 지웠다면 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요."
       - afterFailed: back
         en: "Without the configuration stamps, nobody gets a stamp, and the doorman comes back only because nobody is asked. Put your copy back, or type labkit reset. Then exclude the namespace club, and send him out again."
         ko: "설정 stamps가 없으면 아무도 도장을 받지 못하고, 문지기도 아무에게도 묻지 않아서 돌아올 뿐입니다. 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요. 그런 다음 club 네임스페이스를 제외하고 문지기를 다시 내보내세요."

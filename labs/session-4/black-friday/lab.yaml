@@ -56,8 +56,8 @@ tasks:
     title: {en: Jump the queue, ko: 차례를 기다리지 않기}
     hints:
       - afterFailed: served
-        en: "The pod of toys has to run before the controller comes to shop-39. Create it with kubectl run, as the page shows."
-        ko: "컨트롤러가 shop-39을 처리하기 전에 toys의 Pod가 실행되어야 합니다. 본문처럼 kubectl run으로 만드세요."
+        en: "The pod of toys has to run before the controller comes to shop-39. Create it with kubectl run, as the page shows. If shop-39 has a pod already, it is too late for that: labkit reset begins anew."
+        ko: "컨트롤러가 shop-39을 처리하기 전에 toys의 Pod가 실행되어야 합니다. 본문처럼 kubectl run으로 만드세요. shop-39에 이미 Pod가 있다면 늦은 것이니 labkit reset으로 새로 시작하세요."
       - afterFailed: served
         en: "Was the controller faster than you? What is past stays: labkit reset begins anew. You have more than four minutes after labkit clock +1m."
         ko: "컨트롤러가 더 빨랐나요? 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요. labkit clock +1m 다음에 4분 넘게 여유가 있습니다."

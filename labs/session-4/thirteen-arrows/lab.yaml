@@ -78,11 +78,11 @@ tasks:
     title: {en: Cut an arrow that is used, ko: 실제로 쓰이는 화살표 끊기}
     hints:
       - afterFailed: unseen
-        en: "The controller manager must not hear of the change. Cut its connection first, then scale: labkit fault partition \"apiServer | controllerManager\""
-        ko: "컨트롤러 매니저가 변경을 알면 안 됩니다. 먼저 연결을 끊고 나서 scale하세요: labkit fault partition \"apiServer | controllerManager\""
+        en: "The controller manager must not hear of the change. Cut its connection first, then scale: `labkit fault partition \"apiServer | controllerManager\"`. If the controller manager has seen the 3 already, scale to another number while the connection is cut, and then back to 3."
+        ko: "컨트롤러 매니저가 변경을 알면 안 됩니다. 먼저 연결을 끊고 나서 scale하세요: `labkit fault partition \"apiServer | controllerManager\"`. 컨트롤러 매니저가 이미 3을 보았다면, 연결이 끊긴 동안 다른 수로 바꾸었다가 다시 3으로 바꾸세요."
       - afterFailed: unseen
-        en: "If the controller manager has seen the 3 already, scale to another number while the connection is cut, and then back to 3."
-        ko: "컨트롤러 매니저가 이미 3을 보았다면, 연결이 끊긴 동안 다른 수로 바꾸었다가 다시 3으로 바꾸세요."
+        en: "While the connection is cut: `kubectl scale deployment web --replicas=2`, then the same with `--replicas=3`"
+        ko: "연결이 끊긴 동안 `kubectl scale deployment web --replicas=2`를 실행하고 `--replicas=3`으로 한 번 더 실행하세요."
     checks:
       - id: unseen
         title: {en: "The Deployment wants 3 replicas, and its controller does not know", ko: "Deployment는 레플리카 3개를 원하지만 컨트롤러는 모른다"}

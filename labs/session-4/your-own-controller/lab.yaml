@@ -69,8 +69,8 @@ tasks:
     title: {en: Run the controller, ko: 컨트롤러 실행하기}
     hints:
       - afterFailed: scaled
-        en: "The Website is called shop. Scale it, not its Deployment: kubectl scale website shop --replicas=4"
-        ko: "Website의 이름은 shop입니다. Deployment가 아니라 Website의 레플리카 수를 바꾸세요: kubectl scale website shop --replicas=4"
+        en: "The Website is called shop. If it does not exist, create it with the first command of the page. Scale it, not its Deployment: kubectl scale website shop --replicas=4"
+        ko: "Website의 이름은 shop입니다. 없다면 본문의 첫 번째 명령으로 만드세요. Deployment가 아니라 Website의 레플리카 수를 바꾸세요: kubectl scale website shop --replicas=4"
       - afterFailed: deleted
         en: "While the controller runs: kubectl delete deployment shop"
         ko: "컨트롤러가 실행되는 동안 입력하세요: kubectl delete deployment shop"
@@ -99,11 +99,11 @@ tasks:
     title: {en: Delete the Website, ko: Website 지우기}
     hints:
       - afterFailed: gone
-        en: "kubectl delete website shop"
-        ko: "kubectl delete website shop"
+        en: "`kubectl delete website shop`. Is the Deployment still there after some seconds? Then it has no owner. controller.sh sets metadata.ownerReferences."
+        ko: "`kubectl delete website shop`. 몇 초가 지나도 Deployment가 남아 있나요? 그렇다면 소유자가 없는 것입니다. controller.sh는 metadata.ownerReferences를 설정합니다."
       - afterFailed: gone
-        en: "Is the Deployment still there after some seconds? Then it has no owner. controller.sh sets metadata.ownerReferences."
-        ko: "몇 초가 지나도 Deployment가 남아 있나요? 그렇다면 소유자가 없는 것입니다. controller.sh는 metadata.ownerReferences를 설정합니다."
+        en: "The garbage collector leaves a Deployment without an owner alone. Delete it yourself: kubectl delete deployment shop"
+        ko: "소유자가 없는 Deployment는 가비지 컬렉터가 지우지 않습니다. 직접 지우세요: kubectl delete deployment shop"
       - afterFailed: who
         en: "Each request in the timeline ends with its sender in parentheses: labkit timeline --object deployment/shop | grep 'apiServer/0 *DELETE '"
         ko: "타임라인의 요청마다 끝의 괄호 안에 보낸 쪽이 나옵니다: labkit timeline --object deployment/shop | grep 'apiServer/0 *DELETE '"

@@ -34,11 +34,11 @@ tasks:
     title: {en: Assign one pod by hand, ko: Pod 하나를 손으로 배정하기}
     hints:
       - afterFailed: on-worker3
-        en: "kubectl get pods -o wide: is there a pod on worker3? A pod gets there by a Binding, and worker3 stays cordoned."
-        ko: "kubectl get pods -o wide를 보세요. worker3에 Pod가 있나요? Pod는 Binding으로 worker3에 배정하고, worker3은 cordon된 채로 둡니다."
+        en: "kubectl get pods -o wide: is there a pod on worker3? A pod gets there by a Binding, and worker3 stays cordoned. If worker3 is no longer cordoned, type kubectl cordon worker3. If all four jobs have other nodes by now, labkit reset begins anew."
+        ko: "kubectl get pods -o wide를 보세요. worker3에 Pod가 있나요? Pod는 Binding으로 worker3에 배정하고, worker3은 cordon된 채로 둡니다. worker3의 cordon을 풀었다면 kubectl cordon worker3을 실행하세요. job 네 개가 이미 모두 다른 노드에 있다면 labkit reset으로 새로 시작하세요."
       - afterFailed: on-worker3
-        en: "If worker3 is no longer cordoned, type kubectl cordon worker3. If all four jobs have other nodes by now, labkit reset begins anew."
-        ko: "worker3의 cordon을 풀었다면 kubectl cordon worker3을 실행하세요. job 네 개가 이미 모두 다른 노드에 있다면 labkit reset으로 새로 시작하세요."
+        en: "If job-1 has another node already, send the first Binding of the page with the name of a job that has none."
+        ko: "job-1이 이미 다른 노드에 배정되었다면, 본문의 첫 번째 Binding에 아직 노드가 없는 job의 이름을 넣어 보내세요."
       - afterFailed: twice
         en: "The answer is one word, in brackets after 'Error from server'."
         ko: "'Error from server' 뒤의 괄호 안에 있는 한 단어가 답입니다."

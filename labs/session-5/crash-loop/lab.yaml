@@ -21,8 +21,8 @@ tasks:
     title: {en: Send the newsletter and have a coffee, ko: 뉴스레터를 보내고 커피 마시기}
     hints:
       - afterFailed: restarted
-        en: "The pod has to be called newsletter and to have the default restart policy. Create it as the page shows, then type labkit clock +30m"
-        ko: "Pod의 이름은 newsletter이고 재시작 정책은 기본값이어야 합니다. 본문대로 만든 다음 labkit clock +30m을 실행하세요."
+        en: "The pod has to be called newsletter and to have the default restart policy. If it has another one, delete it first: `kubectl delete pod newsletter`. Create it as the page shows, then type labkit clock +30m"
+        ko: "Pod의 이름은 newsletter이고 재시작 정책은 기본값이어야 합니다. 다른 정책으로 만들었다면 먼저 지우세요: `kubectl delete pod newsletter`. 본문대로 만든 다음 labkit clock +30m을 실행하세요."
       - afterFailed: exit-code
         en: "kubectl get pod newsletter -o jsonpath='{.status.containerStatuses[0].lastState.terminated}' shows how the program ended the last time."
         ko: "kubectl get pod newsletter -o jsonpath='{.status.containerStatuses[0].lastState.terminated}'를 실행하면 프로그램이 지난번에 어떻게 끝났는지 나옵니다."

@@ -87,11 +87,11 @@ tasks:
     title: {en: Switch on the new server, ko: 새 서버 투입하기}
     hints:
       - afterFailed: search
-        en: "worker4 is new and empty, but closed to pods: kubectl uncordon worker4"
-        ko: "worker4는 비어 있는 새 서버이지만 Pod를 받지 않게 막혀 있습니다: kubectl uncordon worker4"
+        en: "worker4 is new and empty, but closed to pods: `kubectl uncordon worker4`. The lab is about the pod search as it was, with a request of 3 CPUs. If you deleted or changed it, labkit reset begins anew."
+        ko: "worker4는 비어 있는 새 서버이지만 Pod를 받지 않게 막혀 있습니다: `kubectl uncordon worker4`. 이 실습에서는 CPU 3개를 요청하는 원래의 Pod search가 실행되어야 합니다. 지우거나 바꾸었다면 labkit reset으로 새로 시작하세요."
       - afterFailed: search
-        en: "The lab is about the pod search as it was, with a request of 3 CPUs. If you deleted or changed it, labkit reset begins anew."
-        ko: "이 실습에서는 CPU 3개를 요청하는 원래의 Pod search가 실행되어야 합니다. 지우거나 바꾸었다면 labkit reset으로 새로 시작하세요."
+        en: "If worker4 is open and search still waits, the scheduler says why: labkit explain schedule search"
+        ko: "worker4를 열었는데도 search가 기다리고 있다면 스케줄러가 밝힌 이유를 보세요: labkit explain schedule search"
     checks:
       - id: search
         title: {en: "search runs, and has the 3 CPUs that it asked for", ko: search가 요청한 CPU 3개를 받아 실행된다}
@@ -104,14 +104,14 @@ tasks:
     title: {en: Open worker3 again, ko: worker3 다시 열기}
     hints:
       - afterFailed: backup
-        en: "Which worker has the disk that backup asks for, and what keeps pods away from it? kubectl describe node worker3 | grep Taints"
-        ko: "backup이 요구하는 디스크는 어느 워커에 있나요? 무엇이 그 워커에서 Pod를 막고 있나요? kubectl describe node worker3 | grep Taints"
+        en: "Which worker has the disk that backup asks for, and what keeps pods away from it? `kubectl describe node worker3 | grep Taints`. Does backup run elsewhere, or not exist any more? A pod never moves. labkit reset begins anew."
+        ko: "backup이 요구하는 디스크는 어느 워커에 있나요? 무엇이 그 워커에서 Pod를 막고 있나요? `kubectl describe node worker3 | grep Taints`. backup이 다른 워커에서 실행되고 있거나 이미 없나요? Pod는 옮겨 가지 않습니다. labkit reset으로 새로 시작하세요."
       - afterFailed: backup
         en: "A dash at the end removes a taint: kubectl taint node worker3 maintenance-"
         ko: "끝에 -를 붙이면 테인트가 제거됩니다: kubectl taint node worker3 maintenance-"
       - afterFailed: backup
-        en: "Does backup run elsewhere, or not exist any more? A pod never moves. labkit reset begins anew."
-        ko: "backup이 다른 워커에서 실행되고 있거나 이미 없나요? Pod는 옮겨 가지 않습니다. labkit reset으로 새로 시작하세요."
+        en: "If the taint is gone and backup still waits, the scheduler says why: labkit explain schedule backup"
+        ko: "테인트를 지웠는데도 backup이 기다리고 있다면 스케줄러가 밝힌 이유를 보세요: labkit explain schedule backup"
     checks:
       - id: backup
         title: {en: "backup runs on worker3, which has the disk that it asks for", ko: "backup이 자신에게 필요한 디스크가 있는 worker3에서 실행된다"}

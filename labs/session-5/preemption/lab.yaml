@@ -73,8 +73,8 @@ tasks:
     title: {en: Give every pod a priority, ko: 모든 Pod에 우선순위 주기}
     hints:
       - afterFailed: stopped
-        en: "If the pod of test is Pending, look at its priority. A pod gets it when it is created. By then, the class normal has to exist, and to be the global default."
-        ko: "test의 Pod가 Pending이라면 우선순위를 확인하세요. 우선순위는 Pod가 만들어질 때 정해지므로, 그 전에 클래스 normal이 기본값(global default)으로 있어야 합니다."
+        en: "If the pod of test is Pending, look at its priority. A pod gets it when it is created. By then, the class normal has to exist, and to be the global default. If the pod is older than the class, scale test to 0 and then to 1 again."
+        ko: "test의 Pod가 Pending이라면 우선순위를 확인하세요. 우선순위는 Pod가 만들어질 때 정해지므로, 그 전에 클래스 normal이 기본값(global default)으로 있어야 합니다. Pod가 클래스보다 먼저 만들어졌다면 test를 0으로 줄였다가 다시 1로 늘리세요."
       - afterFailed: stopped
         en: "If the class does not exist, `kubectl create priorityclass normal --value=1000 --global-default`. Then `kubectl scale deployment test --replicas=0`, and the same with `--replicas=1`"
         ko: "클래스가 아직 없으면 `kubectl create priorityclass normal --value=1000 --global-default`를 실행하세요. 그런 다음 `kubectl scale deployment test --replicas=0`을 실행하고 `--replicas=1`로 한 번 더 실행하세요."
@@ -125,8 +125,8 @@ tasks:
         en: "`kubectl scale deployment test --replicas=0`, then `labkit clock +10s`"
         ko: "`kubectl scale deployment test --replicas=0` 다음에 `labkit clock +10s`"
       - afterFailed: waits
-        en: "The pod of test needs a class with a value above 1000 and with --preemption-policy=Never. `kubectl get priorityclasses` shows both. Neither can be changed later: delete the class and create it again."
-        ko: "test의 Pod에는 값이 1000보다 크고 --preemption-policy=Never인 클래스가 필요합니다. `kubectl get priorityclasses`로 둘 다 확인할 수 있습니다. 나중에 바꿀 수는 없으니 클래스를 지우고 다시 만드세요."
+        en: "The pod of test needs a class with a value above 1000 and with --preemption-policy=Never. `kubectl get priorityclasses` shows both. Neither can be changed later: delete the class and create it again. If the pod runs instead of waiting, scale test to 0 until the others run."
+        ko: "test의 Pod에는 값이 1000보다 크고 --preemption-policy=Never인 클래스가 필요합니다. `kubectl get priorityclasses`로 둘 다 확인할 수 있습니다. 나중에 바꿀 수는 없으니 클래스를 지우고 다시 만드세요. Pod가 기다리지 않고 실행 중이라면 다른 Pod가 모두 실행될 때까지 test를 0으로 줄여 두세요."
       - afterFailed: waits
         en: "If the pod runs, it was there before payments. Scale test to 0, wait until payments runs, and scale test to 1 again."
         ko: "test의 Pod가 실행 중이라면 payments보다 먼저 들어간 것입니다. test를 0으로 줄이고, payments가 실행되면 다시 1로 늘리세요."

@@ -78,8 +78,8 @@ tasks:
         en: "First `labkit fault kill kubeProxy/worker1`, then `kubectl rollout restart deployment cart`, then `labkit clock +20s`. The pod shop1 has to exist on worker1."
         ko: "먼저 `labkit fault kill kubeProxy/worker1`, 다음에 `kubectl rollout restart deployment cart`, 그다음에 `labkit clock +20s`를 실행하세요. Pod shop1이 worker1에 있어야 합니다."
       - afterFailed: gone
-        en: "`labkit explain packet shop1 cart:80` prints the rules. The last rule says where the packet goes instead of the service's address."
-        ko: "`labkit explain packet shop1 cart:80`을 실행하면 규칙이 나옵니다. 마지막 규칙에 패킷이 Service의 주소 대신 어디로 가는지 적혀 있습니다."
+        en: "`labkit explain packet shop1 cart:80` prints the rules. The last rule says where the packet goes instead of the service's address. If you have started kube-proxy again, it has corrected the rules: kill it, and restart cart once more."
+        ko: "`labkit explain packet shop1 cart:80`을 실행하면 규칙이 나옵니다. 마지막 규칙에 패킷이 Service의 주소 대신 어디로 가는지 적혀 있습니다. kube-proxy를 이미 다시 시작했다면 규칙이 고쳐진 것입니다. kube-proxy를 죽이고 cart를 한 번 더 재시작하세요."
       - afterFailed: gone
         en: "It is the address after --to-destination. If a pod of cart has it (`kubectl get pods -o wide`), kube-proxy runs again on worker1: kill it, and restart cart once more."
         ko: "--to-destination 뒤의 주소입니다. `kubectl get pods -o wide`에서 cart의 Pod가 그 주소를 갖고 있다면 worker1의 kube-proxy가 다시 실행 중인 것입니다. kube-proxy를 죽이고 cart를 한 번 더 재시작하세요."

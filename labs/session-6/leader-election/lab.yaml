@@ -38,11 +38,11 @@ tasks:
         en: "Subtract the time at which the Deployment was created from the time at which the ReplicaSet was created."
         ko: "ReplicaSet이 만들어진 시각에서 Deployment가 만들어진 시각을 빼세요."
       - afterFailed: surplus
-        en: "The old leader gives up after ten seconds. Scale in the same line in which you let it go on: labkit fault heal && kubectl scale deployment web --replicas=4"
-        ko: "예전 리더는 10초가 지나면 물러납니다. 재개하는 명령과 같은 줄에서 scale하세요: labkit fault heal && kubectl scale deployment web --replicas=4"
+        en: "The old leader gives up after ten seconds. Scale in the same line in which you let it go on: `labkit fault heal && kubectl scale deployment web --replicas=4`. Too late? Freeze the leader of now, let 20 seconds pass with labkit clock, and scale to a higher number while you let it go on."
+        ko: "예전 리더는 10초가 지나면 물러납니다. 재개하는 명령과 같은 줄에서 scale하세요: `labkit fault heal && kubectl scale deployment web --replicas=4`. 늦었다면 지금의 리더를 일시 정지하고 labkit clock으로 20초를 보낸 다음, 재개하면서 더 큰 수로 scale하세요."
       - afterFailed: surplus
-        en: "Too late? Freeze the leader of now, let 20 seconds pass with labkit clock, and scale to a higher number while you let it go on."
-        ko: "늦었다면 지금의 리더를 일시 정지하고 labkit clock으로 20초를 보낸 다음, 재개하면서 더 큰 수로 scale하세요."
+        en: "For a second try: `labkit fault pause controllerManager/leader`, then `labkit clock +20s`, then `labkit fault heal && kubectl scale deployment web --replicas=7`"
+        ko: "다시 하려면 차례로 실행하세요: `labkit fault pause controllerManager/leader`, `labkit clock +20s`, `labkit fault heal && kubectl scale deployment web --replicas=7`"
       - afterFailed: settled
         en: "The leader of now deletes the surplus pods. Give it time: labkit clock +15s"
         ko: "지금의 리더가 남는 Pod를 지웁니다. 시간을 주세요: labkit clock +15s"
