@@ -3,7 +3,13 @@
 use labkit_sim::Rng;
 use p256::ecdsa::signature::{Signer, Verifier};
 use p256::ecdsa::{DerSignature, Signature, SigningKey};
-use p256::pkcs8::{DecodePrivateKey, EncodePrivateKey, EncodePublicKey, LineEnding};
+use p256::pkcs8::der::pem;
+use p256::pkcs8::{DecodePrivateKey, EncodePublicKey, LineEnding};
+
+/// The parts of the PKCS #8 format that are the same for all P-256 keys.
+const BEFORE_PRIVATE_KEY: &[u8] = b"\x30\x81\x87\x02\x01\x00\x30\x13\x06\x07\x2a\x86\x48\xce\x3d\x02\x01\
+    \x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07\x04\x6d\x30\x6b\x02\x01\x01\x04\x20";
+const BEFORE_PUBLIC_KEY: &[u8] = b"\xa1\x44\x03\x42\x00";
 
 /// A private key with deterministic signatures.
 #[derive(Clone)]
@@ -31,8 +37,7 @@ impl Key {
 
     /// Returns the key in PKCS #8 format, as PEM.
     pub fn pem(&self) -> String {
-        let pem = self.signing.to_pkcs8_pem(LineEnding::LF).expect("a P-256 key has a PKCS #8 form");
-        pem.to_string()
+        pem::encode_string("PRIVATE KEY", LineEnding::LF, &self.pkcs8_der()).expect("the label is valid")
     }
 
     /// Returns the public key as PEM.
@@ -58,8 +63,10 @@ impl Key {
             .is_ok_and(|signature| self.signing.verifying_key().verify(message, &signature).is_ok())
     }
 
+    /// Returns the key in PKCS #8 format. The encoder of `p256` would compute the public key again, which takes as
+    /// long as generating the key.
     pub(crate) fn pkcs8_der(&self) -> Vec<u8> {
-        self.signing.to_pkcs8_der().expect("a P-256 key has a PKCS #8 form").as_bytes().to_vec()
+        [BEFORE_PRIVATE_KEY, &self.signing.to_bytes(), BEFORE_PUBLIC_KEY, &self.public].concat()
     }
 }
 
@@ -84,5 +91,18 @@ impl rcgen::SigningKey for Key {
     fn sign(&self, message: &[u8]) -> Result<Vec<u8>, rcgen::Error> {
         let signature: DerSignature = self.signing.sign(message);
         Ok(signature.as_bytes().to_vec())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use p256::pkcs8::EncodePrivateKey;
+
+    use super::*;
+
+    #[test]
+    fn a_key_is_encoded_as_by_the_library() {
+        let key = Key::generate(&mut labkit_sim::Seed(1).stream("key"));
+        assert_eq!(key.pem(), *key.signing.to_pkcs8_pem(LineEnding::LF).unwrap());
     }
 }
