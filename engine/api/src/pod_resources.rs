@@ -31,7 +31,8 @@ impl Amounts for ResourceList {
 }
 
 /// Returns the maximum that a pod needs at any time: either the sum of its containers, or one init container while it
-/// runs. A sidecar, marked with `true`, also runs during later init containers and beside the containers.
+/// runs. An init container with the flag `true` is a sidecar: it also runs during later init containers and beside
+/// the containers.
 pub fn of_pod<A: Amounts>(
     containers: impl IntoIterator<Item = A>,
     init_containers: impl IntoIterator<Item = (A, bool)>,

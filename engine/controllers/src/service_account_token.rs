@@ -88,8 +88,8 @@ impl Tokens {
         }
     }
 
-    /// Returns the secret's account. The cache may not contain a new one yet. An account that replaced the original one
-    /// does not count.
+    /// Returns the secret's service account, from the cache or else from the API server. Returns `None` if the account
+    /// does not exist, or if the secret's annotation names a different uid.
     async fn account(
         &self,
         secret: &Secret,

@@ -38,7 +38,7 @@ const NESTING_MAX: usize = 64;
 #[derive(Clone)]
 pub struct Environment {
     env: Arc<cel::Env>,
-    /// The type that every expression must have, if there are object initializers.
+    /// The required result type of every expression. Set only in environments that support object initializers.
     result: Option<ResultType>,
 }
 

@@ -7,7 +7,7 @@
 //! - `cache`: nodes and their pods, including assumed pods, whose binding has not finished.
 //! - `objects`: the other objects that plugins read, such as services and namespaces.
 //! - `framework`: the plugin traits. `plugins`: the list of plugins, one file or folder each.
-//! - `algorithm`: one scheduling decision, pure: filter, score, normalize, weight, select. `filters`: its first part.
+//! - `algorithm`: one scheduling decision, without I/O: filter, score, normalize, weight, select. `filters`: its first part.
 //! - `preemption`: makes room for a pod that fits no node. `nominations`: the pods that wait for such a node.
 //! - `binding`: binds a pod to the chosen node, after its volumes.
 //! - `diagnosis`: messages for pods that fit no node. `failure`: what the scheduler writes about them.

@@ -62,7 +62,7 @@ struct Schema {
     ids: BTreeMap<String, TypeId>,
 }
 
-/// The type without any non-atomic fields.
+/// The type whose fields are all atomic.
 const PLAIN: TypeId = TypeId::BuiltIn(0);
 
 static SCHEMA: LazyLock<Schema> = LazyLock::new(|| Schema::parse(include_str!("schema.txt")));

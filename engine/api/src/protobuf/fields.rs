@@ -20,7 +20,7 @@ const REPORTED_FIELDS_MAX: usize = 100;
 pub struct TypeError {
     /// Message of `encoding/json`.
     pub json: String,
-    /// Message of the converter that upstream uses for the result of a strategic merge patch.
+    /// Upstream's message for this error if it occurs in the result of a strategic merge patch.
     pub converted: String,
 }
 

@@ -7,8 +7,9 @@ use super::template::is_updated;
 use crate::pods::is_ready;
 
 impl State<'_> {
-    /// Returns the next status. A node counts by its oldest pod. `is_observed` is false while the controller waits for
-    /// earlier writes and has not acted on the current generation.
+    /// Returns the next status. If a node has several pods, only the first is counted: the oldest, with bound pods
+    /// preferred. `is_observed` is false while the controller waits for earlier writes and has not acted on the current
+    /// generation.
     pub fn status(&self, is_observed: bool, collision_count: Option<i32>) -> DaemonSetStatus {
         let present = self.set.status.clone().unwrap_or_default();
         let mut next =

@@ -128,7 +128,7 @@ fn shrink_old(deployment: &Deployment, old: &[ReplicaSet], new: &ReplicaSet, all
 }
 
 /// Scales all old ReplicaSets to 0, the first step of Recreate.
-pub(super) fn recreate_down(sets: &ReplicaSets) -> Vec<Resize> {
+pub(super) fn scale_old_to_zero(sets: &ReplicaSets) -> Vec<Resize> {
     sets.old.iter().filter(|set| replicas_of(set) > 0).map(|set| resize(set, 0)).collect()
 }
 
@@ -213,7 +213,7 @@ mod tests {
         let deployment =
             deployment(2, json!({"spec": {"strategy": {"type": "Recreate", "rollingUpdate": null}}}));
         let mut sets = ReplicaSets { new: None, old: vec![sized(&deployment, "old", 2, 2)] };
-        assert_eq!(recreate_down(&sets), [resize(&sets.old[0], 0)]);
+        assert_eq!(scale_old_to_zero(&sets), [resize(&sets.old[0], 0)]);
         assert!(old_pods_running(&sets, &[]));
         sets.old[0] = sized(&deployment, "old", 0, 0);
         let owner = json!([{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "old", "uid": "old", "controller": true}]);

@@ -96,7 +96,7 @@ impl Deployments {
         sets: &mut ReplicaSets,
     ) -> Result<(), ReconcileError> {
         self.update_new(deployment, sets).await?;
-        let steps = rollout::recreate_down(sets);
+        let steps = rollout::scale_old_to_zero(sets);
         if !steps.is_empty() {
             return self.resize(deployment, sets, steps).await;
         }

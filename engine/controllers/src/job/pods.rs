@@ -83,7 +83,8 @@ impl Jobs {
         successful(&pods, join_all(deletions).await)
     }
 
-    /// Deletes the active pods of a job that ends. They count when their finalizer is removed. Returns the deleted pods.
+    /// Deletes the active pods of a job that is finishing, and returns the deleted pods. They are added to the job's
+    /// counters later, when their finalizer is removed.
     pub(super) async fn delete_active_pods(
         &self,
         job: &Job,
