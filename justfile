@@ -3,7 +3,7 @@
 default:
     @just --list --unsorted
 
-# Formatting, lints, workflows, fresh schemas. Writes nothing.
+# Formatting, lints, workflows, fresh schemas and generated files. Writes nothing.
 check:
     ./tests/check
     cargo run --quiet -p labkit-cli -- schema --check
@@ -13,6 +13,10 @@ fix:
     cargo fmt --all
     cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
     cargo run --quiet -p labkit-cli -- schema
+
+# Compiles the .proto files of etcd and Kubernetes. Commit what it writes.
+protos:
+    cargo run --quiet --manifest-path tests/protos/Cargo.toml --target-dir target/protos
 
 # The whole suite, as CI runs it; or the tests whose name contains FILTER.
 test *FILTER:
@@ -42,7 +46,7 @@ book:
 dist:
     ./tests/dist
 
-# Measures the store beside a real etcd, the API server, and the parts, and writes the book's page on performance.
+# Measures the store beside a real etcd, the API server, the course and the parts, and writes the book's page on performance.
 bench *NAMES:
     ./tests/bench {{NAMES}}
 

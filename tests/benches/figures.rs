@@ -6,10 +6,6 @@ use labkit_cluster::{Cluster, ClusterSpec, ServeOptions};
 use labkit_etcd::{Client, Etcd, EtcdConfig, PutRequest, RangeRequest};
 use labkit_sim::{Pace, run};
 
-/// The allocator of the `labkit` binary.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 /// Argument with which this program starts itself to measure the memory of one cluster.
 const RESIDENT: &str = "resident";
 

@@ -1,5 +1,5 @@
-//! Checks the dependencies between crates against the architecture page of the book. A crate depends on exactly the
-//! crates that are listed there.
+//! Checks the dependencies between crates against the architecture page of the book. A crate may depend only on
+//! the crates that are listed there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -203,7 +203,7 @@ async fn check_observations(
 }
 
 fn config_maps() -> Resource {
-    let mut all = labkit_cluster::resources().into_iter();
+    let mut all = labkit_cluster::resources().iter().cloned();
     all.find(|resource| resource.plural == "configmaps").expect("it is a kind")
 }
 

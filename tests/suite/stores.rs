@@ -73,7 +73,7 @@ async fn serve(world: &World) -> (Etcd, Vec<String>) {
     for member in etcd.members() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         urls.push(format!("http://{}", listener.local_addr().unwrap()));
-        grpc::serve(&etcd, &member.name, listener, None).await.unwrap();
+        grpc::serve(&etcd, &member.name, listener, None).unwrap();
     }
     (etcd, urls)
 }
@@ -104,7 +104,7 @@ fn on_every_store(check: impl AsyncFn(&StoreSetup)) {
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
 fn config_maps() -> Resource {
-    resources().into_iter().find(|resource| resource.plural == "configmaps").unwrap()
+    resources().iter().find(|resource| resource.plural == "configmaps").unwrap().clone()
 }
 
 fn config_map(name: &str, value: &str) -> Object {
@@ -261,7 +261,7 @@ fn concurrent_writers_lose_no_change() {
 fn events_expire_with_their_lease() {
     on_every_store(async |bench| {
         let events =
-            resources().into_iter().find(|r| r.plural == "events" && r.gvk.group.is_empty()).unwrap();
+            resources().iter().find(|r| r.plural == "events" && r.gvk.group.is_empty()).unwrap().clone();
         let event = json!({
             "apiVersion": events.gvk.api_version(), "kind": "Event",
             "metadata": {"name": "e", "namespace": "default"},

@@ -28,10 +28,6 @@ use https::{Endpoint, Https};
 #[path = "../../../tests/https.rs"]
 mod https;
 
-/// The allocator of the `labkit` binary.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 /// Argument that starts this program as the server.
 const SERVE: &str = "serve";
 
@@ -111,7 +107,7 @@ fn serve(file: &str) {
         let etcd = Etcd::boot(&world, EtcdConfig::default()).await;
         let component = world.component("apiServer/0");
         let config = ServerConfig {
-            etcd: etcd.client("apiServer/0").into(),
+            etcd: Arc::new(etcd.client("apiServer/0")),
             kubelets: Arc::new(NoNodes),
             backends: Arc::new(NoNodes),
             service_cluster_ip_range: "10.96.0.0/12".to_owned(),

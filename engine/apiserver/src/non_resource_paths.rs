@@ -1,5 +1,6 @@
 //! Non-resource paths: discovery, OpenAPI, version, health and metrics.
 
+use futures::future::BoxFuture;
 use http::StatusCode;
 use http::request::Parts;
 use labkit_api::{KUBERNETES_MINOR, KUBERNETES_VERSION, Status};
@@ -13,38 +14,40 @@ use crate::metrics::Metrics;
 use crate::query::Query;
 use crate::{discovery, health, openapi, openapi_v2, respond};
 
-pub(crate) async fn serve(
-    access: &AccessControl,
-    metrics: &Metrics,
-    served: &ServedKinds,
-    parts: &Parts,
-    path: &[String],
-    query: &Query,
-) -> Result<Response, Status> {
-    let segments: Vec<&str> = path.iter().map(String::as_str).collect();
-    match segments.as_slice() {
-        [] => Ok(respond::indented(&json!({"paths": all_paths(served)}))),
-        ["version"] => Ok(respond::indented(&version())),
-        [endpoint @ ("healthz" | "livez" | "readyz"), rest @ ..] => {
-            Ok(health::serve(&access.registry, endpoint, rest, query).await)
+pub(crate) fn serve<'a>(
+    access: &'a AccessControl,
+    metrics: &'a Metrics,
+    served: &'a ServedKinds,
+    parts: &'a Parts,
+    path: &'a [String],
+    query: &'a Query,
+) -> BoxFuture<'a, Result<Response, Status>> {
+    Box::pin(async move {
+        let segments: Vec<&str> = path.iter().map(String::as_str).collect();
+        match segments.as_slice() {
+            [] => Ok(respond::indented(&json!({"paths": all_paths(served)}))),
+            ["version"] => Ok(respond::indented(&version())),
+            [endpoint @ ("healthz" | "livez" | "readyz"), rest @ ..] => {
+                Ok(health::serve(&access.registry, endpoint, rest, query).await)
+            }
+            ["metrics"] => {
+                let text = metrics.text(&access.registry);
+                Ok(respond::full_response(
+                    StatusCode::OK,
+                    "text/plain; version=0.0.4; charset=utf-8",
+                    text.into(),
+                ))
+            }
+            [".well-known", "openid-configuration"] => {
+                Ok(respond::value(StatusCode::OK, &openid_configuration()))
+            }
+            ["openid", "v1", "jwks"] => Ok(respond::value(StatusCode::OK, &service_account::key_set(access))),
+            ["api" | "apis", ..] => Ok(discovery::serve(served, &parts.headers, &segments)),
+            ["openapi", "v2"] => Ok(openapi_v2::serve(served, &parts.headers)),
+            ["openapi", "v3", rest @ ..] => Ok(openapi::serve(served, &parts.headers, rest, query)),
+            _ => Ok(respond::page_not_found()),
         }
-        ["metrics"] => {
-            let text = metrics.text(&access.registry);
-            Ok(respond::full_response(
-                StatusCode::OK,
-                "text/plain; version=0.0.4; charset=utf-8",
-                text.into(),
-            ))
-        }
-        [".well-known", "openid-configuration"] => {
-            Ok(respond::value(StatusCode::OK, &openid_configuration()))
-        }
-        ["openid", "v1", "jwks"] => Ok(respond::value(StatusCode::OK, &service_account::key_set(access))),
-        ["api" | "apis", ..] => Ok(discovery::serve(served, &parts.headers, &segments)),
-        ["openapi", "v2"] => Ok(openapi_v2::serve(served, &parts.headers)),
-        ["openapi", "v3", rest @ ..] => Ok(openapi::serve(served, &parts.headers, rest, query)),
-        _ => Ok(respond::page_not_found()),
-    }
+    })
 }
 
 fn all_paths(served: &ServedKinds) -> Vec<String> {

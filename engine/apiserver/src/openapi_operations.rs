@@ -53,7 +53,7 @@ const PATCHES: &[&str] = &[
 pub(crate) const OPTIONS: &[(&str, &str, &str)] = &[
     ("allowWatchBookmarks", "boolean", "Whether a watch may send events that carry only a resourceVersion."),
     ("continue", "string", "Where the part of the list begins, as the metadata of the part before says."),
-    ("dryRun", "string", "All: the request is judged, and nothing is stored."),
+    ("dryRun", "string", "All: the request is validated, and nothing is stored."),
     ("fieldManager", "string", "The name under which the changes are recorded."),
     ("fieldSelector", "string", "Restricts the list of returned objects by their fields."),
     ("fieldValidation", "string", "What unknown and repeated fields lead to: Ignore, Warn or Strict."),

@@ -2,7 +2,7 @@
 
 use std::convert::Infallible;
 use std::net::{IpAddr, Ipv4Addr};
-use std::sync::{Arc, Once};
+use std::sync::{Arc, LazyLock, Once};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -44,7 +44,7 @@ use crate::{bootstrap, cluster_ips, compaction, negotiate, non_resource_paths, r
 #[derive(Debug, Clone)]
 pub struct ServerConfig {
     /// The etcd client, which must belong to this server's component.
-    pub etcd: EtcdClient,
+    pub etcd: Arc<dyn EtcdClient>,
     pub kubelets: Arc<dyn Kubelets>,
     pub backends: Arc<dyn Backends>,
     /// `--service-cluster-ip-range`. kubeadm's default is `10.96.0.0/12`.
@@ -272,6 +272,8 @@ impl Server {
 }
 
 /// Returns the resources of all stored built-in kinds.
-pub fn resources() -> Vec<Resource> {
-    KINDS.iter().filter(|kind| kind.is_stored()).map(|kind| kind.resource()).collect()
+pub fn resources() -> &'static [Resource] {
+    static RESOURCES: LazyLock<Vec<Resource>> =
+        LazyLock::new(|| KINDS.iter().filter(|kind| kind.is_stored()).map(|kind| kind.resource()).collect());
+    &RESOURCES
 }

@@ -116,7 +116,7 @@ impl TestApiServer {
         // Most tests run no node lifecycle controller, so nothing would remove the taint of a new node.
         let plugins = PluginSettings::parse("", "TaintNodesByCondition", &[]).expect("the names are valid");
         let config = ServerConfig {
-            etcd: etcd.client("apiServer/0").into(),
+            etcd: Arc::new(etcd.client("apiServer/0")),
             kubelets: Arc::new(NoNodes),
             backends: Arc::new(NoNodes),
             service_cluster_ip_range: "10.96.0.0/12".to_owned(),

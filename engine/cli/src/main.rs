@@ -40,10 +40,6 @@ use std::process::ExitCode;
 
 use failure::Failure;
 
-/// mimalloc is faster than the system's allocator for the many small allocations of a control plane.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 fn main() -> ExitCode {
     let (arguments, screen) = match help::parse(std::env::args_os().collect()) {
         Ok(parsed) => parsed,

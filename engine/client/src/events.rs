@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
+use futures::future::BoxFuture;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Event, EventSource, ObjectReference};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
@@ -55,42 +56,56 @@ impl EventRecorder {
     }
 
     /// Records an event about `object`. Runs in the caller's task, so that the trace contains the right cause.
-    pub async fn event(&self, object: &ObjectReference, event_type: EventType, reason: &str, message: &str) {
-        labkit_sim::log_info(3, || {
-            let (namespace, name) =
-                (object.namespace.as_deref().unwrap_or_default(), object.name.as_deref().unwrap_or_default());
-            let (kind, event_type) = (object.kind.as_deref().unwrap_or_default(), event_type.as_str());
-            format!(
-                "\"Event occurred\" object=\"{namespace}/{name}\" kind={kind:?} type={event_type:?} reason={reason:?} \
+    pub fn event<'a>(
+        &'a self,
+        object: &'a ObjectReference,
+        event_type: EventType,
+        reason: &'a str,
+        message: &'a str,
+    ) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            labkit_sim::log_info(3, || {
+                let (namespace, name) = (
+                    object.namespace.as_deref().unwrap_or_default(),
+                    object.name.as_deref().unwrap_or_default(),
+                );
+                let (kind, event_type) = (object.kind.as_deref().unwrap_or_default(), event_type.as_str());
+                format!(
+                    "\"Event occurred\" object=\"{namespace}/{name}\" kind={kind:?} type={event_type:?} reason={reason:?} \
                  message={message:?}"
-            )
-        });
-        let now = self.client.world().clock().now();
-        let about = object.uid.clone().or_else(|| object.name.clone()).unwrap_or_default();
-        let part = object.field_path.clone();
-        let event_key: EventKey = (about, part, event_type, reason.to_owned(), message.to_owned());
-        let known = {
-            let mut counts = self.counts.lock().expect("no panic happens under this lock");
-            counts.events.get_mut(&event_key).map(|(key, count)| {
-                *count += 1;
-                (key.clone(), *count)
-            })
-        };
-        if let Some((key, count)) = known {
-            let patch = json!({"count": count, "lastTimestamp": labkit_api::Time(now)});
-            let patched = self.client.api::<Event>().patch(&key.namespace, &key.name, None, patch).await;
-            if !patched.is_err_and(|error| error.is_not_found()) {
-                return;
+                )
+            });
+            let now = self.client.world().clock().now();
+            let about = object.uid.clone().or_else(|| object.name.clone()).unwrap_or_default();
+            let part = object.field_path.clone();
+            let event_key: EventKey = (about, part, event_type, reason.to_owned(), message.to_owned());
+            let known = {
+                let mut counts = self.counts.lock().expect("no panic happens under this lock");
+                counts.events.get_mut(&event_key).map(|(key, count)| {
+                    *count += 1;
+                    (key.clone(), *count)
+                })
+            };
+            if let Some((key, count)) = known {
+                let patch = json!({"count": count, "lastTimestamp": labkit_api::Time(now)});
+                let patched = self.client.api::<Event>().patch(&key.namespace, &key.name, None, patch).await;
+                if !patched.is_err_and(|error| error.is_not_found()) {
+                    return;
+                }
             }
-        }
-        let event = self.first(object, event_type, reason, message, now);
-        let key = ObjectKey::new(
-            event.metadata.namespace.as_deref().unwrap_or_default(),
-            event.metadata.name.as_deref().unwrap_or_default(),
-        );
-        if self.client.api::<Event>().create(&event).await.is_ok() {
-            self.counts.lock().expect("no panic happens under this lock").events.insert(event_key, (key, 1));
-        }
+            let event = self.first(object, event_type, reason, message, now);
+            let key = ObjectKey::new(
+                event.metadata.namespace.as_deref().unwrap_or_default(),
+                event.metadata.name.as_deref().unwrap_or_default(),
+            );
+            if self.client.api::<Event>().create(&event).await.is_ok() {
+                self.counts
+                    .lock()
+                    .expect("no panic happens under this lock")
+                    .events
+                    .insert(event_key, (key, 1));
+            }
+        })
     }
 
     fn first(

@@ -1,5 +1,5 @@
-//! A work queue of keys. A key is processed once at a time, is never lost, and is retried with a back-off after a
-//! failure. Counterpart: client-go's `workqueue`, with its default rate limiter per item.
+//! A work queue of keys. A key is processed by one worker at a time, is never lost, and is retried with a back-off
+//! after a failure. Counterpart: client-go's `workqueue`, with its default rate limiter per item.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};

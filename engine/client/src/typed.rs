@@ -36,7 +36,9 @@ impl Decode for Object {
 pub trait Encode {
     fn encode(&self) -> Bytes;
 
-    fn to_value(&self) -> Value;
+    fn to_value(&self) -> Value {
+        parse(&self.encode()).expect("the encoding is JSON")
+    }
 }
 
 /// A kind with a Rust type.
@@ -55,10 +57,6 @@ macro_rules! json {
         impl Encode for $type {
             fn encode(&self) -> Bytes {
                 encoded(self)
-            }
-
-            fn to_value(&self) -> Value {
-                serde_json::to_value(self).expect("k8s-openapi's types are JSON")
             }
         }
     };

@@ -2,6 +2,7 @@
 
 use std::net::Ipv4Addr;
 
+use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::Service;
 use labkit_client::Client;
 use labkit_network::route::{End, Hop};
@@ -69,36 +70,38 @@ impl Topology for Preview<'_> {
 impl Cluster {
     /// Explains what happens to the next packet from a pod to a port. The pod is `name` or `namespace/name`. The host is
     /// an address, a node, or a service as the pod names it: `web`, `web.shop`.
-    pub async fn explain_packet(
-        &self,
-        pod: &str,
-        host: &str,
+    pub fn explain_packet<'a>(
+        &'a self,
+        pod: &'a str,
+        host: &'a str,
         port: u16,
         protocol: Protocol,
-    ) -> Result<PacketReport, ExplainError> {
-        let (namespace, name) = pod.split_once('/').unwrap_or(("default", pod));
-        let mut senders =
-            self.inner.machines.values().filter_map(|machine| machine.sender_of(namespace, name));
-        let sender = senders.next().ok_or_else(|| ExplainError::NoPod(pod.to_owned()))?;
-        let destination = match host.parse() {
-            Ok(address) => address,
-            Err(_) => self.address_of(host, namespace).await?,
-        };
-        let sent = Packet { protocol, source: sender.address, destination, port };
-        let now = self.inner.world.clock().now();
-        let way = route(&Preview(&self.inner), &sender, sent, now);
-        let is_denied = way.hops.iter().flat_map(|hop| &hop.policies).any(|step| !step.is_allowed);
-        let outcome = match &way.end {
-            End::Arrived(place) if self.is_open(place, &way.packet).await => PacketOutcome::Accepted,
-            End::Arrived(_) => PacketOutcome::PortClosed,
-            End::Refused => PacketOutcome::Rejected,
-            End::Dropped if is_denied => PacketOutcome::DroppedByPolicy,
-            End::Dropped => PacketOutcome::DroppedByRule,
-            End::NoRoute => PacketOutcome::NoRoute,
-            End::Lost => PacketOutcome::Lost,
-        };
-        let from = format!("{namespace}/{name}");
-        Ok(PacketReport { from, sent, hops: way.hops, arrived: way.packet, outcome })
+    ) -> BoxFuture<'a, Result<PacketReport, ExplainError>> {
+        Box::pin(async move {
+            let (namespace, name) = pod.split_once('/').unwrap_or(("default", pod));
+            let mut senders =
+                self.inner.machines.values().filter_map(|machine| machine.sender_of(namespace, name));
+            let sender = senders.next().ok_or_else(|| ExplainError::NoPod(pod.to_owned()))?;
+            let destination = match host.parse() {
+                Ok(address) => address,
+                Err(_) => self.address_of(host, namespace).await?,
+            };
+            let sent = Packet { protocol, source: sender.address, destination, port };
+            let now = self.inner.world.clock().now();
+            let way = route(&Preview(&self.inner), &sender, sent, now);
+            let is_denied = way.hops.iter().flat_map(|hop| &hop.policies).any(|step| !step.is_allowed);
+            let outcome = match &way.end {
+                End::Arrived(place) if self.is_open(place, &way.packet).await => PacketOutcome::Accepted,
+                End::Arrived(_) => PacketOutcome::PortClosed,
+                End::Refused => PacketOutcome::Rejected,
+                End::Dropped if is_denied => PacketOutcome::DroppedByPolicy,
+                End::Dropped => PacketOutcome::DroppedByRule,
+                End::NoRoute => PacketOutcome::NoRoute,
+                End::Lost => PacketOutcome::Lost,
+            };
+            let from = format!("{namespace}/{name}");
+            Ok(PacketReport { from, sent, hops: way.hops, arrived: way.packet, outcome })
+        })
     }
 
     async fn is_open(&self, place: &Place, packet: &Packet) -> bool {

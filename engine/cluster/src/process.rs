@@ -179,19 +179,19 @@ fn address(spec: &ClusterSpec, index: u8) -> Option<(IpAddr, u16)> {
     several.then(|| (Ipv4Addr::new(10, 0, 0, 1 + index).into(), 6443))
 }
 
-fn etcd_client(inner: &Arc<Inner>, component: &Component, index: u8) -> EtcdClient {
+fn etcd_client(inner: &Arc<Inner>, component: &Component, index: u8) -> Arc<dyn EtcdClient> {
     if let Some(etcd) = &inner.etcd {
         let client = etcd.client(component.name());
         return match inner.spec.control_plane {
             Some(_) => {
-                client.with_handshake(Arc::new(EtcdHandshake::new(inner, Target::ApiServer(index)))).into()
+                Arc::new(client.with_handshake(Arc::new(EtcdHandshake::new(inner, Target::ApiServer(index)))))
             }
-            None => client.into(),
+            None => Arc::new(client),
         };
     }
     let external = inner.spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref());
     let endpoints = external.expect("a store is here or elsewhere").endpoints();
-    EtcdClient::External(grpc::Client::new(component, &endpoints).expect("the spec has no problems"))
+    Arc::new(grpc::Client::new(component, &endpoints).expect("the spec has no problems"))
 }
 
 /// Creates the component of a new process and marks it as reachable.

@@ -192,7 +192,7 @@ impl Cluster {
             let tls = cluster.api_server_tls(index).ok()?;
             Some((server, transport, tls))
         };
-        let balance = labkit_apiserver::edge::load_balance(world.clone(), pick, listener);
+        let balance = labkit_apiserver::edge::load_balance(world.clone(), Box::new(pick), listener);
         world.component("loadBalancer").spawn(balance);
         Ok(port)
     }
@@ -225,9 +225,7 @@ impl Cluster {
         }
         let url = format!("https://{}", SocketAddr::new(address, port));
         self.etcd().set_client_urls(member, vec![url]).expect("targets are members");
-        labkit_etcd::grpc::serve(self.etcd(), member, listener, Some(tls))
-            .await
-            .expect("targets are members");
+        labkit_etcd::grpc::serve(self.etcd(), member, listener, Some(tls)).expect("targets are members");
         Ok(())
     }
 

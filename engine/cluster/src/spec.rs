@@ -24,8 +24,8 @@ pub struct ClusterSpec {
     pub controller_manager: Option<ControllerManagerSpec>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scheduler: Option<SchedulerSpec>,
-    /// Nodes of the control plane, whose kubelets run its components as static pods. The node is named master. If a
-    /// component has several replicas, there are as many nodes: master1, master2, and so on.
+    /// Control-plane nodes, whose kubelets run the components as static pods. By default there is one, named master.
+    /// If a component has several replicas, there are as many nodes: master1, master2, and so on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub control_plane: Option<ControlPlaneSpec>,
     /// Worker nodes with their kubelets.

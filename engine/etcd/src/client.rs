@@ -17,8 +17,8 @@ use crate::watch::Watcher;
 
 /// Default of etcdctl's `--command-timeout`.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(5);
-/// Wait before the client dials members again that refused a connection. The wait doubles each time, up to
-/// [`BACK_OFF_MAX`]. gRPC's first wait is at most one second.
+/// Initial delay before the client reconnects to members that refused a connection. It doubles each time, up to
+/// [`BACK_OFF_MAX`]. gRPC's initial delay is at most one second.
 const BACK_OFF: Duration = Duration::from_millis(100);
 const BACK_OFF_MAX: Duration = Duration::from_secs(1);
 
@@ -60,7 +60,7 @@ impl BackOff {
     }
 }
 
-/// Unwraps the response that belongs to a request of the same name.
+/// Unwraps a result with `Response::$variant`. Panics if the response is another variant.
 macro_rules! expect_response {
     ($answer:expr, $variant:ident) => {
         match $answer? {

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
+use std::sync::{LazyLock, Mutex};
 
 use labkit_expr::{Environment, ExprError, Expression};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -15,13 +15,28 @@ pub(crate) const VARIABLES: &[&str] = &["answers", "elapsed", "etcd", "faults", 
 
 static ENVIRONMENT: LazyLock<Environment> = LazyLock::new(Environment::new);
 
+/// Compiled expressions by their source. Reading a lab compiles each expression several times, and the parser is slow.
+static COMPILED: Mutex<BTreeMap<String, Cel>> = Mutex::new(BTreeMap::new());
+/// Maximum number of expressions in [`COMPILED`]. Submissions can contain any number of them.
+const COMPILED_MAX: usize = 256;
+
 /// A compiled CEL expression.
 #[derive(Debug, Clone)]
 pub struct Cel(Expression);
 
 impl Cel {
     pub fn compile(source: &str) -> Result<Cel, ExprError> {
-        ENVIRONMENT.compile(source).map(Cel)
+        let compiled = || COMPILED.lock().expect("no panic happens under this lock");
+        if let Some(cel) = compiled().get(source) {
+            return Ok(cel.clone());
+        }
+        let cel = Cel(ENVIRONMENT.compile(source)?);
+        let mut compiled = compiled();
+        if compiled.len() == COMPILED_MAX {
+            compiled.clear();
+        }
+        compiled.insert(source.to_owned(), cel.clone());
+        Ok(cel)
     }
 
     pub fn source(&self) -> &str {

@@ -149,7 +149,7 @@ pub(crate) fn resource(kind: &str, api_version: Option<&str>) -> Result<Resource
     });
     found.cloned().ok_or_else(|| {
         let (mut kinds, mut versions) = (BTreeSet::new(), Vec::new());
-        for resource in &served {
+        for resource in served {
             kinds.insert(resource.gvk.kind.as_str());
             versions.extend((resource.gvk.kind == kind).then(|| resource.gvk.api_version()));
         }
@@ -195,11 +195,11 @@ pub(crate) async fn discover_plural(
     plural: &str,
     group: Option<&str>,
 ) -> Result<Option<Resource>, String> {
-    let is_meant = |resource: &Resource| {
+    let is_meant = |resource: &&Resource| {
         resource.plural == plural && group.is_none_or(|group| resource.gvk.group == group)
     };
-    if let Some(found) = labkit_cluster::resources().into_iter().find(is_meant) {
-        return Ok(Some(found));
+    if let Some(found) = labkit_cluster::resources().iter().find(is_meant) {
+        return Ok(Some(found.clone()));
     }
     let mut versions = custom_versions(client).await?;
     versions.retain(|version| {

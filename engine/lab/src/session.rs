@@ -212,7 +212,7 @@ impl Session {
         self.run_step(Step { fast_forward: Some(by.into()), ..Step::default() }).await
     }
 
-    /// Records what a student does in a session on a node. Returns the session to use instead.
+    /// Records what a student does in a session on a node. Returns a wrapper that the caller uses instead of `process`.
     pub fn record_on_node(
         &self,
         name: String,

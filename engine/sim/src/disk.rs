@@ -252,11 +252,11 @@ impl Disk {
 
     /// Fault: loses power and keeps the first half of each file's unsynced data.
     pub fn power_loss(&self) {
-        self.power_loss_leaving(Unsynced::Torn);
+        self.power_loss_with(Unsynced::Torn);
     }
 
     /// Fault: loses power, with this effect on unsynced data.
-    pub fn power_loss_leaving(&self, unsynced: Unsynced) {
+    pub fn power_loss_with(&self, unsynced: Unsynced) {
         let mut inner = self.locked();
         if unsynced == Unsynced::Lost {
             inner.files.retain(|_, file| file.synced > 0 || file.length == 0);
@@ -365,10 +365,10 @@ mod tests {
             disk
         };
         let disk = written().await;
-        disk.power_loss_leaving(Unsynced::Lost);
+        disk.power_loss_with(Unsynced::Lost);
         assert_eq!((disk.files(""), disk.read("old")), (vec!["old".to_owned()], b"12".to_vec()));
         let disk = written().await;
-        disk.power_loss_leaving(Unsynced::Zeros);
+        disk.power_loss_with(Unsynced::Zeros);
         assert_eq!((disk.read("old"), disk.read("new")), (b"12\0\0".to_vec(), b"\0\0".to_vec()));
     }
 
@@ -385,7 +385,7 @@ mod tests {
             disk.rename("log", "other");
             disk.hung().await;
             disk.recover();
-            disk.power_loss_leaving(Unsynced::Lost);
+            disk.power_loss_with(Unsynced::Lost);
             assert_eq!((disk.read("log"), disk.steps()), (b"12".to_vec(), 5));
         }
     }

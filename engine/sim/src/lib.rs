@@ -35,3 +35,8 @@ pub use seed::{Rng, Seed};
 pub use tasks::{Component, ComponentState, caused_by, current_cause, current_component, spawn};
 pub use trace::{Payload, Record, RecordId, Trace};
 pub use world::{Draw, World, run, run_with_secret};
+
+/// mimalloc is faster than the system's allocator for the many small allocations of a control plane. It is declared in
+/// this crate, because the program's own crate is not optimised, and because tests and benchmarks should use it, too.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

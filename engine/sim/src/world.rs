@@ -6,6 +6,7 @@ use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 
+use futures::FutureExt;
 use futures::future::LocalBoxFuture;
 
 use crate::clock::{Clock, Pace};
@@ -84,6 +85,24 @@ where
     F: FnOnce(World) -> Fut,
     Fut: Future,
 {
+    let mut output = None;
+    let slot = &mut output;
+    let body = move |world| {
+        let future = body(world);
+        async move { *slot = Some(future.await) }.boxed_local()
+    };
+    block_on(pace, seed, secret, Box::new(body));
+    output.expect("the body has ended")
+}
+
+/// The part of [`run`] that is not generic. Tokio's event loop is thus compiled once, and with the optimisation of this
+/// crate.
+fn block_on<'a>(
+    pace: Pace,
+    seed: u64,
+    secret: u64,
+    body: Box<dyn FnOnce(World) -> LocalBoxFuture<'a, ()> + 'a>,
+) {
     let mut builder = tokio::runtime::Builder::new_current_thread();
     match pace {
         // Without the I/O driver: virtual time supports no sockets, and the driver would cost time at each step.
@@ -93,13 +112,10 @@ where
     let runtime = builder.build().expect("the host gives a runtime its file descriptors");
     runtime.block_on(async {
         let world = World::with_secret(pace, seed, secret);
-        // A boxed future gives all bodies with the same output one type, which saves compile time in Tokio's generic
-        // code.
-        let body: LocalBoxFuture<'_, Fut::Output> = Box::pin(body(world.clone()));
-        let output = world.component("driver").run(body).await;
+        let body = body(world.clone());
+        world.component("driver").run(body).await;
         world.end().await;
-        output
-    })
+    });
 }
 
 impl World {

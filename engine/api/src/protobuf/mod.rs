@@ -29,9 +29,10 @@ const MAGIC: &[u8] = b"k8s\0";
 /// The name of upstream's scheme in error messages.
 const SCHEME: &str = "pkg/api/legacyscheme/scheme.go:30";
 
+/// The files in `proto/`, compiled by `just protos`.
 static DESCRIPTORS: LazyLock<DescriptorPool> = LazyLock::new(|| {
-    let set: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/kubernetes.binpb"));
-    DescriptorPool::decode(set).expect("the build compiled this descriptor set")
+    let set: &[u8] = include_bytes!("kubernetes.binpb");
+    DescriptorPool::decode(set).expect("`just protos` wrote a valid descriptor set")
 });
 
 /// `runtime.Unknown`: the encoded object and its type.

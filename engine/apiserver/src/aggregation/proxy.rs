@@ -1,6 +1,7 @@
 //! Forwards a request to an aggregated API server, after its authorization.
 //! Counterpart: `kube-aggregator/pkg/apiserver/handler_proxy.go`.
 
+use futures::future::BoxFuture;
 use http::{Method, StatusCode};
 use labkit_api::{Status, UserInfo};
 use labkit_client::{Request, Response};
@@ -13,24 +14,26 @@ use crate::extensions::Extensions;
 use crate::query::Query;
 use crate::respond;
 
-pub(crate) async fn forward(
-    access: &AccessControl,
-    extensions: &Extensions,
-    api: &AggregatedApi,
+pub(crate) fn forward<'a>(
+    access: &'a AccessControl,
+    extensions: &'a Extensions,
+    api: &'a AggregatedApi,
     (mut request, user): (Request, UserInfo),
-    query: &Query,
-    audit: &Audit,
-) -> Result<Response, Status> {
-    access.authorize_request(audit, || attributes(&user, api, &request, query)).await?;
-    if !api.is_available {
-        return Ok(unavailable("service unavailable"));
-    }
-    let found =
-        endpoint::find(&extensions.registry, &api.service).await.ok().and_then(|endpoint| endpoint.pod);
-    let Some((address, port)) = found else { return Ok(unavailable("service unavailable")) };
-    request.extensions_mut().insert(user);
-    let answer = extensions.aggregation.backends.request(address, port, request).await;
-    Ok(answer.unwrap_or_else(|error| unavailable(&format!("error trying to reach service: {error}"))))
+    query: &'a Query,
+    audit: &'a Audit,
+) -> BoxFuture<'a, Result<Response, Status>> {
+    Box::pin(async move {
+        access.authorize_request(audit, || attributes(&user, api, &request, query)).await?;
+        if !api.is_available {
+            return Ok(unavailable("service unavailable"));
+        }
+        let found =
+            endpoint::find(&extensions.registry, &api.service).await.ok().and_then(|endpoint| endpoint.pod);
+        let Some((address, port)) = found else { return Ok(unavailable("service unavailable")) };
+        request.extensions_mut().insert(user);
+        let answer = extensions.aggregation.backends.request(address, port, request).await;
+        Ok(answer.unwrap_or_else(|error| unavailable(&format!("error trying to reach service: {error}"))))
+    })
 }
 
 /// Returns 503 in plain text, as upstream does. Clients convert it to a Status.

@@ -49,38 +49,40 @@ pub(crate) async fn authenticate(access: &AccessControl, request: &Request) -> R
 }
 
 /// Returns the user of a token and the audiences that the token is valid for. Errors have upstream's text.
-pub(crate) async fn authenticate_token(
-    access: &AccessControl,
-    token: &str,
-    audiences: &[String],
-) -> Result<(UserInfo, Vec<String>), String> {
-    let for_any_audience = |user: Option<UserInfo>| {
-        let own = access.audiences_or_default(&[]);
-        let wanted = access.audiences_or_default(audiences);
-        let common: Vec<String> = wanted.into_iter().filter(|one| own.contains(one)).collect();
-        user.filter(|_| !common.is_empty()).map(|user| (user, common))
-    };
-    if let Some(found) = for_any_audience(access.options.static_tokens.find(token).cloned()) {
-        return Ok((add_authenticated_group(found.0), found.1));
-    }
-    let authenticators: [BoxFuture<'_, TokenResult>; 4] = [
-        service_account::authenticate(access, token, audiences).boxed(),
-        async { Ok(for_any_audience(bootstrap_token::authenticate(access, token).await)) }.boxed(),
-        async { jwt::authenticate(access, token).await.map(for_any_audience) }.boxed(),
-        token_webhook::authenticate(access, token, audiences).boxed(),
-    ];
-    let mut errors = Vec::new();
-    for authenticator in authenticators {
-        match authenticator.await {
-            Ok(Some((user, audiences))) => return Ok((add_authenticated_group(user), audiences)),
-            Ok(None) => {}
-            Err(error) => errors.push(error),
+pub(crate) fn authenticate_token<'a>(
+    access: &'a AccessControl,
+    token: &'a str,
+    audiences: &'a [String],
+) -> BoxFuture<'a, Result<(UserInfo, Vec<String>), String>> {
+    Box::pin(async move {
+        let for_any_audience = |user: Option<UserInfo>| {
+            let own = access.audiences_or_default(&[]);
+            let wanted = access.audiences_or_default(audiences);
+            let common: Vec<String> = wanted.into_iter().filter(|one| own.contains(one)).collect();
+            user.filter(|_| !common.is_empty()).map(|user| (user, common))
+        };
+        if let Some(found) = for_any_audience(access.options.static_tokens.find(token).cloned()) {
+            return Ok((add_authenticated_group(found.0), found.1));
         }
-    }
-    Err(match errors.as_slice() {
-        [] => "invalid bearer token".to_owned(),
-        [one] => one.clone(),
-        all => format!("[{}]", all.join(", ")),
+        let authenticators: [BoxFuture<'_, TokenResult>; 4] = [
+            service_account::authenticate(access, token, audiences).boxed(),
+            async { Ok(for_any_audience(bootstrap_token::authenticate(access, token).await)) }.boxed(),
+            async { jwt::authenticate(access, token).await.map(for_any_audience) }.boxed(),
+            token_webhook::authenticate(access, token, audiences).boxed(),
+        ];
+        let mut errors = Vec::new();
+        for authenticator in authenticators {
+            match authenticator.await {
+                Ok(Some((user, audiences))) => return Ok((add_authenticated_group(user), audiences)),
+                Ok(None) => {}
+                Err(error) => errors.push(error),
+            }
+        }
+        Err(match errors.as_slice() {
+            [] => "invalid bearer token".to_owned(),
+            [one] => one.clone(),
+            all => format!("[{}]", all.join(", ")),
+        })
     })
 }
 

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use serde_json::{Value, json};
 
@@ -33,25 +34,31 @@ impl Default for TokenWebhook {
 /// The webhook's recent answers, by token and audiences.
 pub(crate) type TokenCache = ExpiringCache<Option<(UserInfo, Vec<String>)>>;
 
-pub(super) async fn authenticate(access: &AccessControl, token: &str, audiences: &[String]) -> TokenResult {
-    let options = &access.options.authentication.token_webhook;
-    let Some(webhook) = &options.webhook else { return Ok(None) };
-    let (clock, key) = (access.registry.world.clock(), format!("{token} {}", audiences.join(" ")));
-    if let Some(answer) = access.token_cache.get(&key, clock.elapsed()) {
-        return Ok(answer);
-    }
-    let wanted = access.audiences_or_default(audiences);
-    let review = json!({
-        "kind": "TokenReview",
-        "apiVersion": format!("authentication.k8s.io/{}", options.version),
-        "metadata": {},
-        "spec": {"token": token, "audiences": wanted},
-        "status": {"user": {}},
-    });
-    let answer = user(&webhook.review(&access.registry, &review).await?["status"], access, &wanted)?;
-    let now = clock.elapsed();
-    access.token_cache.insert(key, answer.clone(), now, now + options.cache_ttl);
-    Ok(answer)
+pub(super) fn authenticate<'a>(
+    access: &'a AccessControl,
+    token: &'a str,
+    audiences: &'a [String],
+) -> BoxFuture<'a, TokenResult> {
+    Box::pin(async move {
+        let options = &access.options.authentication.token_webhook;
+        let Some(webhook) = &options.webhook else { return Ok(None) };
+        let (clock, key) = (access.registry.world.clock(), format!("{token} {}", audiences.join(" ")));
+        if let Some(answer) = access.token_cache.get(&key, clock.elapsed()) {
+            return Ok(answer);
+        }
+        let wanted = access.audiences_or_default(audiences);
+        let review = json!({
+            "kind": "TokenReview",
+            "apiVersion": format!("authentication.k8s.io/{}", options.version),
+            "metadata": {},
+            "spec": {"token": token, "audiences": wanted},
+            "status": {"user": {}},
+        });
+        let answer = user(&webhook.review(&access.registry, &review).await?["status"], access, &wanted)?;
+        let now = clock.elapsed();
+        access.token_cache.insert(key, answer.clone(), now, now + options.cache_ttl);
+        Ok(answer)
+    })
 }
 
 /// Returns the user in the status of a review, and the audiences that the token and the request have in common.

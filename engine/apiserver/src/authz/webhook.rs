@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
 use super::{Attributes, Decision};
@@ -43,28 +44,30 @@ pub(crate) type DecisionCache = ExpiringCache<Decision>;
 
 impl AuthorizationWebhook {
     /// If the webhook cannot be reached, the next authorizer decides.
-    pub(crate) async fn authorize(
-        &self,
-        registry: &Registry,
-        cache: &DecisionCache,
-        attributes: &Attributes,
-    ) -> Decision {
-        let Some(webhook) = &self.webhook else { return Decision::NoOpinion(String::new()) };
-        let review = self.review(attributes);
-        let (clock, key) = (registry.world.clock(), review["spec"].to_string());
-        if let Some(decision) = cache.get(&key, clock.elapsed()) {
-            return decision;
-        }
-        let Ok(answer) = webhook.review(registry, &review).await else {
-            return Decision::NoOpinion(String::new());
-        };
-        let decision = decision(&answer["status"]);
-        let (now, is_allowed) = (clock.elapsed(), matches!(decision, Decision::Allow(_)));
-        let ttl = if is_allowed { self.authorized_ttl } else { self.unauthorized_ttl };
-        if key.len() < CACHED_BYTES_MAX {
-            cache.insert(key, decision.clone(), now, now + ttl);
-        }
-        decision
+    pub(crate) fn authorize<'a>(
+        &'a self,
+        registry: &'a Registry,
+        cache: &'a DecisionCache,
+        attributes: &'a Attributes,
+    ) -> BoxFuture<'a, Decision> {
+        Box::pin(async move {
+            let Some(webhook) = &self.webhook else { return Decision::NoOpinion(String::new()) };
+            let review = self.review(attributes);
+            let (clock, key) = (registry.world.clock(), review["spec"].to_string());
+            if let Some(decision) = cache.get(&key, clock.elapsed()) {
+                return decision;
+            }
+            let Ok(answer) = webhook.review(registry, &review).await else {
+                return Decision::NoOpinion(String::new());
+            };
+            let decision = decision(&answer["status"]);
+            let (now, is_allowed) = (clock.elapsed(), matches!(decision, Decision::Allow(_)));
+            let ttl = if is_allowed { self.authorized_ttl } else { self.unauthorized_ttl };
+            if key.len() < CACHED_BYTES_MAX {
+                cache.insert(key, decision.clone(), now, now + ttl);
+            }
+            decision
+        })
     }
 
     fn review(&self, attributes: &Attributes) -> Value {

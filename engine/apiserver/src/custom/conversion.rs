@@ -7,6 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
 use serde_json::{Value, json};
 
@@ -96,37 +97,39 @@ async fn convert_one(
 }
 
 /// Converts objects to the version `to`, such as `example.com/v1`.
-async fn convert(
-    registry: &Registry,
-    conversion: &WebhookConversion,
-    to: &str,
+fn convert<'a>(
+    registry: &'a Registry,
+    conversion: &'a WebhookConversion,
+    to: &'a str,
     objects: Vec<Arc<Object>>,
-) -> Result<Vec<Object>, Status> {
-    let Some(first) = objects.first() else { return Ok(Vec::new()) };
-    let kind = format!("{}, Kind={}", first.api_version, first.kind);
-    let failed = |why: &str| Status::failure(500, "", format!("conversion webhook for {kind} {why}"));
-    let is_known = |version: &&String| matches!(version.as_str(), "v1" | "v1beta1");
-    let review_version = conversion.review_versions.iter().find(is_known);
-    let review_version =
-        review_version.ok_or_else(|| Status::failure(500, "", "no supported conversion review versions"))?;
-    let uid = registry.uid();
-    let review = json!({
-        "kind": "ConversionReview",
-        "apiVersion": format!("apiextensions.k8s.io/{review_version}"),
-        "request": {"uid": uid, "desiredAPIVersion": to, "objects": objects},
-    });
-    let response = webhooks::call(registry, &conversion.client_config, TIMEOUT, &review).await;
-    let converted = response.and_then(|response| converted_objects(response, &review, &uid));
-    let converted = converted.map_err(|why| failed(&format!("failed: {why}")))?;
-    if converted.len() != objects.len() {
-        return Err(failed(&format!("returned {} objects, expected {}", converted.len(), objects.len())));
-    }
-    let pairs = objects.iter().zip(converted).enumerate();
-    let checked = pairs.map(|(index, (original, converted))| {
-        check(original, converted, to)
-            .map_err(|why| failed(&format!("returned invalid converted object at index {index}: {why}")))
-    });
-    checked.collect()
+) -> BoxFuture<'a, Result<Vec<Object>, Status>> {
+    Box::pin(async move {
+        let Some(first) = objects.first() else { return Ok(Vec::new()) };
+        let kind = format!("{}, Kind={}", first.api_version, first.kind);
+        let failed = |why: &str| Status::failure(500, "", format!("conversion webhook for {kind} {why}"));
+        let is_known = |version: &&String| matches!(version.as_str(), "v1" | "v1beta1");
+        let review_version = conversion.review_versions.iter().find(is_known);
+        let review_version = review_version
+            .ok_or_else(|| Status::failure(500, "", "no supported conversion review versions"))?;
+        let uid = registry.uid();
+        let review = json!({
+            "kind": "ConversionReview",
+            "apiVersion": format!("apiextensions.k8s.io/{review_version}"),
+            "request": {"uid": uid, "desiredAPIVersion": to, "objects": objects},
+        });
+        let response = webhooks::call(registry, &conversion.client_config, TIMEOUT, &review).await;
+        let converted = response.and_then(|response| converted_objects(response, &review, &uid));
+        let converted = converted.map_err(|why| failed(&format!("failed: {why}")))?;
+        if converted.len() != objects.len() {
+            return Err(failed(&format!("returned {} objects, expected {}", converted.len(), objects.len())));
+        }
+        let pairs = objects.iter().zip(converted).enumerate();
+        let checked = pairs.map(|(index, (original, converted))| {
+            check(original, converted, to)
+                .map_err(|why| failed(&format!("returned invalid converted object at index {index}: {why}")))
+        });
+        checked.collect()
+    })
 }
 
 /// Returns the objects in a response, or why the conversion failed. In `v1`, the response must have the uid of the

@@ -49,21 +49,22 @@ pub fn serve(
     })
 }
 
+/// Selects the server for a connection.
+type PickServer = dyn Fn() -> Option<(Component, Transport, Arc<rustls::ServerConfig>)> + Send;
+
 /// A layer 4 load balancer: passes each connection to the server that `pick` returns with its TLS configuration, and runs
 /// it in that server's component. Closes the connection if `pick` returns `None`.
-pub async fn load_balance(
-    world: World,
-    pick: impl Fn() -> Option<(Component, Transport, Arc<rustls::ServerConfig>)> + Send,
-    listener: TcpListener,
-) {
-    loop {
-        let stream = accept(&listener).await;
-        if let Some((server, transport, tls)) = pick() {
-            let service = http::service(world.clone(), server.name().into(), transport);
-            let acceptor = TlsAcceptor::from(with_lab_clock(&world, &tls));
-            server.spawn(async move { connection(acceptor, stream, service).await });
+pub fn load_balance(world: World, pick: Box<PickServer>, listener: TcpListener) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        loop {
+            let stream = accept(&listener).await;
+            if let Some((server, transport, tls)) = pick() {
+                let service = http::service(world.clone(), server.name().into(), transport);
+                let acceptor = TlsAcceptor::from(with_lab_clock(&world, &tls));
+                server.spawn(async move { connection(acceptor, stream, service).await });
+            }
         }
-    }
+    })
 }
 
 /// Returns the configuration with the lab's clock, which decides whether certificates have expired.

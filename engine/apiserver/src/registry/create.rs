@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use labkit_api::names::generated_name;
 use labkit_api::{Object, Status, StatusCause, Time};
 use rand::RngCore;
@@ -87,63 +88,67 @@ impl Registry {
         created
     }
 
-    async fn validate_and_create(
-        &self,
+    fn validate_and_create<'a>(
+        &'a self,
         kind: &'static Kind,
         mut object: Object,
         dry_run: bool,
-        validator: &mut dyn Validator,
-    ) -> Result<Arc<Entry>, Status> {
-        kind.strategy.prepare_for_create(&mut object);
-        let key = relative_key(kind, &object.metadata.namespace, &object.metadata.name);
-        let name = object.metadata.name.clone();
-        let mut allocation = self.begin_allocation(kind).await?;
-        let asked = allocation.is_some().then(|| object.clone());
-        loop {
-            if let Some(allocation) = &mut allocation {
-                allocation.allocate(&mut object, None)?;
-            }
-            let mut errors = metadata::validate(kind, &object);
-            errors.extend(kind.strategy.validate(&object));
-            errors.extend(kind.strategy.validate_create(&object));
-            invalid_if_any(kind, &object.metadata.name, errors)?;
-            validator.validate(Some(&object), None).await?;
-            let exists = |present: Option<&Entry>| {
-                let mut status = Status::already_exists(&kind.resource(), &name);
-                if present.is_some_and(|present| present.object().metadata.is_being_deleted()) {
-                    status.message.insert_str(0, "object is being deleted: ");
+        validator: &'a mut dyn Validator,
+    ) -> BoxFuture<'a, Result<Arc<Entry>, Status>> {
+        Box::pin(async move {
+            kind.strategy.prepare_for_create(&mut object);
+            let key = relative_key(kind, &object.metadata.namespace, &object.metadata.name);
+            let name = object.metadata.name.clone();
+            let mut allocation = self.begin_allocation(kind).await?;
+            let asked = allocation.is_some().then(|| object.clone());
+            loop {
+                if let Some(allocation) = &mut allocation {
+                    allocation.allocate(&mut object, None)?;
                 }
-                status
-            };
-            if dry_run {
-                return match self.get_latest(kind, &key).await? {
-                    Some(present) => Err(exists(Some(&present))),
-                    None => Ok(Arc::new(Entry::unstored(object))),
-                };
-            }
-            object = self.convert_to_stored(kind, object).await?;
-            let lease = self.lease(kind).await?;
-            let related_keys = match &mut allocation {
-                Some(allocation) => allocation.related_keys(&object, None),
-                None => RelatedKeys::default(),
-            };
-            match self.store.write(&self.cache(kind), &key, 0, object, lease, related_keys).await? {
-                WriteResult::Swap(SwapResult::Done(entry)) => {
-                    if let Some(allocation) = &mut allocation {
-                        allocation.record_success(entry.revision);
+                let mut errors = metadata::validate(kind, &object);
+                errors.extend(kind.strategy.validate(&object));
+                errors.extend(kind.strategy.validate_create(&object));
+                invalid_if_any(kind, &object.metadata.name, errors)?;
+                validator.validate(Some(&object), None).await?;
+                let exists = |present: Option<&Entry>| {
+                    let mut status = Status::already_exists(&kind.resource(), &name);
+                    if present.is_some_and(|present| present.object().metadata.is_being_deleted()) {
+                        status.message.insert_str(0, "object is being deleted: ");
                     }
-                    validator.committed(Committed { kind, key: &key, revision: entry.revision });
-                    return self.convert_entry(kind, entry).await;
+                    status
+                };
+                if dry_run {
+                    return match self.get_latest(kind, &key).await? {
+                        Some(present) => Err(exists(Some(&present))),
+                        None => Ok(Arc::new(Entry::unstored(object))),
+                    };
                 }
-                WriteResult::Swap(SwapResult::Conflict(present)) => return Err(exists(present.as_deref())),
-                WriteResult::Conflict(conflict) => {
-                    let (allocation, asked) =
-                        allocation.as_mut().zip(asked.clone()).expect(CONFLICT_WITHOUT_ALLOCATION);
-                    allocation.resolve_conflict(conflict).await?;
-                    object = asked;
+                object = self.convert_to_stored(kind, object).await?;
+                let lease = self.lease(kind).await?;
+                let related_keys = match &mut allocation {
+                    Some(allocation) => allocation.related_keys(&object, None),
+                    None => RelatedKeys::default(),
+                };
+                match self.store.write(&self.cache(kind), &key, 0, object, lease, related_keys).await? {
+                    WriteResult::Swap(SwapResult::Done(entry)) => {
+                        if let Some(allocation) = &mut allocation {
+                            allocation.record_success(entry.revision);
+                        }
+                        validator.committed(Committed { kind, key: &key, revision: entry.revision });
+                        return self.convert_entry(kind, entry).await;
+                    }
+                    WriteResult::Swap(SwapResult::Conflict(present)) => {
+                        return Err(exists(present.as_deref()));
+                    }
+                    WriteResult::Conflict(conflict) => {
+                        let (allocation, asked) =
+                            allocation.as_mut().zip(asked.clone()).expect(CONFLICT_WITHOUT_ALLOCATION);
+                        allocation.resolve_conflict(conflict).await?;
+                        object = asked;
+                    }
                 }
             }
-        }
+        })
     }
 
     fn fill_metadata(&self, object: &mut Object) {

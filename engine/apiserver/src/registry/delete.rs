@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use labkit_api::Status;
 
 use crate::kind::Kind;
@@ -22,19 +23,21 @@ pub(crate) enum DeleteResult {
 
 impl Registry {
     /// Deletes the object, or marks it as being deleted if finalizers or a grace period hold it.
-    pub async fn delete(
-        &self,
+    pub fn delete<'a>(
+        &'a self,
         kind: &'static Kind,
-        namespace: &str,
-        name: &str,
-        options: &DeleteOptions,
-        validator: &mut dyn Validator,
-    ) -> Result<DeleteResult, Status> {
-        Ok(match self.delete_stored(kind, namespace, name, options, validator).await? {
-            DeleteResult::Removed(entry) => DeleteResult::Removed(self.convert_entry(kind, entry).await?),
-            DeleteResult::Terminating(entry) => {
-                DeleteResult::Terminating(self.convert_entry(kind, entry).await?)
-            }
+        namespace: &'a str,
+        name: &'a str,
+        options: &'a DeleteOptions,
+        validator: &'a mut dyn Validator,
+    ) -> BoxFuture<'a, Result<DeleteResult, Status>> {
+        Box::pin(async move {
+            Ok(match self.delete_stored(kind, namespace, name, options, validator).await? {
+                DeleteResult::Removed(entry) => DeleteResult::Removed(self.convert_entry(kind, entry).await?),
+                DeleteResult::Terminating(entry) => {
+                    DeleteResult::Terminating(self.convert_entry(kind, entry).await?)
+                }
+            })
         })
     }
 

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use labkit_api::{GroupVersionKind, Status, StatusCause};
 use labkit_etcd::{EtcdError, RangeRequest};
 
@@ -105,27 +106,29 @@ pub(crate) fn parse_version(text: &str) -> Result<i64, Status> {
 }
 
 impl Registry {
-    pub async fn list(
-        &self,
+    pub fn list<'a>(
+        &'a self,
         kind: &'static Kind,
-        namespace: &str,
-        selectors: &Selectors,
-        options: &ListOptions,
-    ) -> Result<List, Status> {
-        let pages = options.limit > 0 && options.resource_version != Some(0);
-        let mut list = match options.resource_version {
-            _ if pages || options.exact || !options.continue_token.is_empty() => {
-                return self.page(kind, namespace, selectors, options).await;
+        namespace: &'a str,
+        selectors: &'a Selectors,
+        options: &'a ListOptions,
+    ) -> BoxFuture<'a, Result<List, Status>> {
+        Box::pin(async move {
+            let pages = options.limit > 0 && options.resource_version != Some(0);
+            let mut list = match options.resource_version {
+                _ if pages || options.exact || !options.continue_token.is_empty() => {
+                    return self.page(kind, namespace, selectors, options).await;
+                }
+                Some(0) => self.list_cached(kind, namespace).await,
+                Some(version) => self.list_not_older_than(kind, namespace, version).await?,
+                None => self.list_latest(kind, namespace).await?,
+            };
+            list.entries = self.convert_entries(kind, list.entries).await?;
+            if !selectors.is_everything() {
+                list.entries.retain(|entry| selectors.matches_entry(entry));
             }
-            Some(0) => self.list_cached(kind, namespace).await,
-            Some(version) => self.list_not_older_than(kind, namespace, version).await?,
-            None => self.list_latest(kind, namespace).await?,
-        };
-        list.entries = self.convert_entries(kind, list.entries).await?;
-        if !selectors.is_everything() {
-            list.entries.retain(|entry| selectors.matches_entry(entry));
-        }
-        Ok(list)
+            Ok(list)
+        })
     }
 
     /// Lists from the cache, which may be behind etcd.

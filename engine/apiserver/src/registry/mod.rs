@@ -15,6 +15,7 @@ pub(crate) mod write;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use futures::future::BoxFuture;
 use labkit_api::Status;
 use labkit_sim::{Component, Rng, World};
 use rand::RngCore;
@@ -153,20 +154,22 @@ impl Registry {
         self.get_not_older_than(kind, key, 0).await
     }
 
-    async fn get_not_older_than(
-        &self,
-        kind: &Kind,
-        key: &str,
+    fn get_not_older_than<'a>(
+        &'a self,
+        kind: &'a Kind,
+        key: &'a str,
         version: i64,
-    ) -> Result<Option<Arc<Entry>>, Status> {
-        let request = labkit_etcd::RangeRequest::key(format!("{}{key}", prefix(kind)));
-        let response = self.store.range(request).await.map_err(crate::storage::error::status)?;
-        if response.header.revision < version {
-            let cache = self.synced_cache(kind).await;
-            cache.wait_for_revision(version).await?;
-            return Ok(cache.get(key));
-        }
-        response.kvs.first().map(|kv| self.cache(kind).decode(kv)).transpose()
+    ) -> BoxFuture<'a, Result<Option<Arc<Entry>>, Status>> {
+        Box::pin(async move {
+            let request = labkit_etcd::RangeRequest::key(format!("{}{key}", prefix(kind)));
+            let response = self.store.range(request).await.map_err(crate::storage::error::status)?;
+            if response.header.revision < version {
+                let cache = self.synced_cache(kind).await;
+                cache.wait_for_revision(version).await?;
+                return Ok(cache.get(key));
+            }
+            response.kvs.first().map(|kv| self.cache(kind).decode(kv)).transpose()
+        })
     }
 
     /// Generates a version-4 UUID from the server's randomness.

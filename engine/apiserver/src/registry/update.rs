@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
 
 use crate::kind::{Kind, Subresource, restore_field};
@@ -38,79 +39,94 @@ impl Registry {
         options: UpdateOptions,
         mut change: impl Change,
     ) -> Result<Arc<Entry>, Status> {
-        let key = relative_key(kind, namespace, name);
-        let missing = || Status::not_found(&kind.resource(), name);
-        let mut allocation = self.begin_allocation(kind).await?;
-        let cached = self.cache(kind).get(&key);
-        let mut is_fresh = cached.is_none();
-        let mut current = match cached {
-            Some(entry) => entry,
-            None => self.get_latest(kind, &key).await?.ok_or_else(missing)?,
-        };
-        loop {
-            let old = match options.subresource {
-                None => current.object_for_update(|object| without_dropped_fields(kind, object)),
-                Some(_) => current.object(),
+        self.update_with(kind, namespace, name, options, &mut change).await
+    }
+
+    fn update_with<'a>(
+        &'a self,
+        kind: &'static Kind,
+        namespace: &'a str,
+        name: &'a str,
+        options: UpdateOptions,
+        change: &'a mut dyn Change,
+    ) -> BoxFuture<'a, Result<Arc<Entry>, Status>> {
+        Box::pin(async move {
+            let key = relative_key(kind, namespace, name);
+            let missing = || Status::not_found(&kind.resource(), name);
+            let mut allocation = self.begin_allocation(kind).await?;
+            let cached = self.cache(kind).get(&key);
+            let mut is_fresh = cached.is_none();
+            let mut current = match cached {
+                Some(entry) => entry,
+                None => self.get_latest(kind, &key).await?.ok_or_else(missing)?,
             };
-            let changed = self
-                .prepare_change(kind, &current, &old, options, &mut change, allocation.as_deref_mut())
-                .await;
-            let settled = matches!(changed, Ok(PreparedUpdate::To(_) | PreparedUpdate::Removed));
-            if !is_fresh && !settled {
-                is_fresh = true;
-                let newest = self.get_latest(kind, &key).await?.ok_or_else(missing)?;
-                if newest.revision != current.revision {
-                    current = newest;
-                    continue;
-                }
-            }
-            let lost = match changed? {
-                PreparedUpdate::Nothing => return self.convert_entry(kind, current).await,
-                PreparedUpdate::To(object) if options.dry_run => {
-                    return self.convert_entry(kind, Arc::new(Entry::unstored(*object))).await;
-                }
-                PreparedUpdate::Removed if options.dry_run => return self.convert_entry(kind, current).await,
-                PreparedUpdate::Removed => match self.remove(kind, &key, &current).await? {
-                    SwapResult::Done(entry) => {
-                        change.committed(Committed { kind, key: &key, revision: entry.revision });
-                        return self.convert_entry(kind, entry).await;
+            loop {
+                let old = match options.subresource {
+                    None => current.object_for_update(|object| without_dropped_fields(kind, object)),
+                    Some(_) => current.object(),
+                };
+                let changed = self
+                    .prepare_change(kind, &current, &old, options, change, allocation.as_deref_mut())
+                    .await;
+                let settled = matches!(changed, Ok(PreparedUpdate::To(_) | PreparedUpdate::Removed));
+                if !is_fresh && !settled {
+                    is_fresh = true;
+                    let newest = self.get_latest(kind, &key).await?.ok_or_else(missing)?;
+                    if newest.revision != current.revision {
+                        current = newest;
+                        continue;
                     }
-                    SwapResult::Conflict(found) => found,
-                },
-                PreparedUpdate::To(object) => {
-                    let lease = self.lease(kind).await?;
-                    let related_keys = match &mut allocation {
-                        Some(allocation) => allocation.related_keys(&object, Some(&old)),
-                        None => RelatedKeys::default(),
-                    };
-                    let revision = current.revision;
-                    match self
-                        .store
-                        .write(&self.cache(kind), &key, revision, *object, lease, related_keys)
-                        .await?
-                    {
-                        WriteResult::Swap(SwapResult::Done(entry)) => {
-                            if let Some(allocation) = &mut allocation {
-                                allocation.record_success(entry.revision);
-                            }
+                }
+                let lost = match changed? {
+                    PreparedUpdate::Nothing => return self.convert_entry(kind, current).await,
+                    PreparedUpdate::To(object) if options.dry_run => {
+                        return self.convert_entry(kind, Arc::new(Entry::unstored(*object))).await;
+                    }
+                    PreparedUpdate::Removed if options.dry_run => {
+                        return self.convert_entry(kind, current).await;
+                    }
+                    PreparedUpdate::Removed => match self.remove(kind, &key, &current).await? {
+                        SwapResult::Done(entry) => {
                             change.committed(Committed { kind, key: &key, revision: entry.revision });
                             return self.convert_entry(kind, entry).await;
                         }
-                        WriteResult::Swap(SwapResult::Conflict(found)) => found,
-                        WriteResult::Conflict(conflict) => {
-                            allocation
-                                .as_mut()
-                                .expect(CONFLICT_WITHOUT_ALLOCATION)
-                                .resolve_conflict(conflict)
-                                .await?;
-                            continue;
+                        SwapResult::Conflict(found) => found,
+                    },
+                    PreparedUpdate::To(object) => {
+                        let lease = self.lease(kind).await?;
+                        let related_keys = match &mut allocation {
+                            Some(allocation) => allocation.related_keys(&object, Some(&old)),
+                            None => RelatedKeys::default(),
+                        };
+                        let revision = current.revision;
+                        match self
+                            .store
+                            .write(&self.cache(kind), &key, revision, *object, lease, related_keys)
+                            .await?
+                        {
+                            WriteResult::Swap(SwapResult::Done(entry)) => {
+                                if let Some(allocation) = &mut allocation {
+                                    allocation.record_success(entry.revision);
+                                }
+                                change.committed(Committed { kind, key: &key, revision: entry.revision });
+                                return self.convert_entry(kind, entry).await;
+                            }
+                            WriteResult::Swap(SwapResult::Conflict(found)) => found,
+                            WriteResult::Conflict(conflict) => {
+                                allocation
+                                    .as_mut()
+                                    .expect(CONFLICT_WITHOUT_ALLOCATION)
+                                    .resolve_conflict(conflict)
+                                    .await?;
+                                continue;
+                            }
                         }
                     }
-                }
-            };
-            current = lost.ok_or_else(missing)?;
-            is_fresh = true;
-        }
+                };
+                current = lost.ok_or_else(missing)?;
+                is_fresh = true;
+            }
+        })
     }
 
     /// `old` is the decoded object of `current`.
@@ -120,7 +136,7 @@ impl Registry {
         current: &Arc<Entry>,
         old: &Arc<Object>,
         options: UpdateOptions,
-        change: &mut impl Change,
+        change: &mut dyn Change,
         allocation: Option<&mut (dyn Allocation + '_)>,
     ) -> Result<PreparedUpdate, Status> {
         let converted = self.convert_entry(kind, current.clone()).await?;

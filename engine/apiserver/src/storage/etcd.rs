@@ -1,100 +1,93 @@
 //! The etcd client: over simulated links to members in this process, or over sockets to an external cluster.
 
+use std::fmt::Debug;
+use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
+use futures::{FutureExt, TryFutureExt};
 use labkit_etcd::{
-    Client, EtcdError, LeaseGrantResponse, LeaseKeepAliveResponse, PutRequest, PutResponse, RangeRequest,
-    RangeResponse, TxnRequest, TxnResponse, WatchRequest, WatchResponse, Watcher, grpc,
+    EtcdError, LeaseGrantResponse, LeaseKeepAliveResponse, PutRequest, PutResponse, RangeRequest,
+    RangeResponse, TxnRequest, TxnResponse, WatchRequest, WatchResponse, grpc,
 };
 
-/// A client of an etcd cluster.
-#[derive(Debug, Clone)]
-pub enum EtcdClient {
-    /// Members in this process.
-    Linked(Client),
-    /// Any etcd v3 cluster. It runs in real time, so the lab must run at wall pace.
-    External(grpc::Client),
-}
+type Reply<'a, T> = BoxFuture<'a, Result<T, EtcdError>>;
 
-impl From<Client> for EtcdClient {
-    fn from(client: Client) -> EtcdClient {
-        EtcdClient::Linked(client)
-    }
+/// A client of an etcd cluster. An external cluster runs in real time, so its lab must run at wall pace.
+///
+/// The server holds it as a trait object. With the concrete types, the compiler would prove again for each of the
+/// server's futures that all of etcd is `Send`.
+pub trait EtcdClient: Debug + Send + Sync {
+    /// Returns a client with another deadline per request.
+    fn with_deadline(&self, deadline: Duration) -> Arc<dyn EtcdClient>;
+
+    fn range(&self, request: RangeRequest) -> Reply<'_, RangeResponse>;
+
+    fn put(&self, request: PutRequest) -> Reply<'_, PutResponse>;
+
+    fn txn(&self, request: TxnRequest) -> Reply<'_, TxnResponse>;
+
+    /// Compacts the history before `revision`.
+    fn compact(&self, revision: i64) -> Reply<'_, ()>;
+
+    /// Grants a lease of `ttl` seconds.
+    fn lease_grant(&self, ttl: i64) -> Reply<'_, LeaseGrantResponse>;
+
+    /// Renews a lease once.
+    fn lease_keep_alive(&self, id: i64) -> Reply<'_, LeaseKeepAliveResponse>;
+
+    fn watch(&self, request: WatchRequest) -> Reply<'_, Box<dyn EtcdWatcher>>;
 }
 
 /// Receives watch responses. Dropping it cancels the watch.
-#[derive(Debug)]
-pub(crate) enum EtcdWatcher {
-    Linked(Watcher),
-    External(grpc::Watcher),
+pub trait EtcdWatcher: Send {
+    fn next(&mut self) -> BoxFuture<'_, Option<Result<WatchResponse, EtcdError>>>;
 }
 
-impl EtcdClient {
-    pub(crate) fn with_deadline(self, deadline: Duration) -> EtcdClient {
-        match self {
-            EtcdClient::Linked(client) => EtcdClient::Linked(client.with_deadline(deadline)),
-            EtcdClient::External(client) => EtcdClient::External(client.with_deadline(deadline)),
-        }
-    }
+/// Implements both traits. The two clients of `labkit_etcd` have methods of the same names.
+macro_rules! forward {
+    ($client:ty, $watcher:ty) => {
+        impl EtcdClient for $client {
+            fn with_deadline(&self, deadline: Duration) -> Arc<dyn EtcdClient> {
+                Arc::new(<$client>::with_deadline(self.clone(), deadline))
+            }
 
-    pub(crate) async fn range(&self, request: RangeRequest) -> Result<RangeResponse, EtcdError> {
-        match self {
-            EtcdClient::Linked(client) => client.range(request).await,
-            EtcdClient::External(client) => client.range(request).await,
-        }
-    }
+            fn range(&self, request: RangeRequest) -> Reply<'_, RangeResponse> {
+                <$client>::range(self, request).boxed()
+            }
 
-    pub(crate) async fn put(&self, request: PutRequest) -> Result<PutResponse, EtcdError> {
-        match self {
-            EtcdClient::Linked(client) => client.put(request).await,
-            EtcdClient::External(client) => client.put(request).await,
-        }
-    }
+            fn put(&self, request: PutRequest) -> Reply<'_, PutResponse> {
+                <$client>::put(self, request).boxed()
+            }
 
-    pub(crate) async fn txn(&self, request: TxnRequest) -> Result<TxnResponse, EtcdError> {
-        match self {
-            EtcdClient::Linked(client) => client.txn(request).await,
-            EtcdClient::External(client) => client.txn(request).await,
-        }
-    }
+            fn txn(&self, request: TxnRequest) -> Reply<'_, TxnResponse> {
+                <$client>::txn(self, request).boxed()
+            }
 
-    /// Compacts the history before `revision`.
-    pub(crate) async fn compact(&self, revision: i64) -> Result<(), EtcdError> {
-        match self {
-            EtcdClient::Linked(client) => client.compact(revision).await,
-            EtcdClient::External(client) => client.compact(revision).await.map(drop),
-        }
-    }
+            fn compact(&self, revision: i64) -> Reply<'_, ()> {
+                <$client>::compact(self, revision).map_ok(drop).boxed()
+            }
 
-    /// Grants a lease of `ttl` seconds.
-    pub(crate) async fn lease_grant(&self, ttl: i64) -> Result<LeaseGrantResponse, EtcdError> {
-        match self {
-            EtcdClient::Linked(client) => client.lease_grant(0, ttl).await,
-            EtcdClient::External(client) => client.lease_grant(0, ttl).await,
-        }
-    }
+            fn lease_grant(&self, ttl: i64) -> Reply<'_, LeaseGrantResponse> {
+                <$client>::lease_grant(self, 0, ttl).boxed()
+            }
 
-    /// Renews a lease once.
-    pub(crate) async fn lease_keep_alive(&self, id: i64) -> Result<LeaseKeepAliveResponse, EtcdError> {
-        match self {
-            EtcdClient::Linked(client) => client.lease_keep_alive(id).await,
-            EtcdClient::External(client) => client.lease_keep_alive(id).await,
-        }
-    }
+            fn lease_keep_alive(&self, id: i64) -> Reply<'_, LeaseKeepAliveResponse> {
+                <$client>::lease_keep_alive(self, id).boxed()
+            }
 
-    pub(crate) async fn watch(&self, request: WatchRequest) -> Result<EtcdWatcher, EtcdError> {
-        Ok(match self {
-            EtcdClient::Linked(client) => EtcdWatcher::Linked(client.watch(request).await?),
-            EtcdClient::External(client) => EtcdWatcher::External(client.watch(request).await?),
-        })
-    }
+            fn watch(&self, request: WatchRequest) -> Reply<'_, Box<dyn EtcdWatcher>> {
+                <$client>::watch(self, request).map_ok(|watcher| Box::new(watcher) as _).boxed()
+            }
+        }
+
+        impl EtcdWatcher for $watcher {
+            fn next(&mut self) -> BoxFuture<'_, Option<Result<WatchResponse, EtcdError>>> {
+                <$watcher>::next(self).boxed()
+            }
+        }
+    };
 }
 
-impl EtcdWatcher {
-    pub async fn next(&mut self) -> Option<Result<WatchResponse, EtcdError>> {
-        match self {
-            EtcdWatcher::Linked(watcher) => watcher.next().await,
-            EtcdWatcher::External(watcher) => watcher.next().await,
-        }
-    }
-}
+forward!(labkit_etcd::Client, labkit_etcd::Watcher);
+forward!(grpc::Client, grpc::Watcher);

@@ -32,7 +32,7 @@ impl LeaseManager {
     }
 
     /// Returns a lease for an object written at this moment. It lasts at least the TTL.
-    pub async fn lease(&self, etcd: &EtcdClient) -> Result<i64, Status> {
+    pub async fn lease(&self, etcd: &dyn EtcdClient) -> Result<i64, Status> {
         if let Some(current) = self.lock_current().as_mut()
             && Instant::now() < current.until
             && current.objects < LEASE_OBJECTS_MAX

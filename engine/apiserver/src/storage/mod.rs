@@ -26,7 +26,7 @@ pub use etcd::EtcdClient;
 /// Reads and writes objects in etcd.
 #[derive(Debug, Clone)]
 pub(crate) struct Store {
-    etcd: EtcdClient,
+    etcd: Arc<dyn EtcdClient>,
 }
 
 /// Result of a compare-and-swap.
@@ -82,12 +82,12 @@ pub(crate) fn prefix(kind: &Kind) -> String {
 }
 
 impl Store {
-    pub fn new(etcd: EtcdClient) -> Store {
+    pub fn new(etcd: Arc<dyn EtcdClient>) -> Store {
         Store { etcd }
     }
 
-    pub fn etcd(&self) -> &EtcdClient {
-        &self.etcd
+    pub fn etcd(&self) -> &dyn EtcdClient {
+        &*self.etcd
     }
 
     /// Reads a range of keys.

@@ -1,6 +1,7 @@
 //! `exec`, `attach` and `portforward`: connects the client to the kubelet of the pod's node.
 //! Counterpart: `pkg/registry/core/pod/rest/subresources.go`.
 
+use futures::future::BoxFuture;
 use labkit_api::{Object, Status, Verb};
 use labkit_client::{Pipe, Response};
 use serde_json::json;
@@ -14,18 +15,25 @@ use crate::pod_spec::{list, text};
 use crate::resource_request::ResourceRequest;
 use crate::streams::{channels, port_forward, upgrade};
 
-pub(super) async fn connect(request: ResourceRequest) -> Result<Response, Status> {
-    ensure_may_create(&request).await?;
-    request.admit_and_validate(Operation::Connect, &mut options(&request)).await?;
-    let (namespace, name) = (&request.info.namespace, &request.info.name);
-    let pod = request.registry.get(&pods::KIND, namespace, name, -1).await?.object();
-    let is_ports = request.info.subresource == Some(Subresource::PortForward);
-    let container = if is_ports { String::new() } else { container(&pod, request.query.get("container"))? };
-    let node = pod.str_at(&["spec", "nodeName"]).unwrap_or_default();
-    if node.is_empty() {
-        return Err(Status::bad_request(format!("pod {name} does not have a host assigned")));
-    }
-    if is_ports { forward_ports(&request, node).await } else { open_session(&request, node, container).await }
+pub(super) fn connect(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        ensure_may_create(&request).await?;
+        request.admit_and_validate(Operation::Connect, &mut options(&request)).await?;
+        let (namespace, name) = (&request.info.namespace, &request.info.name);
+        let pod = request.registry.get(&pods::KIND, namespace, name, -1).await?.object();
+        let is_ports = request.info.subresource == Some(Subresource::PortForward);
+        let container =
+            if is_ports { String::new() } else { container(&pod, request.query.get("container"))? };
+        let node = pod.str_at(&["spec", "nodeName"]).unwrap_or_default();
+        if node.is_empty() {
+            return Err(Status::bad_request(format!("pod {name} does not have a host assigned")));
+        }
+        if is_ports {
+            forward_ports(&request, node).await
+        } else {
+            open_session(&request, node, container).await
+        }
+    })
 }
 
 /// WebSocket upgrades are GET requests, so a user with only the verb `get` could open a session. This requires

@@ -1,5 +1,6 @@
 //! Create, including pod bindings and reviews.
 
+use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Object, Status, StatusDetails, Time};
 use labkit_client::Response;
@@ -17,25 +18,27 @@ use crate::reviews;
 use crate::verbs::field_manager::FieldManager;
 use crate::verbs::read;
 
-pub(super) async fn create(request: ResourceRequest) -> Result<Response, Status> {
-    let kind = request.info.kind;
-    if kind.source == Source::Review {
-        return create_review(&request).await;
-    }
-    let dry_run = request.query.dry_run("CreateOptions")?;
-    let validation = FieldValidation::parse(&request.query, "CreateOptions")?;
-    let field_manager = FieldManager::of(&request, "CreateOptions")?;
-    let (mut object, warnings) = request.decode_object(&kind.gvk(), validation)?;
-    request.check_names(&mut object)?;
-    let mut object = kind.strategy.to_storage_version(object);
-    let kind = kind.storage_kind();
-    kind.strategy.set_requester(&mut object, &request.user);
-    kind.strategy.set_defaults(&mut object);
-    field_manager.update_managed_fields(None, &mut object);
-    request.admit(Operation::Create, Some(&mut object), None).await?;
-    let mut validation = Validation::new(&request, Operation::Create);
-    let entry = request.registry.create(kind, object, dry_run, &mut validation).await?;
-    read::written_response(&request, StatusCode::CREATED, &entry, &warnings)
+pub(super) fn create(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let kind = request.info.kind;
+        if kind.source == Source::Review {
+            return create_review(&request).await;
+        }
+        let dry_run = request.query.dry_run("CreateOptions")?;
+        let validation = FieldValidation::parse(&request.query, "CreateOptions")?;
+        let field_manager = FieldManager::of(&request, "CreateOptions")?;
+        let (mut object, warnings) = request.decode_object(&kind.gvk(), validation)?;
+        request.check_names(&mut object)?;
+        let mut object = kind.strategy.to_storage_version(object);
+        let kind = kind.storage_kind();
+        kind.strategy.set_requester(&mut object, &request.user);
+        kind.strategy.set_defaults(&mut object);
+        field_manager.update_managed_fields(None, &mut object);
+        request.admit(Operation::Create, Some(&mut object), None).await?;
+        let mut validation = Validation::new(&request, Operation::Create);
+        let entry = request.registry.create(kind, object, dry_run, &mut validation).await?;
+        read::written_response(&request, StatusCode::CREATED, &entry, &warnings)
+    })
 }
 
 /// Answers a review, such as a SubjectAccessReview, which is not stored.
@@ -50,12 +53,14 @@ async fn create_review(request: &ResourceRequest) -> Result<Response, Status> {
 }
 
 /// `POST pods/NAME/binding`: binds a pod to the node that the scheduler chose.
-pub(super) async fn bind(request: ResourceRequest) -> Result<Response, Status> {
-    let mut binding = body(&request, Subresource::Binding)?;
-    request.check_names(&mut binding)?;
-    request.admit_and_validate(Operation::Create, &mut binding).await?;
-    bind_pod(&request, &request.info.name, &binding).await?;
-    Ok(created_status(&request))
+pub(super) fn bind(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let mut binding = body(&request, Subresource::Binding)?;
+        request.check_names(&mut binding)?;
+        request.admit_and_validate(Operation::Create, &mut binding).await?;
+        bind_pod(&request, &request.info.name, &binding).await?;
+        Ok(created_status(&request))
+    })
 }
 
 /// Binds a pod in the request's namespace to the node that the Binding names.

@@ -1,5 +1,6 @@
 //! Delete, for one object or for a collection.
 
+use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Status, StatusDetails};
 use labkit_client::Response;
@@ -13,44 +14,50 @@ use crate::registry::list::List;
 use crate::resource_request::ResourceRequest;
 use crate::respond;
 
-pub(super) async fn delete(request: ResourceRequest) -> Result<Response, Status> {
-    let kind = request.info.kind.storage_kind();
-    let options = options(&request)?;
-    request.admit(Operation::Delete, None, None).await?;
-    let mut validation = Validation::new(&request, Operation::Delete);
-    let (namespace, name) = (&request.info.namespace, &request.info.name);
-    let deleted = request.registry.delete(kind, namespace, name, &options, &mut validation).await?;
-    let entry = match deleted {
-        DeleteResult::Removed(entry) if !kind.strategy.returns_deleted_object() => {
-            let object = entry.object();
-            let meta = &object.metadata;
-            return Ok(request.status_response(&Status::success(StatusDetails {
-                name: meta.name.clone(),
-                group: kind.group.to_owned(),
-                kind: kind.plural.to_owned(),
-                uid: meta.uid.clone(),
-                ..Default::default()
-            })));
-        }
-        DeleteResult::Terminating(entry) if options.returns_accepted => {
-            return Ok(respond::entry(&request.object_format()?, StatusCode::ACCEPTED, &entry));
-        }
-        DeleteResult::Removed(entry) | DeleteResult::Terminating(entry) => entry,
-    };
-    Ok(respond::entry(&request.object_format()?, StatusCode::OK, &entry))
+pub(super) fn delete(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let kind = request.info.kind.storage_kind();
+        let options = options(&request)?;
+        request.admit(Operation::Delete, None, None).await?;
+        let mut validation = Validation::new(&request, Operation::Delete);
+        let (namespace, name) = (&request.info.namespace, &request.info.name);
+        let deleted = request.registry.delete(kind, namespace, name, &options, &mut validation).await?;
+        let entry = match deleted {
+            DeleteResult::Removed(entry) if !kind.strategy.returns_deleted_object() => {
+                let object = entry.object();
+                let meta = &object.metadata;
+                return Ok(request.status_response(&Status::success(StatusDetails {
+                    name: meta.name.clone(),
+                    group: kind.group.to_owned(),
+                    kind: kind.plural.to_owned(),
+                    uid: meta.uid.clone(),
+                    ..Default::default()
+                })));
+            }
+            DeleteResult::Terminating(entry) if options.returns_accepted => {
+                return Ok(respond::entry(&request.object_format()?, StatusCode::ACCEPTED, &entry));
+            }
+            DeleteResult::Removed(entry) | DeleteResult::Terminating(entry) => entry,
+        };
+        Ok(respond::entry(&request.object_format()?, StatusCode::OK, &entry))
+    })
 }
 
-pub(super) async fn delete_collection(request: ResourceRequest) -> Result<Response, Status> {
-    let options = options(&request)?;
-    let selectors = Selectors::parse(request.info.kind, &request.query)?;
-    request.admit(Operation::Delete, None, None).await?;
-    let mut validation = Validation::new(&request, Operation::Delete);
-    let (kind, namespace) = (request.info.kind.storage_kind(), &request.info.namespace);
-    let entries =
-        request.registry.delete_collection(kind, namespace, &selectors, &options, &mut validation).await?;
-    let revision = request.registry.cache(request.info.kind).revision();
-    let list = List { entries, revision, continue_token: String::new(), remaining: None };
-    Ok(respond::list(&request.object_format()?, list))
+pub(super) fn delete_collection(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let options = options(&request)?;
+        let selectors = Selectors::parse(request.info.kind, &request.query)?;
+        request.admit(Operation::Delete, None, None).await?;
+        let mut validation = Validation::new(&request, Operation::Delete);
+        let (kind, namespace) = (request.info.kind.storage_kind(), &request.info.namespace);
+        let entries = request
+            .registry
+            .delete_collection(kind, namespace, &selectors, &options, &mut validation)
+            .await?;
+        let revision = request.registry.cache(request.info.kind).revision();
+        let list = List { entries, revision, continue_token: String::new(), remaining: None };
+        Ok(respond::list(&request.object_format()?, list))
+    })
 }
 
 fn options(request: &ResourceRequest) -> Result<DeleteOptions, Status> {

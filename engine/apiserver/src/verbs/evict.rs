@@ -1,6 +1,7 @@
 //! Eviction: deletes a pod if its disruption budget allows it. The budget's status, which the disruption controller keeps,
 //! decides. Counterpart: `EvictionREST` in `pkg/registry/core/pod/storage`.
 
+use futures::future::BoxFuture;
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, Status, StatusCause, StatusDetails, Time};
 use labkit_client::Response;
@@ -22,34 +23,36 @@ const DISRUPTED_PODS_MAX: usize = 2000;
 /// Seconds after which a client tries again while the controller has not seen the budget yet.
 const RETRY_SECONDS: i32 = 10;
 
-pub(super) async fn evict(request: ResourceRequest) -> Result<Response, Status> {
-    let mut eviction = body(&request, Subresource::Eviction)?;
-    if eviction.metadata.name != request.info.name {
-        return Err(Status::bad_request("name in URL does not match name in Eviction object"));
-    }
-    request.admit_and_validate(Operation::Create, &mut eviction).await?;
-    let none = Value::Null;
-    let mut options =
-        DeleteOptions::parse(eviction.rest.get("deleteOptions").unwrap_or(&none), &request.query)?;
-    options.dry_run |= request.query.dry_run("CreateOptions")?;
-    let now = Time::new(request.registry.world.clock().now());
-    use_budget(&request, options.dry_run, now).await?;
-    let update = UpdateOptions { subresource: Some(Subresource::Eviction), dry_run: options.dry_run };
-    let change = |pod: &Object| {
-        let mut pod = pod.clone();
-        let condition = json!({
-            "type": "DisruptionTarget", "status": "True", "reason": "EvictionByEvictionAPI",
-            "message": "Eviction API: evicting",
-        });
-        bind::set_condition(&mut pod, condition, now);
-        Ok(pod)
-    };
-    let (namespace, name) = (&request.info.namespace, &request.info.name);
-    let change = RecordedChange::new(&request, change);
-    request.registry.update(&pods::KIND, namespace, name, update, change).await?;
-    let mut recorded = RecordedDeletion(&request);
-    request.registry.delete(&pods::KIND, namespace, name, &options, &mut recorded).await?;
-    Ok(created_status(&request))
+pub(super) fn evict(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let mut eviction = body(&request, Subresource::Eviction)?;
+        if eviction.metadata.name != request.info.name {
+            return Err(Status::bad_request("name in URL does not match name in Eviction object"));
+        }
+        request.admit_and_validate(Operation::Create, &mut eviction).await?;
+        let none = Value::Null;
+        let mut options =
+            DeleteOptions::parse(eviction.rest.get("deleteOptions").unwrap_or(&none), &request.query)?;
+        options.dry_run |= request.query.dry_run("CreateOptions")?;
+        let now = Time::new(request.registry.world.clock().now());
+        use_budget(&request, options.dry_run, now).await?;
+        let update = UpdateOptions { subresource: Some(Subresource::Eviction), dry_run: options.dry_run };
+        let change = |pod: &Object| {
+            let mut pod = pod.clone();
+            let condition = json!({
+                "type": "DisruptionTarget", "status": "True", "reason": "EvictionByEvictionAPI",
+                "message": "Eviction API: evicting",
+            });
+            bind::set_condition(&mut pod, condition, now);
+            Ok(pod)
+        };
+        let (namespace, name) = (&request.info.namespace, &request.info.name);
+        let change = RecordedChange::new(&request, change);
+        request.registry.update(&pods::KIND, namespace, name, update, change).await?;
+        let mut recorded = RecordedDeletion(&request);
+        request.registry.delete(&pods::KIND, namespace, name, &options, &mut recorded).await?;
+        Ok(created_status(&request))
+    })
 }
 
 /// Takes one disruption from the pod's budget. Returns 429 if the budget allows none.

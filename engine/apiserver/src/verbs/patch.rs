@@ -1,5 +1,6 @@
 //! Patch: JSON, merge and strategic merge patches. Apply patches go to [`apply`].
 
+use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::patch::{merge_patch, strategic_merge_patch};
 use labkit_api::{GroupVersionKind, ManagedFields, Object, Status};
@@ -33,43 +34,45 @@ enum Change {
     Strategic(Value),
 }
 
-pub(super) async fn patch(request: ResourceRequest) -> Result<Response, Status> {
-    let (kind, subresource) = (request.info.kind, request.info.subresource);
-    request.audit.set_request_patch(&request.headers, &request.body);
-    if decode::content_type(&request.headers) == apply::CONTENT_TYPE {
-        return apply::apply(request).await;
-    }
-    if request.query.has("force") {
-        let cause = field::forbidden("force", "may not be specified for non-apply patch");
-        let options = GroupVersionKind::new("meta.k8s.io", "v1", "PatchOptions");
-        return Err(Status::invalid(&options, "", vec![cause]));
-    }
-    let options = UpdateOptions { subresource, dry_run: request.query.dry_run("PatchOptions")? };
-    let validation = FieldValidation::parse(&request.query, "PatchOptions")?;
-    let field_manager = FieldManager::of(&request, "PatchOptions")?;
-    let patch = parse(&request, validation)?;
-    let gvk = subresource.map_or_else(|| kind.gvk(), |subresource| subresource.gvk(kind));
-    let mut warnings = Vec::new();
-    if subresource == Some(Subresource::Scale) {
-        return update::update_scale(&request, options, &field_manager, |scale| {
-            apply_patch(&patch, kind, &gvk, scale.clone(), validation).map(|(scale, _)| scale)
-        })
-        .await;
-    }
-    let change = |live: &Object| {
-        let current = kind.strategy.to_served_version(live.clone());
-        let (mut object, warned) = apply_patch(&patch, kind, &gvk, current, validation)?;
-        warnings = warned;
-        request.check_names(&mut object)?;
-        let mut object = kind.strategy.to_storage_version(object);
-        kind.storage_kind().strategy.set_defaults(&mut object);
-        field_manager.update_managed_fields(Some(live), &mut object);
-        Ok(object)
-    };
-    let (namespace, name) = (&request.info.namespace, &request.info.name);
-    let change = AdmittedChange::new(&request, change);
-    let entry = request.registry.update(kind.storage_kind(), namespace, name, options, change).await?;
-    read::written_response(&request, StatusCode::OK, &entry, &warnings)
+pub(super) fn patch(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let (kind, subresource) = (request.info.kind, request.info.subresource);
+        request.audit.set_request_patch(&request.headers, &request.body);
+        if decode::content_type(&request.headers) == apply::CONTENT_TYPE {
+            return apply::apply(request).await;
+        }
+        if request.query.has("force") {
+            let cause = field::forbidden("force", "may not be specified for non-apply patch");
+            let options = GroupVersionKind::new("meta.k8s.io", "v1", "PatchOptions");
+            return Err(Status::invalid(&options, "", vec![cause]));
+        }
+        let options = UpdateOptions { subresource, dry_run: request.query.dry_run("PatchOptions")? };
+        let validation = FieldValidation::parse(&request.query, "PatchOptions")?;
+        let field_manager = FieldManager::of(&request, "PatchOptions")?;
+        let patch = parse(&request, validation)?;
+        let gvk = subresource.map_or_else(|| kind.gvk(), |subresource| subresource.gvk(kind));
+        let mut warnings = Vec::new();
+        if subresource == Some(Subresource::Scale) {
+            return update::update_scale(&request, options, &field_manager, |scale| {
+                apply_patch(&patch, kind, &gvk, scale.clone(), validation).map(|(scale, _)| scale)
+            })
+            .await;
+        }
+        let change = |live: &Object| {
+            let current = kind.strategy.to_served_version(live.clone());
+            let (mut object, warned) = apply_patch(&patch, kind, &gvk, current, validation)?;
+            warnings = warned;
+            request.check_names(&mut object)?;
+            let mut object = kind.strategy.to_storage_version(object);
+            kind.storage_kind().strategy.set_defaults(&mut object);
+            field_manager.update_managed_fields(Some(live), &mut object);
+            Ok(object)
+        };
+        let (namespace, name) = (&request.info.namespace, &request.info.name);
+        let change = AdmittedChange::new(&request, change);
+        let entry = request.registry.update(kind.storage_kind(), namespace, name, options, change).await?;
+        read::written_response(&request, StatusCode::OK, &entry, &warnings)
+    })
 }
 
 fn parse(request: &ResourceRequest, validation: FieldValidation) -> Result<Patch, Status> {

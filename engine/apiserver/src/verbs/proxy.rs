@@ -3,6 +3,7 @@
 
 use std::net::IpAddr;
 
+use futures::future::BoxFuture;
 use http::header::{AUTHORIZATION, CONNECTION, LOCATION, TE, TRANSFER_ENCODING, UPGRADE};
 use http::{HeaderValue, Method, StatusCode};
 use labkit_api::{Object, Status};
@@ -39,27 +40,30 @@ const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'=')
     .remove(b'@');
 
-pub(super) async fn proxy(mut request: ResourceRequest) -> Result<Response, Status> {
-    let Some(forwarded) = request.info.forwarded.take() else {
-        return Err(Status::internal("a request for a proxy has a path"));
-    };
-    let gvk = Subresource::Proxy.gvk(request.info.kind);
-    let mut options = Object::new(&gvk, &request.info.namespace, &request.info.name);
-    options.rest.insert("path".to_owned(), json!(forwarded.path));
-    request.admit_and_validate(Operation::Connect, &mut options).await?;
-    let is_pod = std::ptr::eq(request.info.kind, &pods::KIND);
-    let (address, port) = if is_pod { pod_port(&request).await? } else { service_port(&request).await? };
-    if forwarded.path.is_empty() && matches!(forwarded.method, Method::GET | Method::HEAD) {
-        return Ok(redirect_to_root(&request));
-    }
-    let path = request.uri.path();
-    let prefix = path.strip_suffix(&forwarded.path).unwrap_or(path).to_owned();
-    let backends = request.backends.clone();
-    let answer = backends.request(address, port, forwarded_request(request, forwarded)?).await;
-    let response = answer.map_err(|error| unavailable(format!("error trying to reach service: {error}")))?;
-    let mut response = html_links::rewrite(response, &prefix);
-    response.extensions_mut().insert(Unchanged);
-    Ok(response)
+pub(super) fn proxy(mut request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let Some(forwarded) = request.info.forwarded.take() else {
+            return Err(Status::internal("a request for a proxy has a path"));
+        };
+        let gvk = Subresource::Proxy.gvk(request.info.kind);
+        let mut options = Object::new(&gvk, &request.info.namespace, &request.info.name);
+        options.rest.insert("path".to_owned(), json!(forwarded.path));
+        request.admit_and_validate(Operation::Connect, &mut options).await?;
+        let is_pod = std::ptr::eq(request.info.kind, &pods::KIND);
+        let (address, port) = if is_pod { pod_port(&request).await? } else { service_port(&request).await? };
+        if forwarded.path.is_empty() && matches!(forwarded.method, Method::GET | Method::HEAD) {
+            return Ok(redirect_to_root(&request));
+        }
+        let path = request.uri.path();
+        let prefix = path.strip_suffix(&forwarded.path).unwrap_or(path).to_owned();
+        let backends = request.backends.clone();
+        let answer = backends.request(address, port, forwarded_request(request, forwarded)?).await;
+        let response =
+            answer.map_err(|error| unavailable(format!("error trying to reach service: {error}")))?;
+        let mut response = html_links::rewrite(response, &prefix);
+        response.extensions_mut().insert(Unchanged);
+        Ok(response)
+    })
 }
 
 /// The parts of a name such as `web`, `web:80` or `https:web:80`. The scheme has no effect.

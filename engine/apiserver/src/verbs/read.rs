@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Object, Status, Verb};
 use labkit_client::Response;
@@ -53,25 +54,27 @@ pub(super) async fn list(request: ResourceRequest) -> Result<Response, Status> {
 }
 
 /// Get and list for kinds that are computed on each request and not stored.
-pub(super) async fn computed(request: ResourceRequest) -> Result<Response, Status> {
-    let format = request.object_format()?;
-    let entry = |mut object: Object| {
-        object.metadata.resource_version.clear();
-        Arc::new(Entry::unstored(object))
-    };
-    let mut objects = reviews::computed(&request).await?;
-    if request.info.verb == Verb::Get {
-        objects.retain(|object| object.metadata.name == request.info.name);
-        let found = objects
-            .pop()
-            .ok_or_else(|| Status::not_found(&request.info.kind.resource(), &request.info.name))?;
-        return Ok(respond::entry(&format, StatusCode::OK, &entry(found)));
-    }
-    let selectors = Selectors::parse(request.info.kind, &request.query)?;
-    objects.retain(|object| selectors.matches(object));
-    let entries = objects.into_iter().map(entry).collect();
-    let list = List { entries, revision: 0, continue_token: String::new(), remaining: None };
-    Ok(respond::list(&format, list))
+pub(super) fn computed(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let format = request.object_format()?;
+        let entry = |mut object: Object| {
+            object.metadata.resource_version.clear();
+            Arc::new(Entry::unstored(object))
+        };
+        let mut objects = reviews::computed(&request).await?;
+        if request.info.verb == Verb::Get {
+            objects.retain(|object| object.metadata.name == request.info.name);
+            let found = objects
+                .pop()
+                .ok_or_else(|| Status::not_found(&request.info.kind.resource(), &request.info.name))?;
+            return Ok(respond::entry(&format, StatusCode::OK, &entry(found)));
+        }
+        let selectors = Selectors::parse(request.info.kind, &request.query)?;
+        objects.retain(|object| selectors.matches(object));
+        let entries = objects.into_iter().map(entry).collect();
+        let list = List { entries, revision: 0, continue_token: String::new(), remaining: None };
+        Ok(respond::list(&format, list))
+    })
 }
 
 /// Returns the written object, with warnings.

@@ -1,6 +1,7 @@
 //! `POST serviceaccounts/NAME/token`: issues a token for a service account.
 //! Counterpart: `pkg/registry/core/serviceaccount/storage/token.go`.
 
+use futures::future::BoxFuture;
 use http::StatusCode;
 use jiff::{SignedDuration, Timestamp};
 use labkit_api::{Object, Status, StatusCause, Time};
@@ -21,54 +22,57 @@ use crate::respond;
 const SECONDS_MIN: i64 = 600;
 const SECONDS_DEFAULT: i64 = 3600;
 
-pub(super) async fn request(request: ResourceRequest) -> Result<Response, Status> {
-    request.object_format()?;
-    let gvk = Subresource::Token.gvk(request.info.kind);
-    let validation = FieldValidation::parse(&request.query, "CreateOptions")?;
-    let (mut token_request, warnings) = request.decode_object(&gvk, validation)?;
-    request.check_names(&mut token_request)?;
-    let seconds = token_request.i64_at(&["spec", "expirationSeconds"]).unwrap_or(SECONDS_DEFAULT);
-    let causes = validate(seconds);
-    if !causes.is_empty() {
-        return Err(Status::invalid(&gvk, &token_request.metadata.name, causes));
-    }
-    request.admit_and_validate(Operation::Create, &mut token_request).await?;
-    let (namespace, name) = (&request.info.namespace, &request.info.name);
-    let account = request.registry.get(&service_accounts::KIND, namespace, name, -1).await?;
-    let private = PrivateClaims {
-        namespace: namespace.clone(),
-        serviceaccount: ObjectRef { name: name.clone(), uid: account.object().metadata.uid.clone() },
-        ..bound_object_claims(&request, &token_request).await?
-    };
-    let now = request.registry.world.clock().now();
-    let audiences: Vec<String> = list(token_request.rest.get("spec").unwrap_or(&Value::Null), "audiences")
-        .iter()
-        .filter_map(Value::as_str)
-        .map(str::to_owned)
-        .collect();
-    let claims = Claims {
-        aud: request.access_control.audiences_or_default(&audiences),
-        exp: now.as_second() + seconds,
-        iat: now.as_second(),
-        iss: service_account::ISSUER.to_owned(),
-        jti: request.registry.uid(),
-        private,
-        nbf: now.as_second(),
-        sub: service_account::user_name(namespace, name),
-    };
-    let expires: Timestamp = now
-        .checked_add(SignedDuration::from_secs(seconds))
-        .map_err(|_| Status::bad_request("the token would never expire"))?;
-    token_request.metadata.creation_timestamp = Some(Time(now));
-    token_request.set_at(&["spec", "expirationSeconds"], json!(seconds));
-    token_request.set_at(&["spec", "audiences"], json!(claims.aud));
-    token_request.set_at(
+pub(super) fn request(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        request.object_format()?;
+        let gvk = Subresource::Token.gvk(request.info.kind);
+        let validation = FieldValidation::parse(&request.query, "CreateOptions")?;
+        let (mut token_request, warnings) = request.decode_object(&gvk, validation)?;
+        request.check_names(&mut token_request)?;
+        let seconds = token_request.i64_at(&["spec", "expirationSeconds"]).unwrap_or(SECONDS_DEFAULT);
+        let causes = validate(seconds);
+        if !causes.is_empty() {
+            return Err(Status::invalid(&gvk, &token_request.metadata.name, causes));
+        }
+        request.admit_and_validate(Operation::Create, &mut token_request).await?;
+        let (namespace, name) = (&request.info.namespace, &request.info.name);
+        let account = request.registry.get(&service_accounts::KIND, namespace, name, -1).await?;
+        let private = PrivateClaims {
+            namespace: namespace.clone(),
+            serviceaccount: ObjectRef { name: name.clone(), uid: account.object().metadata.uid.clone() },
+            ..bound_object_claims(&request, &token_request).await?
+        };
+        let now = request.registry.world.clock().now();
+        let audiences: Vec<String> =
+            list(token_request.rest.get("spec").unwrap_or(&Value::Null), "audiences")
+                .iter()
+                .filter_map(Value::as_str)
+                .map(str::to_owned)
+                .collect();
+        let claims = Claims {
+            aud: request.access_control.audiences_or_default(&audiences),
+            exp: now.as_second() + seconds,
+            iat: now.as_second(),
+            iss: service_account::ISSUER.to_owned(),
+            jti: request.registry.uid(),
+            private,
+            nbf: now.as_second(),
+            sub: service_account::user_name(namespace, name),
+        };
+        let expires: Timestamp = now
+            .checked_add(SignedDuration::from_secs(seconds))
+            .map_err(|_| Status::bad_request("the token would never expire"))?;
+        token_request.metadata.creation_timestamp = Some(Time(now));
+        token_request.set_at(&["spec", "expirationSeconds"], json!(seconds));
+        token_request.set_at(&["spec", "audiences"], json!(claims.aud));
+        token_request.set_at(
         &["status"],
         json!({
             "token": service_account::sign(&request.access_control, &claims), "expirationTimestamp": Time(expires),
         }),
     );
-    Ok(respond::add_warnings(respond::value(StatusCode::CREATED, &token_request), &warnings))
+        Ok(respond::add_warnings(respond::value(StatusCode::CREATED, &token_request), &warnings))
+    })
 }
 
 fn validate(seconds: i64) -> Vec<StatusCause> {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Object, Status, Verb};
 use labkit_client::Response;
@@ -22,42 +23,46 @@ use crate::verbs::read;
 /// Number of attempts when other clients create and delete the object meanwhile.
 const ATTEMPTS: usize = 5;
 
-pub(super) async fn update(request: ResourceRequest) -> Result<Response, Status> {
-    let (kind, subresource) = (request.info.kind, request.info.subresource);
-    let options = UpdateOptions { subresource, dry_run: request.query.dry_run("UpdateOptions")? };
-    let validation = FieldValidation::parse(&request.query, "UpdateOptions")?;
-    let field_manager = FieldManager::of(&request, "UpdateOptions")?;
-    let gvk = subresource.map_or_else(|| kind.gvk(), |subresource| subresource.gvk(kind));
-    let (mut object, warnings) = request.decode_object(&gvk, validation)?;
-    request.check_names(&mut object)?;
-    if subresource == Some(Subresource::Scale) {
-        return update_scale(&request, options, &field_manager, |_| Ok(object.clone())).await;
-    }
-    let mut object = kind.strategy.to_storage_version(object);
-    kind.storage_kind().strategy.set_defaults(&mut object);
-    let change = |current: &Object| {
-        let mut object = object.clone();
-        field_manager.update_managed_fields(Some(current), &mut object);
-        Ok(object)
-    };
-    let stored = kind.storage_kind();
-    let makes = subresource.is_none() && stored.strategy.allows_create_on_update();
-    let (namespace, name) = (&request.info.namespace, &request.info.name);
-    for _ in 0..ATTEMPTS {
-        match request
-            .registry
-            .update(stored, namespace, name, options, AdmittedChange::new(&request, change))
-            .await
-        {
-            Err(status) if status.is_not_found() && makes => {}
-            updated => return read::written_response(&request, StatusCode::OK, &updated?, &warnings),
+pub(super) fn update(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let (kind, subresource) = (request.info.kind, request.info.subresource);
+        let options = UpdateOptions { subresource, dry_run: request.query.dry_run("UpdateOptions")? };
+        let validation = FieldValidation::parse(&request.query, "UpdateOptions")?;
+        let field_manager = FieldManager::of(&request, "UpdateOptions")?;
+        let gvk = subresource.map_or_else(|| kind.gvk(), |subresource| subresource.gvk(kind));
+        let (mut object, warnings) = request.decode_object(&gvk, validation)?;
+        request.check_names(&mut object)?;
+        if subresource == Some(Subresource::Scale) {
+            return update_scale(&request, options, &field_manager, |_| Ok(object.clone())).await;
         }
-        match create(&request, stored, object.clone(), &field_manager, options.dry_run).await {
-            Err(status) if status.is_already_exists() => {}
-            created => return read::written_response(&request, StatusCode::CREATED, &created?, &warnings),
+        let mut object = kind.strategy.to_storage_version(object);
+        kind.storage_kind().strategy.set_defaults(&mut object);
+        let change = |current: &Object| {
+            let mut object = object.clone();
+            field_manager.update_managed_fields(Some(current), &mut object);
+            Ok(object)
+        };
+        let stored = kind.storage_kind();
+        let makes = subresource.is_none() && stored.strategy.allows_create_on_update();
+        let (namespace, name) = (&request.info.namespace, &request.info.name);
+        for _ in 0..ATTEMPTS {
+            match request
+                .registry
+                .update(stored, namespace, name, options, AdmittedChange::new(&request, change))
+                .await
+            {
+                Err(status) if status.is_not_found() && makes => {}
+                updated => return read::written_response(&request, StatusCode::OK, &updated?, &warnings),
+            }
+            match create(&request, stored, object.clone(), &field_manager, options.dry_run).await {
+                Err(status) if status.is_already_exists() => {}
+                created => {
+                    return read::written_response(&request, StatusCode::CREATED, &created?, &warnings);
+                }
+            }
         }
-    }
-    Err(Status::modified(&stored.resource(), name))
+        Err(Status::modified(&stored.resource(), name))
+    })
 }
 
 /// Creates the object of an update that found none. This requires the verb `create`, too.

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::Stream;
+use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Status, StatusCause};
 use labkit_client::{Body, Chunk, Response, WatchEventInfo};
@@ -64,60 +65,62 @@ struct WatchStream {
     is_first: bool,
 }
 
-pub(super) async fn watch(request: ResourceRequest) -> Result<Response, Status> {
-    let format = request.watch_format()?;
-    let selectors = Selectors::parse(request.info.kind, &request.query)?;
-    let lifetime = lifetime(&request)?;
-    let cache = request.registry.synced_cache(request.info.kind).await;
-    let start = match start(&request, &cache).await {
-        Ok(start) => start,
-        // If the revision was compacted or is not reached in time, the response is 200 and the stream has a single
-        // ERROR event.
-        Err(status) if status.is_expired() || status.reason == "Timeout" => {
-            let event = format.event("ERROR", &respond::status_body(format.encoding, &status));
-            return Ok(stream(format.encoding, single_event_channel(event.into())));
+pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
+    Box::pin(async move {
+        let format = request.watch_format()?;
+        let selectors = Selectors::parse(request.info.kind, &request.query)?;
+        let lifetime = lifetime(&request)?;
+        let cache = request.registry.synced_cache(request.info.kind).await;
+        let start = match start(&request, &cache).await {
+            Ok(start) => start,
+            // If the revision was compacted or is not reached in time, the response is 200 and the stream has a single
+            // ERROR event.
+            Err(status) if status.is_expired() || status.reason == "Timeout" => {
+                let event = format.event("ERROR", &respond::status_body(format.encoding, &status));
+                return Ok(stream(format.encoding, single_event_channel(event.into())));
+            }
+            Err(status) => return Err(status),
+        };
+        let mut pump = WatchStream {
+            cache,
+            cursor: start.cursor,
+            after: start.after,
+            selectors,
+            key_prefix: namespace_prefix(&request.info.namespace),
+            format,
+            registry: request.registry.clone(),
+            resource: request.info.kind.resource().qualified(),
+            bookmarks: request.query.is_true("allowWatchBookmarks"),
+            deadline: Instant::now() + lifetime,
+            initial: request.registry.convert_entries(request.info.kind, start.initial).await?.into_iter(),
+            initial_events_end: start.initial_events_end,
+            timer: None,
+            is_first: true,
+        };
+        if request.is_read_in_server {
+            let chunks = futures::stream::unfold(pump, |mut pump| async move {
+                let chunk = pump.next().await?;
+                Some((chunk, pump))
+            });
+            return Ok(answer(format.encoding, Box::pin(chunks)));
         }
-        Err(status) => return Err(status),
-    };
-    let mut pump = WatchStream {
-        cache,
-        cursor: start.cursor,
-        after: start.after,
-        selectors,
-        key_prefix: namespace_prefix(&request.info.namespace),
-        format,
-        registry: request.registry.clone(),
-        resource: request.info.kind.resource().qualified(),
-        bookmarks: request.query.is_true("allowWatchBookmarks"),
-        deadline: Instant::now() + lifetime,
-        initial: request.registry.convert_entries(request.info.kind, start.initial).await?.into_iter(),
-        initial_events_end: start.initial_events_end,
-        timer: None,
-        is_first: true,
-    };
-    if request.is_read_in_server {
-        let chunks = futures::stream::unfold(pump, |mut pump| async move {
-            let chunk = pump.next().await?;
-            Some((chunk, pump))
-        });
-        return Ok(answer(format.encoding, Box::pin(chunks)));
-    }
-    let (sender, receiver) = mpsc::channel(BUFFERED_EVENTS_MAX);
-    request.registry.component.spawn(async move {
-        loop {
-            tokio::select! {
-                biased;
-                () = sender.closed() => return,
-                chunk = pump.next() => {
-                    let Some(chunk) = chunk else { return };
-                    if sender.send(chunk).await.is_err() {
-                        return;
+        let (sender, receiver) = mpsc::channel(BUFFERED_EVENTS_MAX);
+        request.registry.component.spawn(async move {
+            loop {
+                tokio::select! {
+                    biased;
+                    () = sender.closed() => return,
+                    chunk = pump.next() => {
+                        let Some(chunk) = chunk else { return };
+                        if sender.send(chunk).await.is_err() {
+                            return;
+                        }
                     }
                 }
             }
-        }
-    });
-    Ok(stream(format.encoding, receiver))
+        });
+        Ok(stream(format.encoding, receiver))
+    })
 }
 
 /// Where a watch starts.

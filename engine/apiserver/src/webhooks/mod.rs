@@ -20,6 +20,7 @@ mod service;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use serde_json::Value;
 
 pub use client_config::{ClientConfig, ServiceReference};
@@ -37,21 +38,23 @@ pub(crate) struct WebhookResponse {
 }
 
 /// Sends a review to a webhook and returns its response. Errors have client-go's text.
-pub(crate) async fn call(
-    registry: &Registry,
-    config: &ClientConfig,
+pub(crate) fn call<'a>(
+    registry: &'a Registry,
+    config: &'a ClientConfig,
     timeout: Duration,
-    review: &Value,
-) -> Result<Value, String> {
-    let request = OutgoingRequest {
-        url: &format!("{}?timeout={}s", config.url(), timeout.as_secs()),
-        service: config.service.as_ref(),
-        ca_bundle: &config.ca_bundle,
-        credentials: &Credentials::default(),
-        body: Some(review),
-        timeout,
-    };
-    response::parse(&request.send(registry).await?)
+    review: &'a Value,
+) -> BoxFuture<'a, Result<Value, String>> {
+    Box::pin(async move {
+        let request = OutgoingRequest {
+            url: &format!("{}?timeout={}s", config.url(), timeout.as_secs()),
+            service: config.service.as_ref(),
+            ca_bundle: &config.ca_bundle,
+            credentials: &Credentials::default(),
+            body: Some(review),
+            timeout,
+        };
+        response::parse(&request.send(registry).await?)
+    })
 }
 
 pub(crate) fn response_too_large() -> String {

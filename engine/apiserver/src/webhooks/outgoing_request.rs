@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use labkit_client::Request;
 use serde_json::Value;
@@ -34,17 +35,19 @@ pub(crate) struct OutgoingRequest<'a> {
 
 impl OutgoingRequest<'_> {
     /// Sends the request. Errors have the text of Go's HTTP client.
-    pub async fn send(&self, registry: &Registry) -> Result<WebhookResponse, String> {
-        let verb = if self.body.is_some() { "Post" } else { "Get" };
-        let failed = |why: String| format!("{verb} {:?}: {why}", self.url);
-        let request = self.request().map_err(failed)?;
-        let sent = tokio::time::timeout(self.timeout, self.route(registry, request)).await;
-        let response =
-            sent.unwrap_or_else(|_| Err("context deadline exceeded".to_owned())).map_err(failed)?;
-        match response.body.len() > RESPONSE_BYTES_MAX {
-            true => Err(failed(response_too_large())),
-            false => Ok(response),
-        }
+    pub fn send<'a>(&'a self, registry: &'a Registry) -> BoxFuture<'a, Result<WebhookResponse, String>> {
+        Box::pin(async move {
+            let verb = if self.body.is_some() { "Post" } else { "Get" };
+            let failed = |why: String| format!("{verb} {:?}: {why}", self.url);
+            let request = self.request().map_err(failed)?;
+            let sent = tokio::time::timeout(self.timeout, self.route(registry, request)).await;
+            let response =
+                sent.unwrap_or_else(|_| Err("context deadline exceeded".to_owned())).map_err(failed)?;
+            match response.body.len() > RESPONSE_BYTES_MAX {
+                true => Err(failed(response_too_large())),
+                false => Ok(response),
+            }
+        })
     }
 
     fn request(&self) -> Result<Request, String> {

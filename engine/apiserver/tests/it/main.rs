@@ -160,7 +160,7 @@ pub(crate) struct TestCluster {
 
 pub(crate) fn config(etcd: &Etcd) -> ServerConfig {
     ServerConfig {
-        etcd: etcd.client("apiserver").into(),
+        etcd: Arc::new(etcd.client("apiserver")),
         kubelets: Arc::new(FakeNodes),
         backends: Arc::new(FakeNodes),
         service_cluster_ip_range: "10.96.0.0/12".to_owned(),

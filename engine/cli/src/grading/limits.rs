@@ -22,7 +22,7 @@ pub fn set_process_limits(memory_mib: u64) -> io::Result<()> {
 }
 
 /// Allows the process this many more CPU seconds. After that the kernel ends it.
-pub fn allow_seconds(seconds: u64) -> io::Result<()> {
+pub fn allow_cpu_seconds(seconds: u64) -> io::Result<()> {
     let usage = getrusage(UsageWho::RUSAGE_SELF)?;
     let until = cpu_limit(usage.user_time(), usage.system_time(), seconds);
     let (_, most) = getrlimit(Resource::RLIMIT_CPU)?;

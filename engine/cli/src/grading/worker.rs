@@ -31,7 +31,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> Out
     for line in io::stdin().lock().lines() {
         let request = line.ok().and_then(|line| serde_json::from_str::<GradeRequest>(&line).ok());
         let request = request.ok_or_else(|| Failure::bug("the request cannot be parsed"))?;
-        limits::allow_seconds(arguments.time_limit).map_err(limit)?;
+        limits::allow_cpu_seconds(arguments.time_limit).map_err(limit)?;
         let answer = catch_unwind(AssertUnwindSafe(|| answer(&found.folder, request, screen.language)));
         send(&answer.unwrap_or_else(|_| Answer::Panicked("a panic while it was read".to_owned())))?;
     }

@@ -36,7 +36,7 @@ const ARCHIVES_MAX: usize = 8;
 const FILES_READ_MAX: usize = 20;
 /// Archive formats that labkit recognizes but does not read.
 pub const UNSUPPORTED_ARCHIVES: [&str; 8] = [".rar", ".7z", ".tar", ".tgz", ".gz", ".xz", ".alz", ".egg"];
-/// Maximum number of folders that are searched to recognize a class.
+/// Maximum number of folders that are searched to decide whether a folder holds the submissions of a whole class.
 const FOLDERS_SEARCHED_MAX: usize = 100;
 /// Maximum number of files that an error message names.
 const NAMES_LISTED_MAX: usize = 5;

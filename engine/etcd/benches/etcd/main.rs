@@ -19,10 +19,6 @@ use labkit_sim::{Pace, World, run};
 use load::{Figures, Load};
 use target::{MEMBER, Store, Target};
 
-/// The same allocator as in the `labkit` binary.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 const WATCHERS: usize = 1000;
 
 fn main() {

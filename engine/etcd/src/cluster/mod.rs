@@ -150,10 +150,12 @@ impl Etcd {
     }
 
     /// Cuts a member's power: kills it and drops the data that was not synced to its disk.
-    pub async fn power_off(&self, member: &str) -> Result<(), UnknownMember> {
-        self.kill(member).await?;
-        self.cluster.world.disk(member).power_loss();
-        Ok(())
+    pub fn power_off<'a>(&'a self, member: &'a str) -> BoxFuture<'a, Result<(), UnknownMember>> {
+        Box::pin(async move {
+            self.kill(member).await?;
+            self.cluster.world.disk(member).power_loss();
+            Ok(())
+        })
     }
 
     /// Flips a byte in the middle of a member's log. Returns the file and the offset. The member detects the damage at

@@ -3,7 +3,6 @@
 use tonic::{Request, Response, Status};
 
 use super::etcdserverpb as pb;
-use super::etcdserverpb::auth_server::Auth;
 use super::{Endpoint, authpb, expect_response};
 use crate::admin::{Access, AuthOutcome, AuthRequest, AuthResponse, Permission};
 use crate::api;
@@ -11,9 +10,8 @@ use crate::api;
 /// Implements calls whose response has the type in the signature.
 macro_rules! calls {
     ($($name:ident($request:ident) -> $response:ident = $make:expr;)*) => {
-        #[tonic::async_trait]
-        impl Auth for Endpoint {
-            $(async fn $name(
+        impl Endpoint {
+            $(pub(super) async fn $name(
                 &self,
                 request: Request<pb::$request>,
             ) -> Result<Response<pb::$response>, Status> {

@@ -15,60 +15,7 @@ use hyper::{Response, Uri};
 use tonic::body::Body;
 use tonic::{Code, Status};
 
-/// Service, name and type of every method, sorted for the binary search.
-const METHODS: &[(&str, &str, &str)] = &[
-    ("etcdserverpb.Auth", "AuthDisable", UNARY),
-    ("etcdserverpb.Auth", "AuthEnable", UNARY),
-    ("etcdserverpb.Auth", "AuthStatus", UNARY),
-    ("etcdserverpb.Auth", "Authenticate", UNARY),
-    ("etcdserverpb.Auth", "RoleAdd", UNARY),
-    ("etcdserverpb.Auth", "RoleDelete", UNARY),
-    ("etcdserverpb.Auth", "RoleGet", UNARY),
-    ("etcdserverpb.Auth", "RoleGrantPermission", UNARY),
-    ("etcdserverpb.Auth", "RoleList", UNARY),
-    ("etcdserverpb.Auth", "RoleRevokePermission", UNARY),
-    ("etcdserverpb.Auth", "UserAdd", UNARY),
-    ("etcdserverpb.Auth", "UserChangePassword", UNARY),
-    ("etcdserverpb.Auth", "UserDelete", UNARY),
-    ("etcdserverpb.Auth", "UserGet", UNARY),
-    ("etcdserverpb.Auth", "UserGrantRole", UNARY),
-    ("etcdserverpb.Auth", "UserList", UNARY),
-    ("etcdserverpb.Auth", "UserRevokeRole", UNARY),
-    ("etcdserverpb.Cluster", "MemberAdd", UNARY),
-    ("etcdserverpb.Cluster", "MemberList", UNARY),
-    ("etcdserverpb.Cluster", "MemberPromote", UNARY),
-    ("etcdserverpb.Cluster", "MemberRemove", UNARY),
-    ("etcdserverpb.Cluster", "MemberUpdate", UNARY),
-    ("etcdserverpb.KV", "Compact", UNARY),
-    ("etcdserverpb.KV", "DeleteRange", UNARY),
-    ("etcdserverpb.KV", "Put", UNARY),
-    ("etcdserverpb.KV", "Range", UNARY),
-    ("etcdserverpb.KV", "Txn", UNARY),
-    ("etcdserverpb.Lease", "LeaseGrant", UNARY),
-    ("etcdserverpb.Lease", "LeaseKeepAlive", BIDI),
-    ("etcdserverpb.Lease", "LeaseLeases", UNARY),
-    ("etcdserverpb.Lease", "LeaseRevoke", UNARY),
-    ("etcdserverpb.Lease", "LeaseTimeToLive", UNARY),
-    ("etcdserverpb.Maintenance", "Alarm", UNARY),
-    ("etcdserverpb.Maintenance", "Defragment", UNARY),
-    ("etcdserverpb.Maintenance", "Hash", UNARY),
-    ("etcdserverpb.Maintenance", "HashKV", UNARY),
-    ("etcdserverpb.Maintenance", "MoveLeader", UNARY),
-    ("etcdserverpb.Maintenance", "Snapshot", SERVER),
-    ("etcdserverpb.Maintenance", "Status", UNARY),
-    ("etcdserverpb.Watch", "Watch", BIDI),
-    ("v3electionpb.Election", "Campaign", UNARY),
-    ("v3electionpb.Election", "Leader", UNARY),
-    ("v3electionpb.Election", "Observe", SERVER),
-    ("v3electionpb.Election", "Proclaim", UNARY),
-    ("v3electionpb.Election", "Resign", UNARY),
-    ("v3lockpb.Lock", "Lock", UNARY),
-    ("v3lockpb.Lock", "Unlock", UNARY),
-];
-
-const UNARY: &str = "unary";
-const BIDI: &str = "bidi_stream";
-const SERVER: &str = "server_stream";
+use super::methods::{self, METHODS};
 
 /// Names of the status codes in Go, by number.
 const CODES: [&str; 17] = [
@@ -132,11 +79,10 @@ impl Drop for Call {
 impl Call {
     /// Counts the start of a call. Returns `None` if the method does not exist.
     pub fn begin(calls: &Arc<Calls>, uri: &Uri, headers: &HeaderMap) -> Option<Call> {
-        let (service, name) = uri.path().strip_prefix('/')?.split_once('/')?;
-        let method = METHODS.binary_search_by(|(s, n, _)| (*s, *n).cmp(&(service, name))).ok()?;
+        let method = methods::position(uri)?;
         calls.started[method].fetch_add(1, Ordering::Relaxed);
         let version = headers.get("client-api-version").and_then(|version| version.to_str().ok());
-        calls.note_client(version.unwrap_or("unknown"), METHODS[method].2 != UNARY);
+        calls.note_client(version.unwrap_or("unknown"), !METHODS[method].2.is_unary());
         Some(Call { calls: calls.clone(), method, ended: false })
     }
 
@@ -147,7 +93,7 @@ impl Call {
             self.end(code);
             return response;
         }
-        if METHODS[self.method].2 == UNARY {
+        if METHODS[self.method].2.is_unary() {
             self.end(Code::Ok);
             return response;
         }
@@ -235,7 +181,8 @@ impl Calls {
     pub fn write(&self, out: &mut String) {
         let help = "Total number of RPCs completed on the server, regardless of success or failure.";
         write_head(out, "grpc_server_handled_total", help);
-        for (index, (service, method, kind)) in METHODS.iter().enumerate() {
+        for (index, (service, method, handler)) in METHODS.iter().enumerate() {
+            let kind = handler.type_name();
             for (code, count) in CODES.iter().zip(&self.handled[index]) {
                 let count = count.load(Ordering::Relaxed);
                 if count > 0 {
@@ -247,7 +194,8 @@ impl Calls {
             }
         }
         write_head(out, "grpc_server_started_total", "Total number of RPCs started on the server.");
-        for (index, (service, method, kind)) in METHODS.iter().enumerate() {
+        for (index, (service, method, handler)) in METHODS.iter().enumerate() {
+            let kind = handler.type_name();
             let count = self.started[index].load(Ordering::Relaxed);
             let labels = format!("grpc_method=\"{method}\",grpc_service=\"{service}\",grpc_type=\"{kind}\"");
             let _ = writeln!(out, "grpc_server_started_total{{{labels}}} {count}");
@@ -263,11 +211,6 @@ fn write_head(out: &mut String, name: &str, help: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_methods_are_sorted_for_the_binary_search() {
-        assert!(METHODS.is_sorted_by_key(|(service, method, _)| (*service, *method)));
-    }
 
     #[test]
     fn the_number_of_client_versions_in_the_metrics_is_limited() {

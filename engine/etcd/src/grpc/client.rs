@@ -8,17 +8,19 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use futures::future::ready;
+use bytes::Bytes;
+use futures::future::{BoxFuture, ready};
+use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt};
+use hyper::http::uri::PathAndQuery;
 use labkit_sim::Component;
 use tokio::sync::oneshot;
+use tonic::client::Grpc;
 use tonic::metadata::MetadataValue;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint as Dial, Identity};
 use tonic::{ConnectError, Status, Streaming};
 
-use super::etcdserverpb::kv_client::KvClient;
-use super::etcdserverpb::lease_client::LeaseClient;
-use super::etcdserverpb::watch_client::WatchClient;
+use super::codec::{BytesCodec, decode, encode};
 use super::etcdserverpb::{self as pb, watch_request::RequestUnion};
 use crate::api::*;
 use crate::client::{BackOff, DEADLINE, expect_response};
@@ -171,9 +173,11 @@ impl Client {
     }
 
     /// Creates a watch. Returns when a member has created it; the first response has `created` set.
-    pub async fn watch(&self, r: WatchRequest) -> Result<Watcher, EtcdError> {
-        let begun = tokio::time::timeout(self.deadline, Watcher::begin(self.clone(), r)).await;
-        begun.map_err(|_elapsed| EtcdError::DeadlineExceeded)
+    pub fn watch(&self, r: WatchRequest) -> BoxFuture<'_, Result<Watcher, EtcdError>> {
+        Box::pin(async move {
+            let begun = tokio::time::timeout(self.deadline, Watcher::begin(self.clone(), r)).await;
+            begun.map_err(|_elapsed| EtcdError::DeadlineExceeded)
+        })
     }
 
     fn member(&self) -> (usize, &Remote) {
@@ -189,15 +193,17 @@ impl Client {
         }
     }
 
-    async fn call(&self, request: Request) -> Answer {
-        let _in_flight = self.component.world().clock().external_request();
-        match tokio::time::timeout(self.deadline, self.attempts(request)).await {
-            Ok(answer) => answer,
-            Err(_elapsed) => {
-                self.switches.fetch_add(1, Ordering::Relaxed);
-                Err(EtcdError::DeadlineExceeded)
+    fn call(&self, request: Request) -> BoxFuture<'_, Answer> {
+        Box::pin(async move {
+            let _in_flight = self.component.world().clock().external_request();
+            match tokio::time::timeout(self.deadline, self.attempts(request)).await {
+                Ok(answer) => answer,
+                Err(_elapsed) => {
+                    self.switches.fetch_add(1, Ordering::Relaxed);
+                    Err(EtcdError::DeadlineExceeded)
+                }
             }
-        }
+        })
     }
 
     async fn attempts(&self, request: Request) -> Answer {
@@ -231,32 +237,87 @@ impl Client {
 }
 
 async fn send(channel: Channel, request: Request) -> Result<Response, Status> {
-    let kv = || KvClient::new(channel.clone()).max_decoding_message_size(usize::MAX);
     Ok(match request {
         Request::Range(r) => {
-            Response::Range(kv().range(pb::RangeRequest::from(r)).await?.into_inner().into())
+            let response =
+                unary(channel, "/etcdserverpb.KV/Range", encode(&pb::RangeRequest::from(r))).await?;
+            Response::Range(decode::<pb::RangeResponse>(response)?.into())
         }
-        Request::Put(r) => Response::Put(kv().put(pb::PutRequest::from(r)).await?.into_inner().into()),
-        Request::DeleteRange(r) => Response::DeleteRange(
-            kv().delete_range(pb::DeleteRangeRequest::from(r)).await?.into_inner().into(),
-        ),
-        Request::Txn(r) => Response::Txn(kv().txn(pb::TxnRequest::from(r)).await?.into_inner().into()),
+        Request::Put(r) => {
+            let response = unary(channel, "/etcdserverpb.KV/Put", encode(&pb::PutRequest::from(r))).await?;
+            Response::Put(decode::<pb::PutResponse>(response)?.into())
+        }
+        Request::DeleteRange(r) => {
+            let request = encode(&pb::DeleteRangeRequest::from(r));
+            let response = unary(channel, "/etcdserverpb.KV/DeleteRange", request).await?;
+            Response::DeleteRange(decode::<pb::DeleteRangeResponse>(response)?.into())
+        }
+        Request::Txn(r) => {
+            let response = unary(channel, "/etcdserverpb.KV/Txn", encode(&pb::TxnRequest::from(r))).await?;
+            Response::Txn(decode::<pb::TxnResponse>(response)?.into())
+        }
         Request::Compact { revision } => {
-            let request = pb::CompactionRequest { revision, physical: false };
-            Response::Compact(kv().compact(request).await?.into_inner().into())
+            let request = encode(&pb::CompactionRequest { revision, physical: false });
+            let response = unary(channel, "/etcdserverpb.KV/Compact", request).await?;
+            Response::Compact(decode::<pb::CompactionResponse>(response)?.into())
         }
         Request::LeaseGrant { id, ttl } => {
-            let granted = LeaseClient::new(channel).lease_grant(pb::LeaseGrantRequest { id, ttl }).await?;
-            Response::LeaseGrant(granted.into_inner().into())
+            let request = encode(&pb::LeaseGrantRequest { id, ttl });
+            let response = unary(channel, "/etcdserverpb.Lease/LeaseGrant", request).await?;
+            Response::LeaseGrant(decode::<pb::LeaseGrantResponse>(response)?.into())
         }
         Request::LeaseKeepAlive { id } => {
-            let requests = futures::stream::iter([pb::LeaseKeepAliveRequest { id }]);
-            let mut renewed = LeaseClient::new(channel).lease_keep_alive(requests).await?.into_inner();
+            let requests = futures::stream::iter([encode(&pb::LeaseKeepAliveRequest { id })]).boxed();
+            let path = "/etcdserverpb.Lease/LeaseKeepAlive";
+            let mut renewals = streaming(channel, path, tonic::Request::new(requests)).await?;
             let ended = || Status::unavailable("the stream of renewals ended");
-            Response::LeaseKeepAlive(renewed.message().await?.ok_or_else(ended)?.into())
+            let response = renewals.message().await?.ok_or_else(ended)?;
+            Response::LeaseKeepAlive(decode::<pb::LeaseKeepAliveResponse>(response)?.into())
         }
         other => unreachable!("this client does not ask for {other:?}"),
     })
+}
+
+/// Waits until the channel can take a call.
+async fn ready_client(channel: Channel) -> Result<Grpc<Channel>, Status> {
+    let mut grpc = Grpc::new(channel).max_decoding_message_size(usize::MAX);
+    grpc.ready().await.map_err(|error| Status::unknown(format!("Service was not ready: {error}")))?;
+    Ok(grpc)
+}
+
+/// Calls a method with one request and one response.
+pub(super) fn unary(
+    channel: Channel,
+    path: &'static str,
+    request: Bytes,
+) -> BoxFuture<'static, Result<Bytes, Status>> {
+    Box::pin(async move {
+        let (request, path) = (tonic::Request::new(request), PathAndQuery::from_static(path));
+        Ok(ready_client(channel).await?.unary(request, path, BytesCodec).await?.into_inner())
+    })
+}
+
+/// Calls a method with streams of requests and responses.
+pub(super) fn streaming(
+    channel: Channel,
+    path: &'static str,
+    requests: tonic::Request<BoxStream<'static, Bytes>>,
+) -> BoxFuture<'static, Result<Streaming<Bytes>, Status>> {
+    async fn call(
+        channel: Channel,
+        path: PathAndQuery,
+        requests: tonic::Request<impl futures::Stream<Item = Bytes> + Send + 'static>,
+    ) -> Result<Streaming<Bytes>, Status> {
+        Ok(ready_client(channel).await?.streaming(requests, path, BytesCodec).await?.into_inner())
+    }
+    Box::pin(call(channel, PathAndQuery::from_static(path), requests))
+}
+
+/// Returns the next response of a watch, or `None` at the end of the stream.
+pub(super) async fn watch_response(
+    stream: &mut Streaming<Bytes>,
+) -> Result<Option<pb::WatchResponse>, Status> {
+    stream.message().await?.map(decode).transpose()
 }
 
 /// Converts the error of a failed call. Also returns whether the request may have reached the member.
@@ -298,7 +359,7 @@ pub struct Watcher {
 /// The stream of responses. Dropping it also ends the stream of requests, so the member stops sending.
 #[derive(Debug)]
 struct Stream {
-    answers: Streaming<pb::WatchResponse>,
+    answers: Streaming<Bytes>,
     _open: oneshot::Sender<()>,
 }
 
@@ -321,7 +382,7 @@ impl Watcher {
             return None;
         }
         loop {
-            let Ok(Some(response)) = self.stream.answers.message().await else {
+            let Ok(Some(response)) = watch_response(&mut self.stream.answers).await else {
                 self.client.next_member(self.switches, &mut BackOff::default()).await;
                 let created;
                 (self.stream, self.switches, created) = open(&self.client, &self.request).await;
@@ -362,11 +423,11 @@ async fn open(client: &Client, request: &WatchRequest) -> (Stream, usize, WatchR
 async fn open_at(channel: Channel, request: WatchRequest) -> Result<Option<(Stream, WatchResponse)>, Status> {
     let create = pb::WatchRequest { request_union: Some(RequestUnion::CreateRequest(request.into())) };
     let (open, ended) = oneshot::channel();
-    let requests = futures::stream::iter([create]).chain(ended.into_stream().filter_map(|_| ready(None)));
-    let mut requests = tonic::Request::new(requests);
+    let requests =
+        futures::stream::iter([encode(&create)]).chain(ended.into_stream().filter_map(|_| ready(None)));
+    let mut requests = tonic::Request::new(requests.boxed());
     requests.metadata_mut().insert("hasleader", MetadataValue::from_static("true"));
-    let mut watch = WatchClient::new(channel).max_decoding_message_size(usize::MAX);
-    let mut answers = watch.watch(requests).await?.into_inner();
-    let created = answers.message().await?;
+    let mut answers = streaming(channel, "/etcdserverpb.Watch/Watch", requests).await?;
+    let created = watch_response(&mut answers).await?;
     Ok(created.map(|created| (Stream { answers, _open: open }, created.into())))
 }

@@ -2,7 +2,6 @@
 
 use tonic::{Request, Response, Status};
 
-use super::etcdserverpb::cluster_server::Cluster;
 use super::etcdserverpb::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberPromoteRequest,
     MemberPromoteResponse, MemberRemoveRequest, MemberRemoveResponse, MemberUpdateRequest,
@@ -12,9 +11,8 @@ use super::{Endpoint, expect_response};
 use crate::admin::MemberChange;
 use crate::api;
 
-#[tonic::async_trait]
-impl Cluster for Endpoint {
-    async fn member_add(
+impl Endpoint {
+    pub(super) async fn member_add(
         &self,
         request: Request<MemberAddRequest>,
     ) -> Result<Response<MemberAddResponse>, Status> {
@@ -23,7 +21,7 @@ impl Cluster for Endpoint {
         expect_response!(self.call(&request, api::Request::Member(change)).await, Member)
     }
 
-    async fn member_remove(
+    pub(super) async fn member_remove(
         &self,
         request: Request<MemberRemoveRequest>,
     ) -> Result<Response<MemberRemoveResponse>, Status> {
@@ -31,7 +29,7 @@ impl Cluster for Endpoint {
         expect_response!(self.call(&request, api::Request::Member(change)).await, Member)
     }
 
-    async fn member_update(
+    pub(super) async fn member_update(
         &self,
         request: Request<MemberUpdateRequest>,
     ) -> Result<Response<MemberUpdateResponse>, Status> {
@@ -40,7 +38,7 @@ impl Cluster for Endpoint {
         expect_response!(self.call(&request, api::Request::Member(change)).await, Member)
     }
 
-    async fn member_list(
+    pub(super) async fn member_list(
         &self,
         request: Request<MemberListRequest>,
     ) -> Result<Response<MemberListResponse>, Status> {
@@ -48,7 +46,7 @@ impl Cluster for Endpoint {
         expect_response!(self.call(&request, api::Request::MemberList { linearizable }).await, MemberList)
     }
 
-    async fn member_promote(
+    pub(super) async fn member_promote(
         &self,
         request: Request<MemberPromoteRequest>,
     ) -> Result<Response<MemberPromoteResponse>, Status> {

@@ -1,14 +1,11 @@
 //! The Election service. Counterpart of `v3election`.
 
-use std::pin::Pin;
-
 use bytes::Bytes;
-use futures::Stream;
 use tonic::{Request, Response, Status};
 
 use super::Endpoint;
+use super::codec::Messages;
 use super::session::{self, READ_ONLY, Session, first_key, to_status};
-use super::v3electionpb::election_server::Election;
 use super::v3electionpb::{
     CampaignRequest, CampaignResponse, LeaderKey, LeaderRequest, LeaderResponse, ProclaimRequest,
     ProclaimResponse, ResignRequest, ResignResponse,
@@ -18,10 +15,9 @@ use crate::api::{
     TxnRequest, WatchRequest,
 };
 
-#[tonic::async_trait]
-impl Election for Endpoint {
+impl Endpoint {
     /// Responds when the client has won the election. If the client disconnects earlier, its candidacy ends.
-    async fn campaign(
+    pub(super) async fn campaign(
         &self,
         request: Request<CampaignRequest>,
     ) -> Result<Response<CampaignResponse>, Status> {
@@ -48,7 +44,7 @@ impl Election for Endpoint {
         Ok(Response::new(CampaignResponse { header: Some(entry.header.into()), leader: Some(leader) }))
     }
 
-    async fn proclaim(
+    pub(super) async fn proclaim(
         &self,
         request: Request<ProclaimRequest>,
     ) -> Result<Response<ProclaimResponse>, Status> {
@@ -59,7 +55,10 @@ impl Election for Endpoint {
         Ok(Response::new(ProclaimResponse { header: Some(header.into()) }))
     }
 
-    async fn leader(&self, request: Request<LeaderRequest>) -> Result<Response<LeaderResponse>, Status> {
+    pub(super) async fn leader(
+        &self,
+        request: Request<LeaderRequest>,
+    ) -> Result<Response<LeaderResponse>, Status> {
         let session = Session::begin(self, &request, READ_ONLY).await?;
         let oldest_key = session::oldest_key(&session::key_prefix(&request.get_ref().name));
         let answer = session.client.range(oldest_key).await.map_err(to_status)?;
@@ -67,13 +66,11 @@ impl Election for Endpoint {
         Ok(Response::new(leader_response(answer.header, kv)))
     }
 
-    type ObserveStream = Pin<Box<dyn Stream<Item = Result<LeaderResponse, Status>> + Send>>;
-
     /// Streams the current leader's value, then every later change.
-    async fn observe(
+    pub(super) async fn observe(
         &self,
         request: Request<LeaderRequest>,
-    ) -> Result<Response<Self::ObserveStream>, Status> {
+    ) -> Result<Response<Messages<LeaderResponse>>, Status> {
         let session = Session::begin(self, &request, READ_ONLY).await?;
         let prefix = session::key_prefix(&request.get_ref().name);
         Ok(Response::new(Box::pin(async_stream::try_stream! {
@@ -94,7 +91,10 @@ impl Election for Endpoint {
         })))
     }
 
-    async fn resign(&self, request: Request<ResignRequest>) -> Result<Response<ResignResponse>, Status> {
+    pub(super) async fn resign(
+        &self,
+        request: Request<ResignRequest>,
+    ) -> Result<Response<ResignResponse>, Status> {
         let leader = required_leader(&request.get_ref().leader)?.clone();
         let session = Session::begin(self, &request, leader.lease).await?;
         let answer = session.client.txn(resignation(&leader)).await.map_err(to_status)?;

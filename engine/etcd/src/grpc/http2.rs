@@ -1,13 +1,13 @@
 //! HTTP/2 on the client port, directly on `h2`. Each call is a task that responds on its own stream. Most calls are for
 //! the KV service, which needs no router and no general body type. Watches need direct access to their streams, because
-//! the code that changes the store writes the events. All other calls go through tonic's router.
+//! the code that changes the store writes the events. All other calls go through the router in `methods`.
 
 use std::collections::VecDeque;
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll, ready};
 
 use bytes::{Buf, Bytes};
-use futures::future::{BoxFuture, Either, select};
+use futures::future::{Either, select};
 use h2::server::SendResponse;
 use h2::{Reason, RecvStream, SendStream};
 use http_body_util::BodyExt;
@@ -18,11 +18,9 @@ use prost::Message;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tonic::body::Body;
 use tonic::metadata::MetadataMap;
-use tonic::service::Routes;
 use tonic::{Code, Extensions, Status};
 
 use super::calls::Call;
-use super::etcdserverpb::kv_server::Kv;
 use super::watch::{self, BacklogEntry};
 use super::{Endpoint, MESSAGE_BYTES_MAX, answer};
 
@@ -69,7 +67,7 @@ impl Buf for Piece {
 }
 
 /// Serves a connection until the client disconnects.
-pub(super) async fn serve(stream: impl AsyncRead + AsyncWrite + Unpin, endpoint: Endpoint, routes: Routes) {
+pub(super) async fn serve(stream: impl AsyncRead + AsyncWrite + Unpin, endpoint: Endpoint) {
     let mut builder = h2::server::Builder::new();
     builder.initial_window_size(WINDOW_BYTES).initial_connection_window_size(WINDOW_BYTES);
     // As in upstream, the number of concurrent calls per client is not limited.
@@ -77,17 +75,17 @@ pub(super) async fn serve(stream: impl AsyncRead + AsyncWrite + Unpin, endpoint:
     let Ok(mut connection) = builder.handshake::<_, Piece>(stream).await else { return };
     // An error means that the client has disconnected.
     while let Some(Ok((request, respond))) = connection.accept().await {
-        begin(&endpoint, &routes, request, respond);
+        begin(&endpoint, request, respond);
     }
 }
 
 /// Starts a task for a call.
-fn begin(endpoint: &Endpoint, routes: &Routes, request: Request<RecvStream>, respond: SendResponse<Piece>) {
-    let routed = RoutedCall { endpoint: endpoint.clone(), routes: routes.clone(), respond };
+fn begin(endpoint: &Endpoint, request: Request<RecvStream>, respond: SendResponse<Piece>) {
+    let routed = RoutedCall { endpoint: endpoint.clone(), respond };
     match request.uri().path() {
-        "/etcdserverpb.KV/Put" => spawn(unary(routed, request, |kv, put| kv.put(put))),
-        "/etcdserverpb.KV/Range" => spawn(unary(routed, request, |kv, range| kv.range(range))),
-        "/etcdserverpb.KV/Txn" => spawn(unary(routed, request, |kv, txn| kv.txn(txn))),
+        "/etcdserverpb.KV/Put" => spawn(unary(routed, request, Endpoint::put)),
+        "/etcdserverpb.KV/Range" => spawn(unary(routed, request, Endpoint::range)),
+        "/etcdserverpb.KV/Txn" => spawn(unary(routed, request, Endpoint::txn)),
         "/etcdserverpb.Watch/Watch" => spawn(watch::serve(routed.endpoint, request, routed.respond)),
         _ => spawn(routed.answer(request.map(RequestBody::from))),
     }
@@ -101,7 +99,7 @@ fn spawn(call: impl Future<Output = ()> + Send + 'static) {
 async fn unary<Q: Message + Default, A: Message>(
     mut routed: RoutedCall,
     request: Request<RecvStream>,
-    method: for<'a> fn(&'a Endpoint, tonic::Request<Q>) -> BoxFuture<'a, Answered<A>>,
+    method: impl AsyncFnOnce(&Endpoint, tonic::Request<Q>) -> Answered<A>,
 ) {
     let (head, body) = request.into_parts();
     let mut body = RequestBody::from(body);
@@ -182,17 +180,16 @@ pub(super) fn framed_with(message: &impl Message, rest: &[u8]) -> Bytes {
     out.into()
 }
 
-/// A call that tonic's router can handle.
+/// A call that the router can handle.
 struct RoutedCall {
     endpoint: Endpoint,
-    routes: Routes,
     respond: SendResponse<Piece>,
 }
 
 impl RoutedCall {
     async fn answer(mut self, request: Request<RequestBody>) {
-        let answered = answer(self.endpoint, self.routes, request);
-        let Some(Ok(response)) = until_reset(&mut self.respond, answered).await else { return };
+        let answered = answer(self.endpoint, request.map(Body::new));
+        let Some(response) = until_reset(&mut self.respond, answered).await else { return };
         let (head, body) = response.into_parts();
         let ends = hyper::body::Body::is_end_stream(&body);
         let Ok(stream) = self.respond.send_response(Response::from_parts(head, ()), ends) else { return };

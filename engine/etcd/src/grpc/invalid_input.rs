@@ -2,16 +2,17 @@
 
 use std::time::Duration;
 
-use futures::StreamExt;
+use bytes::Bytes;
+use futures::{Stream, StreamExt};
 use labkit_sim::{Pace, World};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tonic::transport::Channel;
+use tonic::{Request, Status, Streaming};
 
-use super::etcdserverpb::kv_client::KvClient;
-use super::etcdserverpb::maintenance_client::MaintenanceClient;
-use super::etcdserverpb::watch_client::WatchClient;
+use super::client::{streaming, unary, watch_response};
+use super::codec::{decode, encode};
 use super::etcdserverpb::watch_request::RequestUnion;
 use super::etcdserverpb::{self as pb, PutRequest, SnapshotRequest, WatchCreateRequest, WatchRequest};
 use crate::{Etcd, EtcdConfig};
@@ -27,7 +28,7 @@ fn with_member<Fut: Future<Output = ()>>(body: impl FnOnce(TestServer) -> Fut) {
         let etcd = Etcd::boot(&world, EtcdConfig::default()).await;
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap().to_string();
-        super::serve(&etcd, "etcd1", listener, None).await.unwrap();
+        super::serve(&etcd, "etcd1", listener, None).unwrap();
         body(TestServer { etcd, address }).await;
         assert_eq!(world.bugs(), Vec::<String>::new());
     });
@@ -40,9 +41,13 @@ impl TestServer {
 
     /// Checks that the server still handles requests.
     async fn check_serves(&self) {
-        let mut kv = KvClient::new(self.channel().await);
-        let put = PutRequest { key: "alive".into(), value: "yes".into(), ..PutRequest::default() };
-        tokio::time::timeout(Duration::from_secs(10), kv.put(put)).await.expect("in time").unwrap();
+        let put = put(self.channel().await, b"yes".to_vec());
+        tokio::time::timeout(Duration::from_secs(10), put).await.expect("in time").unwrap();
+    }
+
+    async fn watch(&self, requests: impl Stream<Item = WatchRequest> + Send + 'static) -> Streaming<Bytes> {
+        let requests = Request::new(requests.map(|request| encode(&request)).boxed());
+        streaming(self.channel().await, "/etcdserverpb.Watch/Watch", requests).await.unwrap()
     }
 
     async fn metrics(&self) -> String {
@@ -59,6 +64,11 @@ impl TestServer {
         let _ = tokio::time::timeout(Duration::from_millis(300), socket.read_to_end(&mut answer)).await;
         answer
     }
+}
+
+async fn put(channel: Channel, value: Vec<u8>) -> Result<Bytes, Status> {
+    let put = PutRequest { key: "k".into(), value: value.into(), ..PutRequest::default() };
+    unary(channel, "/etcdserverpb.KV/Put", encode(&put)).await
 }
 
 fn resident_bytes() -> u64 {
@@ -97,11 +107,8 @@ fn garbage_on_the_client_port_does_not_affect_other_clients() {
 #[test]
 fn a_too_large_request_fails_with_the_same_error_as_in_etcd() {
     with_member(async |server| {
-        let mut kv = KvClient::new(server.channel().await);
-        let mut put = async |bytes: usize| {
-            let value = vec![b'x'; bytes].into();
-            kv.put(PutRequest { key: "k".into(), value, ..PutRequest::default() }).await
-        };
+        let channel = server.channel().await;
+        let put = |bytes: usize| put(channel.clone(), vec![b'x'; bytes]);
         put(1_500_000).await.unwrap();
         let refused = put(1_600_000).await.unwrap_err();
         assert_eq!(refused.code(), tonic::Code::InvalidArgument);
@@ -130,18 +137,12 @@ fn a_too_large_request_fails_with_the_same_error_as_in_etcd() {
 #[test]
 fn a_request_with_an_invalid_message_is_rejected() {
     with_member(async |server| {
-        let mut grpc = tonic::client::Grpc::new(server.channel().await);
-        grpc.ready().await.unwrap();
-        let path = tonic::codegen::http::uri::PathAndQuery::from_static("/etcdserverpb.KV/Range");
+        let channel = server.channel().await;
         // Field 1 is a number in this message, but bytes in a range request.
-        let request = pb::MemberRemoveRequest { id: 7 };
-        let codec = tonic_prost::ProstCodec::<pb::MemberRemoveRequest, pb::RangeResponse>::default();
-        let refused = grpc.unary(tonic::Request::new(request), path, codec).await.unwrap_err();
+        let request = encode(&pb::MemberRemoveRequest { id: 7 });
+        let refused = unary(channel.clone(), "/etcdserverpb.KV/Range", request.clone()).await.unwrap_err();
         assert_eq!(refused.code(), tonic::Code::Internal, "{refused}");
-        let path = tonic::codegen::http::uri::PathAndQuery::from_static("/etcdserverpb.KV/Nonsense");
-        grpc.ready().await.unwrap();
-        let codec = tonic_prost::ProstCodec::<pb::MemberRemoveRequest, pb::RangeResponse>::default();
-        let refused = grpc.unary(tonic::Request::new(request), path, codec).await.unwrap_err();
+        let refused = unary(channel, "/etcdserverpb.KV/Nonsense", request).await.unwrap_err();
         assert_eq!(refused.code(), tonic::Code::Unimplemented, "{refused}");
         let expected = "grpc_server_handled_total{grpc_code=\"Internal\",grpc_method=\"Range\"";
         let metrics = server.metrics().await;
@@ -166,15 +167,14 @@ fn one_client_can_have_ten_thousand_watches() {
             let next = receiver.recv().await?;
             Some((next, receiver))
         });
-        let mut watch = WatchClient::new(server.channel().await);
-        let mut answers = watch.watch(Box::pin(requests)).await.unwrap().into_inner();
+        let mut answers = server.watch(requests).await;
         for number in 0..WATCHES {
-            let answer = answers.next().await.unwrap().unwrap();
+            let answer = watch_response(&mut answers).await.unwrap().unwrap();
             assert!(answer.created && answer.watch_id == number, "{answer:?}");
         }
         server.etcd.client("writer").put(crate::PutRequest::new("w/7", "x")).await.unwrap();
         for _ in 0..WATCHES / 100 {
-            let answer = answers.next().await.unwrap().unwrap();
+            let answer = watch_response(&mut answers).await.unwrap().unwrap();
             assert_eq!((answer.events.len(), answer.watch_id % 100), (1, 7));
         }
         let grown = resident_bytes().saturating_sub(before);
@@ -201,9 +201,8 @@ fn a_slow_watch_uses_limited_memory_and_misses_no_event() {
             WatchCreateRequest { key: "s/".into(), range_end: "s0".into(), ..WatchCreateRequest::default() };
         let create = WatchRequest { request_union: Some(RequestUnion::CreateRequest(create)) };
         let requests = futures::stream::iter([create]).chain(futures::stream::pending());
-        let mut answers =
-            WatchClient::new(server.channel().await).watch(requests).await.unwrap().into_inner();
-        assert!(answers.next().await.unwrap().unwrap().created);
+        let mut answers = server.watch(requests).await;
+        assert!(watch_response(&mut answers).await.unwrap().unwrap().created);
         let member = server.etcd.cluster.running(server.etcd.members()[0].id).unwrap();
         let writer = server.etcd.client("writer");
         for number in 0..WRITES {
@@ -212,7 +211,7 @@ fn a_slow_watch_uses_limited_memory_and_misses_no_event() {
         assert_eq!(member.locked().watchers.count(), 0, "the store has nothing more to tell it");
         let mut revisions = Vec::new();
         while revisions.len() < WRITES {
-            let answer = answers.next().await.unwrap().unwrap();
+            let answer = watch_response(&mut answers).await.unwrap().unwrap();
             assert!(!answer.created && !answer.canceled, "{answer:?}");
             revisions.extend(answer.events.into_iter().map(|event| event.kv.unwrap().mod_revision));
         }
@@ -231,9 +230,11 @@ fn an_abandoned_snapshot_download_frees_its_memory() {
         }
         let before = resident_bytes();
         for _ in 0..20 {
-            let mut maintenance = MaintenanceClient::new(server.channel().await);
-            let mut parts = maintenance.snapshot(SnapshotRequest {}).await.unwrap().into_inner();
-            assert!(parts.message().await.unwrap().unwrap().remaining_bytes > 0);
+            let request = Request::new(futures::stream::iter([encode(&SnapshotRequest {})]).boxed());
+            let path = "/etcdserverpb.Maintenance/Snapshot";
+            let mut parts = streaming(server.channel().await, path, request).await.unwrap();
+            let part: pb::SnapshotResponse = decode(parts.message().await.unwrap().unwrap()).unwrap();
+            assert!(part.remaining_bytes > 0);
         }
         server.check_serves().await;
         let expected = "grpc_server_handled_total{grpc_code=\"Canceled\",grpc_method=\"Snapshot\",\

@@ -2,7 +2,6 @@
 
 use tonic::{Request, Response, Status};
 
-use super::etcdserverpb::kv_server::Kv;
 use super::etcdserverpb::{
     CompactionRequest, CompactionResponse, DeleteRangeRequest, DeleteRangeResponse, PutRequest, PutResponse,
     RangeRequest, RangeResponse, TxnRequest, TxnResponse,
@@ -10,19 +9,21 @@ use super::etcdserverpb::{
 use super::{Endpoint, expect_response, wire};
 use crate::api;
 
-#[tonic::async_trait]
-impl Kv for Endpoint {
-    async fn range(&self, request: Request<RangeRequest>) -> Result<Response<RangeResponse>, Status> {
+impl Endpoint {
+    pub(super) async fn range(
+        &self,
+        request: Request<RangeRequest>,
+    ) -> Result<Response<RangeResponse>, Status> {
         let range = wire::range(request.get_ref().clone()).map_err(super::status)?;
         expect_response!(self.call(&request, api::Request::Range(range)).await, Range)
     }
 
-    async fn put(&self, request: Request<PutRequest>) -> Result<Response<PutResponse>, Status> {
+    pub(super) async fn put(&self, request: Request<PutRequest>) -> Result<Response<PutResponse>, Status> {
         let put = request.get_ref().clone().into();
         expect_response!(self.call(&request, api::Request::Put(put)).await, Put)
     }
 
-    async fn delete_range(
+    pub(super) async fn delete_range(
         &self,
         request: Request<DeleteRangeRequest>,
     ) -> Result<Response<DeleteRangeResponse>, Status> {
@@ -30,12 +31,12 @@ impl Kv for Endpoint {
         expect_response!(self.call(&request, api::Request::DeleteRange(delete)).await, DeleteRange)
     }
 
-    async fn txn(&self, request: Request<TxnRequest>) -> Result<Response<TxnResponse>, Status> {
+    pub(super) async fn txn(&self, request: Request<TxnRequest>) -> Result<Response<TxnResponse>, Status> {
         let txn = wire::txn(request.get_ref().clone()).map_err(super::status)?;
         expect_response!(self.call(&request, api::Request::Txn(txn)).await, Txn)
     }
 
-    async fn compact(
+    pub(super) async fn compact(
         &self,
         request: Request<CompactionRequest>,
     ) -> Result<Response<CompactionResponse>, Status> {

@@ -1,11 +1,9 @@
 //! The Lease service.
 
-use std::pin::Pin;
-
-use futures::Stream;
+use bytes::Bytes;
 use tonic::{Request, Response, Status, Streaming};
 
-use super::etcdserverpb::lease_server::Lease;
+use super::codec::{Messages, decode};
 use super::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseLeasesRequest,
     LeaseLeasesResponse, LeaseRevokeRequest, LeaseRevokeResponse, LeaseTimeToLiveRequest,
@@ -15,9 +13,8 @@ use super::{CLIENT, Endpoint, expect_response};
 use crate::api;
 use crate::server::{self, NoLeaderPolicy};
 
-#[tonic::async_trait]
-impl Lease for Endpoint {
-    async fn lease_grant(
+impl Endpoint {
+    pub(super) async fn lease_grant(
         &self,
         request: Request<LeaseGrantRequest>,
     ) -> Result<Response<LeaseGrantResponse>, Status> {
@@ -25,7 +22,7 @@ impl Lease for Endpoint {
         expect_response!(self.call(&request, api::Request::LeaseGrant { id, ttl }).await, LeaseGrant)
     }
 
-    async fn lease_revoke(
+    pub(super) async fn lease_revoke(
         &self,
         request: Request<LeaseRevokeRequest>,
     ) -> Result<Response<LeaseRevokeResponse>, Status> {
@@ -33,17 +30,16 @@ impl Lease for Endpoint {
         expect_response!(self.call(&request, api::Request::LeaseRevoke { id }).await, LeaseRevoke)
     }
 
-    type LeaseKeepAliveStream = Pin<Box<dyn Stream<Item = Result<LeaseKeepAliveResponse, Status>> + Send>>;
-
-    async fn lease_keep_alive(
+    pub(super) async fn lease_keep_alive(
         &self,
-        request: Request<Streaming<LeaseKeepAliveRequest>>,
-    ) -> Result<Response<Self::LeaseKeepAliveStream>, Status> {
+        request: Request<Streaming<Bytes>>,
+    ) -> Result<Response<Messages<LeaseKeepAliveResponse>>, Status> {
         let (cluster, member) = (self.cluster.clone(), self.member.id);
         let credentials = self.credentials(request.metadata().as_ref());
         let mut requests = request.into_inner();
         Ok(Response::new(Box::pin(async_stream::try_stream! {
-            while let Some(LeaseKeepAliveRequest { id }) = requests.message().await? {
+            while let Some(message) = requests.message().await? {
+                let LeaseKeepAliveRequest { id } = decode(message)?;
                 let call = api::Request::LeaseKeepAlive { id };
                 let (policy, credentials) = (NoLeaderPolicy::WaitForDeadline, credentials.clone());
                 let answer = server::call(&cluster, CLIENT, member, call, policy, credentials).await;
@@ -54,7 +50,7 @@ impl Lease for Endpoint {
         })))
     }
 
-    async fn lease_time_to_live(
+    pub(super) async fn lease_time_to_live(
         &self,
         request: Request<LeaseTimeToLiveRequest>,
     ) -> Result<Response<LeaseTimeToLiveResponse>, Status> {
@@ -65,7 +61,7 @@ impl Lease for Endpoint {
         )
     }
 
-    async fn lease_leases(
+    pub(super) async fn lease_leases(
         &self,
         request: Request<LeaseLeasesRequest>,
     ) -> Result<Response<LeaseLeasesResponse>, Status> {

@@ -3,15 +3,13 @@
 use tonic::{Request, Response, Status};
 
 use super::session::{self, Session, first_key, to_status};
-use super::v3lockpb::lock_server::Lock;
 use super::v3lockpb::{LockRequest, LockResponse, UnlockRequest, UnlockResponse};
 use super::{Endpoint, expect_response};
 use crate::api::{self, Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest};
 
-#[tonic::async_trait]
-impl Lock for Endpoint {
+impl Endpoint {
     /// Responds when the client holds the lock. If the client disconnects earlier, it stops waiting for the lock.
-    async fn lock(&self, request: Request<LockRequest>) -> Result<Response<LockResponse>, Status> {
+    pub(super) async fn lock(&self, request: Request<LockRequest>) -> Result<Response<LockResponse>, Status> {
         let session = Session::begin(self, &request, request.get_ref().lease).await?;
         let prefix = session::key_prefix(&request.get_ref().name);
         let key = session.key(&prefix);
@@ -43,7 +41,10 @@ impl Lock for Endpoint {
         Ok(Response::new(LockResponse { header: Some(header.into()), key }))
     }
 
-    async fn unlock(&self, request: Request<UnlockRequest>) -> Result<Response<UnlockResponse>, Status> {
+    pub(super) async fn unlock(
+        &self,
+        request: Request<UnlockRequest>,
+    ) -> Result<Response<UnlockResponse>, Status> {
         let delete = DeleteRangeRequest::key(request.get_ref().key.clone());
         let answer = self.call(&request, api::Request::DeleteRange(delete)).await;
         let deleted: Result<Response<super::etcdserverpb::DeleteRangeResponse>, Status> =

@@ -1,12 +1,9 @@
 //! The Maintenance service: status, alarms, defragmentation, hashes and snapshots.
 
-use std::pin::Pin;
-
 use bytes::Bytes;
-use futures::Stream;
 use tonic::{Request, Response, Status};
 
-use super::etcdserverpb::maintenance_server::Maintenance;
+use super::codec::Messages;
 use super::etcdserverpb::{
     AlarmRequest, AlarmResponse, AlarmType, DefragmentRequest, DefragmentResponse, HashKvRequest,
     HashKvResponse, HashRequest, HashResponse, MoveLeaderRequest, MoveLeaderResponse, SnapshotRequest,
@@ -20,9 +17,11 @@ use crate::server::VERSION;
 /// Size of a snapshot's chunks (`snapshotSendBufferSize`).
 const SNAPSHOT_CHUNK_BYTES: usize = 32 * 1024;
 
-#[tonic::async_trait]
-impl Maintenance for Endpoint {
-    async fn alarm(&self, request: Request<AlarmRequest>) -> Result<Response<AlarmResponse>, Status> {
+impl Endpoint {
+    pub(super) async fn alarm(
+        &self,
+        request: Request<AlarmRequest>,
+    ) -> Result<Response<AlarmResponse>, Status> {
         use alarm_request::AlarmAction;
         let alarm = request.get_ref();
         let member_id = alarm.member_id;
@@ -41,32 +40,36 @@ impl Maintenance for Endpoint {
         expect_response!(self.call(&request, api::Request::Alarm(alarm)).await, Alarm)
     }
 
-    async fn status(&self, request: Request<StatusRequest>) -> Result<Response<StatusResponse>, Status> {
+    pub(super) async fn status(
+        &self,
+        request: Request<StatusRequest>,
+    ) -> Result<Response<StatusResponse>, Status> {
         expect_response!(self.call(&request, api::Request::Status).await, Status)
     }
 
-    async fn defragment(
+    pub(super) async fn defragment(
         &self,
         request: Request<DefragmentRequest>,
     ) -> Result<Response<DefragmentResponse>, Status> {
         expect_response!(self.call(&request, api::Request::Defragment).await, Done)
     }
 
-    async fn hash(&self, request: Request<HashRequest>) -> Result<Response<HashResponse>, Status> {
+    pub(super) async fn hash(&self, request: Request<HashRequest>) -> Result<Response<HashResponse>, Status> {
         expect_response!(self.call(&request, api::Request::HashKv { revision: 0 }).await, HashKv)
     }
 
-    async fn hash_kv(&self, request: Request<HashKvRequest>) -> Result<Response<HashKvResponse>, Status> {
+    pub(super) async fn hash_kv(
+        &self,
+        request: Request<HashKvRequest>,
+    ) -> Result<Response<HashKvResponse>, Status> {
         let revision = request.get_ref().revision;
         expect_response!(self.call(&request, api::Request::HashKv { revision }).await, HashKv)
     }
 
-    type SnapshotStream = Pin<Box<dyn Stream<Item = Result<SnapshotResponse, Status>> + Send>>;
-
-    async fn snapshot(
+    pub(super) async fn snapshot(
         &self,
         request: Request<SnapshotRequest>,
-    ) -> Result<Response<Self::SnapshotStream>, Status> {
+    ) -> Result<Response<Messages<SnapshotResponse>>, Status> {
         let api::Response::Snapshot(snapshot) =
             self.call(&request, api::Request::Snapshot).await.map_err(status)?
         else {
@@ -88,7 +91,7 @@ impl Maintenance for Endpoint {
         Ok(Response::new(Box::pin(futures::stream::iter(chunks))))
     }
 
-    async fn move_leader(
+    pub(super) async fn move_leader(
         &self,
         request: Request<MoveLeaderRequest>,
     ) -> Result<Response<MoveLeaderResponse>, Status> {

@@ -3,7 +3,8 @@
 //!
 //! - [`kv`], [`watch`], [`lease`], [`cluster`], [`maintenance`], [`auth`], [`lock`], [`election`]: one file per
 //!   service.
-//! - `http2`: client connections.
+//! - `http2`: client connections. `methods`: the list of methods, and the router. `codec`: messages as bytes.
+//! - `generated/`: the types of the messages in `proto/`, written by `just protos`.
 //! - [`session`]: common parts of locks and elections.
 //! - [`observe`]: `/health`, `/version` and `/metrics` on the same port.
 //! - `calls`: counters of calls for `/metrics`.
@@ -17,6 +18,7 @@ mod authority;
 pub(crate) mod calls;
 mod client;
 mod cluster;
+mod codec;
 mod election;
 pub mod fuzz;
 mod http2;
@@ -24,6 +26,7 @@ mod kv;
 mod lease;
 mod lock;
 mod maintenance;
+mod methods;
 mod observe;
 mod session;
 mod watch;
@@ -34,8 +37,8 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
-use etcdserverpb::kv_server::KvServer;
+use futures::FutureExt;
+use futures::future::BoxFuture;
 use hyper::header::HeaderMap;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -45,8 +48,6 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 use tonic::body::Body;
-use tonic::codegen::{Service as _, StdError};
-use tonic::service::Routes;
 use tonic::{Code, Status};
 use x509_parser::prelude::{FromDer, X509Certificate};
 
@@ -60,29 +61,27 @@ use crate::member::Member;
 use crate::server::{self, Credentials, NoLeaderPolicy};
 
 mod authpb {
-    tonic::include_proto!("authpb");
+    include!("generated/authpb.rs");
 }
 
 mod v3electionpb {
-    #![expect(clippy::allow_attributes, reason = "generated")]
-    tonic::include_proto!("v3electionpb");
+    include!("generated/v3electionpb.rs");
 }
 
 mod v3lockpb {
-    #![expect(clippy::allow_attributes, reason = "generated")]
-    tonic::include_proto!("v3lockpb");
+    include!("generated/v3lockpb.rs");
 }
 
 mod mvccpb {
-    tonic::include_proto!("mvccpb");
+    include!("generated/mvccpb.rs");
 }
 
 #[cfg(test)]
 mod invalid_input;
 
 mod etcdserverpb {
-    #![expect(clippy::allow_attributes, clippy::enum_variant_names, reason = "generated")]
-    tonic::include_proto!("etcdserverpb");
+    #![expect(clippy::enum_variant_names, reason = "generated")]
+    include!("generated/etcdserverpb.rs");
 }
 
 /// Name of external clients in the trace.
@@ -98,7 +97,7 @@ const ACCEPT_RETRY: Duration = Duration::from_millis(10);
 /// it is down, new connections are closed. Connections run in the member's scope, so a kill ends them.
 ///
 /// With `tls`, clients must present a certificate if that configuration requires it.
-pub async fn serve(
+pub fn serve(
     etcd: &Etcd,
     member: &str,
     listener: TcpListener,
@@ -131,18 +130,23 @@ fn with_http2(config: Arc<rustls::ServerConfig>) -> Arc<rustls::ServerConfig> {
     Arc::new(config)
 }
 
+/// A connection with or without TLS. With one type for both, the HTTP servers are compiled once.
+trait Socket: AsyncRead + AsyncWrite + Unpin + Send {}
+
+impl<S: AsyncRead + AsyncWrite + Unpin + Send> Socket for S {}
+
 async fn connection(socket: TcpStream, tls: Option<TlsAcceptor>, mut endpoint: Endpoint) {
     // Without this option, small responses wait for the client's acknowledgements. An error is ignored, because it only
     // makes responses slower.
     let _ = socket.set_nodelay(true);
     match tls {
-        None => http(socket, endpoint).await,
+        None => http(Box::new(socket), endpoint).await,
         // After a failed handshake, the client has already received a TLS alert.
         Some(tls) => {
             if let Ok(stream) = tls.accept(socket).await {
                 let certificates = stream.get_ref().1.peer_certificates();
                 endpoint.common_name = certificates.and_then(|chain| common_name(chain.first()?));
-                http(stream, endpoint).await;
+                http(Box::new(stream), endpoint).await;
             }
         }
     }
@@ -155,31 +159,29 @@ fn common_name(certificate: &CertificateDer<'_>) -> Option<Arc<str>> {
     Some(name.unwrap_or_default().into())
 }
 
-async fn http(stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static, endpoint: Endpoint) {
-    let routes = routes(&endpoint);
+async fn http(stream: Box<dyn Socket>, endpoint: Endpoint) {
     let mut stream = authority::UrlAuthority::new(stream);
     if stream.is_http2().await {
-        return http2::serve(stream, endpoint, routes).await;
+        return http2::serve(stream, endpoint).await;
     }
-    let service = service_fn(move |request| answer(endpoint.clone(), routes.clone(), request));
+    let service = service_fn(move |request: hyper::Request<_>| {
+        answer(endpoint.clone(), request.map(Body::new)).map(Ok::<_, Infallible>)
+    });
     // An error means that the client has disconnected.
     let _ = http1::Builder::new().serve_connection(TokioIo::new(stream), service).await;
 }
 
 /// Handles a gRPC call or a plain HTTP request.
-async fn answer<B>(
-    endpoint: Endpoint,
-    mut routes: Routes,
-    request: hyper::Request<B>,
-) -> Result<hyper::Response<Body>, Infallible>
-where
-    B: hyper::body::Body<Data = Bytes, Error: Into<StdError>> + Send + 'static,
-{
-    if let Some(response) = observe::answer(&endpoint, &request).await {
-        return Ok(response);
-    }
-    let call = calls::Call::begin(&endpoint.member.counters.calls, request.uri(), request.headers());
-    routes.call(request).await.map(|response| counted(call, response))
+fn answer(endpoint: Endpoint, request: hyper::Request<Body>) -> BoxFuture<'static, hyper::Response<Body>> {
+    Box::pin(async move {
+        let (head, body) = request.into_parts();
+        let head = hyper::Request::from_parts(head, ());
+        if let Some(response) = observe::answer(&endpoint, &head).await {
+            return response;
+        }
+        let call = calls::Call::begin(&endpoint.member.counters.calls, head.uri(), head.headers());
+        counted(call, methods::route(endpoint, head.map(|()| body)).await)
+    })
 }
 
 fn counted(call: Option<calls::Call>, response: hyper::Response<Body>) -> hyper::Response<Body> {
@@ -214,35 +216,29 @@ struct Endpoint {
     common_name: Option<Arc<str>>,
 }
 
-fn routes(endpoint: &Endpoint) -> Routes {
-    let kv = KvServer::new(endpoint.clone()).max_decoding_message_size(MESSAGE_BYTES_MAX);
-    Routes::new(kv)
-        .add_service(etcdserverpb::lease_server::LeaseServer::new(endpoint.clone()))
-        .add_service(etcdserverpb::cluster_server::ClusterServer::new(endpoint.clone()))
-        .add_service(etcdserverpb::auth_server::AuthServer::new(endpoint.clone()))
-        .add_service(etcdserverpb::maintenance_server::MaintenanceServer::new(endpoint.clone()))
-        .add_service(v3lockpb::lock_server::LockServer::new(endpoint.clone()))
-        .add_service(v3electionpb::election_server::ElectionServer::new(endpoint.clone()))
-        .prepare()
-}
-
 impl Endpoint {
     /// Handles a call. The simulated clock does not skip ahead during the call.
-    async fn call<T>(&self, request: &tonic::Request<T>, call: Request) -> Answer {
-        let _in_flight = self.cluster.world.clock().external_request();
-        if requires_leader(request.metadata().as_ref()) && self.member.leader().id.is_none() {
-            return Err(EtcdError::NoLeader);
-        }
-        let credentials = self.credentials(request.metadata().as_ref());
-        server::call(
-            &self.cluster,
-            CLIENT,
-            self.member.id,
-            call,
-            NoLeaderPolicy::WaitForDeadline,
-            credentials,
-        )
-        .await
+    fn call<'a, T>(&'a self, request: &'a tonic::Request<T>, call: Request) -> BoxFuture<'a, Answer> {
+        self.call_with_headers(request.metadata().as_ref(), call)
+    }
+
+    fn call_with_headers<'a>(&'a self, headers: &'a HeaderMap, call: Request) -> BoxFuture<'a, Answer> {
+        Box::pin(async move {
+            let _in_flight = self.cluster.world.clock().external_request();
+            if requires_leader(headers) && self.member.leader().id.is_none() {
+                return Err(EtcdError::NoLeader);
+            }
+            let credentials = self.credentials(headers);
+            server::call(
+                &self.cluster,
+                CLIENT,
+                self.member.id,
+                call,
+                NoLeaderPolicy::WaitForDeadline,
+                credentials,
+            )
+            .await
+        })
     }
 
     /// Returns the client's token and the common name in its certificate.
@@ -261,7 +257,7 @@ fn status(error: EtcdError) -> Status {
     Status::new(Code::from_i32(error.code() as i32), error.to_string())
 }
 
-/// Converts the response that belongs to a request of the same name.
+/// Converts a result with `Response::$variant` to a gRPC result. Panics if the response is another variant.
 macro_rules! expect_response {
     ($answer:expr, $variant:ident) => {
         match $answer.map_err(crate::grpc::status)? {

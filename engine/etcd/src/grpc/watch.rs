@@ -12,11 +12,10 @@ use h2::{RecvStream, SendStream};
 use hyper::Request;
 use prost::Message as _;
 use tokio::sync::Notify;
-use tonic::codec::Codec as _;
 use tonic::{Code, Status, Streaming};
-use tonic_prost::ProstCodec;
 
 use super::calls::Call;
+use super::codec::{BytesCodec, decode};
 use super::etcdserverpb::watch_request::RequestUnion;
 use super::etcdserverpb::{WatchCreateRequest, WatchRequest, WatchResponse};
 use super::http2::{Piece, RequestBody, framed, framed_with, head, trailers};
@@ -45,8 +44,7 @@ pub(super) async fn serve(
     let (parts, body) = request.into_parts();
     let call = Call::begin(&endpoint.member.counters.calls, &parts.uri, &parts.headers);
     let Ok(stream) = respond.send_response(head(), false) else { return };
-    let decoder = ProstCodec::<WatchResponse, WatchRequest>::default().decoder();
-    let requests = Streaming::new_request(decoder, RequestBody::from(body), None, Some(MESSAGE_BYTES_MAX));
+    let requests = Streaming::new_request(BytesCodec, RequestBody::from(body), None, Some(MESSAGE_BYTES_MAX));
     let require_leader = requires_leader(&parts.headers);
     let client_stream = Arc::new(ClientStream::new(stream));
     let event_path = if endpoint.cluster.is_distributed() {
@@ -100,7 +98,7 @@ impl Drop for Server {
 
 impl Server {
     /// Handles the client's requests. Returns the status with which the stream ends.
-    async fn run(&mut self, mut requests: Streaming<WatchRequest>, require_leader: bool) -> Status {
+    async fn run(&mut self, mut requests: Streaming<Bytes>, require_leader: bool) -> Status {
         let Endpoint { cluster, member, .. } = self.endpoint.clone();
         let is_direct = matches!(self.event_path, EventPath::Direct(_));
         if require_leader && is_direct && member.leader().id.is_none() {
@@ -111,7 +109,7 @@ impl Server {
         loop {
             tokio::select! {
                 biased;
-                request = requests.message() => match request {
+                request = requests.message() => match request.and_then(|request| request.map(decode).transpose()) {
                     Ok(Some(request)) => self.handle_request(request).await,
                     Ok(None) => return Status::new(Code::Ok, ""),
                     Err(error) => return Status::cancelled(error.to_string()),

@@ -70,7 +70,8 @@ pub(crate) struct Member {
 struct RaftHandle {
     raft: Raft,
     server: tokio::sync::watch::Receiver<RaftServerMetrics<u64, Node>>,
-    /// Tokio wakes several receivers in a random order, so only rare operations of an administrator wait on this one.
+    /// All Raft metrics. Only rare administrative operations wait on this channel, because Tokio wakes multiple waiters
+    /// in random order.
     all: tokio::sync::watch::Receiver<RaftMetrics<u64, Node>>,
 }
 

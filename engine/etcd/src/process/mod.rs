@@ -51,7 +51,7 @@ pub struct MemberConfig {
     pub initial_cluster_token: String,
     /// Whether the member joins an existing cluster (`--initial-cluster-state=existing`).
     pub joins: bool,
-    /// Its number of members is ignored; `initial_cluster` determines the members.
+    /// `etcd.members` is ignored; `initial_cluster` determines the members.
     pub etcd: EtcdConfig,
     pub peer_tls: tls::TlsFiles,
 }
@@ -219,7 +219,7 @@ impl Process {
         member.component.spawn(async move {
             published.await;
             for (listener, tls) in clients {
-                grpc::serve(&etcd, &name, listener, tls).await.expect("the cluster was made with it");
+                grpc::serve(&etcd, &name, listener, tls).expect("the cluster was made with it");
             }
             ready.send_replace(true);
         });

@@ -17,8 +17,8 @@ pub(crate) type Meta = SnapshotMeta<u64, Node>;
 const MAGIC: &[u8; 8] = b"LABSNAP1";
 /// Common prefix of the magic of all versions.
 const MAGIC_PREFIX: &[u8] = b"LABSNAP";
-const CHECKED_FROM: usize = 12;
-const META_FROM: usize = 16;
+const CHECKED_OFFSET: usize = 12;
+const META_OFFSET: usize = 16;
 
 /// Suffix of a file that is not complete yet.
 const TEMPORARY: &str = ".tmp";
@@ -44,7 +44,7 @@ impl Snapshot {
 /// Decodes the store in a snapshot. `file` is the name in the error.
 pub(crate) fn dump_of(data: &[u8], file: &str) -> Result<Dump, WalError> {
     let what = "the store cannot be read";
-    let corrupt = || WalError::Corrupt { file: file.to_owned(), offset: META_FROM as u64, what };
+    let corrupt = || WalError::Corrupt { file: file.to_owned(), offset: META_OFFSET as u64, what };
     postcard::from_bytes(data).ok().filter(Dump::is_valid).ok_or_else(corrupt)
 }
 
@@ -237,13 +237,13 @@ pub(super) fn open(file: &str, mut bytes: Vec<u8>) -> Result<Snapshot, WalError>
     };
     let (checksum, checked) = rest.split_first_chunk().ok_or_else(cut_short)?;
     if crc32c::crc32c(checked) != u32::from_le_bytes(*checksum) {
-        return Err(corrupt(CHECKED_FROM, "the checksum does not match"));
+        return Err(corrupt(CHECKED_OFFSET, "the checksum does not match"));
     }
     let (length, rest) = checked.split_first_chunk().ok_or_else(cut_short)?;
     let length = usize::try_from(u32::from_le_bytes(*length)).unwrap_or(usize::MAX);
-    let unreadable = || corrupt(META_FROM, "the metadata cannot be read");
+    let unreadable = || corrupt(META_OFFSET, "the metadata cannot be read");
     let (meta, _) = rest.split_at_checked(length).ok_or_else(unreadable)?;
     let meta = postcard::from_bytes(meta).map_err(|_| unreadable())?;
-    bytes.drain(..META_FROM + length);
+    bytes.drain(..META_OFFSET + length);
     Ok(Snapshot { file: file.to_owned(), meta, data: bytes })
 }

@@ -337,7 +337,7 @@ fn a_log_survives_a_crash_at_every_disk_operation() {
                     }
                     raw.recover();
                     if let Some(unsynced) = unsynced {
-                        raw.power_loss_leaving(unsynced);
+                        raw.power_loss_with(unsynced);
                     }
                     model.reopen_after_crash(change, disk.clone()).await;
                     for _ in 0..5 {

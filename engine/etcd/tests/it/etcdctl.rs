@@ -115,7 +115,7 @@ impl ServedStore {
             let url = format!("{scheme}://{}", listener.local_addr().unwrap());
             etcd.set_client_urls(&member.name, vec![url.clone()]).unwrap();
             let server = tls.as_ref().map(|tls| tls.server.clone());
-            grpc::serve(&etcd, &member.name, listener, server).await.unwrap();
+            grpc::serve(&etcd, &member.name, listener, server).unwrap();
             endpoints.push(url);
         }
         ServedStore { etcd, endpoints, tls }

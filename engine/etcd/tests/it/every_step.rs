@@ -47,7 +47,7 @@ impl Run {
         self.etcd.kill(&self.victim).await.unwrap();
         disk.recover();
         if let Some(unsynced) = end {
-            disk.power_loss_leaving(unsynced);
+            disk.power_loss_with(unsynced);
         }
         self.etcd.start(&self.victim).await.unwrap();
         assert_eq!(self.etcd.start_error(&self.victim), None);

@@ -118,7 +118,7 @@ impl TestCluster {
             let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
             let url = format!("http://{}", listener.local_addr().unwrap());
             etcd.set_client_urls(&member.name, vec![url.clone()]).unwrap();
-            grpc::serve(&etcd, &member.name, listener, None).await.unwrap();
+            grpc::serve(&etcd, &member.name, listener, None).unwrap();
             served.push((member.name, url));
         }
         TestCluster::new(Driver::Ours(etcd), served, TestCluster::directory(&format!("ours{members}")))

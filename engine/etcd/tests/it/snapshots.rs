@@ -48,7 +48,7 @@ fn a_real_etcd_restores_a_labkit_snapshot() {
 
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let ours = format!("http://{}", listener.local_addr().unwrap());
-        grpc::serve(&etcd, "etcd1", listener, None).await.unwrap();
+        grpc::serve(&etcd, "etcd1", listener, None).unwrap();
         let directory = std::env::temp_dir().join(format!("labkit-snapshot-{}", std::process::id()));
         let _ = std::fs::remove_dir_all(&directory);
         std::fs::create_dir_all(&directory).unwrap();
@@ -101,7 +101,7 @@ fn etcdctl_rejects_a_truncated_or_changed_snapshot() {
         }
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let ours = format!("http://{}", listener.local_addr().unwrap());
-        grpc::serve(&etcd, "etcd1", listener, None).await.unwrap();
+        grpc::serve(&etcd, "etcd1", listener, None).unwrap();
         let folder = tempfile::tempdir().unwrap();
         let saved = sh(folder.path(), format!("etcdctl --endpoints {ours} snapshot save whole.db")).await;
         assert!(saved.1, "{}", saved.0);

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::cel::Condition;
-use crate::run::Run;
+use crate::run::{Run, Variables};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
 /// `cel: "size(etcd.members) == 3"`
@@ -25,29 +25,34 @@ impl CheckVerb for CelCheck {
                 Ok(variables) => variables,
                 Err(error) => return CheckResult::failed(expected, error),
             };
-            let evidence = json!(variables);
-            match self.0.cel.expression().eval(&variables) {
-                Ok(Value::Bool(true)) => {
-                    CheckResult::one(true, expected, name_values(&variables)).with_evidence(evidence)
-                }
-                Ok(Value::Bool(false)) => {
-                    CheckResult::one(false, expected, describe_values(expected, &variables))
-                        .with_evidence(evidence)
-                }
-                Ok(other) => {
-                    CheckResult::failed(expected, format!("the expression gives {other}, not true or false"))
-                }
-                Err(error) => {
-                    let result = CheckResult::one(false, expected, describe_values(expected, &variables))
-                        .with_evidence(evidence);
-                    CheckResult { error: Some(error.to_string()), ..result }
-                }
-            }
+            run.cel_results.get_or_judge(expected, variables, |variables| self.judge(variables))
         })
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.condition(at, &self.0);
+    }
+}
+
+impl CelCheck {
+    fn judge(&self, variables: &Variables) -> CheckResult {
+        let expected = self.0.cel.source();
+        let evidence = json!(variables);
+        match self.0.cel.expression().eval(variables) {
+            Ok(Value::Bool(true)) => {
+                CheckResult::one(true, expected, name_values(variables)).with_evidence(evidence)
+            }
+            Ok(Value::Bool(false)) => CheckResult::one(false, expected, describe_values(expected, variables))
+                .with_evidence(evidence),
+            Ok(other) => {
+                CheckResult::failed(expected, format!("the expression gives {other}, not true or false"))
+            }
+            Err(error) => {
+                let result = CheckResult::one(false, expected, describe_values(expected, variables))
+                    .with_evidence(evidence);
+                CheckResult { error: Some(error.to_string()), ..result }
+            }
+        }
     }
 }
 

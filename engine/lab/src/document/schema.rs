@@ -28,12 +28,7 @@ const FORMATS: &[(&str, Check)] = &[
     ("skippedTime", |text| crate::duration::SkippedTime::parse(text).map(drop)),
     ("offset", |text| crate::duration::Offset::parse(text).map(drop)),
     ("rate", |text| crate::duration::Rate::parse(text).map(drop)),
-    ("cel", |text| {
-        labkit_expr::Environment::new()
-            .compile(text)
-            .map(drop)
-            .map_err(|error| Text::plain(error.to_string()))
-    }),
+    ("cel", |text| crate::cel::Cel::compile(text).map(drop).map_err(|error| Text::plain(error.to_string()))),
     ("command", |text| crate::shell_words::split(text).map(drop)),
     ("template", crate::template::check),
 ];

@@ -41,19 +41,20 @@ pub(crate) fn timeline_excerpt(
     let mut cues: Vec<u64> = faults.flatten().chain(checks).chain(steps).collect();
     cues.sort_unstable();
     cues.dedup();
-    shortened(relevant_messages(records, loads, &report.faults), &cues, MESSAGES_MAX)
+    let (kept, gaps) = shortened(relevant_records(records, loads, &report.faults), &cues, MESSAGES_MAX);
+    (timeline_of(kept), gaps)
 }
 
 /// Keeps at most `most` messages: first those near each event in `cues`, then one third of the rest from the start and
 /// two thirds from the end.
-fn shortened(story: Vec<TimelineEntry>, cues: &[u64], most: usize) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
+fn shortened<'a>(story: Vec<&'a Record>, cues: &[u64], most: usize) -> (Vec<&'a Record>, Vec<TimelineGap>) {
     if story.len() <= most {
         return (story, Vec::new());
     }
     let mut keep = vec![false; story.len()];
     let around = most * NEAR_CUES_MAX / MESSAGES_MAX / cues.len().max(1);
     for cue in cues {
-        let at = story.partition_point(|entry| entry.at_ms < *cue);
+        let at = story.partition_point(|record| millis(record.at) < *cue);
         // Keep one quarter before the event and three quarters after it.
         let cited = at.saturating_sub(around / 4)..(at + around - around / 4).min(story.len());
         keep[cited].fill(true);
@@ -67,18 +68,19 @@ fn shortened(story: Vec<TimelineEntry>, cues: &[u64], most: usize) -> (Vec<Timel
     keep.iter_mut().rev().filter(|keep| !**keep).take(left).for_each(|keep| *keep = true);
     let (mut kept, mut gaps) = (Vec::with_capacity(most), Vec::new());
     let mut after = 0;
-    for (entry, keep) in story.into_iter().zip(keep) {
+    for (record, keep) in story.into_iter().zip(keep) {
         if keep {
-            after = entry.id;
-            kept.push(entry);
+            after = record.id;
+            kept.push(record);
             continue;
         }
+        let at_ms = millis(record.at);
         match gaps.last_mut() {
             Some(TimelineGap { after: of, count, to_ms, .. }) if *of == after => {
                 *count += 1;
-                *to_ms = entry.at_ms;
+                *to_ms = at_ms;
             }
-            _ => gaps.push(TimelineGap { after, count: 1, from_ms: entry.at_ms, to_ms: entry.at_ms }),
+            _ => gaps.push(TimelineGap { after, count: 1, from_ms: at_ms, to_ms: at_ms }),
         }
     }
     (kept, gaps)
@@ -90,6 +92,14 @@ pub(crate) fn relevant_messages(
     loads: &BTreeSet<String>,
     faults: &[FaultReport],
 ) -> Vec<TimelineEntry> {
+    timeline_of(relevant_records(records, loads, faults))
+}
+
+fn relevant_records<'a>(
+    records: &'a [Record],
+    loads: &BTreeSet<String>,
+    faults: &[FaultReport],
+) -> Vec<&'a Record> {
     let mut groups = Groups::default();
     for record in records {
         groups.add(record, loads);
@@ -107,7 +117,7 @@ pub(crate) fn relevant_messages(
         }
         !hide && !groups.graders.contains(&record.id)
     };
-    timeline_of(records.iter().filter(is_kept))
+    records.iter().filter(is_kept).collect()
 }
 
 /// Whether an AppendEntries message has no entries and only updates the commit index.
@@ -167,36 +177,49 @@ fn selected_writes(writes: &[Write], faults: &[FaultReport]) -> BTreeSet<RecordI
 mod tests {
     use super::*;
 
-    fn entry(id: u64) -> TimelineEntry {
-        TimelineEntry {
-            id,
-            at_ms: id * 10,
-            from: "a".to_owned(),
-            to: "b".to_owned(),
-            kind: "x".to_owned(),
-            text: String::new(),
-            cause: None,
-            fields: serde_json::Value::Null,
-            noise: false,
+    #[derive(Debug)]
+    struct Ping;
+
+    impl labkit_sim::Payload for Ping {
+        fn kind(&self) -> &str {
+            "Ping"
         }
+
+        fn fields(&self) -> serde_json::Value {
+            serde_json::Value::Null
+        }
+    }
+
+    /// Returns records that are 10 ms apart.
+    fn records(count: u64) -> Vec<Record> {
+        let record = |id| Record {
+            id,
+            at: std::time::Duration::from_millis(id * 10),
+            from: "a".into(),
+            to: "b".into(),
+            cause: None,
+            payload: std::sync::Arc::new(Ping),
+        };
+        (1..=count).map(record).collect()
     }
 
     #[test]
     fn a_long_timeline_keeps_its_start_its_end_and_messages_near_cues() {
-        let (kept, gaps) = shortened((1..=10_000).map(entry).collect(), &[40_000, 70_000], 300);
-        let has = |id: u64| kept.iter().any(|entry| entry.id == id);
+        let records = records(10_000);
+        let (kept, gaps) = shortened(records.iter().collect(), &[40_000, 70_000], 300);
+        let has = |id: u64| kept.iter().any(|record| record.id == id);
         assert_eq!(kept.len(), 300);
         assert!(has(1) && has(10_000) && has(3_999) && has(4_000) && has(4_060) && has(7_000) && !has(2_000));
         assert_eq!(gaps.iter().map(|gap| gap.count).sum::<usize>() + kept.len(), 10_000);
         assert!(gaps.iter().all(|gap| has(gap.after) && gap.from_ms <= gap.to_ms));
         assert_eq!(gaps.len(), 3);
-        let (all, none) = shortened((1..=300).map(entry).collect(), &[40], 300);
+        let (all, none) = shortened(records[..300].iter().collect(), &[40], 300);
         assert_eq!((all.len(), none.len()), (300, 0));
     }
 
     #[test]
     fn many_cues_do_not_exceed_the_limit() {
         let cues: Vec<u64> = (0..5000).collect();
-        assert_eq!(shortened((1..=4000).map(entry).collect(), &cues, 100).0.len(), 100);
+        assert_eq!(shortened(records(4000).iter().collect(), &cues, 100).0.len(), 100);
     }
 }

@@ -1,6 +1,7 @@
 //! The state of a lab while it is played: its cluster, faults, loads and answers. Grading and live sessions both use
 //! it. Steps and checks import this module, which imports none of them.
 
+mod cel_results;
 mod change_notifier;
 mod fault_state;
 mod faults;
@@ -21,6 +22,8 @@ use serde_json::{Value, json};
 use crate::clients::{GRADER, KUBECTL};
 use crate::report::{FaultReport, StepReport};
 
+use cel_results::CelResults;
+pub(crate) use cel_results::Variables;
 use change_notifier::ChangeNotifier;
 use fault_state::FaultState;
 pub(crate) use load::Load;
@@ -36,6 +39,7 @@ pub(crate) struct Run {
     pub reveal_answers: bool,
     /// Deadline for the steps of a submission.
     pub until: Duration,
+    pub cel_results: CelResults,
     grader: Component,
     changes: ChangeNotifier,
     state: Mutex<State>,
@@ -68,7 +72,8 @@ impl Run {
     pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
-        Arc::new(Run { cluster, trusted, reveal_answers, until, grader, changes, state: Mutex::default() })
+        let (cel_results, state) = Default::default();
+        Arc::new(Run { cluster, trusted, reveal_answers, until, cel_results, grader, changes, state })
     }
 
     /// The component that runs the engine's tasks. They are cancelled when the lab ends.

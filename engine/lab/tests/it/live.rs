@@ -28,7 +28,7 @@ fn replayed(lab: &LabFolder, submission: &Submission, seed: u64) -> Report {
 }
 
 fn resource(kind: &str) -> Resource {
-    labkit_cluster::resources().into_iter().find(|resource| resource.gvk.kind == kind).unwrap()
+    labkit_cluster::resources().iter().find(|resource| resource.gvk.kind == kind).unwrap().clone()
 }
 
 /// Equivalent to `labkit fault kill etcd/leader`.

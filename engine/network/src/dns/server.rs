@@ -2,6 +2,7 @@
 
 use std::sync::Mutex;
 
+use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::{Namespace, Service};
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_client::{Client, Informer, ListParams};
@@ -36,21 +37,23 @@ impl DnsServer {
     }
 
     /// Answers a question. The order of addresses changes with each answer, so that clients use all of them.
-    pub async fn answer(&self, question: &Question) -> Answer {
-        self.ready().await;
-        let namespaces = self.namespaces.store().list();
-        let objects = Objects {
-            services: self.services.store().list(),
-            slices: self.slices.store().list(),
-            namespaces: namespaces.iter().filter_map(|one| one.metadata.name.clone()).collect(),
-        };
-        let mut answer = objects.answer(question);
-        let first = answer.records.iter().position(|record| matches!(record.data, RecordData::A(_)));
-        if let Some(addresses) = first.map(|first| &mut answer.records[first..]) {
-            let mut answered = self.answered.lock().expect("no panic happens under this lock");
-            addresses.rotate_left(*answered % addresses.len());
-            *answered += 1;
-        }
-        answer
+    pub fn answer<'a>(&'a self, question: &'a Question) -> BoxFuture<'a, Answer> {
+        Box::pin(async move {
+            self.ready().await;
+            let namespaces = self.namespaces.store().list();
+            let objects = Objects {
+                services: self.services.store().list(),
+                slices: self.slices.store().list(),
+                namespaces: namespaces.iter().filter_map(|one| one.metadata.name.clone()).collect(),
+            };
+            let mut answer = objects.answer(question);
+            let first = answer.records.iter().position(|record| matches!(record.data, RecordData::A(_)));
+            if let Some(addresses) = first.map(|first| &mut answer.records[first..]) {
+                let mut answered = self.answered.lock().expect("no panic happens under this lock");
+                addresses.rotate_left(*answered % addresses.len());
+                *answered += 1;
+            }
+            answer
+        })
     }
 }

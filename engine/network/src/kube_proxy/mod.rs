@@ -14,6 +14,7 @@ mod service_port;
 
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_client::{Client, Informer, ListParams};
@@ -27,21 +28,23 @@ use crate::kernel::Kernel;
 const SYNC_PERIOD_MIN: Duration = Duration::from_secs(1);
 
 /// Runs the kube-proxy of a node. Never returns. The rules outlive it.
-pub async fn run_kube_proxy(client: Client, node: String, kernel: Kernel) {
-    let services = Informer::<Service>::start(&client, ListParams::default());
-    let slices = Informer::<EndpointSlice>::start(&client, ListParams::default());
-    let (mut service_changes, mut slice_changes) = (services.subscribe(), slices.subscribe());
-    futures::join!(services.synced(), slices.synced());
-    loop {
-        while service_changes.try_recv().is_ok() || slice_changes.try_recv().is_ok() {}
-        let ports = service_ports(&services.store().list(), &slices.store().list(), &node);
-        kernel.restore(rules::tables(&ports));
-        let next = Instant::now() + SYNC_PERIOD_MIN;
-        tokio::select! {
-            biased;
-            _ = service_changes.recv() => {}
-            _ = slice_changes.recv() => {}
+pub fn run_kube_proxy(client: Client, node: String, kernel: Kernel) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let services = Informer::<Service>::start(&client, ListParams::default());
+        let slices = Informer::<EndpointSlice>::start(&client, ListParams::default());
+        let (mut service_changes, mut slice_changes) = (services.subscribe(), slices.subscribe());
+        futures::join!(services.synced(), slices.synced());
+        loop {
+            while service_changes.try_recv().is_ok() || slice_changes.try_recv().is_ok() {}
+            let ports = service_ports(&services.store().list(), &slices.store().list(), &node);
+            kernel.restore(rules::tables(&ports));
+            let next = Instant::now() + SYNC_PERIOD_MIN;
+            tokio::select! {
+                biased;
+                _ = service_changes.recv() => {}
+                _ = slice_changes.recv() => {}
+            }
+            tokio::time::sleep_until(next).await;
         }
-        tokio::time::sleep_until(next).await;
-    }
+    })
 }

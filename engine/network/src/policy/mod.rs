@@ -2,7 +2,8 @@
 //! `kubernetes-sigs/kube-network-policies`.
 //!
 //! - `policy`: [`Policy`], an object of the API with parsed selectors.
-//! - `policy_set`: [`PolicySet`], which decides about packets, pure. `agent`: keeps the set of a node up to date.
+//! - `policy_set`: [`PolicySet`], which decides whether a packet is allowed. It has no side effects.
+//! - `agent`: keeps a node's policy set up to date.
 
 mod agent;
 #[expect(clippy::module_inception, reason = "the file is named after its type")]

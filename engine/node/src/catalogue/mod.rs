@@ -249,7 +249,7 @@ impl Catalogue {
         let has_tag = |image: &Image| {
             image.contents.is_none_or(|contents| name.tag().is_none_or(|tag| contents.has_tag(tag)))
         };
-        let fails = if names::is_named_missing(&name.to_string()) || !of_any_tag.is_none_or(has_tag) {
+        let fails = if names::name_implies_missing(&name.to_string()) || !of_any_tag.is_none_or(has_tag) {
             Some(PullFailure::NotFound)
         } else if declared.count() == 0 && names::is_misspelled(&repository) {
             Some(PullFailure::AccessDenied)

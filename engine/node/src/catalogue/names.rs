@@ -39,7 +39,7 @@ pub(super) fn is_misspelled(repository: &str) -> bool {
 }
 
 /// Whether the name or tag says that the image is missing.
-pub(super) fn is_named_missing(name: &str) -> bool {
+pub(super) fn name_implies_missing(name: &str) -> bool {
     let words = name.replace('-', "");
     name.ends_with(":404") || MISSING_WORDS.iter().any(|word| words.contains(word))
 }

@@ -4,11 +4,11 @@
 //! - `static_pods`: the pods of manifests on the machine. `mirror_pods`: their objects in the API.
 //! - `pod_workers`: starts a worker for each pod. `pod_worker`: one task per pod. `plan` decides on the next actions, `containers` starts containers, `probe` probes
 //!   them.
-//! - `pod_status`, `conditions`, `qos`: compute a pod's status, pure. `status_manager`, `status_patch`: write it to the
+//! - `pod_status`, `conditions`, `qos`: compute a pod's status (no I/O). `status_manager`, `status_patch`: write it to the
 //!   API.
 //! - `container_settings`: collects the settings of a container. `environment`, `service_links` and `downward` compute
-//!   its variables, pure.
-//! - `resolv_conf`: the name servers of containers, pure.
+//!   its variables (no I/O).
+//! - `resolv_conf`: the name servers of containers (no I/O).
 //! - `sources`: the config maps and secrets that pods refer to. `volumes`: sets up volumes. `tokens`:
 //!   requests the tokens of service accounts.
 //! - `admission`: refuses pods that do not fit the node. `resize`: changes the resources of running pods.

@@ -37,6 +37,7 @@ mod webhooks;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Once, OnceLock};
 
+use futures::future::BoxFuture;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::PodStatus;
 use labkit_api::ObjectKey;
@@ -152,18 +153,20 @@ impl Machine {
     }
 
     /// Cuts the power: all processes of the machine end at once. The caller must stop the kubelet first.
-    pub async fn power_off(&self) {
-        let component = self.locked().component.clone();
-        component.kill().await;
-        self.inner.kernel.reset();
-        let now = self.inner.world.clock().now();
-        let mut state = self.locked();
-        state.subscribers.clear();
-        state.reported.clear();
-        let State { pods, addresses, .. } = &mut *state;
-        for pod in pods.values_mut() {
-            pod.lose_power(now, addresses);
-        }
+    pub fn power_off(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let component = self.locked().component.clone();
+            component.kill().await;
+            self.inner.kernel.reset();
+            let now = self.inner.world.clock().now();
+            let mut state = self.locked();
+            state.subscribers.clear();
+            state.reported.clear();
+            let State { pods, addresses, .. } = &mut *state;
+            for pod in pods.values_mut() {
+                pod.lose_power(now, addresses);
+            }
+        })
     }
 
     /// Switches the machine on again. Images are still there, and all containers have exited.

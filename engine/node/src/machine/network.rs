@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_client::{Request, Response};
 
@@ -93,21 +94,23 @@ impl Machine {
     }
 
     /// Returns a pod's response to a request, or `None` if no service listens there.
-    pub async fn http(&self, address: Ipv4Addr, port: u16, request: Request) -> Option<Response> {
-        if let Some(metrics_server) = self.metrics_server_at(address, port) {
-            return Some(metrics_server.respond(request).await);
-        }
-        if let Some(response) = self.answer_review(address, port, &request).await {
-            return Some(response);
-        }
-        let answered = self.answer_client(address, port, &request).await;
-        let (code, body) = answered.or_else(|| self.http_get(address, port, target(&request)))?;
-        let content_type = match body.trim_start().chars().next() {
-            Some('{' | '[') => "application/json",
-            Some('<') => "text/html; charset=utf-8",
-            _ => "text/plain; charset=utf-8",
-        };
-        Some(metrics_server::response(code, content_type, body.into()))
+    pub fn http(&self, address: Ipv4Addr, port: u16, request: Request) -> BoxFuture<'_, Option<Response>> {
+        Box::pin(async move {
+            if let Some(metrics_server) = self.metrics_server_at(address, port) {
+                return Some(metrics_server.respond(request).await);
+            }
+            if let Some(response) = self.answer_review(address, port, &request).await {
+                return Some(response);
+            }
+            let answered = self.answer_client(address, port, &request).await;
+            let (code, body) = answered.or_else(|| self.http_get(address, port, target(&request)))?;
+            let content_type = match body.trim_start().chars().next() {
+                Some('{' | '[') => "application/json",
+                Some('<') => "text/html; charset=utf-8",
+                _ => "text/plain; charset=utf-8",
+            };
+            Some(metrics_server::response(code, content_type, body.into()))
+        })
     }
 
     fn metrics_server_at(&self, address: Ipv4Addr, port: u16) -> Option<Arc<MetricsServer>> {

@@ -113,10 +113,11 @@ pub(crate) struct Settings {
     pub termination_message_path: String,
     /// Whether the end of the log can replace the termination message.
     pub falls_back_to_log: bool,
-    /// Content of `/etc/resolv.conf`.
+    /// Content of `/etc/hosts`.
     pub hosts: String,
     /// Kernel parameters by name.
     pub sysctls: BTreeMap<String, String>,
+    /// Content of `/etc/resolv.conf`.
     pub resolv_conf: String,
     pub mounts: Vec<MountRequest>,
     pub has_read_only_root: bool,

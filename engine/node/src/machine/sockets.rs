@@ -100,44 +100,50 @@ impl Machine {
     }
 
     /// Delivers a message to a port of this machine or one of its pods.
-    pub async fn receive(&self, packet: &Packet, message: Message) -> Result<Reply, ConnectError> {
-        let Packet { source, destination: address, port, .. } = *packet;
-        match message {
-            Message::Ping => Ok(Reply::Pong { ttl: TTL }),
-            Message::Connect => match self.dial(address, port) {
-                Connection::Open => Ok(Reply::Connected),
-                Connection::Refused => Err(ConnectError::Refused),
-            },
-            Message::Text(text) => {
-                self.answer_text(address, port, &text).map(Reply::Text).ok_or(ConnectError::Refused)
-            }
-            Message::Datagram(text) => match self.answer_datagram(packet, &text) {
-                Some(Some(answer)) => Ok(Reply::Text(answer)),
-                Some(None) => std::future::pending().await,
-                None => Err(ConnectError::Refused),
-            },
-            Message::Dns(question) => {
-                let Some(OwnServer::Dns(server)) = self.own_server_at(address, port) else {
-                    return Err(ConnectError::Refused);
-                };
-                Ok(Reply::Dns(server.answer(&question).await))
-            }
-            Message::Http { mut request, has_tls } => {
-                let (own_tls, is_open) = (self.has_tls_at(address, port), self.dial(address, port));
-                if is_open == Connection::Refused {
-                    return Err(ConnectError::Refused);
+    pub fn receive<'a>(
+        &'a self,
+        packet: &'a Packet,
+        message: Message,
+    ) -> BoxFuture<'a, Result<Reply, ConnectError>> {
+        Box::pin(async move {
+            let Packet { source, destination: address, port, .. } = *packet;
+            match message {
+                Message::Ping => Ok(Reply::Pong { ttl: TTL }),
+                Message::Connect => match self.dial(address, port) {
+                    Connection::Open => Ok(Reply::Connected),
+                    Connection::Refused => Err(ConnectError::Refused),
+                },
+                Message::Text(text) => {
+                    self.answer_text(address, port, &text).map(Reply::Text).ok_or(ConnectError::Refused)
                 }
-                if own_tls != has_tls {
-                    return Err(ConnectError::Reset);
+                Message::Datagram(text) => match self.answer_datagram(packet, &text) {
+                    Some(Some(answer)) => Ok(Reply::Text(answer)),
+                    Some(None) => std::future::pending().await,
+                    None => Err(ConnectError::Refused),
+                },
+                Message::Dns(question) => {
+                    let Some(OwnServer::Dns(server)) = self.own_server_at(address, port) else {
+                        return Err(ConnectError::Refused);
+                    };
+                    Ok(Reply::Dns(server.answer(&question).await))
                 }
-                request.extensions_mut().insert(ClientAddress(source));
-                let response = self.http(address, port, request).await.ok_or(ConnectError::Reset)?;
-                let (parts, body) = response.into_parts();
-                match body.into_full() {
-                    Body::Full(bytes) => Ok(Reply::Http(http::Response::from_parts(parts, bytes))),
-                    _ => Err(ConnectError::Reset),
+                Message::Http { mut request, has_tls } => {
+                    let (own_tls, is_open) = (self.has_tls_at(address, port), self.dial(address, port));
+                    if is_open == Connection::Refused {
+                        return Err(ConnectError::Refused);
+                    }
+                    if own_tls != has_tls {
+                        return Err(ConnectError::Reset);
+                    }
+                    request.extensions_mut().insert(ClientAddress(source));
+                    let response = self.http(address, port, request).await.ok_or(ConnectError::Reset)?;
+                    let (parts, body) = response.into_parts();
+                    match body.into_full() {
+                        Body::Full(bytes) => Ok(Reply::Http(http::Response::from_parts(parts, bytes))),
+                        _ => Err(ConnectError::Reset),
+                    }
                 }
             }
-        }
+        })
     }
 }

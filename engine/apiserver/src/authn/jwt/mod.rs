@@ -13,6 +13,7 @@ mod signature;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use serde_json::Value;
 
@@ -39,19 +40,25 @@ impl Token<'_> {
 }
 
 /// Returns the user of a token, if its issuer is a configured one.
-pub(super) async fn authenticate(access: &AccessControl, token: &str) -> Result<Option<UserInfo>, String> {
-    let configured = &access.options.authentication.jwt;
-    let Some(token) = (!configured.is_empty()).then(|| Token::parse(token)).flatten() else {
-        return Ok(None);
-    };
-    let issuers = configured.iter().zip(&access.issuer_keys);
-    for (authenticator, keys) in issuers {
-        if token.claims["iss"] == authenticator.issuer.url.as_str() {
-            let now = access.registry.world.clock().now();
-            claims::check(&token, authenticator, now).map_err(|why| format!("oidc: verify token: {why}"))?;
-            keys.verify(&access.registry, &authenticator.issuer, &token).await?;
-            return claims::user(&token.claims, authenticator).map(Some);
+pub(super) fn authenticate<'a>(
+    access: &'a AccessControl,
+    token: &'a str,
+) -> BoxFuture<'a, Result<Option<UserInfo>, String>> {
+    Box::pin(async move {
+        let configured = &access.options.authentication.jwt;
+        let Some(token) = (!configured.is_empty()).then(|| Token::parse(token)).flatten() else {
+            return Ok(None);
+        };
+        let issuers = configured.iter().zip(&access.issuer_keys);
+        for (authenticator, keys) in issuers {
+            if token.claims["iss"] == authenticator.issuer.url.as_str() {
+                let now = access.registry.world.clock().now();
+                claims::check(&token, authenticator, now)
+                    .map_err(|why| format!("oidc: verify token: {why}"))?;
+                keys.verify(&access.registry, &authenticator.issuer, &token).await?;
+                return claims::user(&token.claims, authenticator).map(Some);
+            }
         }
-    }
-    Ok(None)
+        Ok(None)
+    })
 }
