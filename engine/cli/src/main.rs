@@ -8,6 +8,7 @@
 //! - [`submission_files`]: finds submissions in folders and archives; [`grading`]: grades a class in worker processes.
 //! - [`state`]: the files of running labs; [`journal`]: the saved work in each lab; [`unfinished`]: labs that can
 //!   continue; [`progress`]: the student's best scores; [`last_run`]: the report of the last run.
+//! - [`parallel`]: work on several labs at once.
 //! - [`screen`]: language, colours and width of the output; [`failure`]: errors and exit codes.
 //!
 //! Invariants: `~/.kube/config` is never changed. An error message includes the next step. A lab that has ended leaves
@@ -27,6 +28,7 @@ mod kubeadm;
 mod last_run;
 mod node_session;
 mod open_files;
+mod parallel;
 mod progress;
 mod progress_bar;
 mod prose;

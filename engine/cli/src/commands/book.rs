@@ -27,6 +27,7 @@ use crate::commands::run::exit;
 use crate::course::{self, OpenCourse};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::files::{EmbeddedFiles, FolderFiles};
+use crate::parallel;
 use crate::progress_bar::Progress;
 use crate::screen::{Screen, Style, localized};
 
@@ -97,10 +98,12 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
 /// Grades each lab's reference solution.
 fn graded(screen: &Screen, course: &OpenCourse) -> Vec<Report> {
     // A student's copy of a lab has no solution, so its page shows no run.
-    let labs = || course.labs().filter(|(_, lab)| !lab.is_students_copy);
-    let progress = Progress::of_steps(screen, labs().count() as u64);
-    let grade_one = |(number, lab): (&str, &labkit_lab::LabFolder)| {
+    let labs: Vec<_> = course.labs().filter(|(_, lab)| !lab.is_students_copy).collect();
+    let progress = Progress::of_steps(screen, labs.len() as u64);
+    let labs = labs.into_iter().inspect(|(number, lab)| {
         progress.set_message(&format!("{number} {}", lab.lab.title.for_language(screen.language)));
+    });
+    parallel::map(labs, |(_, lab)| {
         let options = GradeOptions {
             seed: SEED,
             trusted: true,
@@ -111,8 +114,7 @@ fn graded(screen: &Screen, course: &OpenCourse) -> Vec<Report> {
         let report = grade(lab, &lab.solution, &options);
         progress.step();
         report
-    };
-    labs().map(grade_one).collect()
+    })
 }
 
 fn by_lab(reports: &[Report]) -> BTreeMap<String, Report> {

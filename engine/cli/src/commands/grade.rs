@@ -251,7 +251,7 @@ fn grade_all(
     results: Option<&Results>,
     interrupted: &AtomicBool,
 ) -> Result<(Vec<Option<GradedSubmission>>, Option<io::Error>), Failure> {
-    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let cores = crate::parallel::cores();
     let jobs = arguments.jobs.map_or(cores, |jobs| usize::try_from(jobs).unwrap_or(cores));
     let quiet = if arguments.format.is_some() { screen.for_programs() } else { *screen };
     let progress = Progress::of_steps(&quiet, open.len() as u64);

@@ -8,18 +8,18 @@ use crate::arguments::{Global, LintArguments};
 use crate::course;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::files::FolderFiles;
+use crate::parallel;
 use crate::progress_bar::Progress;
 use crate::screen::{Screen, Style, localized};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
     let labs = labs(screen, global, arguments)?;
     let progress = Progress::of_steps(screen, labs.len() as u64);
-    let mut results = Vec::new();
-    for lab in &labs {
-        progress.set_message(lab.name());
-        results.push(lint_lab(lab, arguments.seeds));
+    let results = parallel::map(labs.iter().inspect(|lab| progress.set_message(lab.name())), |lab| {
+        let result = lint_lab(lab, arguments.seeds);
         progress.step();
-    }
+        result
+    });
     drop(progress);
     let all_right = results.iter().all(|result| result.problems.is_empty());
     if screen.json {

@@ -10,6 +10,7 @@ use crate::arguments::{Format, Global, RunArguments};
 use crate::course::{self, SelectedLab};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::last_run;
+use crate::parallel;
 use crate::progress::{self, BestScore};
 use crate::progress_bar::Progress;
 use crate::screen::{Screen, Style, localized};
@@ -30,21 +31,23 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
         jobs.push((found, GradedSubmission::choose(screen, arguments, found)?));
     }
     let work = Progress::of_steps(screen, jobs.len() as u64);
-    let (mut reports, mut history) = (Vec::new(), None);
-    for (index, (found, submission)) in jobs.iter().enumerate() {
+    let started = jobs.iter().enumerate().inspect(|(_, (found, _))| {
         if jobs.len() > 1 {
             work.set_message(&found.folder.lab.metadata.name);
         }
+    });
+    let graded = parallel::map(started, |(index, (found, submission))| {
         let own = submission.submission.played.as_ref().and_then(|played| played.student.as_deref());
         let student = arguments.student.as_deref();
         let seed_of = |student| student_seed(found.folder.name(), student);
         let seed = arguments.seed.or(student.or(own).map(seed_of)).unwrap_or(1);
         let is_last = index + 1 == jobs.len();
-        let (report, store) = submission.grade(found, seed, student, is_last);
-        reports.push(report);
-        history = store;
+        let graded = submission.grade(found, seed, student, is_last);
         work.step();
-    }
+        graded
+    });
+    let (reports, mut histories): (Vec<Report>, Vec<_>) = graded.into_iter().unzip();
+    let history = histories.pop().flatten();
     drop(work);
     for ((found, submission), report) in jobs.iter().zip(&reports) {
         if submission.is_students {
