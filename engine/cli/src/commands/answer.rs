@@ -37,7 +37,12 @@ pub fn run(screen: &Screen, arguments: AnswerArguments) -> Outcome {
             "{id} is {value}: that is right, and the task is done. Go on: labkit check",
             "{id} = {value}: 맞았고, 과제가 끝났습니다. 다음으로: labkit check"
         ),
-        _ => localized!(
+        Some(false) => localized!(
+            screen.language,
+            "Noted: {id} is {value}. The task is not done yet: labkit check shows what is missing.",
+            "답을 적었습니다: {id} = {value}. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
+        ),
+        None => localized!(
             screen.language,
             "Noted: {id} is {value}. labkit check says whether it is right.",
             "답을 적었습니다: {id} = {value}. 맞는지는 labkit check로 확인하세요."

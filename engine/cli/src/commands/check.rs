@@ -139,7 +139,12 @@ fn is_open(check: &CheckView) -> bool {
 /// Returns the line of a check and, if `explains` is set, what is missing. The hint is omitted once the task is over.
 fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over: bool) -> Vec<String> {
     let language = screen.language;
-    let (mark, style, word) = status_label(screen, check);
+    let (mark, style, word) = match status_label(screen, check) {
+        (_, Style::Yellow, _) if is_task_over => {
+            ("-", Style::Dim, localized!(language, "not done", "하지 않음"))
+        }
+        label => label,
+    };
     let title = check.title.for_language(language);
     let points = format!("{}/{}", check.points, check.points_max);
     let result = format!("{points}  {word}").replace(' ', &NO_BREAK.to_string());

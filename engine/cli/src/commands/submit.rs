@@ -18,6 +18,8 @@ const SUBMISSION: &str = "submission.yaml";
 
 pub fn run(screen: &Screen, arguments: SubmitArguments) -> Outcome {
     let lab = select_lab(screen, arguments.selector.name.as_deref())?;
+    let out_flag =
+        arguments.out.as_ref().map(|out| format!(" --out {}", shell_quoted(&out.to_string_lossy())));
     let out = arguments.out.unwrap_or_else(|| PathBuf::from(&lab.name));
     let path = out.join(SUBMISSION);
     if path.exists() && !arguments.force {
@@ -73,7 +75,7 @@ pub fn run(screen: &Screen, arguments: SubmitArguments) -> Outcome {
     for lost in &submitted.lost {
         print_lost(screen, lost);
     }
-    print_points(screen, &submitted);
+    print_points(screen, &submitted, &out_flag.unwrap_or_default());
     screen.print_prose(
         "",
         &localized!(screen.language, "To grade it as your instructor will:", "강사와 똑같이 채점해 보려면:"),
@@ -85,15 +87,15 @@ pub fn run(screen: &Screen, arguments: SubmitArguments) -> Outcome {
 }
 
 /// Prints the points that the submission gets when it is graded.
-fn print_points(screen: &Screen, submitted: &ExportedSubmission) {
+fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str) {
     let (max, Some(points)) = (submitted.points_max, submitted.points) else { return };
     let (style, text) = match points < max {
         true => (
             Style::Yellow,
             localized!(
                 screen.language,
-                "Graded, it earns {points} of {max} points: labkit check shows what is open. To hand in anew: labkit submit --force.",
-                "채점해 보니 {max}점 중 {points}점입니다. 남은 검사: labkit check. 다시 제출하기: labkit submit --force."
+                "Graded, it earns {points} of {max} points: labkit check shows what is open. To hand in anew: labkit submit{out_flag} --force.",
+                "채점해 보니 {max}점 중 {points}점입니다. 남은 검사: labkit check. 다시 제출하기: labkit submit{out_flag} --force."
             ),
         ),
         false => (

@@ -111,6 +111,8 @@ struct LiveLab {
     stop: Notify,
     reset: Notify,
     shared: Mutex<SharedState>,
+    /// Held while a fault is injected.
+    injecting: tokio::sync::Mutex<()>,
     journal_writer: JournalWriter,
 }
 
@@ -237,10 +239,22 @@ async fn live(
         trouble,
         resumed: None,
     };
-    let shared = Mutex::default();
+    let (shared, injecting) = Default::default();
     let (stop, reset) = (Notify::new(), Notify::new());
     let journal_writer = JournalWriter::open(&options);
-    let live = LiveLab { options, world, cluster, session, served, env, stop, reset, shared, journal_writer };
+    let live = LiveLab {
+        options,
+        world,
+        cluster,
+        session,
+        served,
+        env,
+        stop,
+        reset,
+        shared,
+        injecting,
+        journal_writer,
+    };
     let live = Arc::new(live);
     // Write a first journal, so that an interrupted lab is always found.
     journal_writer::save_changes(&live).await;

@@ -7,6 +7,7 @@ use labkit_cluster::ExplainError;
 use labkit_lab::checks::Check;
 use labkit_lab::duration::SkippedTime;
 use labkit_lab::faults::FaultSpec;
+use labkit_lab::steps::Raft;
 use labkit_lab::{CheckReport, FaultReport, Language, Report, Task, Text, Verdict};
 use labkit_sim::ComponentState as State;
 use serde::Serialize;
@@ -45,7 +46,11 @@ pub(super) async fn execute(
         Request::Hint {} => value(hint(live).await),
         Request::Next {} => value(next(live).await?),
         Request::Answer { id, value: given } => {
-            let answered = with_host_timeout(live, live.session.answer(&id, given)).await?;
+            let answered = match with_host_timeout(live, live.session.answer(&id, given.clone())).await {
+                // The answer is recorded. It is judged when the time passes again.
+                Err(_) if live.session.has_answer(&id, &given) => return value(None::<bool>),
+                answered => answered?,
+            };
             value(answered.map_err(|error| {
                 let next = match is_of_a_later_task(live, &id) {
                     true => in_lab_language(
@@ -97,11 +102,12 @@ pub(super) async fn execute(
             value(clock(live, by_ms, replies).await?)
         }
         Request::Raft { raft } => {
+            let delivers = matches!(raft, Some(Raft::Deliver(_)));
             let view = match raft {
                 Some(raft) => live.session.raft(raft).await,
                 None => live.session.raft_view(),
             };
-            value(view.map_err(|error| raft_failure(live, error))?)
+            value(view.map_err(|error| raft_failure(live, delivers, error))?)
         }
         Request::ExplainSchedule { namespace, name } => {
             let decision = live.session.cluster().scheduler_decision(&namespace, &name);
@@ -447,6 +453,8 @@ async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedTargets, Fai
         check_target(live, target)?;
     }
     targets::check_link(live.options.language, &fault)?;
+    // Faults that arrive at the same moment must not get the same number.
+    let _one_at_a_time = live.injecting.lock().await;
     let id = format!("fault-{}", live.shared().faults + 1);
     if let Some(fields) = fault.as_object_mut() {
         fields.insert("id".to_owned(), Value::from(id.clone()));
@@ -503,9 +511,9 @@ fn fault_failure(live: &LiveLab, error: String) -> Failure {
     Failure::usage(error).next(next)
 }
 
-fn raft_failure(live: &LiveLab, error: String) -> Failure {
+fn raft_failure(live: &LiveLab, delivers: bool, error: String) -> Failure {
     let is_idle = live.session.raft_view().is_ok_and(|view| view.held && view.waiting.is_empty());
-    match is_idle {
+    match delivers && is_idle {
         true => Failure::usage(in_lab_language(live, "no message is waiting", "기다리는 메시지가 없습니다"))
             .next(in_lab_language(
                 live,

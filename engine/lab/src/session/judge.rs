@@ -283,6 +283,11 @@ impl Session {
         })
     }
 
+    /// Whether this is the recorded answer to a question.
+    pub fn has_answer(&self, id: &str, value: &Value) -> bool {
+        self.inner.run.answers().get(id) == Some(value)
+    }
+
     fn not_open_yet(&self, id: &str, asking: usize, present: usize) -> Text {
         let title = |index: usize| {
             let task = &self.lab().tasks[index];
