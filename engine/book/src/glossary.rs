@@ -1,74 +1,174 @@
-//! Links terms to the glossary. Authors write a term in bold where they explain it; if the glossary has it, the bold text
-//! becomes a link.
+//! Links terms to the glossary: where they first occur on a page, and wherever an author writes them in bold. Terms
+//! that are also everyday words, such as "request", are linked only in bold.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::LazyLock;
 
-use regex::{Captures, Regex};
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use regex::Regex;
 
-static BOLD: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\*\*([^*\n]+)\*\*").expect("a constant"));
 static ANCHOR: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r#"^<a id="([^"]+)"></a>$"#).expect("a constant"));
+    LazyLock::new(|| Regex::new(r#"^<a id="([^"]+)"( class="everyday")?></a>$"#).expect("a constant"));
 
-/// Anchors on the glossary's page by term, in lower case.
+/// The starts of the particles and endings that can follow a Korean noun.
+const PARTICLES: [&str; 22] = [
+    "은", "는", "이", "가", "을", "를", "의", "와", "과", "도", "만", "에", "로", "으로", "입니", "부터",
+    "까지", "마다", "보다", "처럼", "나", "들",
+];
+
+/// The terms of the glossary.
 #[derive(Debug, Clone, Default)]
-pub struct Glossary(BTreeMap<String, String>);
+pub struct Glossary {
+    /// Entries by term, in lower case.
+    entries: BTreeMap<String, Entry>,
+    /// Matches any term, and prefers longer ones.
+    terms: Option<Regex>,
+}
+
+#[derive(Debug, Clone)]
+struct Entry {
+    anchor: String,
+    is_everyday_word: bool,
+}
 
 impl Glossary {
     /// Reads the page. Each term is a heading after its anchor. A Korean heading also has the English term in parentheses.
     pub fn parse(page: &str) -> Glossary {
-        let (mut terms, mut anchor) = (BTreeMap::new(), None);
+        let (mut entries, mut entry) = (BTreeMap::new(), None);
         for line in page.lines() {
             if let Some(found) = ANCHOR.captures(line) {
-                anchor = Some(found[1].to_owned());
+                entry = Some(Entry { anchor: found[1].to_owned(), is_everyday_word: found.get(2).is_some() });
             } else if let Some(heading) = line.strip_prefix("### ")
-                && let Some(anchor) = anchor.take()
+                && let Some(entry) = entry.take()
             {
                 for term in heading.trim_end_matches(')').split(" (") {
-                    terms.insert(term.to_lowercase(), anchor.clone());
+                    entries.insert(term.to_ascii_lowercase(), entry.clone());
                 }
             }
         }
-        Glossary(terms)
+        // The regex takes the first alternative that matches, so the terms are in reverse alphabetical order:
+        // `controller manager` is tried before `controller`.
+        let patterns: Vec<String> =
+            entries.keys().rev().map(|term| regex::escape(term).replace(' ', r"\s+")).collect();
+        let terms = Regex::new(&format!("({})s?", patterns.join("|"))).ok().filter(|_| !entries.is_empty());
+        Glossary { entries, terms }
     }
 
-    /// Links the bold terms in a text to the glossary. `up` is the relative path from the text's folder to the book's
-    /// root.
-    pub fn link(&self, text: &str, up: &str) -> String {
-        let link = |bold: &Captures<'_>| match self.anchor(&bold[1]) {
-            Some(anchor) => format!("[{}]({up}glossary.md#{anchor})", &bold[0]),
-            None => bold[0].to_owned(),
+    /// Links the terms in a page to the glossary. `up` is the relative path from the page's folder to the book's root.
+    pub fn link(&self, page: &str, up: &str) -> String {
+        let Some(terms) = &self.terms else { return page.to_owned() };
+        let (prose, lower_case) = (prose(page), page.to_ascii_lowercase());
+        let is_prose = |at: usize| {
+            prose.get(prose.partition_point(|text| text.end <= at)).is_some_and(|text| text.contains(&at))
         };
-        let mut fenced = false;
-        let lines = text.split_inclusive('\n').map(|line| {
-            let is_fence = line.trim_start().starts_with("```");
-            fenced ^= is_fence;
-            if fenced || is_fence { line.into() } else { BOLD.replace_all(line, link) }
-        });
-        lines.collect()
+        let (mut linked, mut copied, mut anchors) = (String::new(), 0, BTreeSet::new());
+        for found in terms.captures_iter(&lower_case) {
+            let Range { start, end } = found.get_match().range();
+            let (before, after) = (&page[..start], &page[end..]);
+            let term = found[1].split_whitespace().collect::<Vec<_>>().join(" ");
+            let Some(entry) = self.entries.get(&term) else { continue };
+            if !is_prose(start) || !is_prose(end - 1) || !is_whole_word(before, after) {
+                continue;
+            }
+            let is_bold = before.ends_with("**") && after.starts_with("**");
+            let text = match is_bold {
+                true if start - 2 >= copied => start - 2..end + 2,
+                false if !entry.is_everyday_word && !anchors.contains(&entry.anchor) => start..end,
+                _ => continue,
+            };
+            anchors.insert(&entry.anchor);
+            linked.push_str(&page[copied..text.start]);
+            copied = text.end;
+            linked.push_str(&format!("[{}]({up}glossary.md#{})", &page[text], entry.anchor));
+        }
+        linked + &page[copied..]
     }
+}
 
-    /// Returns the anchor of a term, which may be a plural.
-    fn anchor(&self, term: &str) -> Option<&str> {
-        let term = term.to_lowercase();
-        let anchor = self.0.get(&term).or_else(|| self.0.get(term.strip_suffix('s')?));
-        anchor.map(String::as_str)
+/// Returns the parts of a page that can contain links, in order: text outside of code, headings, links and HTML.
+fn prose(page: &str) -> Vec<Range<usize>> {
+    let (mut texts, mut depth) = (Vec::new(), 0_usize);
+    for (event, range) in Parser::new_ext(page, Options::ENABLE_TABLES).into_offset_iter() {
+        match event {
+            Event::Start(
+                Tag::Heading { .. }
+                | Tag::CodeBlock(_)
+                | Tag::Link { .. }
+                | Tag::Image { .. }
+                | Tag::TableHead,
+            ) => depth += 1,
+            Event::End(
+                TagEnd::Heading(_) | TagEnd::CodeBlock | TagEnd::Link | TagEnd::Image | TagEnd::TableHead,
+            ) => {
+                depth = depth.saturating_sub(1);
+            }
+            Event::InlineHtml(tag) if tag.starts_with("<code") || tag.starts_with("<a ") => depth += 1,
+            Event::InlineHtml(tag) if matches!(&*tag, "</code>" | "</a>") => depth = depth.saturating_sub(1),
+            Event::Text(_) if depth == 0 => texts.push(range),
+            _ => {}
+        }
     }
+    texts
+}
+
+/// Whether the text between `before` and `after` is not part of a longer word, a name or a path.
+fn is_whole_word(before: &str, after: &str) -> bool {
+    let continues = |letter: char| letter.is_alphanumeric() || "-_/".contains(letter);
+    // These characters would change the meaning of a link that follows them.
+    let is_markup = |letter: char| "![]\\".contains(letter);
+    !before.ends_with(|letter| continues(letter) || is_markup(letter) || letter == '.')
+        && (!after.starts_with(continues) || PARTICLES.iter().any(|particle| after.starts_with(particle)))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    const GLOSSARY: &str = r#"
+<a id="controller"></a>
+### Controller
+<a id="manager"></a>
+### Controller manager
+<a id="lease"></a>
+### 리스 (lease)
+<a id="request" class="everyday"></a>
+### Request
+"#;
+
+    /// In `expected`, `(#lease)` is short for the address of a term.
+    #[track_caller]
+    fn check(page: &str, expected: &str) {
+        assert_eq!(Glossary::parse(GLOSSARY).link(page, "../"), expected.replace("(#", "(../glossary.md#"));
+    }
+
     #[test]
-    fn bold_terms_become_links() {
-        let english = Glossary::parse("<a id=\"quorum\"></a>\n\n### Quorum\n\nMore than half.\n");
-        assert_eq!(
-            english.link("A **quorum** is **not all**.\n```\n**quorum**\n```\n", "../../"),
-            "A [**quorum**](../../glossary.md#quorum) is **not all**.\n```\n**quorum**\n```\n"
+    fn the_first_occurrence_of_a_term_becomes_a_link() {
+        check("Leases end. A lease has a TTL.", "[Leases](#lease) end. A lease has a TTL.");
+        check(
+            "The controller\nmanager, a controller",
+            "The [controller\nmanager](#manager), a [controller](#controller)",
         );
-        let korean = Glossary::parse("<a id=\"follower\"></a>\n\n### 팔로워 (follower)\n");
-        assert_eq!(korean.link("**팔로워**입니다", ""), "[**팔로워**](glossary.md#follower)입니다");
-        assert_eq!(korean.link("**Followers**", ""), "[**Followers**](glossary.md#follower)");
+        check("controller manager, controller manager", "[controller manager](#manager), controller manager");
+        check("리스트가 아니라 리스를 봅니다", "리스트가 아니라 [리스](#lease)를 봅니다");
+    }
+
+    #[test]
+    fn bold_terms_are_always_linked() {
+        check("a lease, the **lease**", "a [lease](#lease), the [**lease**](#lease)");
+        check("**리스**입니다. 리스는", "[**리스**](#lease)입니다. 리스는");
+        check("a request, a **request**, **not all**", "a request, a [**request**](#request), **not all**");
+    }
+
+    #[test]
+    fn names_code_headings_and_links_stay_as_they_are() {
+        for page in [
+            "release job-controller lease/a",
+            "# Lease\n\n`lease`\n\n```\n**lease**\n```\n",
+            "[a lease](a.md) ![lease](a.png) <code>a lease</code>",
+            "<div>a lease</div>\n",
+        ] {
+            check(page, page);
+        }
     }
 }

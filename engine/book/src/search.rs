@@ -4,9 +4,11 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use elasticlunr::lang::English;
 use elasticlunr::{IndexBuilder, Language, Pipeline};
+use regex::Regex;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -28,6 +30,11 @@ const REFERENCE: [&str; 2] = ["reference/", "contributing/"];
 /// Search ranks longer texts lower. The length of each text in [`REFERENCE`] is multiplied by this factor, so that
 /// these texts rank below the labs.
 const REFERENCE_LENGTH_FACTOR: u64 = 25;
+
+/// The text of the language switch, and of the chips before a lab's command. A result should not begin with it.
+static PAGE_HEAD: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^\s*(?:English|한국어)\s+(?:\d.{0,300}?(?<start>labkit start ))?").expect("a constant")
+});
 
 /// The parts of mdBook's index that are needed to build another one.
 #[derive(Deserialize)]
@@ -66,10 +73,13 @@ fn find_index(book: &Path) -> Result<Option<PathBuf>, BookError> {
 fn replace_index(script: &str) -> Option<String> {
     let json = unescape(script.trim().strip_prefix(START)?.strip_suffix(END)?);
     let mut search: Value = serde_json::from_str(&json).ok()?;
-    let saved = SavedIndex::deserialize(&search["index"]).ok()?;
+    let mut saved = SavedIndex::deserialize(&search["index"]).ok()?;
     let mut index =
         IndexBuilder::with_language(Box::new(AllWords(English::new()))).add_fields(FIELDS).build();
-    for (number, text) in &saved.store.docs {
+    for (number, text) in &mut saved.store.docs {
+        if let Some(body) = text.get_mut("body") {
+            *body = PAGE_HEAD.replace(body, "$start").into_owned();
+        }
         index.add_doc(number, FIELDS.map(|field| text.get(field).map_or("", String::as_str)));
     }
     let mut index = serde_json::to_value(&index).ok()?;
@@ -146,7 +156,7 @@ mod tests {
 
     #[test]
     fn the_new_index_keeps_the_texts_and_ranks_the_reference_lower() {
-        let text = |title: &str| serde_json::json!({"id": "", "title": title, "body": "It's a \"스냅샷\"", "breadcrumbs": ""});
+        let text = |title: &str| serde_json::json!({"id": "", "title": title, "body": "한국어 15 min 10 points labkit start a It's a \"스냅샷\"", "breadcrumbs": ""});
         let search = serde_json::json!({
             "doc_urls": ["labs/a/index.html#a", "reference/b.html#b"],
             "index": {"documentStore": {"docs": {"0": text("A"), "1": text("B")}}},
@@ -159,6 +169,6 @@ mod tests {
         assert!(json.contains("스"), "{json}");
         let lengths = &index["documentStore"]["docInfo"];
         assert!(lengths["1"]["body"].as_u64() > lengths["0"]["body"].as_u64(), "{lengths}");
-        assert_eq!(index["documentStore"]["docs"]["0"]["body"], "It's a \"스냅샷\"");
+        assert_eq!(index["documentStore"]["docs"]["0"]["body"], "labkit start a It's a \"스냅샷\"");
     }
 }
