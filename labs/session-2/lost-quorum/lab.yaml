@@ -21,17 +21,17 @@ tasks:
     title: {en: Cut off the leader, ko: 리더를 고립시키기}
     hints:
       - afterFailed: majority
-        en: 'Is etcd3 cut off? labkit fault shows it. If not, type this, with the quotes: labkit fault partition "etcd3 | etcd1, etcd2". Then write green to the other two.'
-        ko: 'etcd3이 고립되어 있나요? labkit fault로 볼 수 있습니다. 아니라면 따옴표까지 그대로 입력하세요: labkit fault partition "etcd3 | etcd1, etcd2". 그런 다음 나머지 둘에 green을 씁니다.'
+        en: "Write green to etcd1 and etcd2, with the second put command on the page. If labkit fault shows no partition, first type this, with the quotes: labkit fault partition \"etcd3 | etcd1, etcd2\", then labkit clock +5s."
+        ko: "본문의 두 번째 put 명령으로 etcd1과 etcd2에 green을 쓰세요. labkit fault에 네트워크 분할이 보이지 않으면 먼저 labkit fault partition \"etcd3 | etcd1, etcd2\"(따옴표 포함)와 labkit clock +5s를 실행하세요."
       - afterFailed: green
         en: "Write green to etcd1 and etcd2, with the second of the two put commands on the page. Is color blue? Then you began the next task while this one was still open. Write green again, and repeat the next task when this one is done."
         ko: "본문에 있는 두 put 명령 가운데 두 번째 것으로 etcd1과 etcd2에 green을 쓰세요. color가 blue인가요? 이 과제가 끝나기 전에 다음 과제를 시작한 것입니다. green을 다시 쓰고, 이 과제가 끝난 뒤에 다음 과제를 한 번 더 하세요."
       - afterFailed: together
-        en: "Heal the partition: labkit fault heal"
-        ko: "네트워크 분할을 복구하세요: labkit fault heal"
+        en: "After the partition is healed, etcd3 needs a moment to catch up. Wait a few seconds, then run labkit check again. If labkit fault still shows the partition: labkit fault heal"
+        ko: "네트워크 분할을 복구한 뒤 etcd3이 따라잡는 데 시간이 조금 걸립니다. 몇 초 뒤에 labkit check를 다시 실행하세요. labkit fault에 분할이 아직 보인다면: labkit fault heal"
       - afterFailed: stale
-        en: "What did etcd3 show for the read with --consistency=s, while it was cut off? If you missed it: labkit reset begins anew."
-        ko: "etcd3이 고립되어 있는 동안 --consistency=s로 읽은 값은 무엇이었나요? 놓쳤다면 labkit reset으로 새로 시작하세요."
+        en: "Answer with the color that etcd3 showed with --consistency=s after you wrote green to the other two. If it is still cut off, repeat that read. If not, scroll up to its output."
+        ko: "나머지 둘에 green을 쓴 뒤 etcd3에서 --consistency=s로 읽은 색을 답하세요. etcd3이 아직 고립되어 있다면 그 명령으로 다시 읽어 보세요. 이미 복구했다면 터미널을 위로 올려 그때의 출력을 찾으세요."
     checks:
       - id: majority
         title: {en: "Two members elected a leader, and accepted a write", ko: "두 멤버가 리더를 뽑고 쓰기를 받아들였다"}

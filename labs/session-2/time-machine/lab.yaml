@@ -29,8 +29,8 @@ tasks:
     title: {en: Bring the prices back, ko: 가격표 되살리기}
     hints:
       - afterFailed: restored
-        en: "Each change of the key has a revision. etcdctl get --rev=N shows the key as it was at revision N. If etcd says that the revision has been compacted, more than forty minutes have passed in the lab. Begin anew: labkit reset"
-        ko: "키가 바뀔 때마다 리비전이 붙습니다. etcdctl get --rev=N은 리비전 N일 때의 키를 보여 줍니다. 리비전이 컴팩션되었다고 나오면 실습에서 40분이 넘게 지난 것입니다. 새로 시작하세요: labkit reset"
+        en: "Create the ConfigMap from revision 12, as the page shows. If you get AlreadyExists, delete it first: kubectl delete configmap prices. If etcd says that revision 12 has been compacted, begin again: labkit reset"
+        ko: "본문대로 리비전 12로 ConfigMap을 만드세요. AlreadyExists가 나오면 kubectl delete configmap prices로 먼저 지우세요. 리비전 12가 컴팩션되었다고 나오면 처음부터 다시 하세요: labkit reset"
       - afterFailed: restored
         en: "The last version has the mistake in it: coffee for 45. You want the one before: kubectl delete configmap prices, and create it again from that revision."
         ko: "마지막 버전에는 커피가 45원이라는 실수가 들어 있습니다. 그 앞 버전이 필요합니다. kubectl delete configmap prices로 지우고 그 리비전으로 다시 만드세요."

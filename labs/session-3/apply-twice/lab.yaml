@@ -49,8 +49,8 @@ tasks:
         en: "Scale the Deployment to six replicas: `kubectl scale deployment web --replicas=6`"
         ko: "Deployment의 레플리카를 여섯 개로 늘리세요: `kubectl scale deployment web --replicas=6`"
       - afterFailed: removed
-        en: "`kubectl apply -f shared.yaml` removes the field only if the file that was applied before had the line. If you have applied shared.yaml already and six pods stayed, begin again: `kubectl apply -f web.yaml`, `kubectl scale deployment web --replicas=6`, `kubectl apply -f shared.yaml`"
-        ko: "`kubectl apply -f shared.yaml`은 바로 전에 적용한 파일에 그 줄이 있었을 때만 필드를 지웁니다. shared.yaml을 이미 적용했는데 Pod 여섯 개가 그대로라면 처음부터 다시 하세요: `kubectl apply -f web.yaml`, `kubectl scale deployment web --replicas=6`, `kubectl apply -f shared.yaml`"
+        en: "Apply the file without the line: `kubectl apply -f shared.yaml`. If you have done that and six pods stayed, run `kubectl apply -f web.yaml` and `kubectl scale deployment web --replicas=6`, then apply shared.yaml again."
+        ko: "아직 적용하지 않았다면 `kubectl apply -f shared.yaml`을 실행하세요. 적용했는데도 Pod 여섯 개가 그대로라면 `kubectl apply -f web.yaml`과 `kubectl scale deployment web --replicas=6`을 실행한 뒤 shared.yaml을 다시 적용하세요."
       - afterFailed: removed
         en: "`kubectl apply view-last-applied deployment web` shows the copy. Before you apply shared.yaml, the copy has to have the line, and the Deployment six replicas."
         ko: "사본은 `kubectl apply view-last-applied deployment web`으로 볼 수 있습니다. shared.yaml을 적용하기 전에 사본에는 그 줄이 있어야 하고, Deployment의 레플리카는 여섯 개여야 합니다."
@@ -90,8 +90,8 @@ tasks:
         en: "With six replicas, the line has to leave the copy before you apply the new file: `kubectl apply set-last-applied -f shared.yaml`"
         ko: "레플리카가 여섯 개일 때, 새 파일을 적용하기 전에 사본에서 먼저 그 줄을 빼야 합니다: `kubectl apply set-last-applied -f shared.yaml`"
       - afterFailed: kept
-        en: "There were fewer than six replicas after the line had left the copy. Put it back and begin again: `kubectl apply -f web.yaml`, `kubectl scale deployment web --replicas=6`, `kubectl apply set-last-applied -f shared.yaml`"
-        ko: "사본에서 그 줄이 빠진 뒤에 레플리카가 여섯 개보다 적었던 적이 있습니다. 그 줄을 되돌려 놓고 다시 하세요: `kubectl apply -f web.yaml`, `kubectl scale deployment web --replicas=6`, `kubectl apply set-last-applied -f shared.yaml`"
+        en: "Did you skip `kubectl apply -f web.yaml`? Without it, the pods lost earlier still count. Run it, then `kubectl scale deployment web --replicas=6` and `kubectl apply set-last-applied -f shared.yaml`"
+        ko: "`kubectl apply -f web.yaml`을 건너뛰었나요? 이 명령을 빼면 앞에서 잃은 Pod도 채점에 들어갑니다. 이 명령부터 실행한 뒤 이어서 하세요: `kubectl scale deployment web --replicas=6`, `kubectl apply set-last-applied -f shared.yaml`"
     checks:
       - id: copy
         title: {en: "The Deployment has six replicas, and the copy no longer has the line", ko: "Deployment의 레플리카가 여섯 개이고 사본에는 그 줄이 없다"}

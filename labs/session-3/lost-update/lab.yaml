@@ -50,8 +50,8 @@ tasks:
         en: "Was Ben refused before you had sold A1 twice? Then it is enough to send his copy again: `kubectl replace -f ben.yaml`"
         ko: "A1을 두 번 팔기 전에 Ben이 거부당했다면 Ben의 사본만 다시 보내면 됩니다: `kubectl replace -f ben.yaml`"
       - afterFailed: event
-        en: "The watch prints the type first. If it prints ADDED, it began without a version, and shows what is there now. It has to begin at the resourceVersion in ben.yaml."
-        ko: "watch는 type을 먼저 출력합니다. ADDED가 나왔다면 버전 없이 시작해서 지금 있는 것을 보여 준 것입니다. ben.yaml에 있는 resourceVersion부터 watch해야 합니다."
+        en: "Answer with the word after \"type\" in the output of the watch. If that word is ADDED, the watch began without a version: run it again with the resourceVersion in ben.yaml."
+        ko: "watch 출력에서 \"type\" 뒤에 나온 단어를 답하세요. 그 단어가 ADDED라면 버전 없이 watch를 시작한 것이니, ben.yaml의 resourceVersion으로 다시 실행하세요."
       - afterFailed: seated
         en: "If A3 is still free, whoever was refused reads the map again and takes it. Do both seats belong to the same person? Then A3 is for the other one. If that is Ann: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
         ko: "A3이 아직 비어 있다면, 거부당한 사람이 좌석표를 다시 읽고 A3에 이름을 써야 합니다. 두 좌석이 모두 한 사람의 것인가요? 그렇다면 A3은 다른 사람의 자리입니다. 그 사람이 Ann이라면: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"

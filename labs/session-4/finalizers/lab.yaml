@@ -71,8 +71,8 @@ tasks:
         en: "`kubectl delete deployment web -n shop --cascade=foreground --wait=false`, then `labkit clock +70s`"
         ko: "`kubectl delete deployment web -n shop --cascade=foreground --wait=false` 다음에 `labkit clock +70s`를 실행하세요."
       - afterFailed: waits-for
-        en: "While the pods stop, the Deployment has a list metadata.finalizers with one entry."
-        ko: "Pod가 멈추는 동안 Deployment의 metadata.finalizers 목록에 항목이 하나 있습니다."
+        en: "Scroll up to the output of the command that ends in head -16. The answer is the entry under finalizers, exactly as it is written there."
+        ko: "터미널을 위로 올려 head -16으로 끝나는 명령의 출력을 보세요. finalizers 아래의 항목을 적힌 그대로 답하면 됩니다."
       - afterFailed: waits-for
         en: "Missed it? Create the Deployment again and repeat: `kubectl create deployment web -n shop --image=shop:1`. The name begins with foreground."
         ko: "놓쳤다면 Deployment를 다시 만들어 되풀이하세요: `kubectl create deployment web -n shop --image=shop:1`. 이름은 foreground로 시작합니다."
@@ -119,8 +119,8 @@ tasks:
     title: {en: Follow the advice from the Internet, ko: 인터넷에서 찾은 방법 따라 하기}
     hints:
       - afterFailed: ghost
-        en: "Remove the finalizer of the namespace as the page shows, while the Database still has its own. Is the Database gone already (orders = null)? The end of this task on the page shows how to create it again. Or leave this task without its points: labkit next"
-        ko: "Database의 파이널라이저는 그대로 두고, 본문에 나온 대로 네임스페이스의 파이널라이저를 지우세요. Database가 이미 사라졌나요(orders = null)? 다시 만드는 방법은 본문에서 이 과제의 끝에 있습니다. 점수 없이 이 과제를 건너뛰려면: labkit next"
+        en: "The Database has to keep its finalizer: remove only that of the namespace, as the page shows. If the Database is gone already, the end of this task on the page shows how to create it again. To skip this task and its points: labkit next"
+        ko: "Database의 파이널라이저는 그대로 두고, 본문대로 네임스페이스의 파이널라이저만 지우세요. Database가 이미 사라졌다면 본문에서 이 과제의 끝에 나온 방법으로 다시 만드세요. 점수 없이 이 과제를 건너뛰려면: labkit next"
     checks:
       - id: ghost
         title: {en: "The namespace is gone, and the Database is not", ko: "네임스페이스는 사라졌는데 Database는 남아 있다"}
@@ -134,8 +134,8 @@ tasks:
     title: {en: Clean up, ko: 정리하기}
     hints:
       - afterFailed: clean
-        en: "Is there a namespace shop again? Only then can the Database in it be changed. Remove its finalizer: deleting it again changes nothing."
-        ko: "네임스페이스 shop이 다시 있나요? 있어야 그 안의 Database를 바꿀 수 있습니다. 다시 지우는 것은 소용없으니 파이널라이저를 지우세요."
+        en: "If the Database orders is still there, remove its finalizer with the kubectl patch on the page. If the namespace shop is missing, create it first: kubectl create namespace shop"
+        ko: "Database orders가 남아 있다면 본문의 kubectl patch로 파이널라이저를 지우세요. 네임스페이스 shop이 없다면 먼저 만드세요: kubectl create namespace shop"
       - afterFailed: clean
         en: "The page has both commands: kubectl create namespace, and kubectl patch with finalizers null."
         ko: "두 명령 모두 본문에 있습니다. kubectl create namespace, 그리고 finalizers를 null로 바꾸는 kubectl patch입니다."

@@ -70,7 +70,7 @@ tasks:
     hints:
       - afterFailed: terminating
         en: "Each pod tolerates the taint for tolerationSeconds. Let that time pass: labkit clock +5m. Is worker2 Ready again? Then switch it off once more, and wait for 6 minutes."
-        ko: "각 Pod는 tolerationSeconds만큼 테인트를 견딥니다. 그만큼 시간을 보내세요: labkit clock +5m. worker2가 다시 Ready인가요? 그렇다면 전원을 한 번 더 끄고 6분을 보내세요."
+        ko: "각 Pod는 tolerationSeconds만큼 테인트를 견딥니다. 그만큼 시간을 앞으로 돌리세요: labkit clock +5m. worker2가 다시 Ready인가요? 그렇다면 전원을 한 번 더 끄고 시간을 6분 앞으로 돌리세요."
       - afterFailed: evicted-after
         en: "The pod was marked at the lastTransitionTime of its condition DisruptionTarget. Its deletionTimestamp is 30 seconds later: that is the end of its grace period."
         ko: "Pod에 삭제 표시가 붙은 시각은 DisruptionTarget 컨디션의 lastTransitionTime입니다. deletionTimestamp는 유예 시간이 끝나는 때라서 30초 늦습니다."
@@ -109,7 +109,7 @@ tasks:
     hints:
       - afterFailed: gone
         en: "labkit fault heal, then give the kubelet some seconds: it finds the pod marked, and no container of it."
-        ko: "labkit fault heal을 실행하고, labkit clock +20s로 kubelet이 다시 시작할 시간을 보내세요. kubelet은 삭제 표시된 Pod를 발견하지만 컨테이너는 없습니다."
+        ko: "labkit fault heal을 실행하고, kubelet이 다시 시작하도록 labkit clock +20s로 시간을 앞으로 돌리세요. kubelet은 삭제 표시된 Pod를 발견하지만 컨테이너는 없습니다."
     checks:
       - id: gone
         title: {en: The old pod is gone and worker2 is Ready, ko: 예전 Pod가 사라지고 worker2가 Ready가 된다}

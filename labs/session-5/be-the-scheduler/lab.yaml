@@ -31,7 +31,7 @@ setup:
         - {apiVersion: v1, kind: Pod, metadata: {name: job-4, labels: {app: job}}, spec: *job}
 tasks:
   - id: one-pod
-    title: {en: Assign one pod by hand, ko: Pod 하나를 손으로 배정하기}
+    title: {en: Assign one pod by hand, ko: Pod 하나를 직접 배정하기}
     hints:
       - afterFailed: on-worker3
         en: "kubectl get pods -o wide: is there a pod on worker3? A pod gets there by a Binding, and worker3 stays cordoned. If worker3 is no longer cordoned, type kubectl cordon worker3. If all four jobs have other nodes by now, labkit reset begins anew."
