@@ -1,12 +1,12 @@
 //! Reads the kubeadm file of `labkit up --config`: a `ClusterConfiguration` of `kubeadm.k8s.io/v1beta3` or `v1beta4`.
 //! Fields that labkit does not support, and fields that kubeadm does not know, are reported as warnings.
 
+mod etcd;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use labkit_cluster::spec::{
-    ApiServerSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, ExternalEtcd, SchedulerSpec,
-};
+use labkit_cluster::spec::{ApiServerSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, SchedulerSpec};
 use labkit_cluster::{ClusterSpec, KUBERNETES_VERSION, names_a_file};
 use labkit_lab::Language;
 use serde::Deserialize;
@@ -366,106 +366,6 @@ impl Reader {
             }
             Some(message) => self.problems.push(format!("{component}: {message}")),
         }
-    }
-
-    fn etcd(&mut self, etcd: &mut EtcdSpec, read: impl Fn(&Path) -> std::io::Result<String>) {
-        for (name, value) in self.arguments("etcd.local.extraArgs") {
-            let field = match name.as_str() {
-                "heartbeat-interval" => &mut etcd.heartbeat_interval,
-                "election-timeout" => &mut etcd.election_timeout,
-                _ => {
-                    self.not_served(&format!("etcd.local.extraArgs: {name}"));
-                    continue;
-                }
-            };
-            match value.parse::<u32>() {
-                Ok(millis) => *field = format!("{millis}ms"),
-                Err(_) => {
-                    let wanted = localized!(self.language, "a number of milliseconds", "밀리초 수");
-                    self.invalid(&format!("etcd.local.extraArgs: {name}"), wanted);
-                }
-            }
-        }
-        if self.at("etcd.external").is_none() {
-            return;
-        }
-        if self.at("etcd.local").is_some() {
-            self.problems.push(localized!(
-                self.language,
-                "etcd.local and etcd.external exclude each other",
-                "etcd.local과 etcd.external은 함께 쓸 수 없습니다"
-            ));
-        }
-        let endpoints = match self.at("etcd.external.endpoints").map(serde_yaml::from_value::<Vec<String>>) {
-            Some(Ok(endpoints)) if !endpoints.is_empty() => endpoints,
-            _ => {
-                self.invalid(
-                    "etcd.external.endpoints",
-                    localized!(self.language, "a list of URLs", "URL 목록"),
-                );
-                return;
-            }
-        };
-        if self.lacks_all_etcd_certificates(&read) {
-            let (endpoints, members) = (endpoints.join(", "), endpoints.len());
-            self.warnings.push(localized!(
-                self.language,
-                "etcd.external: its certificates are not on this computer, so {members} members of labkit's own stand in for {endpoints}",
-                "etcd.external: 이 컴퓨터에 인증서가 없으므로 {endpoints} 대신 labkit의 etcd 멤버 {members}개를 사용합니다"
-            ));
-            etcd.members = u8::try_from(members).unwrap_or(u8::MAX);
-            return;
-        }
-        let mut file = |name: &str| {
-            let path = format!("etcd.external.{name}");
-            let named = self.text(&path)?;
-            if !Path::new(&named).is_absolute() {
-                self.invalid(&path, localized!(self.language, "an absolute path", "절대 경로"));
-                return None;
-            }
-            let read = read(Path::new(&named));
-            read.map_err(|error| self.problems.push(format!("{path}: {named}: {error}"))).ok()
-        };
-        let (ca, cert, key) = (file("caFile"), file("certFile"), file("keyFile"));
-        // An empty name counts as missing.
-        let names = |name: &str| {
-            self.at(&format!("etcd.external.{name}")).is_some_and(|named| named.as_str() != Some(""))
-        };
-        if names("certFile") != names("keyFile") {
-            self.problems.push(localized!(
-                self.language,
-                "etcd.external: certFile and keyFile go together",
-                "etcd.external: certFile과 keyFile은 함께 있어야 합니다"
-            ));
-        } else if names("certFile") && !names("caFile") {
-            self.problems.push(localized!(
-                self.language,
-                "etcd.external: certFile and keyFile need caFile",
-                "etcd.external: certFile과 keyFile에는 caFile이 필요합니다"
-            ));
-        } else if names("caFile")
-            && let Some(plain) = endpoints.iter().find(|url| !url.starts_with("https://"))
-        {
-            self.problems.push(localized!(
-                self.language,
-                "etcd.external.endpoints: {plain:?} must be https where certificates are named",
-                "etcd.external.endpoints: 인증서를 쓰려면 {plain:?}은(는) https여야 합니다"
-            ));
-        }
-        etcd.external = Some(ExternalEtcd { endpoints, ca, cert, key });
-    }
-
-    /// Whether the file names certificates for the external etcd and none of them exists. This is typical of an example
-    /// copied from a textbook.
-    fn lacks_all_etcd_certificates(&self, read: impl Fn(&Path) -> std::io::Result<String>) -> bool {
-        let named = ["caFile", "certFile", "keyFile"].map(|name| self.at(&format!("etcd.external.{name}")));
-        let mut files =
-            named.iter().flatten().filter_map(Value::as_str).filter(|file| !file.is_empty()).peekable();
-        let is_missing = |file: &str| {
-            Path::new(file).is_absolute()
-                && read(Path::new(file)).is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound)
-        };
-        files.peek().is_some() && files.all(is_missing)
     }
 }
 
