@@ -13,7 +13,7 @@
 
   const marks = {
     passed: ["✓", word("done", "완료"), "passed"],
-    soFar: ["✓", word("so far", "지금까지는"), "passed"],
+    soFar: ["✓", word("so far", "현재까지 충족"), "passed"],
     notYet: ["…", word("not yet", "아직 아님"), ""],
     failed: ["✗", word("not right", "아직 아님"), "failed"],
     skipped: ["-", word("later", "나중에"), ""],

@@ -5,10 +5,11 @@ use serde_json::{Value, json};
 use crate::arguments::AnswerArguments;
 use crate::commands::check::questions;
 use crate::commands::live::ask;
-use crate::control::replies::CheckResults;
+use crate::control::replies::{CheckResults, CheckUpdate};
 use crate::control::{Request, select_lab};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::screen::{Screen, localized};
+use crate::state::LabState;
 
 pub fn run(screen: &Screen, arguments: AnswerArguments) -> Outcome {
     let lab = select_lab(screen, arguments.selector.name.as_deref())?;
@@ -37,6 +38,11 @@ pub fn run(screen: &Screen, arguments: AnswerArguments) -> Outcome {
             "{id} is {value}: that is right, and the task is done. Go on: labkit check",
             "{id} = {value}: 맞았고, 과제가 끝났습니다. 다음으로: labkit check"
         ),
+        Some(false) if is_right(screen, &lab, &id) => localized!(
+            screen.language,
+            "{id} is {value}: that is right. The task is not done yet: labkit check shows what is missing.",
+            "{id} = {value}: 맞았습니다. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
+        ),
         Some(false) => localized!(
             screen.language,
             "Noted: {id} is {value}. The task is not done yet: labkit check shows what is missing.",
@@ -49,6 +55,15 @@ pub fn run(screen: &Screen, arguments: AnswerArguments) -> Outcome {
         ),
     });
     Ok(Exit::Passed)
+}
+
+/// Whether the answer to a question is known to be right.
+fn is_right(screen: &Screen, lab: &LabState, id: &str) -> bool {
+    // `Request::Check` would count as if the student had seen the current task.
+    let update: Result<CheckUpdate, Failure> = ask(screen, lab, &Request::CheckOnChange { after: None });
+    update.is_ok_and(|update| {
+        update.checked.questions.iter().any(|question| question.id == id && question.is_right)
+    })
 }
 
 /// Returns the question's id and the answer. Accepts `ID=VALUE` and answers of several words, such as `ID a, b`.

@@ -121,7 +121,7 @@ pub fn status_label(screen: &Screen, check: &CheckView) -> (&'static str, Style,
     let language = screen.language;
     match check.verdict {
         CheckStatus::Passed => ("✓", Style::Green, localized!(language, "done", "완료")),
-        CheckStatus::SoFar => ("✓", Style::Cyan, localized!(language, "so far", "지금까지는")),
+        CheckStatus::SoFar => ("✓", Style::Cyan, localized!(language, "so far", "현재까지 충족")),
         CheckStatus::Failed if !check.can_still_pass => {
             ("✗", Style::Red, localized!(language, "not right", "맞지 않음"))
         }

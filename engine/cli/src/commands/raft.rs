@@ -134,7 +134,7 @@ fn next(screen: &Screen, view: &RaftView, raft: Option<Raft>) -> String {
             "No message is waiting, and time is paused. Ask for something in another terminal (etcdctl --command-timeout=10m put a 1), \
              or let time pass: labkit step 200ms.",
             "기다리는 메시지가 없고 시간은 멈춰 있습니다. 다른 터미널에서 요청을 보내거나(etcdctl --command-timeout=10m put a 1) \
-             시간을 보내세요: labkit step 200ms."
+             시간을 앞으로 돌리세요: labkit step 200ms."
         ),
         (true, false) => localized!(
             language,

@@ -47,7 +47,7 @@ fn print_saved_work(screen: &Screen, labs: &[LabState]) -> Result<(), Failure> {
         let text = localized!(
             screen.language,
             "Your work is saved ({progress}). To continue:",
-            "한 일은 저장되어 있습니다({progress}). 이어서 하려면:"
+            "진행 상황을 저장했습니다({progress}). 이어서 하려면:"
         );
         screen.print_prose("", &screen.paint(Style::Dim, &text));
         screen.print(&screen.paint(Style::Cyan, &format!("  labkit start {word} --continue")));

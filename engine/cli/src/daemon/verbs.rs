@@ -47,8 +47,8 @@ pub(super) async fn execute(
         Request::Next {} => value(next(live).await?),
         Request::Answer { id, value: given } => {
             let answered = match with_host_timeout(live, live.session.answer(&id, given.clone())).await {
-                // The answer is recorded. It is judged when the time passes again.
-                Err(_) if live.session.has_answer(&id, &given) => return value(None::<bool>),
+                // The answer is recorded, although the time is paused or its task is over.
+                Err(_) | Ok(Err(_)) if live.session.has_answer(&id, &given) => return value(None::<bool>),
                 answered => answered?,
             };
             value(answered.map_err(|error| {

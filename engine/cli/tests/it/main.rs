@@ -1,5 +1,6 @@
 //! End-to-end tests of the `labkit` binary. Each test has its own home folder.
 
+mod answers;
 #[cfg(feature = "book")]
 mod book;
 mod class;

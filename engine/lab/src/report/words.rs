@@ -83,7 +83,7 @@ impl Verdict {
             (Language::Ko, Verdict::Failed) => "실패",
             (Language::Ko, Verdict::Skipped) => "건너뜀",
             (Language::Ko, Verdict::NotYet) => "아직 아님",
-            (Language::Ko, Verdict::SoFar) => "지금까지는",
+            (Language::Ko, Verdict::SoFar) => "현재까지 충족",
         }
     }
 

@@ -297,7 +297,7 @@ impl Session {
         let (asking, present) = (asking + 1, present + 1);
         text!(
             "`{id}` is a question of task {asking}, \"{theirs}\"; you are in task {present}, \"{ours}\", which is not done yet",
-            "`{id}`은(는) 과제 {asking} \"{theirs}\"의 질문입니다. 지금은 아직 끝나지 않은 과제 {present} \"{ours}\"입니다",
+            "`{id}`은(는) 과제 {asking} \"{theirs}\"의 질문입니다. 먼저 과제 {present} \"{ours}\"을(를) 끝내세요",
             theirs,
             ours
         )
