@@ -5,7 +5,6 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{Report, StoreHistory};
-use serde::de::DeserializeOwned;
 
 use crate::failure::Failure;
 use crate::state::State;
@@ -20,23 +19,23 @@ pub fn store(report: &Report, history: Option<&StoreHistory>) {
     };
     // Without this, a failed write would leave the history of an earlier run beside the new report.
     let _ = fs::remove_file(state.last_store_file());
-    put(state.last_run_file(), serde_json::to_vec(report).ok());
-    put(state.last_store_file(), history.and_then(|history| serde_json::to_vec(history).ok()));
+    put(state.last_run_file(), Some(report.to_compact_json()));
+    put(state.last_store_file(), history.map(StoreHistory::to_compact_json));
 }
 
 /// Returns the history of the store in the last run, if it was recorded.
 pub fn history() -> Result<Option<StoreHistory>, Failure> {
-    read_from(&State::open()?.last_store_file())
+    read_from(&State::open()?.last_store_file(), StoreHistory::from_json)
 }
 
 /// Returns the report of the last run, if there was one.
 pub fn read() -> Result<Option<Report>, Failure> {
-    read_from(&State::open()?.last_run_file())
+    read_from(&State::open()?.last_run_file(), Report::from_json)
 }
 
-fn read_from<T: DeserializeOwned>(path: &Path) -> Result<Option<T>, Failure> {
+fn read_from<T>(path: &Path, parse: fn(&[u8]) -> serde_json::Result<T>) -> Result<Option<T>, Failure> {
     match fs::read(path) {
-        Ok(bytes) => serde_json::from_slice(&bytes).map(Some).map_err(|error| {
+        Ok(bytes) => parse(&bytes).map(Some).map_err(|error| {
             let message = format!("the record of the last run, {}, cannot be read: {error}", path.display());
             Failure::usage(message).next("labkit run LAB writes it anew")
         }),

@@ -170,6 +170,14 @@ async fn read_history(client: &Client) -> Result<StoreHistory, EtcdError> {
 }
 
 impl StoreHistory {
+    pub fn to_compact_json(&self) -> Vec<u8> {
+        serde_json::to_vec(self).expect("a history is plain data")
+    }
+
+    pub fn from_json(json: &[u8]) -> serde_json::Result<StoreHistory> {
+        serde_json::from_slice(json)
+    }
+
     /// Drops the oldest writes of a history that is too long. The state at the new oldest revision is kept.
     fn drop_oldest(&mut self) {
         let mut size: usize = self.writes.iter().map(Write::size).sum();

@@ -198,6 +198,15 @@ impl Report {
         text
     }
 
+    /// Formats the report as JSON on one line. The conversions are in this crate, because it is optimised.
+    pub fn to_compact_json(&self) -> Vec<u8> {
+        serde_json::to_vec(self).expect("a report is plain data")
+    }
+
+    pub fn from_json(json: &[u8]) -> serde_json::Result<Report> {
+        serde_json::from_slice(json)
+    }
+
     /// Whether the submission got full marks and there were no errors of the engine.
     pub fn passed(&self) -> bool {
         self.points == self.points_max

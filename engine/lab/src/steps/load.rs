@@ -58,8 +58,9 @@ fn write_of(command: &str) -> Result<(String, String), Text> {
 }
 
 /// Component names that a load cannot use as its id.
-static RESERVED_NAMES: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"^(etcd\d*|driver|grader|kubectl|etcdctl|cluster)$").expect("a constant"));
+static RESERVED_NAMES: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^(etcd[0-9]*|driver|grader|kubectl|etcdctl|cluster)$").expect("a constant")
+});
 
 impl StepVerb for LoadStep {
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {

@@ -70,12 +70,12 @@ fn variant_message(name: &str) -> Text {
 
 /// Matches `faults.crash` and `faults["crash-2"]`.
 static MEMBER: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r#"(?:^|[^.\w])(faults|load|answers)(?:\.([A-Za-z_]\w*)|\[["']([^"']+)["']\])"#)
+    Regex::new(r#"(?:^|[^.[:word:]])(faults|load|answers)(?:\.([A-Za-z_][[:word:]]*)|\[["']([^"']+)["']\])"#)
         .expect("a constant")
 });
 
 /// Whether a macro such as `all` or `map` binds the name, as in `members.all(m, m.running)`.
 fn is_bound(source: &str, name: &str) -> bool {
-    let bound = Regex::new(&format!(r"\(\s*(?:\w+\s*,\s*)?{}\s*,", regex::escape(name)));
+    let bound = Regex::new(&format!(r"\(\s*(?:[[:word:]]+\s*,\s*)?{}\s*,", regex::escape(name)));
     bound.is_ok_and(|bound| bound.is_match(source))
 }
