@@ -9,13 +9,14 @@ use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 
 use bytes::Bytes;
+use hyper::Response;
 use hyper::body::{Frame, SizeHint};
 use hyper::header::HeaderMap;
-use hyper::{Response, Uri};
 use tonic::body::Body;
 use tonic::{Code, Status};
 
-use super::methods::{self, METHODS};
+/// Number of methods that can be counted. A method is identified by its position in the list of methods.
+pub(super) const METHODS_MAX: usize = 48;
 
 /// Names of the status codes in Go, by number.
 const CODES: [&str; 17] = [
@@ -51,8 +52,8 @@ pub(crate) struct Calls {
 impl Default for Calls {
     fn default() -> Calls {
         Calls {
-            started: METHODS.iter().map(|_| AtomicU64::new(0)).collect(),
-            handled: METHODS.iter().map(|_| Default::default()).collect(),
+            started: (0..METHODS_MAX).map(|_| AtomicU64::new(0)).collect(),
+            handled: (0..METHODS_MAX).map(|_| Default::default()).collect(),
             clients: Mutex::default(),
         }
     }
@@ -67,6 +68,7 @@ const VERSIONS_MAX: usize = 64;
 pub(super) struct Call {
     calls: Arc<Calls>,
     method: usize,
+    is_unary: bool,
     ended: bool,
 }
 
@@ -77,13 +79,12 @@ impl Drop for Call {
 }
 
 impl Call {
-    /// Counts the start of a call. Returns `None` if the method does not exist.
-    pub fn begin(calls: &Arc<Calls>, uri: &Uri, headers: &HeaderMap) -> Option<Call> {
-        let method = methods::position(uri)?;
+    /// Counts the start of a call.
+    pub fn begin(calls: &Arc<Calls>, method: usize, is_unary: bool, headers: &HeaderMap) -> Call {
         calls.started[method].fetch_add(1, Ordering::Relaxed);
         let version = headers.get("client-api-version").and_then(|version| version.to_str().ok());
-        calls.note_client(version.unwrap_or("unknown"), !METHODS[method].2.is_unary());
-        Some(Call { calls: calls.clone(), method, ended: false })
+        calls.note_client(version.unwrap_or("unknown"), !is_unary);
+        Call { calls: calls.clone(), method, is_unary, ended: false }
     }
 
     /// Counts the result of a call. If the response is a stream, the call ends with the stream or when the client
@@ -93,7 +94,7 @@ impl Call {
             self.end(code);
             return response;
         }
-        if METHODS[self.method].2.is_unary() {
+        if self.is_unary {
             self.end(Code::Ok);
             return response;
         }
@@ -177,12 +178,11 @@ impl Calls {
         }
     }
 
-    /// Writes the metrics `grpc_server_...` in Prometheus' text format.
-    pub fn write(&self, out: &mut String) {
+    /// Writes the metrics `grpc_server_...` in Prometheus' text format. `methods` has the service, name and type of each.
+    pub fn write(&self, out: &mut String, methods: &[(&str, &str, &str)]) {
         let help = "Total number of RPCs completed on the server, regardless of success or failure.";
         write_head(out, "grpc_server_handled_total", help);
-        for (index, (service, method, handler)) in METHODS.iter().enumerate() {
-            let kind = handler.type_name();
+        for (index, (service, method, kind)) in methods.iter().enumerate() {
             for (code, count) in CODES.iter().zip(&self.handled[index]) {
                 let count = count.load(Ordering::Relaxed);
                 if count > 0 {
@@ -194,8 +194,7 @@ impl Calls {
             }
         }
         write_head(out, "grpc_server_started_total", "Total number of RPCs started on the server.");
-        for (index, (service, method, handler)) in METHODS.iter().enumerate() {
-            let kind = handler.type_name();
+        for (index, (service, method, kind)) in methods.iter().enumerate() {
             let count = self.started[index].load(Ordering::Relaxed);
             let labels = format!("grpc_method=\"{method}\",grpc_service=\"{service}\",grpc_type=\"{kind}\"");
             let _ = writeln!(out, "grpc_server_started_total{{{labels}}} {count}");

@@ -20,7 +20,7 @@ use tonic::body::Body;
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Extensions, Status};
 
-use super::calls::Call;
+use super::methods::begin_call;
 use super::watch::{self, BacklogEntry};
 use super::{Endpoint, MESSAGE_BYTES_MAX, answer};
 
@@ -109,7 +109,7 @@ async fn unary<Q: Message + Default, A: Message>(
         return Box::pin(routed.answer(Request::from_parts(head, body))).await;
     };
     let RoutedCall { endpoint, respond, .. } = &mut routed;
-    let call = Call::begin(&endpoint.member.counters.calls, &head.uri, &head.headers);
+    let call = begin_call(endpoint, &head.uri, &head.headers);
     let metadata = MetadataMap::from_headers(head.headers);
     let request = tonic::Request::from_parts(metadata, Extensions::default(), message);
     let answered = until_reset(respond, method(endpoint, request)).await;

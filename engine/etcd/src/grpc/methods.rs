@@ -6,12 +6,13 @@ use std::task::{Context, Poll};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::{Stream, StreamExt, TryStreamExt};
-use hyper::Uri;
+use hyper::{HeaderMap, Uri};
 use prost::Message;
 use tonic::body::Body;
 use tonic::server::{Grpc, ServerStreamingService, StreamingService, UnaryService};
 use tonic::{Code, Request, Response, Status, Streaming};
 
+use super::calls::{Call, METHODS_MAX};
 use super::codec::{BytesCodec, Messages, decode, encode};
 use super::{Endpoint, MESSAGE_BYTES_MAX};
 
@@ -19,7 +20,7 @@ use super::{Endpoint, MESSAGE_BYTES_MAX};
 type Reply<R> = BoxFuture<'static, Result<Response<R>, Status>>;
 
 /// The function that handles a method, by the method's type.
-pub(super) enum Handler {
+enum Handler {
     Unary(fn(Endpoint, Request<Bytes>) -> Reply<Bytes>),
     ServerStream(fn(Endpoint, Request<Bytes>) -> Reply<EncodedStream>),
     BidiStream(fn(Endpoint, Request<Streaming<Bytes>>) -> Reply<EncodedStream>),
@@ -55,7 +56,7 @@ macro_rules! bidi_stream {
 }
 
 /// Service, name and handler of every method, sorted for the binary search.
-pub(super) static METHODS: &[(&str, &str, Handler)] = &[
+static METHODS: &[(&str, &str, Handler)] = &[
     ("etcdserverpb.Auth", "AuthDisable", unary!(auth_disable)),
     ("etcdserverpb.Auth", "AuthEnable", unary!(auth_enable)),
     ("etcdserverpb.Auth", "AuthStatus", unary!(auth_status)),
@@ -105,13 +106,11 @@ pub(super) static METHODS: &[(&str, &str, Handler)] = &[
     ("v3lockpb.Lock", "Unlock", unary!(unlock)),
 ];
 
-impl Handler {
-    pub fn is_unary(&self) -> bool {
-        matches!(self, Handler::Unary(_))
-    }
+const _: () = assert!(METHODS.len() <= METHODS_MAX);
 
+impl Handler {
     /// Returns the label `grpc_type` of the metrics.
-    pub fn type_name(&self) -> &'static str {
+    fn type_name(&self) -> &'static str {
         match self {
             Handler::Unary(_) => "unary",
             Handler::ServerStream(_) => "server_stream",
@@ -120,8 +119,20 @@ impl Handler {
     }
 }
 
+/// Returns the service, name and type of every method.
+pub(super) fn labels() -> Vec<(&'static str, &'static str, &'static str)> {
+    METHODS.iter().map(|(service, name, handler)| (*service, *name, handler.type_name())).collect()
+}
+
+/// Counts the start of a call. Returns `None` if the method does not exist.
+pub(super) fn begin_call(endpoint: &Endpoint, uri: &Uri, headers: &HeaderMap) -> Option<Call> {
+    let method = position(uri)?;
+    let is_unary = matches!(METHODS[method].2, Handler::Unary(_));
+    Some(Call::begin(&endpoint.member.counters.calls, method, is_unary, headers))
+}
+
 /// Returns the position in [`METHODS`] of the method that a request calls.
-pub(super) fn position(uri: &Uri) -> Option<usize> {
+fn position(uri: &Uri) -> Option<usize> {
     let (service, name) = uri.path().strip_prefix('/')?.split_once('/')?;
     METHODS.binary_search_by(|(s, n, _)| (*s, *n).cmp(&(service, name))).ok()
 }
@@ -175,7 +186,7 @@ impl StreamingService<Bytes> for Method<Streaming<Bytes>, EncodedStream> {
 }
 
 /// The messages of a streaming response. With a plain boxed stream, the compiler cannot prove that [`route`] is `Send`.
-pub(super) struct EncodedStream(Messages<Bytes>);
+struct EncodedStream(Messages<Bytes>);
 
 impl Stream for EncodedStream {
     type Item = Result<Bytes, Status>;

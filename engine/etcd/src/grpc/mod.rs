@@ -179,7 +179,7 @@ fn answer(endpoint: Endpoint, request: hyper::Request<Body>) -> BoxFuture<'stati
         if let Some(response) = observe::answer(&endpoint, &head).await {
             return response;
         }
-        let call = calls::Call::begin(&endpoint.member.counters.calls, head.uri(), head.headers());
+        let call = methods::begin_call(&endpoint, head.uri(), head.headers());
         counted(call, methods::route(endpoint, head.map(|()| body)).await)
     })
 }

@@ -292,6 +292,6 @@ fn metrics(endpoint: &Endpoint) -> String {
     head(&mut out, name, "Round-Trip-Time histogram between peers");
     counters.round_trips.write(name, &mut out);
     counters.calls.write_clients(&mut out);
-    counters.calls.write(&mut out);
+    counters.calls.write(&mut out, &super::methods::labels());
     out
 }

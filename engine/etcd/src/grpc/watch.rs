@@ -14,11 +14,11 @@ use prost::Message as _;
 use tokio::sync::Notify;
 use tonic::{Code, Status, Streaming};
 
-use super::calls::Call;
 use super::codec::{BytesCodec, decode};
 use super::etcdserverpb::watch_request::RequestUnion;
 use super::etcdserverpb::{WatchCreateRequest, WatchRequest, WatchResponse};
 use super::http2::{Piece, RequestBody, framed, framed_with, head, trailers};
+use super::methods::begin_call;
 use super::{CLIENT, Endpoint, MESSAGE_BYTES_MAX, mvccpb, requires_leader};
 use crate::api;
 use crate::error::EtcdError;
@@ -42,7 +42,7 @@ pub(super) async fn serve(
     mut respond: SendResponse<Piece>,
 ) {
     let (parts, body) = request.into_parts();
-    let call = Call::begin(&endpoint.member.counters.calls, &parts.uri, &parts.headers);
+    let call = begin_call(&endpoint, &parts.uri, &parts.headers);
     let Ok(stream) = respond.send_response(head(), false) else { return };
     let requests = Streaming::new_request(BytesCodec, RequestBody::from(body), None, Some(MESSAGE_BYTES_MAX));
     let require_leader = requires_leader(&parts.headers);
