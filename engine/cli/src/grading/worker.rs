@@ -18,6 +18,8 @@ use crate::failure::{Exit, Failure, Outcome};
 use crate::screen::{Screen, localized};
 use crate::submission_files::SubmissionFiles;
 
+/// A memory limit that is not tried out first, because usual labs need far less.
+const SUFFICIENT_MEMORY_MIB: u64 = 256;
 /// Maximum number of problems in a report.
 const PROBLEMS_MAX: usize = 20;
 /// Maximum length of a problem, in bytes.
@@ -27,6 +29,10 @@ pub fn run(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> Out
     let limit = |error: io::Error| Failure::failed(format!("cannot limit this process: {error}"));
     limits::set_process_limits(arguments.memory).map_err(limit)?;
     let found = course::find(screen, global, &arguments.lab)?;
+    if arguments.memory < SUFFICIENT_MEMORY_MIB {
+        // If the lab itself does not fit, the worker must fail here. Later the failure would count against a student.
+        drop(grade(&found.folder, &found.folder.start, &GradeOptions::default()));
+    }
     send(&Answer::Ready)?;
     for line in io::stdin().lock().lines() {
         let request = line.ok().and_then(|line| serde_json::from_str::<GradeRequest>(&line).ok());
