@@ -11,24 +11,30 @@ const LAB: &str = "\
 apiVersion: labkit.dev/v1alpha1
 kind: Lab
 metadata: {name: quiz}
-title: Quiz
+title: {en: Quiz}
 minutes: 1
 cluster: {etcd: {members: 3}}
 tasks:
   - id: count
     checks:
-      - {id: members, points: 1, answer: {id: members, equals: '3'}}
-      - {id: quorum, points: 1, answer: {id: quorum, equals: '2'}}
+      - {id: members, title: {en: Members}, points: 1, answer: {id: members, equals: '3'}}
+      - {id: quorum, title: {en: Quorum}, points: 1, answer: {id: quorum, equals: '2'}}
   - id: put
     checks:
-      - {id: there, points: 1, etcd: {keys: [{key: a, value: b}]}}
+      - {id: there, title: {en: There}, points: 1, etcd: {keys: [{key: a, value: b}]}}
+  - id: again
+    checks:
+      - {id: too, title: {en: Too}, points: 1, etcd: {keys: [{key: c, value: d}]}}
 ";
 
 fn started() -> Home {
     let home = Home::new();
     let submission = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: quiz\n";
     home.write("quiz/lab.yaml", LAB);
-    home.write("quiz/README.md", "# Quiz\n\n{{task count}}\n\nCount.\n\n{{task put}}\n\nPut it.\n");
+    home.write(
+        "quiz/README.md",
+        "# Quiz\n\n{{task count}}\n\nCount.\n\n{{task put}}\n\nPut it.\n\n{{task again}}\n\nAgain.\n",
+    );
     home.write("quiz/start/submission.yaml", submission);
     home.write("quiz/solution/submission.yaml", submission);
     home.json(&["start", "./quiz"]);
@@ -56,8 +62,9 @@ fn an_answer_says_whether_its_task_is_still_open() {
 fn a_skipped_task_shows_its_checks_as_not_done() {
     let home = started();
     home.run(&["next"]).exits_with(0);
+    home.run(&["next"]).exits_with(0);
     let said = home.run(&["check"]).out.replace('\u{a0}', " ");
-    assert_eq!((said.matches("not done").count(), said.matches("not yet").count()), (2, 1), "{said}");
+    assert_eq!((said.matches("not done").count(), said.matches("not yet").count()), (1, 1), "{said}");
 }
 
 #[test]
