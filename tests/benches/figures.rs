@@ -102,7 +102,7 @@ fn etcd_calls(bencher: divan::Bencher, members: u8, call: impl AsyncFn(&Client, 
 }
 
 /// Grades a lab's solution. Loading the lab is not measured.
-#[divan::bench(args = labkit_tests::course::lab_names())]
+#[divan::bench(args = labkit_tests::course::lab_names(), sample_count = 10, sample_size = 1)]
 fn grade(bencher: divan::Bencher, name: &str) {
     let lab = labkit_tests::course::lab(name);
     bencher.bench(|| labkit_tests::course::grade_own(&lab, "solution", &lab.solution, 1));
