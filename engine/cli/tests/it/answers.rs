@@ -1,4 +1,4 @@
-//! Tests what a student is told about answers, tasks and faults in a running lab.
+//! Tests the messages about answers, tasks and faults in a running lab.
 
 use std::collections::BTreeSet;
 use std::process::Stdio;
