@@ -153,8 +153,10 @@ impl Network {
         };
         let shown = is_held.then(|| (payload.kind().to_owned(), payload.fields()));
         let id = self.trace.record(from, to, payload);
+        // The rare cases are boxed, so that the future of each message stays small.
         if let (Some((kind, fields)), Delivery::After(_)) = (shown, &delivery) {
-            self.hold(HeldMessage { id, from: from.to_owned(), to: to.to_owned(), kind, fields }).await;
+            let held = HeldMessage { id, from: from.to_owned(), to: to.to_owned(), kind, fields };
+            Box::pin(self.hold(held)).await;
         }
         self.wait_for_delivery(delivery).await;
         if self.is_down(to) {
@@ -185,7 +187,7 @@ impl Network {
     async fn wait_for_delivery(&self, delivery: Delivery) {
         match delivery {
             Delivery::After(Duration::ZERO) => {}
-            Delivery::After(delay) => tokio::time::sleep(delay).await,
+            Delivery::After(delay) => Box::pin(tokio::time::sleep(delay)).await,
             Delivery::Lost => std::future::pending().await,
         }
     }

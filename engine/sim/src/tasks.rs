@@ -83,19 +83,36 @@ pub fn current_cause() -> Option<RecordId> {
 }
 
 /// Runs `future` with `cause` as the cause of all its trace records. `None` keeps the current cause.
-pub async fn caused_by<F: Future>(cause: Option<RecordId>, future: F) -> F::Output {
-    let Some(cause) = cause else { return future.await };
-    let mut future = std::pin::pin!(future);
-    std::future::poll_fn(move |context| match CONTEXT.try_with(|task| task.cause.clone()) {
-        Err(_) => future.as_mut().poll(context),
-        Ok(slot) => {
-            let before = slot.swap(cause, Ordering::Relaxed);
-            let polled = future.as_mut().poll(context);
-            slot.store(before, Ordering::Relaxed);
-            polled
+pub fn caused_by<F: Future>(cause: Option<RecordId>, future: F) -> impl Future<Output = F::Output> {
+    CausedBy { cause, future }
+}
+
+pin_project_lite::pin_project! {
+    /// An `async fn` would have room for `future` twice, and these calls are nested in every request.
+    struct CausedBy<F> {
+        cause: Option<RecordId>,
+        #[pin]
+        future: F,
+    }
+}
+
+impl<F: Future> Future for CausedBy<F> {
+    type Output = F::Output;
+
+    fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<F::Output> {
+        let this = self.project();
+        let before = this.cause.and_then(swap_cause);
+        let polled = this.future.poll(context);
+        if let Some(before) = before {
+            swap_cause(before);
         }
-    })
-    .await
+        polled
+    }
+}
+
+/// Sets the current task's cause and returns the previous one. Does nothing outside a scope.
+fn swap_cause(cause: RecordId) -> Option<RecordId> {
+    CONTEXT.try_with(|task| task.cause.swap(cause, Ordering::Relaxed)).ok()
 }
 
 impl Component {

@@ -67,7 +67,7 @@ struct Names(BTreeSet<Arc<str>>);
 
 impl Names {
     /// Maximum number of interned names. External clients can choose any name, so the set must be bounded.
-    const MAX: usize = 1000;
+    const MAX: usize = 20_000;
 
     fn intern(&mut self, name: &str) -> Arc<str> {
         if let Some(known) = self.0.get(name) {
