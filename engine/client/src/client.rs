@@ -179,8 +179,12 @@ impl Client {
     }
 
     pub async fn get(&self, resource: &Resource, namespace: &str, name: &str) -> Result<Object, Error> {
-        let path = resource.path(namespace, Some(name));
-        self.object(Method::GET, &path, None, "").await
+        parse(&self.get_json(resource, namespace, name).await?)
+    }
+
+    /// Like [`Client::get`], but returns the JSON of the response.
+    pub async fn get_json(&self, resource: &Resource, namespace: &str, name: &str) -> Result<Bytes, Error> {
+        self.bytes(Method::GET, &resource.path(namespace, Some(name)), None, "").await
     }
 
     pub async fn list(&self, resource: &Resource, params: &ListParams) -> Result<ObjectList, Error> {
@@ -281,7 +285,8 @@ impl Client {
         parse(&self.patched(resource, namespace, name, subresource, kind, patch).await?)
     }
 
-    pub(crate) async fn patched(
+    /// Like [`Client::patch`], but returns the JSON of the response.
+    pub async fn patched(
         &self,
         resource: &Resource,
         namespace: &str,

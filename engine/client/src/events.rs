@@ -5,14 +5,18 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use futures::future::BoxFuture;
+use http::Method;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Event, EventSource, ObjectReference};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use labkit_api::ObjectKey;
 use serde_json::json;
 
-use crate::client::Client;
-use crate::typed::Kind;
+use crate::client::{Client, PatchKind};
+use crate::typed::{Encode, Kind};
+
+/// Number of different events whose counts a recorder remembers, as in client-go.
+const COUNTS_MAX: usize = 4096;
 
 /// `Normal` or `Warning`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,6 +50,25 @@ struct EventCounts {
     sequence: u64,
     /// The stored event and its count.
     events: BTreeMap<EventKey, (ObjectKey, i32)>,
+    /// The previous generation of `events`. An event that is repeated returns from here.
+    older: BTreeMap<EventKey, (ObjectKey, i32)>,
+}
+
+impl EventCounts {
+    /// Counts a repetition. Returns the stored event and its new count, or `None` for a new event.
+    fn repeat(&mut self, event: &EventKey) -> Option<(ObjectKey, i32)> {
+        self.events.extend(self.older.remove_entry(event));
+        let (key, count) = self.events.get_mut(event)?;
+        *count += 1;
+        Some((key.clone(), *count))
+    }
+
+    fn remember(&mut self, event: EventKey, key: ObjectKey) {
+        if self.events.len() >= COUNTS_MAX {
+            self.older = std::mem::take(&mut self.events);
+        }
+        self.events.insert(event, (key, 1));
+    }
 }
 
 impl EventRecorder {
@@ -79,16 +102,13 @@ impl EventRecorder {
             let about = object.uid.clone().or_else(|| object.name.clone()).unwrap_or_default();
             let part = object.field_path.clone();
             let event_key: EventKey = (about, part, event_type, reason.to_owned(), message.to_owned());
-            let known = {
-                let mut counts = self.counts.lock().expect("no panic happens under this lock");
-                counts.events.get_mut(&event_key).map(|(key, count)| {
-                    *count += 1;
-                    (key.clone(), *count)
-                })
-            };
+            let known = self.counts.lock().expect("no panic happens under this lock").repeat(&event_key);
             if let Some((key, count)) = known {
                 let patch = json!({"count": count, "lastTimestamp": labkit_api::Time(now)});
-                let patched = self.client.api::<Event>().patch(&key.namespace, &key.name, None, patch).await;
+                let patched = self
+                    .client
+                    .patched(&Event::resource(), &key.namespace, &key.name, None, PatchKind::Strategic, patch)
+                    .await;
                 if !patched.is_err_and(|error| error.is_not_found()) {
                     return;
                 }
@@ -98,12 +118,10 @@ impl EventRecorder {
                 event.metadata.namespace.as_deref().unwrap_or_default(),
                 event.metadata.name.as_deref().unwrap_or_default(),
             );
-            if self.client.api::<Event>().create(&event).await.is_ok() {
-                self.counts
-                    .lock()
-                    .expect("no panic happens under this lock")
-                    .events
-                    .insert(event_key, (key, 1));
+            let path = Event::resource().path(&key.namespace, None);
+            if self.client.bytes(Method::POST, &path, Some(event.encode()), "application/json").await.is_ok()
+            {
+                self.counts.lock().expect("no panic happens under this lock").remember(event_key, key);
             }
         })
     }

@@ -1,7 +1,7 @@
 //! A local cache of a resource, which a list and a watch keep up to date. Counterpart: client-go's reflector and shared
 //! informer.
 
-use std::any::Any;
+use std::any::TypeId;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 use std::sync::{Arc, Mutex};
@@ -16,6 +16,7 @@ use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TryRecvError;
 
 use crate::client::{Client, Error, ListMeta, ListParams, parse};
+use crate::decoded::{AnyObject, Decoder};
 use crate::typed::{Decode, Kind};
 use crate::watch::{WatchEventKind, WatchStream};
 
@@ -23,9 +24,6 @@ use crate::watch::{WatchEventKind, WatchStream};
 /// because a simulated cluster has few clients.
 const BACKOFF_FIRST: Duration = Duration::from_millis(800);
 const BACKOFF_MAX: Duration = Duration::from_secs(30);
-
-/// An object of any type. The informer itself is not generic, so that it is compiled once and not for each kind.
-type AnyObject = dyn Any + Send + Sync;
 
 /// A change of one object. `old` is `None` for a new object, `new` for a deleted one.
 #[derive(Debug)]
@@ -98,6 +96,7 @@ impl<K> Clone for Informer<K> {
     }
 }
 
+/// The state of an informer. It is not generic, so that it is compiled once and not for each kind.
 #[derive(Debug)]
 struct Shared {
     state: Mutex<State>,
@@ -152,8 +151,9 @@ impl<K: Decode> Informer<K> {
         let state = State { objects: BTreeMap::new(), subscribers: Vec::new() };
         let shared = Arc::new(Shared { state: Mutex::new(state), synced: watch::Sender::new(false) });
         let decode = |json: &[u8]| K::decode(json).map(|object| Arc::new(object) as Arc<AnyObject>);
+        let decoder = Decoder { type_id: TypeId::of::<K>(), decode };
         let reflector =
-            Reflector { client: client.clone(), resource, params, shared: shared.clone(), decode };
+            Reflector { client: client.clone(), resource, params, shared: shared.clone(), decoder };
         labkit_sim::spawn(reflector.run());
         Informer { shared, kind: PhantomData }
     }
@@ -258,7 +258,7 @@ struct Reflector {
     resource: Resource,
     params: ListParams,
     shared: Arc<Shared>,
-    decode: fn(&[u8]) -> Result<Arc<AnyObject>, Error>,
+    decoder: Decoder,
 }
 
 impl Reflector {
@@ -314,17 +314,17 @@ impl Reflector {
 
     async fn relist(&self) -> Result<String, Error> {
         #[derive(Deserialize)]
-        struct List {
+        struct List<'a> {
             metadata: ListMeta,
-            #[serde(default = "Vec::new")]
-            items: Vec<Box<RawValue>>,
+            #[serde(default = "Vec::new", borrow)]
+            items: Vec<&'a RawValue>,
         }
         let bytes = self.client.list_bytes(&self.resource, &self.params).await?;
         let list: List = parse(&bytes)?;
         let mut fresh = BTreeMap::new();
         for raw in list.items {
-            let (key, version) = head(&raw)?;
-            fresh.insert(key, (version, (self.decode)(raw.get().as_bytes())?));
+            let (key, version) = head(raw.get().as_bytes())?;
+            fresh.insert(key, (version, (self.decoder.decode)(raw.get().as_bytes())?));
         }
         let mut state = self.shared.locked();
         let gone: Vec<ObjectKey> =
@@ -354,13 +354,16 @@ impl Reflector {
         {
             let event = event?;
             progressed = true;
-            let (key, at) = head(&event.object)?;
+            let (key, at) = match &event.note {
+                Some(note) => (ObjectKey::new(&note.namespace, &note.name), note.resource_version.clone()),
+                None => head(&event.object)?,
+            };
             *version = Some(at.clone());
             match event.kind {
                 WatchEventKind::Bookmark => {}
                 WatchEventKind::Deleted => self.shared.locked().remove(key, event.cause),
                 WatchEventKind::Added | WatchEventKind::Modified => {
-                    let object = (self.decode)(event.object.get().as_bytes())?;
+                    let object = self.decoder.shared(at.parse().unwrap_or_default(), event.object)?;
                     self.shared.locked().put(key, object, at, event.cause);
                 }
             }
@@ -369,8 +372,8 @@ impl Reflector {
     }
 }
 
-fn head(raw: &RawValue) -> Result<(ObjectKey, String), Error> {
-    let Head { metadata } = parse(raw.get().as_bytes())?;
+fn head(json: &[u8]) -> Result<(ObjectKey, String), Error> {
+    let Head { metadata } = parse(json)?;
     Ok((ObjectKey { namespace: metadata.namespace, name: metadata.name }, metadata.resource_version))
 }
 

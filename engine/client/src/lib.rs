@@ -18,6 +18,7 @@
 //! reconciles.
 
 pub mod client;
+mod decoded;
 pub mod events;
 pub mod host_ports;
 pub mod informer;

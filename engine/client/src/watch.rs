@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::pin::Pin;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::{Stream, StreamExt};
@@ -11,7 +12,7 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 
 use crate::client::{Error, parse};
-use crate::service::Chunk;
+use crate::service::{Chunk, WatchEventInfo};
 
 /// The type of a watch event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,7 +35,8 @@ pub struct WatchEvent {
 /// A watch event whose object is not parsed yet.
 pub(crate) struct RawEvent {
     pub kind: WatchEventKind,
-    pub object: Box<RawValue>,
+    pub object: Bytes,
+    pub note: Option<Arc<WatchEventInfo>>,
     pub cause: Option<RecordId>,
 }
 
@@ -59,34 +61,49 @@ impl WatchStream {
     pub async fn next(&mut self) -> Option<Result<WatchEvent, Error>> {
         let raw = self.next_raw().await?;
         Some(raw.and_then(|raw| {
-            let object = parse(raw.object.get().as_bytes())?;
+            let object = parse(&raw.object)?;
             Ok(WatchEvent { kind: raw.kind, object, cause: raw.cause })
         }))
     }
 
     pub(crate) async fn next_raw(&mut self) -> Option<Result<RawEvent, Error>> {
         let chunk = self.chunks.next().await?;
-        Some(parse_event(&chunk.bytes, chunk.cause))
+        Some(parse_event(chunk))
     }
 }
 
-fn parse_event(bytes: &Bytes, cause: Option<RecordId>) -> Result<RawEvent, Error> {
+/// Returns the type and the object of an event.
+fn split(line: &[u8]) -> Result<(&[u8], &[u8]), Error> {
     #[derive(Deserialize)]
-    struct Line {
-        r#type: String,
-        object: Box<RawValue>,
+    struct Line<'a> {
+        r#type: &'a str,
+        #[serde(borrow)]
+        object: &'a RawValue,
     }
-    let line: Line = parse(bytes)?;
-    let kind = match line.r#type.as_str() {
+    // The server's own layout is cut without reading the object.
+    let cut = || {
+        let rest = line.strip_prefix(br#"{"type":""#)?.strip_suffix(b"}\n")?;
+        let (kind, rest) = rest.split_at(rest.iter().position(|byte| *byte == b'"')?);
+        Some((kind, rest.strip_prefix(br#"","object":"#)?))
+    };
+    cut().map_or_else(
+        || parse(line).map(|line: Line| (line.r#type.as_bytes(), line.object.get().as_bytes())),
+        Ok,
+    )
+}
+
+fn parse_event(Chunk { bytes, cause, note }: Chunk) -> Result<RawEvent, Error> {
+    let (kind, object) = split(&bytes)?;
+    let kind = match &*String::from_utf8_lossy(kind) {
         "ADDED" => WatchEventKind::Added,
         "MODIFIED" => WatchEventKind::Modified,
         "DELETED" => WatchEventKind::Deleted,
         "BOOKMARK" => WatchEventKind::Bookmark,
         "ERROR" => {
-            let status: Status = parse(line.object.get().as_bytes())?;
+            let status: Status = parse(object)?;
             return Err(Error::Api(Box::new(status)));
         }
         other => return Err(Error::Malformed(format!("watch event of type {other}"))),
     };
-    Ok(RawEvent { kind, object: line.object, cause })
+    Ok(RawEvent { kind, object: bytes.slice_ref(object), note, cause })
 }
