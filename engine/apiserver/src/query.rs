@@ -121,12 +121,22 @@ impl Selectors {
         self.labels.is_everything() && self.fields.is_everything()
     }
 
-    /// Whether the entry matches. It is not decoded if only its labels are needed.
+    /// Whether the entry matches. It is not decoded if only its labels and the usual fields are needed.
     pub fn matches_entry(&self, entry: &Entry) -> bool {
-        if self.fields.is_everything() {
-            return self.labels.is_everything() || entry.has_labels(|labels| self.labels.matches(labels));
+        for requirement in self.fields.requirements() {
+            match entry.selectable().get(&requirement.path).filter(|_| self.kind.custom.is_none()) {
+                Some(value) if (value == requirement.value) == requirement.equals => {}
+                Some(_) => return false,
+                None => return self.matches(&entry.object()),
+            }
         }
-        self.matches(&entry.object())
+        self.labels.is_everything() || entry.has_labels(|labels| self.labels.matches(labels))
+    }
+
+    /// Returns the value that a field must have, if the selector demands one.
+    pub fn required(&self, path: &str) -> Option<&str> {
+        let mut requirements = self.fields.requirements().iter();
+        requirements.find(|one| one.equals && one.path == path).map(|one| one.value.as_str())
     }
 
     pub fn matches(&self, object: &Object) -> bool {

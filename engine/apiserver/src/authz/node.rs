@@ -1,8 +1,8 @@
 //! The Node authorizer: lets a kubelet read its own Node, the pods on it, and the objects that these pods use.
 //! Counterpart: `plugin/pkg/auth/authorizer/node`, with selectors.
 //!
-//! Upstream maintains a graph of pods and the objects they use. Here each request searches the caches of pods, claims
-//! and volumes, which are small.
+//! Upstream maintains a graph of pods and the objects they use. Here each request searches the pods of its node, and
+//! the caches of claims and volumes.
 
 use labkit_api::{Object, UserInfo};
 use serde_json::Value;
@@ -193,7 +193,7 @@ fn is_related(registry: &Registry, node: &str, attributes: &Attributes) -> bool 
     match attributes.resource.as_str() {
         "pods" => {
             let pod = registry.cache(&pods::KIND).get(&format!("{namespace}/{name}"));
-            pod.is_some_and(|pod| pod.object().str_at(&["spec", "nodeName"]) == Some(node))
+            pod.is_some_and(|pod| *pod.selectable().node == *node)
         }
         "volumeattachments" => {
             let attachment = registry.start_cache(&volume_attachments::KIND).get(name);
@@ -240,12 +240,9 @@ fn is_used_by_pod(
 }
 
 fn has_pod(registry: &Registry, node: &str, namespace: &str, matches: impl Fn(&Object) -> bool) -> bool {
-    let (all, ..) = registry.cache(&pods::KIND).snapshot(&format!("{namespace}/"));
-    all.iter().any(|entry| {
+    registry.cache(&pods::KIND).on_node(node, &format!("{namespace}/")).iter().any(|entry| {
         let pod = entry.object();
-        pod.str_at(&["spec", "nodeName"]) == Some(node)
-            && !pod.metadata.annotations.contains_key(MIRROR_ANNOTATION)
-            && matches(&pod)
+        !pod.metadata.annotations.contains_key(MIRROR_ANNOTATION) && matches(&pod)
     })
 }
 

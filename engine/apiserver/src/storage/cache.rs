@@ -1,7 +1,7 @@
 //! The watch cache of one kind: the current objects and a window of recent changes, updated by one etcd watch.
 //! Counterpart: `k8s.io/apiserver/pkg/storage/cacher`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -14,6 +14,7 @@ use labkit_sim::Clock;
 use tokio::sync::Notify;
 
 use crate::storage::change_window::{Change, ChangeWindow, Expired};
+use crate::storage::subscriptions::{Subscription, Subscriptions, Topic};
 use crate::storage::{Entry, Store, error};
 
 /// How long a request waits for a revision that the cache has not reached.
@@ -25,6 +26,9 @@ const RELIST_PAUSE: Duration = Duration::from_secs(1);
 /// Maximum number of objects kept decoded: the most recently written ones. In a collection of up to half this size, all
 /// current objects stay decoded.
 const DECODED_MAX: usize = 256;
+
+/// The prefix of the only kind whose objects are indexed by node.
+const PODS: &str = "/registry/pods/";
 
 #[derive(Debug)]
 pub(crate) struct Cache {
@@ -45,6 +49,9 @@ struct State {
     /// Number of lists so far; 0 before the first. Each new list ends the watches that began before it.
     list_count: u64,
     objects: BTreeMap<Arc<str>, Arc<Entry>>,
+    /// The keys of the pods on each node.
+    by_node: BTreeMap<Box<str>, BTreeSet<Arc<str>>>,
+    subscriptions: Subscriptions,
     /// Decoded entries, oldest first.
     decoded: VecDeque<Arc<Entry>>,
     window: ChangeWindow,
@@ -75,7 +82,28 @@ impl State {
         let window = ChangeWindow::since(revision);
         let decoded = objects.values().take(DECODED_MAX).cloned().collect();
         let (pending_writes, finished_writes) = (BTreeMap::new(), BTreeMap::new());
-        State { list_count, objects, decoded, window, revision, pending_writes, finished_writes }
+        let (by_node, subscriptions) = Default::default();
+        State {
+            list_count,
+            objects,
+            by_node,
+            subscriptions,
+            decoded,
+            window,
+            revision,
+            pending_writes,
+            finished_writes,
+        }
+    }
+
+    /// Moves a pod in the index. An empty name stands for no node.
+    fn move_pod(&mut self, key: &Arc<str>, from: &str, to: &str) {
+        if self.by_node.get_mut(from).is_some_and(|keys| keys.remove(key) && keys.is_empty()) {
+            self.by_node.remove(from);
+        }
+        if !to.is_empty() {
+            self.by_node.entry(to.into()).or_default().insert(key.clone());
+        }
     }
 
     /// Keeps an entry decoded. If there are too many, the oldest one is dropped to its encoded form.
@@ -135,6 +163,7 @@ impl Cache {
     /// Stops the cache and ends its watches.
     pub fn close(&self) {
         self.lock_state().list_count += 1;
+        self.lock_state().subscriptions.wake_all();
         self.changed.notify_waiters();
         self.closing.notify_one();
     }
@@ -159,17 +188,22 @@ impl Cache {
     async fn list_and_watch(&self, store: &Store) -> Result<(), EtcdError> {
         let list = store.range(RangeRequest::prefix(self.prefix.clone())).await?;
         let mut objects: BTreeMap<Arc<str>, Arc<Entry>> = BTreeMap::new();
+        let mut nodes = Vec::new();
         for kv in &list.kvs {
             let Ok(entry) = Entry::decode(kv) else { continue };
+            let key = self.relative_key(kv);
+            nodes.push((key.clone(), self.node_of(&entry).to_owned()));
             if objects.len() >= DECODED_MAX {
                 entry.drop_decoded();
             }
-            objects.insert(self.relative_key(kv), entry);
+            objects.insert(key, entry);
         }
         let revision = list.header.revision;
         {
             let mut state = self.lock_state();
+            state.subscriptions.wake_all();
             *state = State::after_list(state.list_count + 1, objects, revision);
+            nodes.iter().for_each(|(key, node)| state.move_pod(key, "", node));
         }
         self.changed.notify_waiters();
         let request = WatchRequest {
@@ -215,6 +249,13 @@ impl Cache {
                 if let Some(previous) = &previous {
                     previous.set_superseded();
                 }
+                let from = previous.as_ref().map_or("", |previous| self.node_of(previous));
+                let to = if is_deletion { "" } else { self.node_of(&entry) };
+                let nodes = if from == to { &[to][..] } else { &[from, to] };
+                if from != to {
+                    state.move_pod(&key, from, to);
+                }
+                state.subscriptions.publish(&key, nodes, state.window.end(), state.window.first());
                 state.keep_decoded(entry.clone());
                 let at = self.clock.elapsed();
                 state.window.push(Change::new(key, entry, is_deletion, previous, event.cause, at));
@@ -308,6 +349,25 @@ impl Cache {
         (objects, state.revision, cursor)
     }
 
+    /// Returns the pods on a node whose keys start with `prefix`.
+    pub fn on_node(&self, node: &str, prefix: &str) -> Vec<Arc<Entry>> {
+        let state = self.lock_state();
+        let keys = state.by_node.get(node).into_iter().flatten().filter(|key| key.starts_with(prefix));
+        keys.map(|key| state.objects[key].clone()).collect()
+    }
+
+    /// Returns the node of a pod. It is empty for other kinds.
+    fn node_of<'a>(&self, entry: &'a Entry) -> &'a str {
+        if self.prefix == PODS { &entry.selectable().node } else { "" }
+    }
+
+    /// Subscribes to the further changes of a topic. `None` if the cache has no index for it.
+    pub fn subscribe(&self, topic: Topic) -> Option<Arc<Subscription>> {
+        let mut state = self.lock_state();
+        let since = state.window.end();
+        (self.prefix == PODS || matches!(topic, Topic::Key(_))).then(|| state.subscriptions.add(topic, since))
+    }
+
     /// A value that differs after every change of the objects.
     pub fn generation(&self) -> (u64, u64) {
         let state = self.lock_state();
@@ -324,11 +384,18 @@ impl Cache {
     }
 
     /// Returns the change at the cursor and advances it; `None` if there is no further change yet. Fails with `Expired`
-    /// if the change left the window or the objects were listed again.
-    pub fn next(&self, cursor: &mut Cursor) -> Result<Option<Arc<Change>>, Expired> {
+    /// if the change left the window or the objects were listed again. With a subscription, the changes of other topics are skipped.
+    pub fn next(
+        &self,
+        cursor: &mut Cursor,
+        subscription: Option<&Subscription>,
+    ) -> Result<Option<Arc<Change>>, Expired> {
         let state = self.lock_state();
         if state.list_count != cursor.list_count {
             return Err(Expired);
+        }
+        if let Some(subscription) = subscription.filter(|own| cursor.change_number >= own.since) {
+            return subscription.pop().map_or(Ok(None), |number| state.window.get(number));
         }
         let change = state.window.get(cursor.change_number)?;
         cursor.change_number += u64::from(change.is_some());

@@ -130,6 +130,11 @@ impl ChangeWindow {
         Ok(self.first + skipped as u64)
     }
 
+    /// The number of the oldest change.
+    pub fn first(&self) -> u64 {
+        self.first
+    }
+
     /// The number that the next change will get.
     pub fn end(&self) -> u64 {
         self.first + self.changes.len() as u64

@@ -2,7 +2,7 @@
 //! kept only while it is likely to be read again.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use bytes::Bytes;
 use labkit_api::{GroupVersionKind, ManagedFields, Object, ObjectMeta, Status};
@@ -21,6 +21,30 @@ pub(crate) struct Entry {
     /// `None` if another program wrote the value in another layout.
     layout: Option<JsonLayout>,
     decoded_forms: Mutex<DecodedForms>,
+    selectable: OnceLock<Arc<Selectable>>,
+}
+
+/// The fields that components select by. They outlive the decoded object, so that a watch with a field selector does not
+/// decode every object that it skips.
+#[derive(Debug)]
+pub(crate) struct Selectable {
+    name: Box<str>,
+    namespace: Box<str>,
+    pub node: Box<str>,
+    phase: Box<str>,
+}
+
+impl Selectable {
+    /// Returns the value at a selector's path, or `None` if the field is not one of these.
+    pub fn get(&self, path: &str) -> Option<&str> {
+        match path {
+            "metadata.name" => Some(&self.name),
+            "metadata.namespace" => Some(&self.namespace),
+            "spec.nodeName" => Some(&self.node),
+            "status.phase" => Some(&self.phase),
+            _ => None,
+        }
+    }
 }
 
 /// Decoded forms of the value.
@@ -53,7 +77,8 @@ impl Entry {
             object: object.map(Arc::new),
             ..DecodedForms::default()
         };
-        Entry { layout: JsonLayout::of(&value), value, revision, decoded_forms: Mutex::new(forms) }
+        let (layout, selectable) = (JsonLayout::of(&value), OnceLock::new());
+        Entry { layout, value, revision, decoded_forms: Mutex::new(forms), selectable }
     }
 
     pub fn decode(kv: &KeyValue) -> Result<Arc<Entry>, Status> {
@@ -94,7 +119,20 @@ impl Entry {
 
     /// The same object at another revision, such as that of its deletion.
     pub fn with_revision(&self, revision: i64) -> Entry {
-        Entry::new(self.value.clone(), revision, None)
+        Entry { selectable: self.selectable.clone(), ..Entry::new(self.value.clone(), revision, None) }
+    }
+
+    pub fn selectable(&self) -> &Selectable {
+        self.selectable.get_or_init(|| {
+            let object = self.object();
+            let text = |path: &[&str]| object.str_at(path).unwrap_or_default().into();
+            Arc::new(Selectable {
+                name: object.metadata.name.as_str().into(),
+                namespace: object.metadata.namespace.as_str().into(),
+                node: text(&["spec", "nodeName"]),
+                phase: text(&["status", "phase"]),
+            })
+        })
     }
 
     /// Returns the decoded object, with its resourceVersion.

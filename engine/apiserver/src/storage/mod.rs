@@ -8,6 +8,7 @@ pub(crate) mod error;
 pub(crate) mod etcd;
 mod json_layout;
 pub(crate) mod lease;
+pub(crate) mod subscriptions;
 
 use std::sync::Arc;
 

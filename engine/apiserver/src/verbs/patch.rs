@@ -127,17 +127,17 @@ fn apply_patch(
         Change::Strategic(patch) => strategic_merge_patch(gvk, &mut value, patch)?,
     }
     // The value in the error message: a strategic patch in Go's map syntax, otherwise the patched object as JSON.
-    let shown = match &patch.change {
-        Change::Strategic(patch) => labkit_api::canonical::go_text(patch),
-        _ => value.to_string(),
-    };
+    let patched =
+        if matches!(patch.change, Change::Strategic(_)) { String::new() } else { value.to_string() };
     let source = match kind.custom {
         Some(_) => strict_errors::Body::Custom,
         None => strict_errors::Body::Map,
     };
     decode::convert_fields(value, &patch.report, gvk, kind.strategy, validation, source).map_err(|error| {
-        let is_converted = matches!(patch.change, Change::Strategic(_));
-        let error = if is_converted { &error.converted } else { &error.json };
+        let (shown, error) = match &patch.change {
+            Change::Strategic(patch) => (labkit_api::canonical::go_text(patch), &error.converted),
+            _ => (patched, &error.json),
+        };
         let cause = field::invalid("patch", shown.as_str(), error);
         Status::invalid(&GroupVersionKind::new("", "", ""), "", vec![cause])
     })

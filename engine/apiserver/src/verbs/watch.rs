@@ -24,10 +24,11 @@ use crate::registry::Registry;
 use crate::registry::list::{namespace_prefix, options_invalid_if_any, parse_version};
 use crate::resource_request::ResourceRequest;
 use crate::respond::{self, ObjectFormat};
-use crate::storage::Entry;
 use crate::storage::cache::{Cache, Cursor};
 use crate::storage::change_window::Change;
 use crate::storage::entry::to_json;
+use crate::storage::subscriptions::{Subscription, Topic};
+use crate::storage::{Entry, relative_key};
 
 /// `--min-request-timeout`: a watch without a timeout ends after a random time between this value and twice this value.
 const LIFETIME_MIN: Duration = Duration::from_secs(1800);
@@ -45,6 +46,7 @@ const INITIAL_EVENTS_END: &str = "k8s.io/initial-events-end";
 struct WatchStream {
     cache: Arc<Cache>,
     cursor: Cursor,
+    subscription: Option<Arc<Subscription>>,
     /// The client has all changes up to this revision. If the cache lags behind and reports them later, they are
     /// skipped.
     after: i64,
@@ -82,6 +84,7 @@ pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
             Err(status) => return Err(status),
         };
         let mut pump = WatchStream {
+            subscription: topic(&request, &selectors).and_then(|topic| cache.subscribe(topic)),
             cache,
             cursor: start.cursor,
             after: start.after,
@@ -121,6 +124,16 @@ pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
         });
         Ok(stream(format.encoding, receiver))
     })
+}
+
+/// Returns the topic that contains all objects of a watch, if its field selector names an object or a node.
+fn topic(request: &ResourceRequest, selectors: &Selectors) -> Option<Topic> {
+    let (kind, namespace) = (request.info.kind, &request.info.namespace);
+    let name = selectors.required("metadata.name").filter(|_| !kind.is_namespaced() || !namespace.is_empty());
+    match name {
+        Some(name) => Some(Topic::Key(relative_key(kind, namespace, name))),
+        None => selectors.required("spec.nodeName").map(|node| Topic::Node(node.to_owned())),
+    }
 }
 
 /// Where a watch starts.
@@ -257,14 +270,14 @@ impl WatchStream {
         if let Some(revision) = self.initial_events_end.take() {
             return Some(self.bookmark(revision, true));
         }
-        let cache = self.cache.clone();
+        let (cache, subscription) = (self.cache.clone(), self.subscription.clone());
         let mut alarm = match self.timer.take() {
             Some(alarm) => alarm,
             None => Box::pin(tokio::time::sleep_until(self.next_bookmark())),
         };
         let chunk = loop {
-            let moved = cache.changed();
-            match cache.next(&mut self.cursor) {
+            let moved = subscription.as_ref().map_or_else(|| cache.changed(), |own| own.changed.notified());
+            match cache.next(&mut self.cursor, subscription.as_deref()) {
                 Err(_gone) => return None,
                 Ok(Some(change)) => {
                     // If the conversion fails, the watch ends, and the client lists again.
