@@ -17,6 +17,8 @@ use crate::requests::{self, CpuMemory, Resources};
 pub(crate) struct PodInfo {
     pub pod: Arc<Pod>,
     pub key: ObjectKey,
+    /// A key before all pods of its namespace.
+    pub namespace_start: ObjectKey,
     pub requests: Resources,
     pub requests_for_scores: CpuMemory,
     pub host_ports: BTreeSet<HostPort>,
@@ -29,7 +31,7 @@ pub(crate) struct PodInfo {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct NodeInfo {
     pub node: Option<Arc<Node>>,
-    pub name: String,
+    pub name: Arc<str>,
     pub pods: BTreeMap<ObjectKey, Arc<PodInfo>>,
     /// The pods with affinity or anti-affinity terms, which may concern other pods.
     pub pods_with_affinity: BTreeMap<ObjectKey, Arc<PodInfo>>,
@@ -41,8 +43,17 @@ pub(crate) struct NodeInfo {
     pub images: BTreeMap<String, i64>,
 }
 
+/// Counts over all nodes, so that a decision does not visit each of them.
+#[derive(Debug, Default)]
+pub(crate) struct Totals {
+    /// Number of nodes that have each image.
+    pub image_holders: BTreeMap<String, usize>,
+    pub pods_with_affinity: usize,
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct Cache {
+    pub totals: Totals,
     nodes: BTreeMap<String, NodeInfo>,
     /// The node name of each pod.
     node_names: BTreeMap<ObjectKey, String>,
@@ -58,7 +69,16 @@ impl PodInfo {
         let host_ports = HostPort::of_pod(&pod);
         let affinity = AffinityTerms::of(&pod);
         let claims = volume_matching::claims(&pod).collect();
-        PodInfo { pod, key, requests, requests_for_scores, host_ports, affinity, claims }
+        PodInfo {
+            pod,
+            namespace_start: ObjectKey::new(&key.namespace, ""),
+            key,
+            requests,
+            requests_for_scores,
+            host_ports,
+            affinity,
+            claims,
+        }
     }
 
     pub fn labels(&self) -> &BTreeMap<String, String> {
@@ -94,14 +114,22 @@ pub(crate) fn key_of(pod: &Pod) -> ObjectKey {
 impl NodeInfo {
     /// Returns a node without pods.
     pub fn without_pods(node: Arc<Node>) -> NodeInfo {
-        let mut info =
-            NodeInfo { name: node.metadata.name.clone().unwrap_or_default(), ..NodeInfo::default() };
+        let mut info = NodeInfo {
+            name: node.metadata.name.as_deref().unwrap_or_default().into(),
+            ..NodeInfo::default()
+        };
         info.set(node);
         info
     }
 
     pub fn label(&self, name: &str) -> Option<&str> {
         self.node.as_ref()?.metadata.labels.as_ref()?.get(name).map(String::as_str)
+    }
+
+    /// Returns the pods in the namespace of `pod`.
+    pub fn pods_beside<'a>(&'a self, pod: &'a PodInfo) -> impl Iterator<Item = &'a Arc<PodInfo>> {
+        let first = &pod.namespace_start;
+        self.pods.range(first..).take_while(|(key, _)| key.namespace == first.namespace).map(|(_, pod)| pod)
     }
 
     pub fn taints(&self) -> &[Taint] {
@@ -148,6 +176,19 @@ impl NodeInfo {
     }
 }
 
+impl Totals {
+    pub fn add_images(&mut self, node: &NodeInfo) {
+        node.images.keys().for_each(|image| *self.image_holders.entry(image.clone()).or_default() += 1);
+    }
+
+    fn remove_images(&mut self, node: &NodeInfo) {
+        for image in node.images.keys() {
+            *self.image_holders.get_mut(image).expect("it was added") -= 1;
+        }
+        self.image_holders.retain(|_, holders| *holders > 0);
+    }
+}
+
 impl Cache {
     /// Returns the existing nodes, sorted by name.
     pub fn nodes(&self) -> impl Iterator<Item = &NodeInfo> {
@@ -156,11 +197,16 @@ impl Cache {
 
     pub fn set_node(&mut self, node: Arc<Node>) {
         let name = node.metadata.name.clone().unwrap_or_default();
-        self.entry(&name).set(node);
+        let info = entry(&mut self.nodes, &name);
+        self.totals.remove_images(info);
+        info.set(node);
+        self.totals.add_images(info);
     }
 
     pub fn remove_node(&mut self, name: &str) {
         if let Some(info) = self.nodes.get_mut(name) {
+            self.totals.remove_images(info);
+            info.images.clear();
             info.node = None;
             if info.pods.is_empty() {
                 self.nodes.remove(name);
@@ -172,7 +218,8 @@ impl Cache {
     pub fn add(&mut self, pod: Arc<PodInfo>, node: &str) {
         self.remove(&pod.key);
         self.node_names.insert(pod.key.clone(), node.to_owned());
-        self.entry(node).add_pod(pod);
+        self.totals.pods_with_affinity += usize::from(!pod.affinity.is_empty());
+        entry(&mut self.nodes, node).add_pod(pod);
     }
 
     /// Adds a pod to the node that the scheduler has just chosen.
@@ -197,18 +244,17 @@ impl Cache {
         self.assumed.remove(key);
         let Some(name) = self.node_names.remove(key) else { return };
         if let Some(info) = self.nodes.get_mut(&name) {
+            self.totals.pods_with_affinity -= usize::from(info.pods_with_affinity.contains_key(key));
             info.remove_pod(key);
             if info.node.is_none() && info.pods.is_empty() {
                 self.nodes.remove(&name);
             }
         }
     }
+}
 
-    fn entry(&mut self, name: &str) -> &mut NodeInfo {
-        self.nodes
-            .entry(name.to_owned())
-            .or_insert_with(|| NodeInfo { name: name.to_owned(), ..NodeInfo::default() })
-    }
+fn entry<'a>(nodes: &'a mut BTreeMap<String, NodeInfo>, name: &str) -> &'a mut NodeInfo {
+    nodes.entry(name.to_owned()).or_insert_with(|| NodeInfo { name: name.into(), ..NodeInfo::default() })
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The scheduler's decisions and their reasons, stored per pod and recorded in the trace.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 
 use labkit_api::ObjectKey;
@@ -8,10 +8,32 @@ use labkit_sim::Payload;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::algorithm::Outcome;
+
+/// Maximum number of nodes in all stored decisions. The oldest decisions are dropped first.
+const NODE_RESULTS_MAX: usize = 500_000;
+
 /// The last decision about each pod. Clones share the data.
 #[derive(Debug, Clone, Default)]
 pub struct Decisions {
-    last: Arc<Mutex<BTreeMap<ObjectKey, Decision>>>,
+    stored: Arc<Mutex<Stored>>,
+}
+
+#[derive(Debug, Default)]
+struct Stored {
+    last: BTreeMap<ObjectKey, Attempt>,
+    /// Oldest first, also those that a newer one has replaced.
+    attempts: VecDeque<Attempt>,
+    node_results: usize,
+}
+
+/// A decision in the compact form in which it is stored and recorded.
+#[derive(Debug, Clone)]
+pub(crate) struct Attempt {
+    pub at_ms: u64,
+    pub pod: ObjectKey,
+    pub outcome: Arc<Outcome>,
+    pub message: String,
 }
 
 /// One attempt to schedule a pod.
@@ -21,7 +43,7 @@ pub struct Decision {
     /// Time since the start of the simulation.
     pub at_ms: u64,
     pub pod: ObjectKey,
-    /// Results per node, sorted by node name.
+    /// Results of the examined nodes, sorted by node name.
     pub nodes: Vec<NodeResult>,
     pub chosen: Option<String>,
     /// The event's message if no node was chosen, otherwise empty.
@@ -59,49 +81,83 @@ pub struct PluginScore {
     pub weight: i64,
 }
 
-impl NodeResult {
-    pub(crate) fn feasible(node: &str) -> NodeResult {
-        NodeResult { node: node.to_owned(), filtered_by: None, scores: Vec::new(), total: 0 }
+impl Attempt {
+    fn decision(&self) -> Decision {
+        let mut feasible = 0..;
+        let nodes = self.outcome.nodes.iter().map(|(node, rejected)| {
+            let node = node.to_string();
+            if let Some((plugin, rejection)) = rejected.as_deref() {
+                let filter =
+                    FilteredBy { plugin: (*plugin).to_owned(), reason: rejection.reasons.join(", ") };
+                return NodeResult { node, filtered_by: Some(filter), scores: Vec::new(), total: 0 };
+            }
+            let index = feasible.next().expect("the range has no end");
+            let scores = self.outcome.scores.iter().map(|(plugin, weight, scores)| PluginScore {
+                plugin: (*plugin).to_owned(),
+                raw: scores.raw[index],
+                normalized: scores.normalized[index],
+                weight: *weight,
+            });
+            NodeResult { node, filtered_by: None, scores: scores.collect(), total: self.outcome.total(index) }
+        });
+        Decision {
+            at_ms: self.at_ms,
+            pod: self.pod.clone(),
+            nodes: nodes.collect(),
+            chosen: self.outcome.chosen.clone(),
+            message: self.message.clone(),
+        }
+    }
+
+    /// Returns its share of [`NODE_RESULTS_MAX`]. The rest of a decision is about as large as ten results.
+    fn size(&self) -> usize {
+        self.outcome.nodes.len() + 10
     }
 }
 
 impl Decisions {
     pub fn of(&self, pod: &ObjectKey) -> Option<Decision> {
-        self.locked().get(pod).cloned()
+        self.locked().last.get(pod).map(Attempt::decision)
     }
 
-    /// Returns all decisions, sorted by the pods' namespaces and names.
-    pub fn all(&self) -> Vec<(ObjectKey, Decision)> {
-        self.locked().iter().map(|(pod, decision)| (pod.clone(), decision.clone())).collect()
+    pub(crate) fn store(&self, attempt: Attempt) {
+        let Stored { last, attempts, node_results } = &mut *self.locked();
+        *node_results += attempt.size();
+        last.insert(attempt.pod.clone(), attempt.clone());
+        attempts.push_back(attempt);
+        while *node_results > NODE_RESULTS_MAX {
+            let oldest = attempts.pop_front().expect("they have the results");
+            *node_results -= oldest.size();
+            if last.get(&oldest.pod).is_some_and(|last| Arc::ptr_eq(&last.outcome, &oldest.outcome)) {
+                last.remove(&oldest.pod);
+            }
+        }
     }
 
-    pub(crate) fn store(&self, decision: Decision) {
-        self.locked().insert(decision.pod.clone(), decision);
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<ObjectKey, Decision>> {
-        self.last.lock().expect("no panic happens under this lock")
+    fn locked(&self) -> std::sync::MutexGuard<'_, Stored> {
+        self.stored.lock().expect("no panic happens under this lock")
     }
 }
 
 /// The record of a decision in the trace. The scheduler is both sender and recipient.
-impl Payload for Decision {
+impl Payload for Attempt {
     fn kind(&self) -> &str {
         "Schedule"
     }
 
     fn fields(&self) -> Value {
+        let Decision { nodes, chosen, .. } = self.decision();
         let filtered =
-            self.nodes.iter().filter_map(|node| Some((node.node.clone(), json!(node.filtered_by.as_ref()?))));
-        let scored = self.nodes.iter().filter(|node| !node.scores.is_empty());
+            nodes.iter().filter_map(|node| Some((node.node.clone(), json!(node.filtered_by.as_ref()?))));
+        let scored = nodes.iter().filter(|node| !node.scores.is_empty());
         let scores =
             scored.map(|node| (node.node.clone(), json!({"plugins": node.scores, "total": node.total})));
         json!({
             "pod": self.pod.to_string(),
-            "nodes": self.nodes.iter().map(|node| &node.node).collect::<Vec<_>>(),
+            "nodes": nodes.iter().map(|node| &node.node).collect::<Vec<_>>(),
             "filtered": filtered.collect::<serde_json::Map<_, _>>(),
             "scores": scores.collect::<serde_json::Map<_, _>>(),
-            "chosen": self.chosen,
+            "chosen": chosen,
             "message": self.message,
         })
     }

@@ -9,10 +9,10 @@ pub(crate) const NO_NODES: &str = "no nodes available to schedule pods";
 /// Returns the message of the event. `preemption` says why no pod is preempted.
 pub(crate) fn message(outcome: &Outcome, preemption: Option<&str>) -> String {
     let all = outcome.nodes.len();
-    let reasons = outcome.rejections.iter().flat_map(|rejection| &rejection.reasons).map(String::as_str);
-    let mut text = match &outcome.rejections[..] {
+    let reasons = outcome.rejections().flat_map(|rejection| &rejection.reasons).map(String::as_str);
+    let mut text = match outcome.rejections().next() {
         // The reason concerns the pod and not the nodes.
-        [rejection, ..] if outcome.rejects_all => {
+        Some(rejection) if outcome.rejects_all => {
             format!("0/{all} nodes are available: {}.", rejection.reasons.join(", "))
         }
         _ => unavailable(all, reasons),

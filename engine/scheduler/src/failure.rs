@@ -41,7 +41,7 @@ impl Failure {
                 (diagnosis::message(outcome, Some(&refusal.message)), nomination)
             }
         };
-        Failure { reason: "Unschedulable", message, rejected_by: outcome.rejected_by.clone(), nomination }
+        Failure { reason: "Unschedulable", message, rejected_by: outcome.rejected_by(), nomination }
     }
 
     /// Describes an error, after which the pod is tried again.

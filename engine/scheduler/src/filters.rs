@@ -38,7 +38,7 @@ impl<'a> Filters<'a> {
 
     /// Returns the first rejection.
     pub fn filter(&self, node: &NodeInfo) -> Result<(), Rejected> {
-        if let Some((name, _)) = self.named.iter().find(|(_, names)| !names.contains(&node.name)) {
+        if let Some((name, _)) = self.named.iter().find(|(_, names)| !names.contains(&*node.name)) {
             return Err((
                 name,
                 Rejection::unresolvable(format!("node(s) didn't satisfy plugin(s) [{name}]")),

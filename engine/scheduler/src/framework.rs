@@ -9,7 +9,7 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::{Node, Pod};
 use labkit_api::ObjectKey;
 
-use crate::cache::{NodeInfo, PodInfo};
+use crate::cache::{NodeInfo, PodInfo, Totals};
 use crate::nominations::Nominations;
 use crate::objects::Objects;
 
@@ -20,8 +20,20 @@ pub(crate) const MAX_NODE_SCORE: i64 = 100;
 pub(crate) struct Cluster<'a> {
     /// All nodes, sorted by name.
     pub nodes: Vec<&'a NodeInfo>,
+    pub totals: &'a Totals,
     pub objects: &'a Objects,
     pub nominations: &'a Nominations,
+}
+
+impl Cluster<'_> {
+    pub fn node(&self, name: &str) -> Option<&NodeInfo> {
+        Some(self.nodes[self.nodes.binary_search_by(|node| (*node.name).cmp(name)).ok()?])
+    }
+
+    /// Returns the nodes whose pods matter for the affinity of a pod, which may have no terms of its own.
+    pub fn nodes_for_affinity(&self, has_terms: bool) -> &[&NodeInfo] {
+        if has_terms || self.totals.pods_with_affinity > 0 { &self.nodes } else { &[] }
+    }
 }
 
 /// The reasons why a plugin rejects a node.

@@ -1,6 +1,6 @@
 //! Scheduler profiles: the plugins that a `schedulerName` stands for. Counterpart: `KubeSchedulerProfile`.
 //!
-//! The configuration file has upstream's format: `profiles`, with `plugins` to disable or weigh plugins, and `pluginConfig`
+//! The configuration file has upstream's format: `percentageOfNodesToScore`, and `profiles`, with `plugins` to disable or weigh plugins, and `pluginConfig`
 //! for the scoring strategy of NodeResourcesFit. Other fields are refused.
 
 use std::collections::BTreeSet;
@@ -24,6 +24,7 @@ pub struct Profile {
     preempts: bool,
     /// Whether NodeResourcesFit prefers full nodes.
     packs: bool,
+    percentage_of_nodes_to_score: usize,
 }
 
 /// The plugins that decide about a pod.
@@ -32,6 +33,8 @@ pub(crate) struct Plugins {
     /// With their weights.
     pub scores: Vec<(&'static dyn ScorePlugin, i64)>,
     pub preempts: bool,
+    /// The share of the nodes that must be feasible to end the search. With 0, it depends on their number.
+    pub percentage_of_nodes_to_score: usize,
 }
 
 impl Profile {
@@ -43,6 +46,7 @@ impl Profile {
             weights: SCORES.iter().map(|(_, weight)| *weight).collect(),
             preempts: true,
             packs: false,
+            percentage_of_nodes_to_score: 0,
         }
     }
 
@@ -53,6 +57,7 @@ impl Profile {
             filters: FILTERS.iter().copied().filter(is_enabled).collect(),
             scores: self.scores(),
             preempts: self.preempts,
+            percentage_of_nodes_to_score: self.percentage_of_nodes_to_score,
         }
     }
 
@@ -118,6 +123,8 @@ struct FileFields {
     kind: String,
     #[serde(default)]
     profiles: Vec<ProfileFields>,
+    #[serde(default)]
+    percentage_of_nodes_to_score: usize,
 }
 
 #[derive(Deserialize)]
@@ -129,6 +136,7 @@ struct ProfileFields {
     plugins: PointsFields,
     #[serde(default)]
     plugin_config: Vec<ConfigFields>,
+    percentage_of_nodes_to_score: Option<usize>,
 }
 
 #[derive(Default, Deserialize)]
@@ -196,9 +204,16 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Profile>, String> {
     if (file.api_version.as_str(), file.kind.as_str()) != (API_VERSION, "KubeSchedulerConfiguration") {
         return Err(format!("want a KubeSchedulerConfiguration of {API_VERSION}"));
     }
-    let mut profiles = file.profiles.into_iter().map(profile).collect::<Result<Vec<_>, _>>()?;
+    let percentage = file.percentage_of_nodes_to_score;
+    let mut profiles =
+        file.profiles.into_iter().map(|fields| profile(fields, percentage)).collect::<Result<Vec<_>, _>>()?;
     if profiles.is_empty() {
-        profiles.push(Profile::new(&default_name()));
+        profiles.push(Profile { percentage_of_nodes_to_score: percentage, ..Profile::new(&default_name()) });
+    }
+    if let Some(wrong) =
+        profiles.iter().map(|profile| profile.percentage_of_nodes_to_score).find(|one| *one > 100)
+    {
+        return Err(format!("percentageOfNodesToScore: Invalid value: {wrong}: not in valid range [0-100]"));
     }
     let names: BTreeSet<&str> = profiles.iter().map(|profile| profile.scheduler_name.as_str()).collect();
     if names.len() < profiles.len() {
@@ -207,8 +222,9 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Profile>, String> {
     Ok(profiles)
 }
 
-fn profile(fields: ProfileFields) -> Result<Profile, String> {
+fn profile(fields: ProfileFields, percentage: usize) -> Result<Profile, String> {
     let mut profile = Profile::new(&fields.scheduler_name);
+    profile.percentage_of_nodes_to_score = fields.percentage_of_nodes_to_score.unwrap_or(percentage);
     let PointsFields { multi_point, filter, post_filter, score } = fields.plugins;
     let points = [
         (Point::All, multi_point),

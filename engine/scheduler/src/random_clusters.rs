@@ -181,9 +181,9 @@ fn the_same_nodes_are_feasible_as_in_the_model() {
         let (nodes, new) = random_cluster(seed);
         let state = State::of(nodes.iter().map(real_node).collect::<Vec<_>>());
         let pod = PodInfo::new(Arc::new(real_pod(&new)));
-        let outcome = decide(&plugins(), &pod, &state.cluster(), |_| 0);
+        let outcome = decide(&plugins(), &pod, &state.cluster(), 0, |_| 0);
         for (model, result) in nodes.iter().zip(&outcome.nodes) {
-            let filter = result.filtered_by.as_ref();
+            let filter = result.1.as_ref();
             let expected = is_feasible(&nodes, model, &new);
             assert_eq!(
                 filter.is_none(),
@@ -203,7 +203,7 @@ fn a_pod_fits_without_its_victims_and_needs_each_of_them() {
         new.near = None;
         let state = State::of(nodes.iter().map(real_node).collect::<Vec<_>>());
         let pod = PodInfo::new(Arc::new(real_pod(&new)));
-        let outcome = decide(&plugins(), &pod, &state.cluster(), |_| 0);
+        let outcome = decide(&plugins(), &pod, &state.cluster(), 0, |_| 0);
         if outcome.chosen.is_some() {
             continue;
         }

@@ -20,7 +20,7 @@ use crate::algorithm::{Outcome, decide};
 use crate::binding::bind;
 use crate::cache::{Cache, PodInfo, key_of};
 use crate::config::SchedulerConfig;
-use crate::decisions::{Decision, Decisions};
+use crate::decisions::{Attempt, Decisions};
 use crate::failure::{Failure, Nomination};
 use crate::framework::{Cluster, ClusterEvent};
 use crate::nominations::Nominations;
@@ -85,6 +85,8 @@ struct Scheduler {
     objects: Objects,
     nominations: Nominations,
     queue: Queue,
+    /// Number of nodes examined so far. The next search starts after them.
+    next_start: usize,
     failed: mpsc::UnboundedSender<FailedBinding>,
     failures: mpsc::UnboundedReceiver<FailedBinding>,
 }
@@ -137,6 +139,7 @@ impl Scheduler {
             objects: Objects::default(),
             nominations: Nominations::default(),
             queue: Queue::default(),
+            next_start: 0,
             failed,
             failures,
         }
@@ -244,6 +247,7 @@ impl Scheduler {
             return self.report_failure(&queued.info.pod, "FailedScheduling", message, None);
         }
         let (outcome, next) = self.decide(&queued.info);
+        self.next_start += outcome.nodes.len();
         let message = if let Next::Report { failure, .. } = &next { failure.message.as_str() } else { "" };
         let record = self.record(&queued, outcome, message);
         caused_by(Some(record), async {
@@ -271,6 +275,7 @@ impl Scheduler {
         let plugins = &self.own_profile(&pod.pod).plugins;
         let cluster = Cluster {
             nodes: self.cache.nodes().collect(),
+            totals: &self.cache.totals,
             objects: &self.objects,
             nominations: &self.nominations,
         };
@@ -278,10 +283,10 @@ impl Scheduler {
         // other pods are scheduled in another order.
         let series = format!("schedule/{}", pod.key);
         let pick = |tied: usize| self.client.world().draw(&series).rng.gen_range(0..tied);
-        let outcome = decide(plugins, pod, &cluster, pick);
-        if let Some(node) = cluster.nodes.iter().find(|node| Some(&node.name) == outcome.chosen.as_ref()) {
+        let outcome = decide(plugins, pod, &cluster, self.next_start, pick);
+        if let Some(node) = outcome.chosen.as_ref().and_then(|name| cluster.node(name)) {
             let volumes = volume_binding::plan(pod, node, &self.objects);
-            return (outcome, Next::Bind { node: node.name.clone(), volumes });
+            return (outcome, Next::Bind { node: node.name.to_string(), volumes });
         }
         let may_preempt = plugins.preempts && !outcome.nodes.is_empty();
         let preemption = may_preempt.then(|| preempt(&plugins.filters, pod, &cluster, &outcome));
@@ -299,11 +304,10 @@ impl Scheduler {
 
     fn record(&self, queued: &QueuedPod, outcome: Outcome, message: &str) -> RecordId {
         let world = self.client.world();
-        let decision = Decision {
+        let decision = Attempt {
             at_ms: world.clock().elapsed().as_millis() as u64,
             pod: queued.info.key.clone(),
-            nodes: outcome.nodes,
-            chosen: outcome.chosen,
+            outcome: Arc::new(outcome),
             message: message.to_owned(),
         };
         self.decisions.store(decision.clone());

@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1::{Node, Pod};
 use labkit_client::Decode;
 use serde_json::{Value, json};
 
-use crate::cache::{Cache, NodeInfo, PodInfo};
+use crate::cache::{Cache, NodeInfo, PodInfo, Totals};
 use crate::framework::{Cluster, FilterPlugin, ScorePlugin, Scores};
 use crate::nominations::Nominations;
 use crate::objects::Objects;
@@ -45,17 +45,28 @@ pub(crate) fn plugins() -> Plugins {
 #[derive(Default)]
 pub(crate) struct State {
     pub nodes: Vec<NodeInfo>,
+    totals: Totals,
     pub objects: Objects,
     pub nominations: Nominations,
 }
 
 impl State {
     pub fn of(nodes: impl Into<Vec<NodeInfo>>) -> State {
-        State { nodes: nodes.into(), ..State::default() }
+        let mut state = State { nodes: nodes.into(), ..State::default() };
+        for node in &state.nodes {
+            state.totals.add_images(node);
+            state.totals.pods_with_affinity += node.pods_with_affinity.len();
+        }
+        state
     }
 
     pub fn cluster(&self) -> Cluster<'_> {
-        Cluster { nodes: self.nodes.iter().collect(), objects: &self.objects, nominations: &self.nominations }
+        Cluster {
+            nodes: self.nodes.iter().collect(),
+            totals: &self.totals,
+            objects: &self.objects,
+            nominations: &self.nominations,
+        }
     }
 
     /// Returns the plugin's scores of all nodes.
@@ -70,7 +81,7 @@ impl State {
         let filter = plugin.prepare(pod, &cluster).expect("the plugin does not reject all nodes");
         let verdict = |node: &NodeInfo| match filter.as_ref().map(|filter| filter.filter(node)) {
             Some(Err(rejection)) => Err(rejection.reasons[0].clone()),
-            _ => Ok(node.name.clone()),
+            _ => Ok(node.name.to_string()),
         };
         self.nodes.iter().map(verdict).collect()
     }

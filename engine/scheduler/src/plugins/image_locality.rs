@@ -24,7 +24,7 @@ impl ScorePlugin for ImageLocality {
             containers.filter_map(|container| container.image.as_deref()).map(normalized_name).collect();
         let max = MAX_CONTAINER_THRESHOLD * (images.len() as i64).max(1);
         let score = |node: &&NodeInfo| {
-            let sum: i64 = images.iter().map(|image| scaled_size(image, node, &cluster.nodes)).sum();
+            let sum: i64 = images.iter().map(|image| scaled_size(image, node, cluster)).sum();
             MAX_NODE_SCORE * (sum.clamp(MIN_THRESHOLD, max) - MIN_THRESHOLD) / (max - MIN_THRESHOLD)
         };
         Some(Scores::normal(feasible.iter().map(score)))
@@ -33,10 +33,10 @@ impl ScorePlugin for ImageLocality {
 
 /// Returns the image's size multiplied by the share of nodes that have it. Without this factor, all pods with an image
 /// would be placed on the only node that has it.
-fn scaled_size(image: &str, node: &NodeInfo, nodes: &[&NodeInfo]) -> i64 {
+fn scaled_size(image: &str, node: &NodeInfo, cluster: &Cluster<'_>) -> i64 {
     let Some(size) = node.images.get(image) else { return 0 };
-    let holders = nodes.iter().filter(|node| node.images.contains_key(image)).count();
-    (*size as f64 * (holders as f64 / nodes.len().max(1) as f64)) as i64
+    let holders = cluster.totals.image_holders[image];
+    (*size as f64 * (holders as f64 / cluster.nodes.len() as f64)) as i64
 }
 
 /// Appends `:latest` to a name without a tag.

@@ -12,7 +12,7 @@ impl SimpleFilter for NodeName {
 
     fn filter(&self, pod: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
         let wanted = pod.pod.spec.as_ref().and_then(|spec| spec.node_name.as_deref()).unwrap_or_default();
-        if wanted.is_empty() || wanted == node.name {
+        if wanted.is_empty() || wanted == &*node.name {
             return Ok(());
         }
         Err(Rejection::unresolvable("node(s) didn't match the requested node name"))

@@ -119,12 +119,9 @@ fn average(pod: &PodInfo, node: &NodeInfo, rate: impl Fn(i64, i64) -> i64) -> i6
         (node.allocatable.milli_cpu, taken.milli_cpu + wanted.milli_cpu),
         (node.allocatable.memory, taken.memory + wanted.memory),
     ];
-    let offered: Vec<_> = of_each.into_iter().filter(|(capacity, _)| *capacity > 0).collect();
-    if offered.is_empty() {
-        return 0;
-    }
-    offered.iter().map(|(capacity, requested)| rate(*capacity, *requested)).sum::<i64>()
-        / offered.len() as i64
+    let offered = of_each.into_iter().filter(|(capacity, _)| *capacity > 0);
+    let sum: i64 = offered.clone().map(|(capacity, requested)| rate(capacity, requested)).sum();
+    sum / (offered.count() as i64).max(1)
 }
 
 #[cfg(test)]

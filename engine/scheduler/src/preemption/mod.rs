@@ -5,7 +5,7 @@
 //! - `choice`: the node whose victims matter least.
 //! - `eviction`: the requests that delete the victims.
 //!
-//! Upstream examines only a sample of more than 100 nodes. A cluster here has at most 100.
+//! All nodes are examined. With more than 100, upstream examines only a sample.
 
 mod choice;
 mod eviction;
@@ -59,7 +59,7 @@ pub(crate) fn preempt(
         .map_err(|message| Refusal { message: message.to_owned(), ends_nomination: false })?;
     let mut filters = Filters::prepare(plugins, pod, cluster).ok();
     let (mut candidates, mut reasons) = (Vec::new(), Vec::new());
-    for (node, rejection) in cluster.nodes.iter().zip(&outcome.rejections) {
+    for (node, rejection) in cluster.nodes.iter().zip(outcome.rejections()) {
         let found = match &mut filters {
             Some(filters) if rejection.resolvable => victims::select(pod, node, filters, cluster),
             _ => Err(vec!["Preemption is not helpful for scheduling".to_owned()]),
@@ -81,8 +81,8 @@ fn check_eligibility(pod: &PodInfo, cluster: &Cluster<'_>, outcome: &Outcome) ->
         return Err("not eligible due to preemptionPolicy=Never.");
     }
     let Some(nominated) = cluster.nominations.node_of(&pod.key) else { return Ok(()) };
-    let mut results = cluster.nodes.iter().zip(&outcome.rejections);
-    let Some((node, rejection)) = results.find(|(node, _)| node.name == nominated) else { return Ok(()) };
+    let mut results = cluster.nodes.iter().zip(outcome.rejections());
+    let Some((node, rejection)) = results.find(|(node, _)| &*node.name == nominated) else { return Ok(()) };
     let is_leaving = |other: &Arc<PodInfo>| other.priority() < pod.priority() && is_preempted(&other.pod);
     if rejection.resolvable && node.pods.values().any(is_leaving) {
         return Err("not eligible due to a terminating pod on the nominated node.");

@@ -23,7 +23,7 @@ fn with_pods(name: &str, pods: &[Pod]) -> NodeInfo {
 
 fn run(state: &State, pod: Pod) -> Result<Candidate, Refusal> {
     let (pod, cluster) = (PodInfo::new(Arc::new(pod)), state.cluster());
-    let outcome = decide(&plugins(), &pod, &cluster, |_| 0);
+    let outcome = decide(&plugins(), &pod, &cluster, 0, |_| 0);
     assert_eq!(outcome.chosen, None, "the pod needs preemption");
     preempt(&plugins().filters, &pod, &cluster, &outcome)
 }
@@ -124,7 +124,7 @@ fn room_for_a_nominated_pod_stays_free() {
     state.nominations.set(nominated, "n1");
     let chosen = |priority| {
         let pod = PodInfo::new(Arc::new(with_priority("new", priority, "2")));
-        decide(&plugins(), &pod, &state.cluster(), |_| 0).chosen
+        decide(&plugins(), &pod, &state.cluster(), 0, |_| 0).chosen
     };
     assert_eq!(chosen(50), None);
     assert_eq!(chosen(51).as_deref(), Some("n1"));

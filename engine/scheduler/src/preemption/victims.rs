@@ -47,7 +47,7 @@ pub(super) fn select(
     // Restore the state of the filters, because the next node uses them too.
     removed.iter().chain(&victims).for_each(|other| filters.add_pod(other, &mut trial));
     fits.map_err(|(_, rejection)| rejection.reasons)?;
-    Ok(Candidate { node: node.name.clone(), victims, violations })
+    Ok(Candidate { node: node.name.to_string(), victims, violations })
 }
 
 /// Sorts pods by falling importance: by priority, then by age.

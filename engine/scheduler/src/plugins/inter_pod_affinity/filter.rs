@@ -26,7 +26,7 @@ impl FilterPlugin for InterPodAffinity {
             refused: Domains::default(),
         };
         let has_terms = state.has_terms();
-        for node in &cluster.nodes {
+        for node in cluster.nodes_for_affinity(has_terms) {
             // Other pods matter only if this pod or they themselves have terms.
             let pods = if has_terms { &node.pods } else { &node.pods_with_affinity };
             pods.values().for_each(|other| state.update(other, node, 1));

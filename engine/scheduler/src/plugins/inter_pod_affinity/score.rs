@@ -15,8 +15,8 @@ impl ScorePlugin for InterPodAffinity {
 
     fn score(&self, pod: &PodInfo, feasible: &[&NodeInfo], cluster: &Cluster<'_>) -> Option<Scores> {
         let mut weights = Domains::default();
-        for node in &cluster.nodes {
-            let has_terms = !pod.affinity.preferred.is_empty();
+        let has_terms = !pod.affinity.preferred.is_empty();
+        for node in cluster.nodes_for_affinity(has_terms) {
             let pods = if has_terms { &node.pods } else { &node.pods_with_affinity };
             pods.values().for_each(|other| add_weights(&mut weights, pod, other, node, cluster.objects));
         }

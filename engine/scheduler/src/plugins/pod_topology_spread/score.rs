@@ -22,21 +22,11 @@ impl ScorePlugin for PodTopologySpread {
         // The defaults also spread pods over nodes without a zone.
         let is_scored = |node: &NodeInfo| is_default || has_all_labels(node, &constraints);
         let scored: Vec<&NodeInfo> = feasible.iter().copied().filter(|node| is_scored(node)).collect();
-        let counted: Vec<&NodeInfo> = cluster.nodes.iter().copied().filter(|node| is_scored(node)).collect();
-        let mut topologies: Vec<Topology<'_>> = Vec::new();
-        for constraint in &constraints {
-            // Constraints often count the same pods.
-            let same = topologies.iter().find(|other| other.constraint.selectors == constraint.selectors);
-            let pods = match same {
-                Some(other) => other.pods.clone(),
-                None => {
-                    counted.iter().map(|node| (node.name.as_str(), constraint.count(node, pod))).collect()
-                }
-            };
-            topologies.push(Topology::new(constraint, pod, &scored, &counted, pods));
-        }
+        let counted = cluster.nodes.iter().copied().filter(|node| is_scored(node));
+        let topology = |constraint| Topology::new(constraint, pod, &scored, counted.clone());
+        let topologies: Vec<Topology<'_>> = constraints.iter().filter_map(topology).collect();
         let score = |node: &&NodeInfo| {
-            let parts = topologies.iter().filter_map(|topology| topology.score(node));
+            let parts = topologies.iter().filter_map(|topology| topology.score(node, pod));
             is_scored(node).then(|| parts.sum::<f64>().round() as i64)
         };
         Some(normalized(feasible.iter().map(score).collect()))
@@ -46,8 +36,6 @@ impl ScorePlugin for PodTopologySpread {
 /// A constraint and its domains.
 struct Topology<'a> {
     constraint: &'a Constraint,
-    /// The number of matching pods on each node.
-    pods: BTreeMap<&'a str, i64>,
     /// The number of matching pods in each domain with a feasible node. Empty for host names, whose domains are the nodes.
     domains: BTreeMap<&'a str, i64>,
     /// Grows with the number of domains. Otherwise a topology with a few large domains would dominate the score.
@@ -55,16 +43,17 @@ struct Topology<'a> {
 }
 
 impl<'a> Topology<'a> {
+    /// Returns `None` if no scored node belongs to a domain.
     fn new(
         constraint: &'a Constraint,
         pod: &PodInfo,
         scored: &[&'a NodeInfo],
-        counted: &[&'a NodeInfo],
-        pods: BTreeMap<&'a str, i64>,
-    ) -> Topology<'a> {
+        counted: impl Iterator<Item = &'a NodeInfo>,
+    ) -> Option<Topology<'a>> {
+        scored.iter().find_map(|node| node.label(&constraint.topology_key))?;
         let weight = |domains: usize| ((domains + 2) as f64).ln();
         if constraint.topology_key == HOSTNAME {
-            return Topology { constraint, pods, domains: BTreeMap::new(), weight: weight(scored.len()) };
+            return Some(Topology { constraint, domains: BTreeMap::new(), weight: weight(scored.len()) });
         }
         let domain = |node: &'a NodeInfo| node.label(&constraint.topology_key).unwrap_or_default();
         let mut domains: BTreeMap<&str, i64> = scored.iter().map(|node| (domain(node), 0)).collect();
@@ -72,20 +61,20 @@ impl<'a> Topology<'a> {
             if let Some(present) = domains.get_mut(domain(node))
                 && constraint.includes(node, pod)
             {
-                *present += pods[node.name.as_str()];
+                *present += constraint.count(node, pod);
             }
         }
-        Topology { constraint, weight: weight(domains.len()), pods, domains }
+        Some(Topology { constraint, weight: weight(domains.len()), domains })
     }
 
     /// Returns `None` if the node belongs to no domain.
-    fn score(&self, node: &NodeInfo) -> Option<f64> {
+    fn score(&self, node: &NodeInfo, pod: &PodInfo) -> Option<f64> {
         let domain = node.label(&self.constraint.topology_key)?;
         let present = match self.constraint.topology_key.as_str() {
-            HOSTNAME => self.pods.get(node.name.as_str()),
-            _ => self.domains.get(domain),
+            HOSTNAME => self.constraint.count(node, pod),
+            _ => self.domains.get(domain).copied().unwrap_or(0),
         };
-        Some(present.copied().unwrap_or(0) as f64 * self.weight + (self.constraint.max_skew - 1) as f64)
+        Some(present as f64 * self.weight + (self.constraint.max_skew - 1) as f64)
     }
 }
 
