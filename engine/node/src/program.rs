@@ -26,6 +26,7 @@ pub(crate) struct ImageProgram {
     pub logs: Vec<String>,
     /// Lines that it prints while it runs. Then it ends.
     pub generated_log: Option<GeneratedLog>,
+    pub replica_of: Option<String>,
     /// When and how it ends by itself.
     pub exits: Option<Exits>,
     pub serves: Vec<HttpService>,
@@ -85,6 +86,7 @@ pub(crate) fn program(image: &Image, request: &ProgramRequest) -> Program {
         image: ImageProgram {
             logs: image.logs.clone(),
             generated_log: image.generated_log.clone(),
+            replica_of: image.replica_of.clone(),
             exits: image.exits.clone(),
             serves: if image.serves_named_ports { any_service(ports) } else { image.serves.clone() },
             udp: image.udp,

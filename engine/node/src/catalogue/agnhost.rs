@@ -8,7 +8,9 @@ use jiff::Timestamp;
 use labkit_api::duration::parse_duration;
 use rand::Rng;
 
-use super::{Exits, HttpAnswer, HttpService, Image, LaterAnswer, OnSigterm, OtherPaths, TextDuration};
+use super::{
+    Exits, GRPC_HEALTH_PATH, HttpAnswer, HttpService, Image, LaterAnswer, OnSigterm, OtherPaths, TextDuration,
+};
 use crate::program::ProgramRequest;
 
 /// The program's name. The catalogue lists it among the image's programs to identify agnhost.
@@ -129,6 +131,17 @@ fn subcommand(image: &Image, words: &[&str], served: &[String]) -> Result<Image,
             flags(name, words, &[])?;
             adapted(vec![liveness()], &[])
         }
+        "grpc-health-checking" => adapted(vec![grpc_health(name, words)?], &[]),
+        "nettest" => {
+            let port = port(&flags(name, words, &["port"])?, "port", 8080)?;
+            adapted(vec![service(port, OtherPaths::Nettest)], &[])
+        }
+        "guestbook" => {
+            let flags = flags(name, words, &["http-port", "backend-port", "replicaof"])?;
+            let (port, backend_port) = (port(&flags, "http-port", 80)?, port(&flags, "backend-port", 6379)?);
+            let replica_of = flags.get("replicaof").map(|host| format!("{host}:{backend_port}"));
+            Image { replica_of, ..adapted(vec![service(port, OtherPaths::Guestbook { backend_port })], &[]) }
+        }
         "webhook" => webhook(image, name, words, OtherPaths::AdmissionWebhooks)?,
         "crd-conversion-webhook" => webhook(image, name, words, OtherPaths::ConversionWebhook)?,
         "logs-generator" => {
@@ -161,6 +174,16 @@ fn liveness() -> HttpService {
     let healthz = HttpAnswer { body: "ok".to_owned(), then, ..HttpAnswer::default() };
     let paths = BTreeMap::from([("/healthz".to_owned(), healthz)]);
     HttpService { paths, ..service(8080, OtherPaths::NotFound) }
+}
+
+/// A gRPC server that is healthy, always or for some seconds.
+fn grpc_health(name: &str, words: &[&str]) -> Result<HttpService, String> {
+    let flags = flags(name, words, &["port", "delay-unhealthy-sec"])?;
+    let seconds = flags.get("delay-unhealthy-sec").and_then(|seconds| seconds.parse().ok());
+    let then =
+        seconds.map(|seconds| LaterAnswer { after: TextDuration(Duration::from_secs(seconds)), code: 503 });
+    let paths = BTreeMap::from([(GRPC_HEALTH_PATH.to_owned(), HttpAnswer { then, ..HttpAnswer::default() })]);
+    Ok(HttpService { paths, ..service(port(&flags, "port", 5000)?, OtherPaths::NotFound) })
 }
 
 fn generated_log(flags: &Flags<'_>) -> Result<GeneratedLog, String> {

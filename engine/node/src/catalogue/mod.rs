@@ -20,6 +20,9 @@ use crate::usage::Uses;
 pub use agnhost::{GeneratedLog, UdpServer};
 pub use contents::Contents;
 
+/// Path of the health check in the gRPC protocol. An image declares its answer like that of any other path.
+pub(crate) const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
+
 /// Images by name. A name without a tag matches every tag that is not listed separately. Copies of Docker's official
 /// images in other registries are the same image: `busybox` and `registry.k8s.io/e2e-test-images/busybox`.
 ///
@@ -72,6 +75,9 @@ pub struct Image {
     /// The UDP server of agnhost.
     #[serde(skip)]
     pub udp: Option<UdpServer>,
+    /// Host and port of the primary with which `agnhost guestbook` registers.
+    #[serde(skip)]
+    pub replica_of: Option<String>,
 }
 
 /// How an image is pulled.
@@ -164,6 +170,10 @@ pub enum OtherPaths {
     Netexec,
     /// Those of `agnhost porter`: a variable of the container. In JSON, they contain the request's method.
     Porter { in_json: bool },
+    /// Those of `agnhost nettest`, which counts the requests that it receives.
+    Nettest,
+    /// Those of `agnhost guestbook`, whose other servers listen on this port.
+    Guestbook { backend_port: u16 },
     /// Those of `agnhost webhook`.
     AdmissionWebhooks,
     /// Those of `agnhost crd-conversion-webhook`.
@@ -213,6 +223,7 @@ impl Default for Image {
             serves_named_ports: false,
             generated_log: None,
             udp: None,
+            replica_of: None,
         }
     }
 }
@@ -237,14 +248,17 @@ impl Catalogue {
     pub fn find(&self, name: &ImageName) -> Cow<'_, Image> {
         let with_tag = |key: &str| key.rsplit('/').next().is_some_and(|last| last.contains([':', '@']));
         let parsed = |key: &str| ImageName::parse(key).ok();
-        let exact = self.0.iter().find(|(key, _)| with_tag(key) && parsed(key).as_ref() == Some(name));
+        // Most keys are not parsed, because they lack the last part of the repository.
+        let last_part = name.repository.rsplit('/').next().unwrap_or_default();
+        let similar = self.0.iter().filter(|(key, _)| key.contains(last_part));
+        let exact = similar.clone().find(|(key, _)| with_tag(key) && parsed(key).as_ref() == Some(name));
         if let Some((_, image)) = exact {
             return Cow::Borrowed(image);
         }
         let repository = names::original(&name.repository);
         let same_repository =
             |key: &str| parsed(key).is_some_and(|known| names::original(&known.repository) == repository);
-        let declared = self.0.iter().filter(|(key, _)| same_repository(key));
+        let declared = similar.filter(|(key, _)| same_repository(key));
         let of_any_tag = declared.clone().find(|(key, _)| !with_tag(key)).map(|(_, image)| image);
         let has_tag = |image: &Image| {
             image.contents.is_none_or(|contents| name.tag().is_none_or(|tag| contents.has_tag(tag)))

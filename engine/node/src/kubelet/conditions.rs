@@ -48,8 +48,8 @@ pub(super) fn conditions(
     if let Some((reason, message)) = &facts.resize.pending {
         found.push(("PodResizePending", true, Some((reason, message.clone()))));
     }
-    if let Some(error) = &facts.resize.error {
-        found.push(("PodResizeInProgress", true, Some(("Error", error.clone()))));
+    if facts.resize.is_in_progress {
+        found.push(("PodResizeInProgress", true, facts.resize.error.clone().map(|error| ("Error", error))));
     }
     let is_own = |type_: &str| found.iter().any(|(own, ..)| *own == type_);
     let foreign: Vec<PodCondition> = foreign.into_iter().filter(|own| !is_own(&own.type_)).collect();

@@ -29,11 +29,16 @@ pub(super) async fn http_get(
         Some(Ok(address)) => address,
         Some(Err(_)) => return Err(failed(&format!("dial tcp: lookup {shown}: no such host"))),
     };
+    let request = http::Request::get(path).body(Bytes::new());
     if address == pod || address == machine.config().internal_ip {
-        let answer = machine.http_get(address, port, path);
+        let dialled = match &request {
+            Ok(request) => machine.answer_client(address, port, request).await,
+            Err(_) => None,
+        };
+        let answer = dialled.or_else(|| machine.http_get(address, port, path));
         return answer.map(|(code, _)| code).ok_or_else(|| failed(&refused(address, port)));
     }
-    let request = http::Request::get(path).body(Bytes::new()).map_err(|error| failed(&error.to_string()))?;
+    let request = request.map_err(|error| failed(&error.to_string()))?;
     let sent =
         machine.host_sockets().send(address, port, Message::Http { request, has_tls: scheme == "https" });
     match tokio::time::timeout(timeout, sent).await {

@@ -12,10 +12,8 @@ use tokio::sync::mpsc;
 
 use super::event_sink::{ContainerRef, EventSink};
 use super::http_get::{http_get, refused};
+use crate::catalogue::GRPC_HEALTH_PATH;
 use crate::machine::{Connection, Machine};
-
-/// Path of the health check in the gRPC protocol. An image declares its answer like that of any other path.
-const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ProbeKind {

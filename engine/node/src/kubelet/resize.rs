@@ -26,7 +26,8 @@ pub(crate) struct Resize {
     pub pending: Option<Failure>,
     /// Why the allocated resources cannot be applied.
     pub error: Option<String>,
-    is_in_progress: bool,
+    /// Whether containers still had other resources at the start of the last sync.
+    pub is_in_progress: bool,
 }
 
 /// Returns the resources that a new worker starts with: those that the containers already have, or those of the spec.

@@ -1,5 +1,5 @@
 //! Responses of `agnhost` that depend on more than the request's path: it dials other hosts for a client, returns the
-//! client's address, and answers datagrams. Counterpart: `test/images/agnhost/netexec`.
+//! client's address, remembers values, and answers datagrams. Counterpart: `test/images/agnhost`.
 
 use std::net::Ipv4Addr;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use labkit_network::{Message, Packet, Reply};
 use rand::Rng;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::runtime::Container;
 use super::{Machine, other_paths};
@@ -18,6 +18,8 @@ use crate::query::query_value;
 const TRIES_MAX: u32 = 100;
 /// How long `/dial` waits for a response.
 const RESPONSE_MAX: Duration = Duration::from_secs(5);
+/// How often a replica of the guestbook tries to register, once a second.
+const REGISTER_TRIES: u32 = 15;
 /// Linux's range of ports for clients.
 const CLIENT_PORTS: std::ops::RangeInclusive<u16> = 32768..=60999;
 
@@ -26,12 +28,13 @@ const CLIENT_PORTS: std::ops::RangeInclusive<u16> = 32768..=60999;
 pub(super) struct ClientAddress(pub Ipv4Addr);
 
 impl Machine {
-    /// Answers `agnhost porter`, and `/dial` and `/clientip` of `agnhost netexec`. Returns `None` for all other requests.
-    pub(super) async fn answer_client<T>(
+    /// Answers the subcommands `porter`, `nettest` and `guestbook`, and `/dial` and `/clientip` of `netexec`. Returns
+    /// `None` for all other requests.
+    pub(crate) async fn answer_client(
         &self,
         address: Ipv4Addr,
         port: u16,
-        request: &http::Request<T>,
+        request: &http::Request<Bytes>,
     ) -> Option<(u16, String)> {
         let (uri, client) = (request.uri(), request.extensions().get::<ClientAddress>().copied());
         match self.find_service(address, port, |service, _| service.other_paths)? {
@@ -39,6 +42,10 @@ impl Machine {
                 let (uid, id) = self.container_at(address, port)?;
                 let porter = other_paths::Request { machine: self, uid, id, port, path: "", query: "" };
                 return Some((200, porter.porter(request.method().as_str(), in_json)));
+            }
+            OtherPaths::Nettest => return self.nettest(&self.container_at(address, port)?, request),
+            OtherPaths::Guestbook { backend_port } => {
+                return Box::pin(self.guestbook(&self.container_at(address, port)?, uri, backend_port)).await;
             }
             OtherPaths::Netexec if matches!(uri.path(), "/dial" | "/clientip") => {}
             _ => return None,
@@ -81,6 +88,99 @@ impl Machine {
             }
         }
         Some((200, output.to_string()))
+    }
+
+    /// `/write` counts a request by its source, and `/read` returns the counts. The server does not contact others.
+    fn nettest(&self, (uid, id): &(String, String), request: &http::Request<Bytes>) -> Option<(u16, String)> {
+        let mut state = self.locked();
+        let container = state.container(uid, id)?;
+        let mut answer = json!({"Hostname": container.host_name()});
+        match request.uri().path() {
+            "/read" => answer["Received"] = container.server_state.clone(),
+            "/write" => {
+                let body: Value = serde_json::from_slice(request.body()).unwrap_or_default();
+                if let Some(source) = body["Source"].as_str() {
+                    let count = &mut container.server_state[source];
+                    *count = json!(count.as_u64().unwrap_or_default() + 1);
+                }
+            }
+            _ => return None,
+        }
+        Some((200, answer.to_string()))
+    }
+
+    /// A front end sends writes to the primary and reads to a replica. The primary sends each write to its replicas.
+    async fn guestbook(
+        &self,
+        (uid, id): &(String, String),
+        uri: &http::Uri,
+        port: u16,
+    ) -> Option<(u16, String)> {
+        let query = uri.query().unwrap_or_default();
+        let [command, key, value, host] =
+            ["cmd", "key", "value", "host"].map(|name| query_value(query, name));
+        let (answer, requests) = {
+            let mut state = self.locked();
+            let own = &mut state.container(uid, id)?.server_state;
+            match (uri.path(), command.as_str()) {
+                ("/guestbook", "get") => (Value::Null, vec![format!("agnhost-replica:{port}/get?{query}")]),
+                ("/guestbook", "set") | ("/set", _) if key.is_empty() => {
+                    return Some((400, "cannot set with empty key.\n".to_owned()));
+                }
+                ("/guestbook", "set") => (Value::Null, vec![format!("agnhost-primary:{port}/set?{query}")]),
+                ("/guestbook", other) => return Some((400, format!("unsupported cmd: '{other}'\n"))),
+                ("/get", _) if !key.is_empty() => {
+                    (json!({"data": own["data"][&key].as_str().unwrap_or("")}), Vec::new())
+                }
+                ("/get" | "/register", _) => {
+                    if !host.is_empty() {
+                        own["replicas"][&host] = Value::Null;
+                    }
+                    (json!({"data": own["data"].as_object().cloned().unwrap_or_default()}), Vec::new())
+                }
+                ("/set", _) => {
+                    own["data"][&key] = json!(value);
+                    let replicas = own["replicas"].as_object().into_iter().flat_map(|all| all.keys());
+                    (
+                        json!({"message": "Updated"}),
+                        replicas.map(|host| format!("{host}:{port}/set?{query}")).collect(),
+                    )
+                }
+                _ => return None,
+            }
+        };
+        let mut response = String::new();
+        for url in requests {
+            match self.fetch(uid, id, &url).await {
+                Ok(body) => response = body,
+                Err(why) => return Some((417, format!("encountered error: {why}"))),
+            }
+        }
+        Some((200, if answer.is_null() { response } else { answer.to_string() }))
+    }
+
+    /// Registers a replica of the guestbook, which receives the primary's data. Returns whether that succeeded.
+    pub(super) async fn register_replica(&self, uid: &str, id: &str, primary: &str) -> bool {
+        let Some(address) = self.pod(uid).address else { return false };
+        for _ in 0..REGISTER_TRIES {
+            let response = self.fetch(uid, id, &format!("{primary}/register?host={address}")).await;
+            if let Some(Value::Object(mut response)) = response.ok().and_then(|text| text.parse().ok())
+                && let Some(data) = response.remove("data").filter(Value::is_object)
+                && let Some(container) = self.locked().container(uid, id)
+            {
+                container.server_state["data"] = data;
+                return true;
+            }
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+        false
+    }
+
+    /// Sends a GET request from a container, with the container's name servers.
+    async fn fetch(&self, uid: &str, id: &str, url: &str) -> Result<String, String> {
+        let command = ["curl", "-sS", &format!("http://{url}")].map(str::to_owned);
+        let (code, printed) = self.exec_sync((uid, id), &command, RESPONSE_MAX).await?;
+        if code == 0 { Ok(printed) } else { Err(printed) }
     }
 
     /// Answers a datagram. Returns `None` if no server listens on the port, and `Some(None)` if it stays silent.

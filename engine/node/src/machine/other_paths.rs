@@ -36,9 +36,11 @@ impl Machine {
             OtherPaths::AdmissionWebhooks | OtherPaths::ConversionWebhook if path == "/readyz" => {
                 (200, "ok".to_owned())
             }
-            OtherPaths::NotFound | OtherPaths::AdmissionWebhooks | OtherPaths::ConversionWebhook => {
-                not_found()
-            }
+            OtherPaths::NotFound
+            | OtherPaths::Nettest
+            | OtherPaths::Guestbook { .. }
+            | OtherPaths::AdmissionWebhooks
+            | OtherPaths::ConversionWebhook => not_found(),
             OtherPaths::Succeed => (200, "ok\n".to_owned()),
             OtherPaths::HostName => (200, request.host_name()),
             OtherPaths::Files => self.page_below("", &request.uid, &request.id, path, Directories::Listed),

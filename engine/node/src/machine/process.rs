@@ -107,6 +107,12 @@ pub(super) async fn run_image_program(machine: &Machine, uid: &str, id: &str, pr
         machine.generate_log(uid, id, generated).await;
         return 0;
     }
+    if let Some(primary) = &program.image.replica_of
+        && !Box::pin(machine.register_replica(uid, id, primary)).await
+    {
+        machine.print(uid, id, "Timed out while registering to primary.");
+        return 1;
+    }
     let is_shell = |exits: &Exits| *exits == Exits::default();
     match program.image.exits.as_ref().filter(|exits| program.command.is_empty() || !is_shell(exits)) {
         Some(exits) => {

@@ -89,6 +89,8 @@ pub(super) struct Container {
     pub own_server: Option<OwnServer>,
     /// When the image's program opened its ports.
     pub serves_since: Option<Timestamp>,
+    /// What the image's server remembers between requests.
+    pub server_state: serde_json::Value,
     pub console: Console,
     /// Volumes in the file system.
     pub mounts: Vec<Mount>,
@@ -283,6 +285,7 @@ impl Machine {
             log: log::Log::default(),
             ended: watch::Sender::new(false),
             requested_exit: watch::Sender::new(None),
+            server_state: serde_json::Value::Null,
             is_stopping: false,
             is_outdated: false,
             killed: watch::Sender::new(false),

@@ -40,6 +40,30 @@ fn test_webserver_serves_the_files_of_its_container() {
 }
 
 #[test]
+fn a_grpc_server_fails_its_probe_after_its_delay() {
+    test_cluster::run(1, 1, |cluster| async move {
+        let arguments = json!(["grpc-health-checking", "--delay-unhealthy-sec=20"]);
+        let probe = json!({"grpc": {"port": 5000}, "periodSeconds": 1});
+        cluster.container("db", AGNHOST, json!({"args": arguments, "readinessProbe": probe})).await;
+        cluster.until_ready("db").await;
+        tokio::time::sleep(Duration::from_secs(25)).await;
+        assert_eq!(cluster.get("db").await["status"]["containerStatuses"][0]["ready"], false);
+    });
+}
+
+#[test]
+fn nettest_counts_requests_by_their_source() {
+    test_cluster::run(1, 1, |cluster| async move {
+        start(&cluster, "web", json!(["nettest"])).await;
+        let write = ["curl", "-s", "-d", r#"{"Source": "me"}"#, "localhost:8080/write"];
+        cluster.exec("web", &write).await;
+        cluster.exec("web", &write).await;
+        let read = cluster.exec("web", &["curl", "-s", "localhost:8080/read"]).await;
+        assert_eq!(read, r#"{"Hostname":"web","Received":{"me":2}}"#);
+    });
+}
+
+#[test]
 fn netexec_answers_and_exits_on_request() {
     test_cluster::run(1, 1, |cluster| async move {
         start(&cluster, "web", json!(["netexec"])).await;
