@@ -160,16 +160,19 @@ fn lab_page(path: &str, folder: &LabFolder, report: Option<&Report>, language: L
 /// Components of the lab, in the order in which they handle a request.
 fn components(lab: &Lab, language: Language) -> Vec<String> {
     let words = Words(language);
-    let times = |key: &str, count: u8| match count {
+    let times = |key: &str, count: u16| match count {
         1 => words.get(key).to_owned(),
         count => format!("{} × {count}", words.get(key)),
     };
     let cluster = &lab.cluster;
     let booted = [
-        cluster.etcd.as_ref().map(|etcd| times("etcd", etcd.members)),
-        cluster.api_server.as_ref().map(|servers| times("apiServer", servers.replicas)),
-        cluster.controller_manager.as_ref().map(|managers| times("controllerManager", managers.replicas)),
-        cluster.scheduler.as_ref().map(|schedulers| times("scheduler", schedulers.replicas)),
+        cluster.etcd.as_ref().map(|etcd| times("etcd", etcd.members.into())),
+        cluster.api_server.as_ref().map(|servers| times("apiServer", servers.replicas.into())),
+        cluster
+            .controller_manager
+            .as_ref()
+            .map(|managers| times("controllerManager", managers.replicas.into())),
+        cluster.scheduler.as_ref().map(|schedulers| times("scheduler", schedulers.replicas.into())),
         cluster.nodes.as_ref().map(|nodes| times("nodes", nodes.count)),
     ];
     booted.into_iter().flatten().collect()

@@ -1,6 +1,6 @@
 //! A running cluster.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -315,10 +315,13 @@ impl Cluster {
             .run(async {
                 let nodes = Informer::<Node>::start(&client, ListParams::default());
                 let mut changes = nodes.subscribe();
-                while nodes.store().list().iter().filter(|node| self.is_node_ready(node)).count()
-                    < self.inner.machines.len()
-                {
-                    changes.recv().await.expect("the informer lives as long as its handle");
+                let mut ready = BTreeSet::new();
+                while ready.len() < self.inner.machines.len() {
+                    let change = changes.recv().await.expect("the informer lives as long as its handle");
+                    match change.new.is_some_and(|node| self.is_node_ready(&node)) {
+                        true => ready.insert(change.key),
+                        false => ready.remove(&change.key),
+                    };
                 }
             })
             .await;
@@ -352,17 +355,21 @@ fn etcd_config(spec: &ClusterSpec) -> EtcdConfig {
     let etcd = spec.etcd.as_ref().expect("a spec without problems names etcd");
     let duration =
         |text: &str| parse_duration(text).expect("a spec without problems has durations that parse");
+    let defaults = EtcdConfig::default();
     EtcdConfig {
         members: etcd.members,
         heartbeat_interval: duration(&etcd.heartbeat_interval),
         election_timeout: duration(&etcd.election_timeout),
-        ..EtcdConfig::default()
+        // The largest quota that etcd recommends.
+        quota_backend_bytes: if spec.is_large() { 8 << 30 } else { defaults.quota_backend_bytes },
+        ..defaults
     }
 }
 
 fn machines(world: &World, spec: &ClusterSpec) -> BTreeMap<String, Machine> {
     let mut catalogue = Catalogue::builtin();
     catalogue.0.extend(spec.images.clone());
+    let catalogue = Arc::new(catalogue);
     let machine = |config: NodeConfig| (config.name.clone(), Machine::new(world, config, catalogue.clone()));
     node_configs(spec).map(machine).collect()
 }

@@ -10,8 +10,8 @@ use labkit_node::{NodeConfig, SystemProgram};
 use crate::spec::{ClusterSpec, NodesSpec};
 use crate::target::Target;
 
-/// The cluster's pod CIDR. Each node gets a subnet of it.
-pub(crate) const POD_RANGE: &str = "10.244.0.0/16";
+/// Number of the first subnet of `10.244.0.0/16` that belongs to a control-plane node.
+const FIRST_MASTER_SUBNET: u8 = 200;
 
 const ROLE: &str = "node-role.kubernetes.io/control-plane";
 
@@ -54,11 +54,16 @@ fn master_config(name: &str, index: u8) -> NodeConfig {
     NodeConfig {
         name: name.to_owned(),
         internal_ip: address(index),
-        pod_cidr: format!("10.244.{}.0/24", 200 + index),
+        pod_cidr: format!("10.244.{}.0/24", FIRST_MASTER_SUBNET + index),
         labels: labels.map(|label| (label.to_owned(), String::new())).into(),
         taints: vec![Taint { key: ROLE.to_owned(), effect: "NoSchedule".to_owned(), ..Taint::default() }],
         ..NodeConfig::default()
     }
+}
+
+/// Returns the cluster's pod CIDR. Each node gets a subnet of it.
+pub(crate) fn pod_range(spec: &ClusterSpec) -> &'static str {
+    if spec.is_large() { "10.224.0.0/11" } else { "10.244.0.0/16" }
 }
 
 /// Returns the address of a control-plane node.
@@ -120,15 +125,21 @@ pub(crate) fn node_configs(spec: &ClusterSpec) -> impl Iterator<Item = NodeConfi
     masters.chain(workers)
 }
 
-fn worker_config(nodes: &NodesSpec, number: u8) -> NodeConfig {
+fn worker_config(nodes: &NodesSpec, number: u16) -> NodeConfig {
+    let [high, low] = match number.checked_sub(FIRST_MASTER_SUBNET.into()) {
+        None => [244, number.to_be_bytes()[1]],
+        Some(further) => (224 * 256 + further).to_be_bytes(),
+    };
+    // Each block of 256 addresses has 200 workers, from .11 on.
+    let [block, host] = [(number - 1) / 200, (number - 1) % 200 + 11].map(|part| part.to_be_bytes()[1]);
     let canonical =
         |text: &str| Quantity::parse(text).expect("a spec without problems has quantities").to_string();
     NodeConfig {
         name: format!("worker{number}"),
         cpu: canonical(&nodes.cpu),
         memory: canonical(&nodes.memory),
-        internal_ip: Ipv4Addr::new(10, 0, 0, 10 + number),
-        pod_cidr: format!("10.244.{number}.0/24"),
+        internal_ip: Ipv4Addr::new(10, 0, block, host),
+        pod_cidr: format!("10.{high}.{low}.0/24"),
         ..NodeConfig::default()
     }
 }

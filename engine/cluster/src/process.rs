@@ -15,7 +15,7 @@ use rand::RngCore;
 use crate::cluster::{BootError, Cluster, Inner};
 use crate::control_plane::{self, EtcdHandshake};
 use crate::kubelet_ports::KubeletPorts;
-use crate::layout::{self, POD_RANGE, has_authorization_mode};
+use crate::layout::{self, has_authorization_mode};
 use crate::pod_network::PodNetwork;
 use crate::policy_agent;
 use crate::spec::{self, ClusterSpec};
@@ -46,7 +46,7 @@ pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), Boot
             config.root_ca_pem = cluster.inner.authority.cert_pem().to_owned();
             // kubeadm sets these flags for the pod network.
             config.allocate_node_cidrs |= !flags.contains_key("allocate-node-cidrs");
-            config.cluster_cidr = config.cluster_cidr.or(POD_RANGE.parse().ok());
+            config.cluster_cidr = config.cluster_cidr.or(layout::pod_range(&cluster.inner.spec).parse().ok());
             // kubeadm sets this flag. It makes a difference only with RBAC.
             let is_set = flags.contains_key("use-service-account-credentials");
             config.use_service_account_credentials |= config.has_rbac && !is_set;

@@ -9,6 +9,11 @@ use labkit_etcd::grpc::{ClientTls, Endpoints};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// Maximum number of workers, as upstream.
+const NODES_MAX: u16 = 5000;
+/// Maximum number of workers with `network`, where each node watches all services, endpoints and pods.
+const SMALL_NODES_MAX: u16 = 100;
+
 /// The components of the cluster. A component that is not listed does not exist.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
@@ -136,7 +141,7 @@ pub struct ControlPlaneSpec {}
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct NodesSpec {
     /// How many workers. They are named worker1, worker2, and so on.
-    pub count: u8,
+    pub count: u16,
     /// CPU of each, as a Kubernetes quantity.
     pub cpu: String,
     /// Memory of each, as a Kubernetes quantity.
@@ -223,7 +228,7 @@ impl SpecProblem {
 
 impl ClusterSpec {
     /// Returns the spec of a small cluster with all components, for `labkit tour`, benchmarks and tests.
-    pub fn whole(etcd_members: u8, nodes: u8) -> ClusterSpec {
+    pub fn whole(etcd_members: u8, nodes: u16) -> ClusterSpec {
         ClusterSpec {
             etcd: Some(EtcdSpec { members: etcd_members, ..Default::default() }),
             api_server: Some(ApiServerSpec::default()),
@@ -235,6 +240,11 @@ impl ClusterSpec {
             metrics_server: None,
             images: BTreeMap::new(),
         }
+    }
+
+    /// Whether the cluster needs a larger pod range and a larger store than kubeadm's.
+    pub(crate) fn is_large(&self) -> bool {
+        self.nodes.as_ref().is_some_and(|nodes| nodes.count > SMALL_NODES_MAX)
     }
 
     /// Returns all problems of the spec, in the order of its fields.
@@ -365,6 +375,13 @@ impl ClusterSpec {
                 "kube-proxy는 노드에서 실행됩니다: `nodes: {}`를 추가하세요",
             );
         }
+        if self.network.is_some() && self.is_large() {
+            report(
+                "/network",
+                &format!("the network of services supports at most {SMALL_NODES_MAX} nodes"),
+                &format!("서비스 네트워크는 노드를 {SMALL_NODES_MAX}개까지 지원합니다"),
+            );
+        }
         if self.nodes.is_some() && self.network.as_ref().is_some_and(|network| network.dns) {
             for (_, name) in missing.iter().filter(|(is_missing, _)| *is_missing) {
                 report(
@@ -392,10 +409,14 @@ impl ClusterSpec {
             }
         }
         let replicas = [
-            ("/apiServer/replicas", self.api_server.as_ref().map(|spec| spec.replicas), 5),
-            ("/controllerManager/replicas", self.controller_manager.as_ref().map(|spec| spec.replicas), 5),
-            ("/scheduler/replicas", self.scheduler.as_ref().map(|spec| spec.replicas), 5),
-            ("/nodes/count", self.nodes.as_ref().map(|spec| spec.count), 100),
+            ("/apiServer/replicas", self.api_server.as_ref().map(|spec| spec.replicas.into()), 5),
+            (
+                "/controllerManager/replicas",
+                self.controller_manager.as_ref().map(|spec| spec.replicas.into()),
+                5,
+            ),
+            ("/scheduler/replicas", self.scheduler.as_ref().map(|spec| spec.replicas.into()), 5),
+            ("/nodes/count", self.nodes.as_ref().map(|spec| spec.count), NODES_MAX),
         ];
         for (pointer, count, max) in replicas {
             if count.is_some_and(|count| count == 0 || count > max) {
@@ -499,7 +520,7 @@ mod tests {
                 "/etcd/members: etcd runs here with 1, 3 or 5 members, not 2",
                 "/scheduler: the scheduler talks to the API server: add `apiServer: {}`",
                 "/nodes: a node talks to the API server: add `apiServer: {}`",
-                "/nodes/count: from 1 to 100; leave the component out for none",
+                "/nodes/count: from 1 to 5000; leave the component out for none",
             ],
         );
         check(

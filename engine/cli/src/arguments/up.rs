@@ -12,7 +12,7 @@ pub struct UpArguments {
     pub config: Option<PathBuf>,
     /// The number of worker nodes, from 0.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(0..=100))]
-    pub nodes: u8,
+    pub nodes: u16,
     /// The number of etcd members: 1, 3 or 5 [default: 1].
     #[arg(long, value_name = "N")]
     pub etcd: Option<u8>,

@@ -16,7 +16,7 @@ use super::certificates::{Expiration, Renewal, expirations, renew, renewable};
 use super::manifests::NAMESPACE;
 use crate::add_on;
 use crate::cluster::{Cluster, Inner};
-use crate::layout::{POD_RANGE, kubernetes_service_range};
+use crate::layout::{kubernetes_service_range, pod_range};
 use crate::spec::ClusterSpec;
 
 const CONFIG: &str = "kubeadm-config";
@@ -169,7 +169,7 @@ pub(crate) async fn upload_config(client: &Client, spec: &ClusterSpec) -> Result
         "kubernetesVersion": labkit_api::KUBERNETES_VERSION,
         "networking": {
             "dnsDomain": "cluster.local",
-            "podSubnet": POD_RANGE,
+            "podSubnet": pod_range(spec),
             "serviceSubnet": kubernetes_service_range(spec),
         },
     });

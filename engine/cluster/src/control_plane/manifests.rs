@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::certificates::list::{KUBERNETES, PKI};
 use super::flag_files::FLAG_FILES;
-use crate::layout::{POD_RANGE, address, control_plane_nodes, has_authorization_mode, target_of};
+use crate::layout::{address, control_plane_nodes, has_authorization_mode, pod_range, target_of};
 use crate::spec::{ClusterSpec, Flags};
 use crate::target::Target;
 
@@ -93,7 +93,7 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> C
             let has_rbac = has_authorization_mode(spec, AuthorizationMode::Rbac);
             let defaults = vec![
                 ("allocate-node-cidrs", "true".to_owned()),
-                ("cluster-cidr", POD_RANGE.to_owned()),
+                ("cluster-cidr", pod_range(spec).to_owned()),
                 ("leader-elect", "true".to_owned()),
                 ("use-service-account-credentials", has_rbac.to_string()),
             ];

@@ -129,10 +129,11 @@ impl NodeLifecycle {
     /// Updates the list of known nodes. Returns the new nodes, and records an event for each removed one.
     fn newly_registered(&self, nodes: &[Arc<Node>]) -> Vec<Arc<Node>> {
         let mut state = self.state();
+        let present: BTreeSet<&str> = nodes.iter().map(|node| name(&**node)).collect();
         let gone: Vec<(String, String)> = state
             .known
             .iter()
-            .filter(|(known, _)| !nodes.iter().any(|node| name(&**node) == **known))
+            .filter(|(known, _)| !present.contains(known.as_str()))
             .map(|(name, uid)| (name.clone(), uid.clone()))
             .collect();
         for (gone, uid) in gone {

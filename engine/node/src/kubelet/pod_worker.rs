@@ -147,16 +147,17 @@ impl PodWorker {
             while let Ok((container, outcome)) = self.outcomes.1.try_recv() {
                 self.apply_outcome(container, outcome);
             }
+            // Both futures are boxed, so that an idle pod needs no memory for them.
             if self.is_terminating() {
-                return caused_by(cause, self.terminate(inbox)).await;
+                return Box::pin(caused_by(cause, self.terminate(inbox))).await;
             }
-            wake = caused_by(cause, async {
+            wake = Box::pin(caused_by(cause, async {
                 tokio::select! {
                     biased;
                     () = wait_for_termination(&mut inbox, &mut pending) => None,
                     wake = self.sync() => wake,
                 }
-            })
+            }))
             .await;
         }
     }

@@ -5,10 +5,13 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bytes::Bytes;
 use k8s_openapi::api::core::v1::{Pod, PodStatus};
-use labkit_api::{Object, ObjectKey};
+use labkit_api::{ObjectKey, ObjectMeta};
 use labkit_client::{Client, DeleteOptions, Encode, Error, Kind, PatchKind, WorkQueue};
 use labkit_sim::{RecordId, caused_by};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::{Map, Value, json};
 
 use super::conditions::{OWNED, TERMINATION_BY_KUBELET};
@@ -47,11 +50,26 @@ struct DesiredStatus {
     uid: String,
     /// Whether the status is for the mirror pod of a static pod, which can appear at any time.
     is_static: bool,
-    status: Map<String, Value>,
+    /// JSON, which needs a fraction of the memory of a decoded status.
+    status: Bytes,
     /// All containers of the pod have ended, so that its object may be deleted.
     has_ended: bool,
-    /// Resource version of the manager's last write.
+    /// Resource version at which the manager last wrote or compared the status.
     written: u64,
+    /// Whether the status has changed since.
+    is_queued: bool,
+}
+
+/// The parts of a pod that the manager reads.
+#[derive(Deserialize)]
+struct Live<S> {
+    metadata: ObjectMeta,
+    #[serde(default)]
+    status: S,
+}
+
+fn decode<'a, T: Deserialize<'a>>(json: &'a [u8]) -> Result<T, Error> {
+    serde_json::from_slice(json).map_err(|error| Error::Malformed(error.to_string()))
 }
 
 impl StatusManager {
@@ -62,9 +80,7 @@ impl StatusManager {
     /// Queues a status for writing, unless it equals the last one.
     pub fn set(&self, pod: &PodId, status: &PodStatus, has_ended: bool, cause: Option<RecordId>) {
         let PodId { key, uid, is_static, .. } = pod;
-        let Value::Object(status) = status.to_value() else {
-            return;
-        };
+        let status = status.encode();
         {
             let mut all = self.locked();
             let before = all.get(key).filter(|before| before.uid == *uid);
@@ -73,7 +89,10 @@ impl StatusManager {
             }
             let written = before.map_or(0, |before| before.written);
             let (uid, is_static) = (uid.clone(), *is_static);
-            all.insert(key.clone(), DesiredStatus { uid, is_static, status, has_ended, written });
+            all.insert(
+                key.clone(),
+                DesiredStatus { uid, is_static, status, has_ended, written, is_queued: true },
+            );
         }
         self.queue.add(key.clone(), cause);
     }
@@ -84,15 +103,15 @@ impl StatusManager {
     pub fn observe(&self, key: &ObjectKey, pod: &Pod, cause: Option<RecordId>) {
         let Some(desired) = self.locked().get(key).cloned() else { return };
         let version = pod.metadata.resource_version.as_deref().and_then(|version| version.parse().ok());
-        if version.unwrap_or(u64::MAX) < desired.written {
+        let version = version.unwrap_or(u64::MAX);
+        if version < desired.written {
             return;
         }
-        let status = pod.status.as_ref().map(Encode::to_value).unwrap_or_default();
-        let differs = status_patch::patch(&status, &merged(&status, &desired.status)).is_some();
-        let can_be_deleted = desired.has_ended && pod.metadata.deletion_timestamp.is_some();
-        if can_be_deleted {
+        let differs =
+            || desired.patch(&pod.status.as_ref().map(Encode::to_value).unwrap_or_default()).is_some();
+        if desired.has_ended && pod.metadata.deletion_timestamp.is_some() {
             self.queue.add(key.clone(), cause);
-        } else if differs {
+        } else if version > desired.written && !desired.is_queued && differs() {
             self.queue.add_after(key.clone(), SYNC_PERIOD);
         }
     }
@@ -133,21 +152,25 @@ impl StatusManager {
     async fn write(&self, key: &ObjectKey) -> Result<(), Error> {
         let Some(desired) = self.locked().get(key).cloned() else { return Ok(()) };
         let pods = Pod::resource();
-        let mut live = self.client.get(&pods, &key.namespace, &key.name).await?;
-        if !desired.is_for(&live) {
+        let live: Live<Map<String, Value>> =
+            decode(&self.client.get_json(&pods, &key.namespace, &key.name).await?)?;
+        let mut metadata = live.metadata;
+        if !desired.is_for(&metadata) {
             return Ok(());
         }
-        let status = live.rest.get("status").cloned().unwrap_or_else(|| json!({}));
-        if let Some(change) = status_patch::patch(&status, &merged(&status, &desired.status)) {
-            let patch = json!({"metadata": {"uid": live.metadata.uid}, "status": change});
+        if let Some(change) = desired.patch(&Value::Object(live.status)) {
+            let mut patch = json!({"metadata": {"uid": metadata.uid}});
+            patch["status"] = change;
             let (namespace, name) = (&key.namespace, &key.name);
-            live = self
-                .client
-                .patch(&pods, namespace, name, Some("status"), PatchKind::Strategic, patch)
-                .await?;
-            self.set_written_version(key, &live);
+            let patched =
+                self.client.patched(&pods, namespace, name, Some("status"), PatchKind::Strategic, patch);
+            metadata = decode::<Live<IgnoredAny>>(&patched.await?)?.metadata;
         }
-        if desired.has_ended && !desired.is_static && live.metadata.is_being_deleted() {
+        if let Some(newest) = self.locked().get_mut(key).filter(|newest| newest.is_for(&metadata)) {
+            newest.written = metadata.resource_version.parse().unwrap_or_default();
+            newest.is_queued = newest.status != desired.status;
+        }
+        if desired.has_ended && !desired.is_static && metadata.is_being_deleted() {
             let options = DeleteOptions {
                 grace_period_seconds: Some(0),
                 uid: Some(desired.uid),
@@ -158,12 +181,6 @@ impl StatusManager {
         Ok(())
     }
 
-    fn set_written_version(&self, key: &ObjectKey, live: &Object) {
-        if let Some(desired) = self.locked().get_mut(key).filter(|desired| desired.is_for(live)) {
-            desired.written = live.metadata.resource_version.parse().unwrap_or_default();
-        }
-    }
-
     fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<ObjectKey, DesiredStatus>> {
         self.desired.lock().expect("no panic happens under this lock")
     }
@@ -171,35 +188,45 @@ impl StatusManager {
 
 impl DesiredStatus {
     /// Whether the object is the status's pod, or the mirror pod of its static pod.
-    fn is_for(&self, live: &Object) -> bool {
-        let mirrors = live.metadata.annotations.get(MIRROR);
-        if self.is_static { mirrors == Some(&self.uid) } else { live.metadata.uid == self.uid }
+    fn is_for(&self, live: &ObjectMeta) -> bool {
+        if self.is_static { live.annotations.get(MIRROR) == Some(&self.uid) } else { live.uid == self.uid }
+    }
+
+    /// Returns the patch that a live status needs, if it needs one.
+    fn patch(&self, live: &Value) -> Option<Value> {
+        status_patch::patch(live, &merged(live, decode(&self.status).expect("a status is a JSON object")))
     }
 }
 
 /// Returns the live status with the kubelet's fields and conditions replaced by the desired ones.
-fn merged(live: &Value, desired: &Map<String, Value>) -> Value {
-    let mut merged = live.as_object().cloned().unwrap_or_default();
+fn merged(live: &Value, mut desired: Map<String, Value>) -> Value {
+    let mut take = |field: &str| desired.get_mut(field).map(Value::take);
+    let mut merged = Map::new();
+    for (field, value) in live.as_object().into_iter().flatten() {
+        // Fields that are replaced below keep their place.
+        let is_replaced = field == "conditions" || FIELDS.contains(&field.as_str());
+        merged.insert(field.clone(), if is_replaced { Value::Null } else { value.clone() });
+    }
     for field in FIELDS {
-        match desired.get(field) {
-            Some(value) => drop(merged.insert(field.to_owned(), value.clone())),
+        match take(field) {
+            Some(value) => drop(merged.insert(field.to_owned(), value)),
             None => drop(merged.shift_remove(field)),
         }
     }
-    for field in ["reason", "message"] {
-        if let Some(value) = desired.get(field) {
-            merged.insert(field.to_owned(), value.clone());
-        }
-    }
+    merged
+        .extend(["reason", "message"].into_iter().filter_map(|field| Some((field.to_owned(), take(field)?))));
     // Others write `DisruptionTarget`, too, with their own reasons.
-    let is_owned = |condition: &&Value| {
+    let is_owned = |condition: &Value| {
         let is_of_kubelet = condition["type"].as_str().is_some_and(|name| OWNED.contains(&name));
         is_of_kubelet || condition["reason"] == TERMINATION_BY_KUBELET
     };
-    let of = |status: Option<&Value>| status.and_then(Value::as_array).cloned().unwrap_or_default();
-    let foreign = of(live.get("conditions")).into_iter().filter(|condition| !is_owned(&condition));
-    let owned = of(desired.get("conditions")).into_iter().filter(|condition| is_owned(&condition));
-    merged.insert("conditions".to_owned(), foreign.chain(owned).collect());
+    let foreign =
+        live["conditions"].as_array().into_iter().flatten().filter(|condition| !is_owned(condition));
+    let mut conditions: Vec<Value> = foreign.cloned().collect();
+    if let Some(Value::Array(own)) = take("conditions") {
+        conditions.extend(own.into_iter().filter(is_owned));
+    }
+    merged.insert("conditions".to_owned(), conditions.into());
     Value::Object(merged)
 }
 
@@ -218,6 +245,6 @@ mod tests {
             "phase": "Running", "nominatedNodeName": "n2",
             "conditions": [{"type": "DisruptionTarget", "status": "True"}, {"type": "Ready", "status": "True"}],
         });
-        assert_eq!(merged(&live, desired.as_object().unwrap()), expected);
+        assert_eq!(merged(&live, desired.as_object().unwrap().clone()), expected);
     }
 }

@@ -67,7 +67,7 @@ pub struct Machine {
 struct Inner {
     world: World,
     config: NodeConfig,
-    catalogue: Catalogue,
+    catalogue: Arc<Catalogue>,
     kernel: Kernel,
     state: Mutex<State>,
     journal: host::Journal,
@@ -107,7 +107,7 @@ pub(crate) struct RuntimeEvent {
 
 impl Machine {
     /// Creates a running machine without pods or images.
-    pub fn new(world: &World, config: NodeConfig, catalogue: Catalogue) -> Machine {
+    pub fn new(world: &World, config: NodeConfig, catalogue: Arc<Catalogue>) -> Machine {
         let component = world.component(&config.machine_component());
         let state = State {
             boot_id: uuid(&component),

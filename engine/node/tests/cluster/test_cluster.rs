@@ -77,7 +77,7 @@ impl TestCluster {
             pod_cidr: format!("10.244.{number}.0/24"),
             ..NodeConfig::default()
         };
-        let machine = Machine::new(&self.world, config, catalogue);
+        let machine = Machine::new(&self.world, config, catalogue.into());
         self.machines.lock().unwrap().insert(format!("worker{number}"), machine);
     }
 
