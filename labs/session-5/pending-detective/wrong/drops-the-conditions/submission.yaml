@@ -14,7 +14,8 @@ steps:
         apiVersion: v1
         kind: Pod
         metadata: {name: shop}
-        spec: {containers: [{name: shop, image: "nginx:1.27"}]}
+        # worker1 and worker2 are equally full, so the scheduler could choose the worker with the SSD by chance.
+        spec: {nodeName: worker1, containers: [{name: shop, image: "nginx:1.27"}]}
   - delete: {kind: Pod, name: orders, gracePeriodSeconds: 0}
   - create:
       manifest: {apiVersion: v1, kind: Pod, metadata: {name: orders}, spec: {containers: [{name: orders, image: "nginx:1.27"}]}}
