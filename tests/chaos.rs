@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 use std::future::Future;
+use std::ops::Range;
+use std::sync::Mutex;
 use std::time::Duration;
 
 use labkit_cluster::{Cluster, ClusterSpec};
@@ -11,7 +13,28 @@ use rand::Rng as _;
 
 /// Returns the number of seeds for a randomised test: `LABKIT_SEEDS`, else 10.
 pub fn seeds() -> u64 {
-    std::env::var("LABKIT_SEEDS").ok().and_then(|text| text.parse().ok()).unwrap_or(10)
+    setting("LABKIT_SEEDS", 10)
+}
+
+/// Returns the number in an environment variable, else the default.
+pub fn setting(variable: &str, default: u64) -> u64 {
+    std::env::var(variable).ok().and_then(|text| text.parse().ok()).unwrap_or(default)
+}
+
+/// Calls `body` for each seed, with one thread for each processor core. A panic reports its seed.
+pub fn for_seeds_in_parallel(seeds: Range<u64>, body: &(dyn Fn(u64) + Sync)) {
+    let seeds = Mutex::new(seeds);
+    let next = || seeds.lock().unwrap().next();
+    std::thread::scope(|scope| {
+        for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(|| {
+                while let Some(seed) = next() {
+                    let _named_if_it_panics = ReportSeedOnPanic(seed);
+                    body(seed);
+                }
+            });
+        }
+    });
 }
 
 /// Runs `body` on a cluster for each seed, in virtual time. A panic reports its seed.

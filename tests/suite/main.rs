@@ -11,6 +11,7 @@ mod invariant_acknowledged_writes_survive;
 mod invariant_histories_are_linearizable;
 mod invariant_replicas_lose_nothing;
 mod invariant_revisions_only_grow;
+mod invariant_the_cluster_heals;
 mod invariant_watchers_miss_nothing;
 mod korean_terms;
 mod kube_client;
