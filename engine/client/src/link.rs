@@ -296,12 +296,13 @@ impl Link {
 
 /// Delivers items in order, with several in flight at once. A slow link therefore delays each item by the same time,
 /// and the delays do not add up.
-fn in_flight<S, F>(mut items: S, deliver: impl Fn(S::Item) -> F) -> impl Stream<Item = F::Output>
+fn in_flight<S, F>(items: S, deliver: impl Fn(S::Item) -> F) -> impl Stream<Item = F::Output>
 where
     S: Stream + Unpin,
     F: Future,
 {
-    let mut sent = FuturesOrdered::new();
+    // The source can end while items are still on their way, and is then polled again.
+    let (mut items, mut sent) = (items.fuse(), FuturesOrdered::new());
     poll_fn(move |context| {
         loop {
             if let Poll::Ready(Some(delivered)) = sent.poll_next_unpin(context) {
@@ -323,7 +324,7 @@ where
 mod tests {
     use std::time::Duration;
 
-    use futures::stream::iter;
+    use futures::stream::{iter, unfold};
     use labkit_sim::Pace;
 
     use super::*;
@@ -339,5 +340,15 @@ mod tests {
             (delivered, world.clock().elapsed().as_secs())
         });
         assert_eq!((delivered, took), (vec![1, 2, 3], 1));
+    }
+
+    #[test]
+    fn a_source_is_not_polled_after_its_end() {
+        let delivered = labkit_sim::run(Pace::Virtual, 1, |_| async {
+            // `unfold` panics if it is.
+            let source = unfold(0, |item| ready((item < 2).then_some((item, item + 1))));
+            in_flight(source, |_| tokio::time::sleep(Duration::from_secs(1))).count().await
+        });
+        assert_eq!(delivered, 2);
     }
 }
