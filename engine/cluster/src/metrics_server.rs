@@ -81,7 +81,8 @@ fn deployment(own: &Value, labels: &Value) -> Value {
         "args": [
             "--cert-dir=/tmp", "--secure-port=10250",
             "--kubelet-preferred-address-types=InternalIP,ExternalIP,Hostname", "--kubelet-use-node-status-port",
-            "--metric-resolution=15s",
+            // The manifest has 15s. With the minimum, an autoscaler always has the usage of a new pod at its second sync.
+            "--metric-resolution=10s",
         ],
         "ports": [{"containerPort": 10250, "name": "https", "protocol": "TCP"}],
         "livenessProbe": probe("/livez", None), "readinessProbe": probe("/readyz", Some(20)),

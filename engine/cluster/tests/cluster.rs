@@ -379,7 +379,7 @@ fn the_metrics_server_reports_the_usage_of_nodes_and_pods() {
         assert_eq!(pods["items"].as_array().unwrap().len(), 1, "{pods}");
         let usage = &pods["items"][0]["containers"][0];
         assert_eq!(usage, &json!({"name": "c", "usage": {"cpu": "250000000n", "memory": "65536Ki"}}));
-        assert_eq!(pods["items"][0]["window"], "15s");
+        assert_eq!(pods["items"][0]["window"], "10s");
         let nodes = raw(&cluster, "/apis/metrics.k8s.io/v1beta1/nodes").await.unwrap();
         assert_eq!(nodes["items"].as_array().unwrap().len(), 2);
         let gone = raw(&cluster, "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/nope").await;
