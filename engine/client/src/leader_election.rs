@@ -94,7 +94,8 @@ impl Elector {
                     let LeaderElection { namespace, name, .. } = &self.election;
                     format!("failed to renew lease {namespace}/{name}: context deadline exceeded")
                 });
-                self.event("stopped leading").await;
+                // The caller must stop now. It would go on working while the event waits for the API server.
+                labkit_sim::spawn(self.event("stopped leading"));
                 return;
             }
             tokio::time::sleep(period).await;
@@ -170,10 +171,13 @@ impl Elector {
         self.leases.client().world().clock().now()
     }
 
-    async fn event(&self, what: &str) {
-        let Some((lease, _)) = &self.observed else { return };
-        let message = format!("{} {what}", self.election.identity);
-        self.recorder.event(&reference(lease), EventType::Normal, "LeaderElection", &message).await;
+    fn event(&self, what: &str) -> impl Future<Output = ()> + use<> {
+        let lease = self.observed.as_ref().map(|(lease, _)| reference(lease));
+        let (recorder, message) = (self.recorder.clone(), format!("{} {what}", self.election.identity));
+        async move {
+            let Some(lease) = lease else { return };
+            recorder.event(&lease, EventType::Normal, "LeaderElection", &message).await;
+        }
     }
 }
 

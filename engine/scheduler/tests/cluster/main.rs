@@ -132,3 +132,21 @@ fn only_the_leader_schedules_and_a_standby_takes_over() {
         assert_eq!(from, ["scheduler/0", "scheduler/1"]);
     });
 }
+
+#[test]
+fn a_leader_that_cannot_renew_its_lease_stops_at_the_deadline() {
+    test_cluster::run(1, |cluster: TestCluster| async move {
+        cluster.node("n1", json!({})).await;
+        cluster.scheduler(0, SchedulerConfig::default());
+        tokio::time::sleep(Duration::from_millis(4500)).await;
+        // The scheduler still receives watch events, but its requests are lost.
+        let from = Some("scheduler/0".to_owned());
+        cluster.world.network().add(labkit_sim::Rule::Drop { from, to: None, probability: 1.0 });
+        for number in 0..20 {
+            cluster.pod(&format!("web-{number}"), json!({})).await;
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+        // The last renewal was at 4 s. A retry period of 2 s and the deadline of 10 s follow.
+        assert_eq!(cluster.records("Schedule").last().unwrap().at.as_secs(), 15);
+    });
+}
