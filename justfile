@@ -56,9 +56,15 @@ fuzz TARGET SECONDS="60":
     cd tests && RUSTC_BOOTSTRAP=1 CARGO_PROFILE_DEV_DEBUG=0 \
         cargo fuzz run --dev {{TARGET}} -- -max_total_time={{SECONDS}} -max_len=4096 -rss_limit_mb=4096
 
-# The full seed counts, a thousand rounds of kill -9, and an installation from git: takes about an hour.
-soak:
-    LABKIT_SEEDS=1000 cargo test --release --workspace --test suite -- invariant_
+# Random faults in a whole cluster, on all cores. `just heal 1 1000 17` repeats seed 17.
+heal SEEDS="200" MINUTES="1000" FIRST="1":
+    LABKIT_SEEDS={{SEEDS}} LABKIT_MINUTES={{MINUTES}} LABKIT_FIRST_SEED={{FIRST}} \
+        cargo test --release --workspace --test suite -- invariant_the_cluster_heals --nocapture
+
+# The full seed counts, a thousand rounds of kill -9, an installation from git, and `heal`: takes hours.
+soak: && heal
+    LABKIT_SEEDS=1000 cargo test --release --workspace --test suite -- invariant_ --skip the_cluster_heals
+    LABKIT_SEEDS=1000 cargo test --release --package labkit-scheduler --lib -- random_clusters
     LABKIT_SEEDS=200 cargo test --release --workspace --test suite -- short_runs
     LABKIT_SEEDS=200 cargo test --release --workspace --test suite -- labs::
     LABKIT_SEEDS=1000 cargo test --release --workspace --test it -- a_class
