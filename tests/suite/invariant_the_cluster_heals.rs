@@ -7,7 +7,8 @@
 //! - `convergence` compares the desired and the observed state after each round of faults.
 //!
 //! `LABKIT_MINUTES` sets the virtual minutes of faults for each seed, `LABKIT_SEEDS` the number of seeds, and
-//! `LABKIT_FIRST_SEED` the first one.
+//! `LABKIT_FIRST_SEED` the first one. `LABKIT_SHOW_KEYS` prints all revisions of the keys that match a regular
+//! expression.
 
 mod convergence;
 mod faults;

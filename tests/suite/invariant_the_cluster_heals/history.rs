@@ -23,6 +23,7 @@ pub struct History {
 /// Applies all revisions, starting with the first. Returns only if some were compacted before they arrived.
 pub async fn follow(cluster: &Cluster, history: &RefCell<History>) {
     let request = WatchRequest { start_revision: 1, ..WatchRequest::prefix("") };
+    let shown = std::env::var("LABKIT_SHOW_KEYS").ok().map(|pattern| regex::Regex::new(&pattern).unwrap());
     let mut watcher = cluster.etcd_client("auditor").watch(request).await.unwrap();
     while let Some(response) = watcher.next().await {
         let mut history = history.borrow_mut();
@@ -30,6 +31,11 @@ pub async fn follow(cluster: &Cluster, history: &RefCell<History>) {
             history.revision = event.kv.mod_revision;
             history.digest = digest(digest(history.digest, &event.kv.key), &event.kv.value);
             let key = String::from_utf8_lossy(&event.kv.key).into_owned();
+            if shown.as_ref().is_some_and(|shown| shown.is_match(&key)) {
+                let (at, value) =
+                    (cluster.world().clock().elapsed(), String::from_utf8_lossy(&event.kv.value));
+                println!("{at:?} {} {key} {value}", history.revision);
+            }
             if event.kind == EventKind::Delete {
                 history.objects.remove(&key);
             } else if !key.starts_with("/registry/leases/")

@@ -54,8 +54,14 @@ pub struct Leaders {
 impl Leaders {
     /// Checks the records that are new since the last call.
     pub fn read(&mut self, trace: &Trace) {
-        for record in trace.since(self.last_read) {
-            assert_eq!(record.id, self.last_read + 1, "the trace overflowed: a component is in a hot loop");
+        let records = trace.since(self.last_read);
+        if records.first().is_some_and(|first| first.id != self.last_read + 1) {
+            let of_api = |record: &&Record| record.payload_as::<HttpResponse>().is_some();
+            let line = |record: &Record| format!("{:?} {} {}", record.at, record.to, record.payload.fields());
+            let responses: Vec<String> = records.iter().filter(of_api).take(20).map(line).collect();
+            panic!("the trace overflowed, so a component is in a hot loop: {responses:#?}");
+        }
+        for record in records {
             self.last_read = record.id;
             let at = record.at.as_nanos().to_le_bytes();
             let parts = [&at, record.from.as_bytes(), record.to.as_bytes(), record.payload.kind().as_bytes()];
