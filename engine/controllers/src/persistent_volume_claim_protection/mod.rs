@@ -87,7 +87,8 @@ fn uses(pod: &Pod, claim: &PersistentVolumeClaim) -> bool {
     // Otherwise the claim would wait for the pod, and the pod for the claim that it owns.
     let is_shut_down = is_being_deleted(pod) && pod.metadata.deletion_grace_period_seconds == Some(0);
     let mut uses = volumes.map(|volume| match &volume.persistent_volume_claim {
-        Some(source) => source.claim_name == name(claim),
+        // A pod of a scaled-down StatefulSet owns its claim, too. Upstream lacks this exception, and deadlocks.
+        Some(source) => source.claim_name == name(claim) && !(is_shut_down && is_for_pod()),
         None => {
             let own_claim = format!("{}-{}", name(pod), volume.name);
             volume.ephemeral.is_some() && !is_shut_down && own_claim == name(claim) && is_for_pod()
@@ -127,5 +128,18 @@ mod tests {
         ephemeral["metadata"]["deletionTimestamp"] = json!("2026-01-01T00:00:00Z");
         ephemeral["metadata"]["deletionGracePeriodSeconds"] = json!(0);
         check(ephemeral, false);
+    }
+
+    #[test]
+    fn a_pod_that_has_shut_down_does_not_use_a_claim_that_it_owns() {
+        let pod = |uid: &str, grace: i64| {
+            let volume = json!({"name": "data", "persistentVolumeClaim": {"claimName": "p-data"}});
+            let metadata = json!({"name": "p", "uid": uid, "deletionTimestamp": "2026-01-01T00:00:00Z",
+                "deletionGracePeriodSeconds": grace});
+            json!({"metadata": metadata, "spec": {"nodeName": "worker1", "containers": [], "volumes": [volume]}})
+        };
+        check(pod("pod", 30), true);
+        check(pod("pod", 0), false);
+        check(pod("other", 0), true);
     }
 }
