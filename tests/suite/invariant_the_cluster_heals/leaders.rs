@@ -15,6 +15,7 @@ use super::digest;
 const AFTER_A_PAUSE: Duration = Duration::from_secs(12);
 /// The response to a leader's last renewal can take 5 s. With the 12 s that follow, that exceeds the lease's 15 s.
 const AFTER_A_TAKEOVER: Duration = Duration::from_secs(2);
+const VIOLATIONS_MAX: usize = 5;
 
 /// The trace record of a process that continues after a pause.
 #[derive(Debug)]
@@ -59,7 +60,7 @@ impl Leaders {
             let of_api = |record: &&Record| record.payload_as::<HttpResponse>().is_some();
             let line = |record: &Record| format!("{:?} {} {}", record.at, record.to, record.payload.fields());
             let responses: Vec<String> = records.iter().filter(of_api).take(20).map(line).collect();
-            panic!("the trace overflowed, so a component is in a hot loop: {responses:#?}");
+            self.report(format!("the trace overflowed in a hot loop: {}", responses.join("; ")));
         }
         for record in records {
             self.last_read = record.id;
@@ -89,10 +90,16 @@ impl Leaders {
             Action::Writes(target) => {
                 let is_holder = holder.is_some_and(|(holder, _)| holder == replica);
                 let is_excused = self.excused.get(replica).is_some_and(|until| at <= *until);
-                if !is_holder && !is_excused && self.violations.len() < 10 {
-                    self.violations.push(format!("{at:?}: {replica} writes {target} without the lease"));
+                if !is_holder && !is_excused {
+                    self.report(format!("{at:?}: {replica} writes {target} without the lease"));
                 }
             }
+        }
+    }
+
+    fn report(&mut self, violation: String) {
+        if self.violations.len() < VIOLATIONS_MAX {
+            self.violations.push(violation);
         }
     }
 
