@@ -33,6 +33,7 @@ mod list;
 mod namespace;
 mod node_ipam;
 mod node_lifecycle;
+mod nodes;
 mod objects;
 mod owners;
 mod persistent_volume_binder;

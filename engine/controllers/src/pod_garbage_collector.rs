@@ -1,5 +1,5 @@
 //! pod-garbage-collector-controller: deletes pods on nodes that no longer exist, terminated pods beyond the threshold,
-//! and terminating pods that were never scheduled. Counterpart: `pkg/controller/podgc`.
+//! and terminating pods that were never scheduled or whose node is out of service. Counterpart: `pkg/controller/podgc`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,6 +12,7 @@ use serde_json::json;
 use tokio::time::Instant;
 
 use crate::context::Context;
+use crate::nodes::{is_out_of_service, is_ready};
 use crate::objects::{is_being_deleted, key};
 use crate::pods::{condition_patch, is_terminated, node_name};
 use crate::worker::ReconcileError;
@@ -50,9 +51,15 @@ impl Collector {
         for pod in pods.iter().filter(|pod| gone.contains(node_name(pod))) {
             let _the_next_round_retries = self.remove(pod, Some("PodGC: node no longer exists")).await;
         }
-        for pod in pods.iter().filter(|pod| is_being_deleted(&***pod) && node_name(pod).is_empty()) {
+        for pod in pods.iter().filter(|pod| is_being_deleted(&***pod) && self.has_no_kubelet(pod)) {
             let _the_next_round_retries = self.remove(pod, None).await;
         }
+    }
+
+    /// Whether no kubelet will complete the deletion of the pod.
+    fn has_no_kubelet(&self, pod: &Pod) -> bool {
+        let node = self.nodes.get(&ObjectKey::new("", node_name(pod)));
+        node_name(pod).is_empty() || node.is_some_and(|node| !is_ready(&node) && is_out_of_service(&node))
     }
 
     /// Returns the nodes whose quarantine has ended and that the API server does not have either.
