@@ -1,27 +1,27 @@
-//! certificatesigningrequest-signing-controller: issues certificates for approved requests with the signer
-//! `kubernetes.io/kube-apiserver-client`. The cluster's CA signs them. Counterpart:
-//! `pkg/controller/certificates/signer`.
-//!
-//! Not implemented: the signers for kubelet certificates, and the approving controller.
+//! certificatesigningrequest-signing-controller: issues certificates for approved requests to the built-in signers. The
+//! cluster's CA signs for all of them. Counterpart: `pkg/controller/certificates/signer`.
 
 use std::sync::OnceLock;
+use std::time::Duration;
 
+use jiff::Timestamp;
 use k8s_openapi::ByteString;
 use k8s_openapi::api::certificates::v1::{CertificateSigningRequest, CertificateSigningRequestCondition};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use labkit_api::ObjectKey;
 use labkit_client::{Store, WorkQueue};
-use labkit_pki::{Authority, SigningRequest};
+use labkit_pki::{Authority, Certificate};
 
+use crate::certificate_signers::{SIGNERS, has_condition, is_issued, validate};
 use crate::context::Context;
 use crate::worker::{ReconcileError, for_each_change, run_workers};
 
-const SIGNER: &str = "kubernetes.io/kube-apiserver-client";
 /// Common name of the cluster's CA, the one that kubeadm chooses.
 const CA_NAME: &str = "kubernetes";
-/// Maximum validity of a certificate, one year. Counterpart: `--cluster-signing-duration`.
-const VALIDITY_SECONDS_MAX: i64 = 365 * 24 * 3600;
-const USAGES: [&str; 3] = ["client auth", "digital signature", "key encipherment"];
+/// A certificate is valid from this long before it is issued, because clocks differ.
+const BACKDATED: Duration = Duration::from_secs(5 * 60);
+/// From this validity on, the time before a certificate is issued counts as a part of it.
+const LONG_VALIDITY: Duration = Duration::from_secs(8 * 3600);
 
 pub(crate) async fn run(context: Context) {
     let requests = context.informers.certificate_signing_requests().clone();
@@ -51,7 +51,7 @@ async fn reconcile(
     let authority = authority.get_or_init(|| Authority::new(context.client.world(), CA_NAME));
     let mut signed = (*request).clone();
     let status = signed.status.get_or_insert_default();
-    match certificate(authority, &request) {
+    match certificate(context, authority, &request) {
         Ok(pem) => status.certificate = Some(ByteString(pem.into_bytes())),
         Err(why) => status.conditions.get_or_insert_default().push(CertificateSigningRequestCondition {
             type_: "Failed".to_owned(),
@@ -66,23 +66,49 @@ async fn reconcile(
     Ok(())
 }
 
-/// Whether the request is for this signer, approved, and neither issued nor failed.
+/// Whether the request is for a built-in signer, approved, and neither issued nor failed.
 fn needs_signing(request: &CertificateSigningRequest) -> bool {
-    let status = request.status.clone().unwrap_or_default();
-    let has = |kind: &str| status.conditions.iter().flatten().any(|condition| condition.type_ == kind);
-    let is_issued = status.certificate.is_some_and(|certificate| !certificate.0.is_empty());
-    request.spec.signer_name == SIGNER && has("Approved") && !has("Denied") && !has("Failed") && !is_issued
+    let has = |kind: &str| has_condition(request, kind);
+    SIGNERS.contains(&request.spec.signer_name.as_str())
+        && has("Approved")
+        && !has("Denied")
+        && !has("Failed")
+        && !is_issued(request)
 }
 
-fn certificate(authority: &Authority, request: &CertificateSigningRequest) -> Result<String, String> {
-    let usages = request.spec.usages.clone().unwrap_or_default();
-    if !usages.iter().any(|usage| usage == "client auth")
-        || usages.iter().any(|usage| !USAGES.contains(&usage.as_str()))
-    {
-        return Err(format!("invalid usages for client certificate: {usages:?}"));
+fn certificate(
+    context: &Context,
+    authority: &Authority,
+    request: &CertificateSigningRequest,
+) -> Result<String, String> {
+    let (spec, config) = (&request.spec, &context.config);
+    let parsed = validate(spec)?;
+    let end = not_after(context.now(), spec.expiration_seconds, config.cluster_signing_duration);
+    let end = Certificate::parse(&config.root_ca_pem).map_or(end, |root| end.min(root.not_after));
+    authority.sign(&parsed, spec.usages.as_deref().unwrap_or_default(), end)
+}
+
+fn not_after(now: Timestamp, requested_seconds: Option<i32>, validity_max: Duration) -> Timestamp {
+    let requested = requested_seconds.map(|seconds| Duration::from_secs(seconds.unsigned_abs().into()));
+    let validity = requested.unwrap_or(validity_max).min(validity_max);
+    let left = if validity < LONG_VALIDITY { validity } else { validity - BACKDATED };
+    now.checked_add(left).unwrap_or(Timestamp::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(requested_seconds: Option<i32>, expected: i64) {
+        let end = not_after(Timestamp::UNIX_EPOCH, requested_seconds, Duration::from_secs(86_400));
+        assert_eq!(end.as_second(), expected);
     }
-    let pem = String::from_utf8(request.spec.request.0.clone()).map_err(|error| error.to_string())?;
-    let seconds =
-        request.spec.expiration_seconds.map_or(VALIDITY_SECONDS_MAX, i64::from).min(VALIDITY_SECONDS_MAX);
-    authority.sign(&SigningRequest::parse(&pem)?, seconds)
+
+    #[test]
+    fn a_request_can_only_shorten_the_validity() {
+        check(Some(600), 600);
+        check(None, 86_100);
+        check(Some(i32::MAX), 86_100);
+    }
 }

@@ -4,6 +4,9 @@ use std::net::Ipv4Addr;
 use std::str::FromStr;
 use std::time::Duration;
 
+/// Controllers that run only if `--controllers` names them.
+const OFF_BY_DEFAULT: [&str; 2] = ["bootstrap-signer-controller", "token-cleaner-controller"];
+
 /// Settings of the process and its controllers.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ControllerManagerConfig {
@@ -13,7 +16,7 @@ pub struct ControllerManagerConfig {
     pub leader_elect_lease_duration: Duration,
     pub leader_elect_renew_deadline: Duration,
     pub leader_elect_retry_period: Duration,
-    /// Controllers to run (`--controllers`): `*` enables all, `name` enables one, `-name` disables one.
+    /// Controllers to run (`--controllers`): `*` enables the default ones, `name` enables one, `-name` disables one.
     pub controllers: Vec<String>,
     /// Whether each controller uses its own service account.
     pub use_service_account_credentials: bool,
@@ -30,6 +33,7 @@ pub struct ControllerManagerConfig {
     pub concurrent_job_syncs: usize,
     pub concurrent_cron_job_syncs: usize,
     pub concurrent_ttl_after_finished_syncs: usize,
+    pub concurrent_ephemeralvolume_syncs: usize,
     pub concurrent_gc_syncs: usize,
     pub concurrent_service_endpoint_syncs: usize,
     pub concurrent_endpoint_syncs: usize,
@@ -47,6 +51,10 @@ pub struct ControllerManagerConfig {
     pub horizontal_pod_autoscaler_initial_readiness_delay: Duration,
     /// Whether the persistentvolume-binder-controller provisions hostPath volumes for `kubernetes.io/host-path`.
     pub enable_hostpath_provisioner: bool,
+    /// Whether a volume stays attached to a node that is not ready for more than six minutes after its last pod.
+    pub disable_force_detach_on_timeout: bool,
+    /// Maximum validity of the certificates that the signers issue.
+    pub cluster_signing_duration: Duration,
     /// Whether nodes without a pod range get one of `cluster_cidr`.
     pub allocate_node_cidrs: bool,
     /// Range of all pods.
@@ -117,6 +125,7 @@ impl Default for ControllerManagerConfig {
             concurrent_job_syncs: 5,
             concurrent_cron_job_syncs: 5,
             concurrent_ttl_after_finished_syncs: 5,
+            concurrent_ephemeralvolume_syncs: 5,
             concurrent_gc_syncs: 20,
             concurrent_service_endpoint_syncs: 5,
             concurrent_endpoint_syncs: 5,
@@ -128,6 +137,8 @@ impl Default for ControllerManagerConfig {
             horizontal_pod_autoscaler_cpu_initialization_period: Duration::from_secs(300),
             horizontal_pod_autoscaler_initial_readiness_delay: Duration::from_secs(30),
             enable_hostpath_provisioner: false,
+            disable_force_detach_on_timeout: false,
+            cluster_signing_duration: Duration::from_secs(365 * 24 * 3600),
             allocate_node_cidrs: false,
             cluster_cidr: None,
             node_cidr_mask_size: 24,
@@ -150,6 +161,7 @@ impl ControllerManagerConfig {
             Some(off) => (off == controller).then_some(false),
             None => (entry == controller).then_some(true),
         });
-        named.unwrap_or_else(|| self.controllers.iter().any(|entry| entry == "*"))
+        let has_star = self.controllers.iter().any(|entry| entry == "*");
+        named.unwrap_or(has_star && !OFF_BY_DEFAULT.contains(&controller))
     }
 }

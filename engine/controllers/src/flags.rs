@@ -7,7 +7,7 @@ use std::time::Duration;
 use labkit_api::duration::parse_duration;
 
 use crate::config::ControllerManagerConfig;
-use crate::list::controller_names;
+use crate::list::{canonical_name, controller_names};
 
 impl ControllerManagerConfig {
     /// Returns the defaults with these flags applied. The keys are flag names without dashes.
@@ -39,6 +39,9 @@ impl ControllerManagerConfig {
             "concurrent-ttl-after-finished-syncs" => {
                 self.concurrent_ttl_after_finished_syncs = text.at_least_one()?
             }
+            "concurrent-ephemeralvolume-syncs" => {
+                self.concurrent_ephemeralvolume_syncs = text.at_least_one()?
+            }
             "concurrent-gc-syncs" => self.concurrent_gc_syncs = text.at_least_one()?,
             "concurrent-service-endpoint-syncs" => {
                 self.concurrent_service_endpoint_syncs = text.at_least_one()?
@@ -66,6 +69,8 @@ impl ControllerManagerConfig {
                 self.horizontal_pod_autoscaler_initial_readiness_delay = text.duration()?
             }
             "enable-hostpath-provisioner" => self.enable_hostpath_provisioner = text.boolean()?,
+            "disable-force-detach-on-timeout" => self.disable_force_detach_on_timeout = text.boolean()?,
+            "cluster-signing-duration" => self.cluster_signing_duration = text.period()?,
             "allocate-node-cidrs" => self.allocate_node_cidrs = text.boolean()?,
             "cluster-cidr" => {
                 self.cluster_cidr = Some(value.parse().map_err(|why: String| text.invalid(&why))?)
@@ -133,15 +138,18 @@ impl Flag<'_> {
     }
 
     fn controllers(&self) -> Result<Vec<String>, String> {
-        let entries: Vec<String> = self.value.split(',').map(|entry| entry.trim().to_owned()).collect();
-        let known = |entry: &str| entry == "*" || controller_names().contains(&entry.trim_start_matches('-'));
-        match entries.iter().find(|entry| !known(entry)) {
-            Some(unknown) => Err(format!(
-                "{unknown:?} is not in the list of known controllers: {}",
-                controller_names().join(", ")
-            )),
-            None => Ok(entries),
-        }
+        let canonical = |entry: &str| {
+            let (sign, name) = entry.split_at(usize::from(entry.starts_with('-')));
+            match canonical_name(name) {
+                Some(name) => Ok(format!("{sign}{name}")),
+                None if entry == "*" => Ok(entry.to_owned()),
+                None => Err(format!(
+                    "{entry:?} is not in the list of known controllers: {}",
+                    controller_names().join(", ")
+                )),
+            }
+        };
+        self.value.split(',').map(str::trim).map(canonical).collect()
     }
 }
 
@@ -201,5 +209,13 @@ mod tests {
         let only = flags("controllers", "namespace-controller").unwrap();
         assert!(only.is_enabled("namespace-controller"));
         assert!(!only.is_enabled("deployment-controller"));
+    }
+
+    #[test]
+    fn aliases_work_and_the_star_leaves_out_the_bootstrap_controllers() {
+        let config = flags("controllers", "*,-deployment,tokencleaner").unwrap();
+        assert!(!config.is_enabled("deployment-controller"));
+        assert!(config.is_enabled("token-cleaner-controller"));
+        assert!(!config.is_enabled("bootstrap-signer-controller"));
     }
 }

@@ -5,14 +5,18 @@
 //! - [`process`]: [`run`], the process: leader election, then all enabled controllers.
 //! - `list`: the list of controllers. Each controller is a module, which separates decisions from writes.
 //! - `context`: the API client, events and shared informers of a controller.
-//! - `run_workers`: the workers that reconcile queued keys. `expectations`, `objects`, `owners`, `pods`, `pod_control`,
-//!   `revisions`, `slow_start`, `taints`, `write_status` and `discovery`: functions that several controllers use.
+//! - `run_workers`: the workers that reconcile queued keys. `expectations`, `nodes`, `objects`, `owners`, `pods`,
+//!   `pod_control`, `revisions`, `slow_start`, `taints`, `write_status` and `discovery`: functions that several
+//!   controllers use.
 //!
 //! Invariants: controllers interact only through the API and never call each other. Each reconcile is level-based: it
 //! acts on the current state, so that a missed event does no harm. Its cause in the trace is the watch event that
 //! queued it.
 
+mod bootstrap_tokens;
+mod certificate_approving;
 mod certificate_cleaner;
+mod certificate_signers;
 mod certificate_signing;
 mod cluster_role_aggregation;
 pub mod config;
@@ -24,6 +28,7 @@ mod discovery;
 mod disruption;
 mod endpoint_slice;
 mod endpoints;
+mod ephemeral_volume;
 mod expectations;
 mod flags;
 mod garbage_collector;
@@ -36,8 +41,10 @@ mod node_lifecycle;
 mod nodes;
 mod objects;
 mod owners;
+mod persistent_volume_attach_detach;
 mod persistent_volume_binder;
 mod persistent_volume_claim_protection;
+mod persistent_volume_expander;
 mod persistent_volume_protection;
 mod pod_control;
 mod pod_garbage_collector;

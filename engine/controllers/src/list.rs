@@ -50,10 +50,72 @@ pub(crate) const CONTROLLERS: &[Controller] = controllers! {
     "persistentvolume-binder-controller" as "persistent-volume-binder" => crate::persistent_volume_binder::run,
     "persistentvolumeclaim-protection-controller" as "pvc-protection-controller" => crate::persistent_volume_claim_protection::run,
     "persistentvolume-protection-controller" as "pv-protection-controller" => crate::persistent_volume_protection::run,
+    "persistentvolume-attach-detach-controller" as "attachdetach-controller" => crate::persistent_volume_attach_detach::run,
+    "persistentvolume-expander-controller" as "expand-controller" => crate::persistent_volume_expander::run,
+    "ephemeral-volume-controller" as "ephemeral-volume-controller" => crate::ephemeral_volume::run,
+    "certificatesigningrequest-approving-controller" as "certificate-controller" => crate::certificate_approving::run,
+    "bootstrap-signer-controller" as "bootstrap-signer" => crate::bootstrap_tokens::signer::run,
+    "token-cleaner-controller" as "token-cleaner" => crate::bootstrap_tokens::cleaner::run,
     "garbage-collector-controller" as "generic-garbage-collector" => crate::garbage_collector::run,
 };
+
+/// The older names that `--controllers` also accepts, each with the controller's name.
+const ALIASES: &[(&str, &str)] = &[
+    ("attachdetach", "persistentvolume-attach-detach-controller"),
+    ("bootstrapsigner", "bootstrap-signer-controller"),
+    ("clusterrole-aggregation", "clusterrole-aggregation-controller"),
+    ("cronjob", "cronjob-controller"),
+    ("csrapproving", "certificatesigningrequest-approving-controller"),
+    ("csrcleaner", "certificatesigningrequest-cleaner-controller"),
+    ("csrsigning", "certificatesigningrequest-signing-controller"),
+    ("daemonset", "daemonset-controller"),
+    ("deployment", "deployment-controller"),
+    ("disruption", "disruption-controller"),
+    ("endpoint", "endpoints-controller"),
+    ("endpointslice", "endpointslice-controller"),
+    ("endpointslicemirroring", "endpointslice-mirroring-controller"),
+    ("ephemeral-volume", "ephemeral-volume-controller"),
+    ("garbagecollector", "garbage-collector-controller"),
+    ("horizontalpodautoscaling", "horizontal-pod-autoscaler-controller"),
+    ("job", "job-controller"),
+    ("namespace", "namespace-controller"),
+    ("nodeipam", "node-ipam-controller"),
+    ("nodelifecycle", "node-lifecycle-controller"),
+    ("persistentvolume-binder", "persistentvolume-binder-controller"),
+    ("persistentvolume-expander", "persistentvolume-expander-controller"),
+    ("podgc", "pod-garbage-collector-controller"),
+    ("pv-protection", "persistentvolume-protection-controller"),
+    ("pvc-protection", "persistentvolumeclaim-protection-controller"),
+    ("replicaset", "replicaset-controller"),
+    ("replicationcontroller", "replicationcontroller-controller"),
+    ("resourcequota", "resourcequota-controller"),
+    ("root-ca-cert-publisher", "root-ca-certificate-publisher-controller"),
+    ("serviceaccount", "serviceaccount-controller"),
+    ("serviceaccount-token", "serviceaccount-token-controller"),
+    ("statefulset", "statefulset-controller"),
+    ("tokencleaner", "token-cleaner-controller"),
+    ("ttl-after-finished", "ttl-after-finished-controller"),
+];
+
+/// Returns the name of the controller that has this name or alias.
+pub(crate) fn canonical_name(name: &str) -> Option<&'static str> {
+    let name = ALIASES.iter().find(|(alias, _)| *alias == name).map_or(name, |(_, name)| name);
+    CONTROLLERS.iter().map(|controller| controller.name).find(|own| *own == name)
+}
 
 /// Returns the names of all controllers.
 pub fn controller_names() -> Vec<&'static str> {
     CONTROLLERS.iter().map(|controller| controller.name).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_alias_names_a_controller() {
+        for (alias, name) in ALIASES {
+            assert_eq!(canonical_name(alias), Some(*name));
+        }
+    }
 }

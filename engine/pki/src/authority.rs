@@ -6,6 +6,8 @@ use std::sync::{Arc, Mutex};
 
 use jiff::Timestamp;
 use labkit_sim::{Rng, World};
+use p256::pkcs8::LineEnding;
+use p256::pkcs8::der::pem;
 use rand::RngCore;
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer,
@@ -14,13 +16,15 @@ use rcgen::{
 use time::{Duration, OffsetDateTime};
 
 use crate::certificate::{Certificate, Usage};
+use crate::der;
 use crate::key::Key;
 use crate::request::SigningRequest;
+use crate::usages::add_usage;
 
 const AUTHORITY_DAYS: i64 = 3650;
 const LEAF_DAYS: i64 = 365;
 const BACKDATED_MINUTES: i64 = 5;
-/// Maximum number of organizations that the certificate library supports.
+/// Maximum number of organizations in a [`LeafSpec`], which is what the certificate library supports.
 const ORGANIZATIONS_MAX: usize = 2;
 
 /// A certificate authority. Clones share its random stream.
@@ -127,21 +131,28 @@ impl Authority {
         &self.cert_der
     }
 
-    /// Issues a client certificate for an external key, as PEM. Subject alternative names are ignored.
-    pub fn sign(&self, request: &SigningRequest, lifetime_seconds: i64) -> Result<String, String> {
-        if request.organizations.len() > ORGANIZATIONS_MAX {
-            return Err(format!("a certificate here carries at most {ORGANIZATIONS_MAX} organizations"));
-        }
+    /// Issues a certificate for an external key, as PEM, with the subject and the alternative names of the request.
+    /// `usages` are those of a CertificateSigningRequest, such as `client auth`.
+    pub fn sign(
+        &self,
+        request: &SigningRequest,
+        usages: &[String],
+        not_after: Timestamp,
+    ) -> Result<String, String> {
         let mut rng = self.rng.lock().expect("no panic happens under this lock");
         let mut params = params(&self.world, &mut rng, LEAF_DAYS);
-        params.not_after =
-            params.not_before + Duration::minutes(BACKDATED_MINUTES) + Duration::seconds(lifetime_seconds);
-        params.distinguished_name = subject(&request.common_name, &request.organizations);
-        params.key_usages = vec![KeyUsagePurpose::DigitalSignature, KeyUsagePurpose::KeyEncipherment];
-        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
+        params.not_after = date(not_after);
+        params.is_ca = IsCa::ExplicitNoCa;
+        params.subject_alt_names = request.names.clone();
+        for usage in usages {
+            add_usage(&mut params, usage)?;
+        }
         let issuer = Issuer::from_params(&self.params, &self.key);
-        let certificate = params.signed_by(&request.key, &issuer).map_err(|error| error.to_string())?;
-        Ok(certificate.pem())
+        let certificate = params
+            .signed_by(&request.key, &issuer)
+            .and_then(|certificate| der::with_subject(certificate.der(), &request.subject, &self.key))
+            .map_err(|error| error.to_string())?;
+        pem::encode_string("CERTIFICATE", LineEnding::LF, &certificate).map_err(|error| error.to_string())
     }
 
     /// Issues a certificate with a new key.

@@ -4,8 +4,9 @@
 //! - [`certificate`]: [`Certificate`], and the checks of clients and servers.
 //! - [`key`]: [`Key`], P-256 keys generated from the world's secret seed. Signatures are deterministic (RFC 6979), so
 //!   that the same seed gives the same certificates, byte for byte.
-//! - [`request`]: [`SigningRequest`], certificate signing requests for external keys.
-//! - [`token`]: tokens of service accounts.
+//! - [`request`]: [`SigningRequest`], certificate signing requests for external keys. `der` encodes their subjects, and
+//!   `usages` their key usages.
+//! - [`token`]: tokens of service accounts, and signatures with bootstrap tokens.
 //! - [`tls`]: rustls configurations.
 //! - [`kubeconfig`]: the configuration file of `kubectl`.
 //!
@@ -13,15 +14,17 @@
 
 pub mod authority;
 pub mod certificate;
+mod der;
 pub mod key;
 pub mod kubeconfig;
 pub mod request;
 pub mod tls;
 pub mod token;
+mod usages;
 
 pub use authority::{Authority, Leaf, LeafSpec};
 pub use certificate::{Certificate, Usage, VerifyError};
 pub use key::Key;
 pub use kubeconfig::{Kubeconfig, kubeconfig};
-pub use request::SigningRequest;
+pub use request::{NameType, SigningRequest};
 pub use tls::{ClientAuth, server_config, server_config_for, server_config_with};

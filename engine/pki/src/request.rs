@@ -3,15 +3,42 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rcgen::SignatureAlgorithm;
-use x509_parser::prelude::{FromDer, X509CertificationRequest};
+use rcgen::{SanType, SignatureAlgorithm};
+use x509_parser::prelude::{FromDer, GeneralName, ParsedExtension, X509CertificationRequest, X509Name};
+
+use crate::certificate::ip_address;
+
+/// The attributes of a subject that Go copies into a certificate, in its order: country, province, locality, street,
+/// postal code, organization, unit, common name and serial number. These are their encoded object identifiers.
+static ATTRIBUTES: [[u8; 3]; 9] = [
+    [85, 4, 6],
+    [85, 4, 8],
+    [85, 4, 7],
+    [85, 4, 9],
+    [85, 4, 17],
+    [85, 4, 10],
+    [85, 4, 11],
+    [85, 4, 3],
+    [85, 4, 5],
+];
 
 /// A parsed request.
 #[derive(Debug, Clone)]
 pub struct SigningRequest {
     pub common_name: String,
     pub organizations: Vec<String>,
+    pub(crate) subject: Vec<(&'static [u8], String)>,
+    pub(crate) names: Vec<SanType>,
     pub(crate) key: PublicKey,
+}
+
+/// The type of a subject alternative name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NameType {
+    Dns,
+    Email,
+    Ip,
+    Uri,
 }
 
 /// A public key whose private key is external.
@@ -58,9 +85,56 @@ impl SigningRequest {
         Ok(SigningRequest {
             common_name: common_name.unwrap_or_default().to_owned(),
             organizations: organizations.map(str::to_owned).collect(),
+            subject: attributes(subject),
+            names: alternative_names(&request)?,
             key: PublicKey { bits: key.subject_public_key.data.to_vec(), algorithm },
         })
     }
+
+    /// Whether the request has a subject alternative name of this type.
+    pub fn has_name(&self, name_type: NameType) -> bool {
+        self.names.iter().any(|name| {
+            matches!(
+                (name, name_type),
+                (SanType::DnsName(_), NameType::Dns)
+                    | (SanType::Rfc822Name(_), NameType::Email)
+                    | (SanType::IpAddress(_), NameType::Ip)
+                    | (SanType::URI(_), NameType::Uri)
+            )
+        })
+    }
+}
+
+fn attributes(subject: &X509Name<'_>) -> Vec<(&'static [u8], String)> {
+    let mut attributes = Vec::new();
+    for kind in &ATTRIBUTES {
+        let values = subject.iter_attributes().filter(|own| own.attr_type().as_bytes() == kind);
+        attributes.extend(values.filter_map(|own| Some((kind.as_slice(), own.as_str().ok()?.to_owned()))));
+    }
+    attributes
+}
+
+/// Returns the names of the four types that Go reads.
+fn alternative_names(request: &X509CertificationRequest<'_>) -> Result<Vec<SanType>, String> {
+    let mut names = Vec::new();
+    for extension in request.requested_extensions().into_iter().flatten() {
+        let ParsedExtension::SubjectAlternativeName(extension) = extension else { continue };
+        for name in &extension.general_names {
+            let (parsed, field) = match *name {
+                GeneralName::DNSName(name) => (name.try_into().ok().map(SanType::DnsName), "dNSName"),
+                GeneralName::RFC822Name(name) => {
+                    (name.try_into().ok().map(SanType::Rfc822Name), "rfc822Name")
+                }
+                GeneralName::URI(name) => {
+                    (name.try_into().ok().map(SanType::URI), "uniformResourceIdentifier")
+                }
+                GeneralName::IPAddress(bytes) => (ip_address(bytes).map(SanType::IpAddress), "iPAddress"),
+                _ => continue,
+            };
+            names.push(parsed.ok_or_else(|| format!("x509: SAN {field} is malformed"))?);
+        }
+    }
+    Ok(names)
 }
 
 #[cfg(test)]

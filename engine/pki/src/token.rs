@@ -1,9 +1,10 @@
 //! JSON Web Tokens of service accounts, signed with ES256. Counterpart: kubeadm's key pair `sa.key` and `sa.pub`, which
-//! the API server and the controller manager share.
+//! the API server and the controller manager share. Also the signatures that bootstrap tokens make.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use labkit_sim::World;
+use ring::hmac;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -37,6 +38,15 @@ pub fn verify(key: &Key, token: &str) -> Option<Vec<u8>> {
     }
     let (_, claims) = signed.split_once('.')?;
     URL_SAFE_NO_PAD.decode(claims).ok()
+}
+
+/// Signs `content` with the secret of a bootstrap token (HS256). The result is a JSON Web Signature without its content.
+/// Counterpart: `ComputeDetachedSignature`.
+pub fn detached_signature(content: &str, token_id: &str, token_secret: &str) -> String {
+    let header = URL_SAFE_NO_PAD.encode(json!({"alg": "HS256", "kid": token_id}).to_string());
+    let signed = format!("{header}.{}", URL_SAFE_NO_PAD.encode(content));
+    let key = hmac::Key::new(hmac::HMAC_SHA256, token_secret.as_bytes());
+    format!("{header}..{}", URL_SAFE_NO_PAD.encode(hmac::sign(&key, signed.as_bytes())))
 }
 
 #[cfg(test)]

@@ -106,6 +106,11 @@ impl Binder {
     }
 }
 
+/// Whether the controller's own provisioner created the volume.
+pub(crate) fn is_provisioned_here(volume: &PersistentVolume) -> bool {
+    annotation(volume, PROVISIONED_BY) == Some(provisioning::HOST_PATH)
+}
+
 fn has_annotation<K: Kind>(object: &K, name: &str) -> bool {
     annotation(object, name).is_some()
 }
@@ -115,11 +120,11 @@ fn annotation<'a, K: Kind>(object: &'a K, name: &str) -> Option<&'a str> {
 }
 
 /// Returns the name of the claim's volume, or an empty string.
-fn volume_name(claim: &PersistentVolumeClaim) -> &str {
+pub(crate) fn volume_name(claim: &PersistentVolumeClaim) -> &str {
     claim.spec.as_ref().and_then(|spec| spec.volume_name.as_deref()).unwrap_or_default()
 }
 
-fn claim_phase(claim: &PersistentVolumeClaim) -> &str {
+pub(crate) fn claim_phase(claim: &PersistentVolumeClaim) -> &str {
     claim.status.as_ref().and_then(|status| status.phase.as_deref()).unwrap_or_default()
 }
 

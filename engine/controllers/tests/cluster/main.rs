@@ -1,5 +1,7 @@
 //! Tests of the controllers with the real etcd and API server, in virtual time.
 
+mod bootstrap_tokens;
+mod certificates;
 mod cron_jobs;
 mod daemon_sets;
 mod deployments;
@@ -24,3 +26,5 @@ mod service_cidrs;
 mod soak;
 mod stateful_sets;
 mod test_cluster;
+mod volume_attachments;
+mod volume_claims;

@@ -10,7 +10,7 @@ use crate::test_cluster::{TestCluster, run};
 
 const WAIT: Duration = Duration::from_secs(30);
 
-async fn create_volume(cluster: &TestCluster, name: &str, spec: Value) {
+pub async fn create_volume(cluster: &TestCluster, name: &str, spec: Value) {
     let mut volume = json!({
         "metadata": {"name": name},
         "spec": {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "2Gi"}, "storageClassName": "hand",
@@ -20,7 +20,7 @@ async fn create_volume(cluster: &TestCluster, name: &str, spec: Value) {
     cluster.create::<PersistentVolume>(volume).await;
 }
 
-async fn create_claim(cluster: &TestCluster, name: &str, spec: Value) {
+pub async fn create_claim(cluster: &TestCluster, name: &str, spec: Value) {
     let mut claim = json!({
         "metadata": {"name": name, "namespace": "default"},
         "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}},
@@ -30,7 +30,7 @@ async fn create_claim(cluster: &TestCluster, name: &str, spec: Value) {
     cluster.create::<PersistentVolumeClaim>(claim).await;
 }
 
-async fn create_class(cluster: &TestCluster, name: &str, provisioner: &str, more: Value) {
+pub async fn create_class(cluster: &TestCluster, name: &str, provisioner: &str, more: Value) {
     let mut class = json!({"metadata": {"name": name}, "provisioner": provisioner});
     labkit_api::patch::merge_patch(&mut class, &more);
     cluster.create::<StorageClass>(class).await;
@@ -51,12 +51,12 @@ async fn wait_for_volume(cluster: &TestCluster, name: &str, phase: &str) {
     cluster.until(WAIT, &what, || async { volume_phase(cluster, name).await == phase }).await;
 }
 
-async fn wait_for_claim(cluster: &TestCluster, name: &str, phase: &str) {
+pub async fn wait_for_claim(cluster: &TestCluster, name: &str, phase: &str) {
     let what = format!("the claim {name} is {phase}");
     cluster.until(WAIT, &what, || async { claim_phase(cluster, name).await == phase }).await;
 }
 
-async fn wait_for_event(cluster: &TestCluster, reason: &str, message: &str) {
+pub async fn wait_for_event(cluster: &TestCluster, reason: &str, message: &str) {
     let what = format!("there is an event {reason}: {message}");
     let has_event = || async { cluster.events(reason).await.iter().any(|event| event.contains(message)) };
     cluster.until(WAIT, &what, has_event).await;

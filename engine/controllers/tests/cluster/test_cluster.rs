@@ -76,7 +76,9 @@ impl TestCluster {
         let name = format!("worker{index}");
         let component = self.world.component(&format!("kubelet/{name}"));
         let client = self.client_of(&format!("kubelet/{name}"), "kubelet");
-        let node = json!({"metadata": {"name": name, "labels": {"kubernetes.io/hostname": name}}});
+        let annotations = json!({"volumes.kubernetes.io/controller-managed-attach-detach": "true"});
+        let labels = json!({"kubernetes.io/hostname": name});
+        let node = json!({"metadata": {"name": name, "labels": labels, "annotations": annotations}});
         let created = client.api::<Node>().create(&typed(node)).await;
         assert!(created.is_ok() || created.is_err_and(|error| error.is_already_exists()));
         component.spawn(heartbeat(client.clone(), name.clone()));

@@ -1,0 +1,86 @@
+//! The little DER that a subject with repeated attributes needs. rcgen stores one value for each type of attribute.
+
+use rcgen::SigningKey;
+
+use crate::key::Key;
+
+const BIT_STRING: u8 = 0x03;
+const OBJECT_IDENTIFIER: u8 = 0x06;
+const UTF8_STRING: u8 = 0x0c;
+const SEQUENCE: u8 = 0x30;
+const SET: u8 = 0x31;
+
+/// Position of the subject in a certificate: after version, serial number, algorithm, issuer and validity.
+const SUBJECT: usize = 5;
+
+/// Returns a certificate that rcgen has encoded with another subject, signed again. An attribute of the subject has
+/// its encoded object identifier and its value.
+pub(crate) fn with_subject(
+    certificate: &[u8],
+    subject: &[(&[u8], String)],
+    key: &Key,
+) -> Result<Vec<u8>, rcgen::Error> {
+    let attributes = subject.iter().flat_map(|(kind, value)| {
+        let pair = [encode(OBJECT_IDENTIFIER, kind), encode(UTF8_STRING, value.as_bytes())];
+        encode(SET, &encode(SEQUENCE, &pair.concat()))
+    });
+    let subject = encode(SEQUENCE, &attributes.collect::<Vec<u8>>());
+    let parts = elements(certificate);
+    let (mut fields, algorithm) = (elements(parts[0]), parts[1]);
+    fields[SUBJECT] = &subject;
+    let signed = encode(SEQUENCE, &fields.concat());
+    // A bit string starts with the number of unused bits.
+    let signature = encode(BIT_STRING, &[vec![0], key.sign(&signed)?].concat());
+    Ok(encode(SEQUENCE, &[signed.as_slice(), algorithm, signature.as_slice()].concat()))
+}
+
+fn encode(tag: u8, content: &[u8]) -> Vec<u8> {
+    let length = content.len().to_be_bytes();
+    let mut length: Vec<u8> = length.into_iter().skip_while(|byte| *byte == 0).collect();
+    match content.len() {
+        0 => length.push(0),
+        1..0x80 => {}
+        _ => length.insert(0, 0x80 | length.len() as u8),
+    }
+    [&[tag], length.as_slice(), content].concat()
+}
+
+/// Splits a valid sequence into its elements.
+fn elements(sequence: &[u8]) -> Vec<&[u8]> {
+    let mut rest = &sequence[lengths(sequence).0..];
+    let mut elements = Vec::new();
+    while !rest.is_empty() {
+        let (header, content) = lengths(rest);
+        let (element, after) = rest.split_at(header + content);
+        elements.push(element);
+        rest = after;
+    }
+    elements
+}
+
+/// Returns the lengths of the header and of the content of the first element.
+fn lengths(der: &[u8]) -> (usize, usize) {
+    let first = usize::from(der[1]);
+    let Some(bytes) = first.checked_sub(0x80) else { return (2, first) };
+    (2 + bytes, der[2..2 + bytes].iter().fold(0, |length, byte| length * 256 + usize::from(*byte)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(length: usize, header: &[u8]) {
+        let encoded = encode(SET, &vec![7; length]);
+        assert_eq!(&encoded[..header.len()], header);
+        assert_eq!(lengths(&encoded), (header.len(), length));
+    }
+
+    #[test]
+    fn a_length_has_its_shortest_form() {
+        check(0, &[SET, 0]);
+        check(127, &[SET, 127]);
+        check(128, &[SET, 0x81, 128]);
+        check(256, &[SET, 0x82, 1, 0]);
+    }
+}
