@@ -11,6 +11,7 @@ mod endpoints;
 mod endpoints_v1;
 mod garbage;
 mod horizontal_pod_autoscalers;
+mod hot_loops;
 mod jobs;
 mod namespaces;
 mod nodes;
