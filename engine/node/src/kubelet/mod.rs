@@ -10,13 +10,14 @@
 //!   its variables (no I/O).
 //! - `resolv_conf`: the name servers of containers (no I/O).
 //! - `sources`: the config maps and secrets that pods refer to. `volumes`: sets up volumes. `tokens`:
-//!   requests the tokens of service accounts.
+//!   requests the tokens of service accounts. `attachment`: waits for CSI volumes.
 //! - `admission`: refuses pods that do not fit the node. `resize`: changes the resources of running pods.
 //! - `eviction`: evicts pods when the node runs out of memory. `deadline`: ends pods early. `termination`: ends deleted
 //!   pods. `hooks`: runs lifecycle hooks and stops containers.
 //! - `event_sink`: writes events in the background. `backoff`: exponential back-off.
 
 mod admission;
+mod attachment;
 mod backoff;
 mod conditions;
 mod container_settings;

@@ -8,6 +8,7 @@ use labkit_api::{GroupVersionKind, Resource, Scope};
 use labkit_client::EventType::Warning;
 use tokio::time::Instant;
 
+use super::attachment;
 use super::downward::{self, PodFacts};
 use super::environment::find;
 use super::node_status::allocatable;
@@ -32,6 +33,10 @@ impl PodWorker {
         let mut is_ready = true;
         for volume in volumes {
             let is_set_up = self.kubelet.machine.has_volume(&self.id.uid, &volume.name);
+            let (client, node) = (&self.kubelet.client, self.kubelet.node_name());
+            if !is_set_up && attachment::is_pending(client, node, &self.id.key, volume).await {
+                return Err(Instant::now() + attachment::RETRY);
+            }
             match self.volume_content(volume, is_set_up).await {
                 Ok(Some(content)) => {
                     self.kubelet.machine.set_up_volume(&self.id, &volume.name, content);

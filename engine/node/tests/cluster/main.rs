@@ -2,6 +2,7 @@
 
 mod admission;
 mod agnhost;
+mod attachment;
 mod commands;
 mod deletion;
 mod determinism;

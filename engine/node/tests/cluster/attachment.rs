@@ -1,0 +1,59 @@
+//! Tests of pods with CSI volumes. The tests act as the attach-detach controller.
+
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Node;
+use labkit_api::{GroupVersionKind, Object, Resource, Scope};
+use serde_json::{Value, json};
+
+use crate::test_cluster::{TestCluster, run};
+
+async fn create(cluster: &TestCluster, api_version: &str, kind: &str, name: &str, spec: Value) {
+    let is_claim = kind == "PersistentVolumeClaim";
+    let (scope, namespace) = if is_claim { (Scope::Namespaced, "default") } else { (Scope::Cluster, "") };
+    let gvk = GroupVersionKind::parse(api_version, kind);
+    let resource = Resource { gvk, plural: format!("{}s", kind.to_lowercase()), scope };
+    let metadata = json!({"name": name, "namespace": namespace});
+    let object = json!({"apiVersion": api_version, "kind": kind, "metadata": metadata, "spec": spec});
+    cluster.client.create(&resource, &Object::from_value(object).unwrap()).await.unwrap();
+}
+
+/// Creates a pod with a volume of the driver that has the same name.
+async fn create_pod(cluster: &TestCluster, name: &str) {
+    let (modes, size) = (["ReadWriteOnce"], json!({"storage": "1Gi"}));
+    let volume =
+        json!({"accessModes": modes, "capacity": size, "csi": {"driver": name, "volumeHandle": "disk"}});
+    create(cluster, "v1", "PersistentVolume", name, volume).await;
+    let claim = json!({"accessModes": modes, "resources": {"requests": size}, "volumeName": name});
+    create(cluster, "v1", "PersistentVolumeClaim", name, claim).await;
+    let spec = json!({"nodeName": "worker1", "containers": [{"name": "c", "image": "nginx"}],
+        "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": name}}]});
+    cluster.pod(name, spec).await;
+}
+
+#[test]
+fn a_pod_waits_for_its_volume_if_the_driver_requires_attaching() {
+    run(1, 1, |cluster| async move {
+        for (driver, is_required) in [("block", true), ("file", false)] {
+            create(
+                &cluster,
+                "storage.k8s.io/v1",
+                "CSIDriver",
+                driver,
+                json!({"attachRequired": is_required}),
+            )
+            .await;
+        }
+        for name in ["block", "file", "unknown"] {
+            create_pod(&cluster, name).await;
+        }
+        cluster.until_ready("file").await;
+        cluster.until_ready("unknown").await;
+        tokio::time::sleep(Duration::from_secs(60)).await;
+        cluster.until_waiting("block", "ContainerCreating").await;
+        let volume = json!({"name": "kubernetes.io/csi/block^disk", "devicePath": ""});
+        let status = json!({"status": {"volumesAttached": [volume]}});
+        cluster.client.api::<Node>().patch("", "worker1", Some("status"), status).await.unwrap();
+        cluster.until_ready("block").await;
+    });
+}
