@@ -1,5 +1,7 @@
 //! Tests of the controllers with the real etcd and API server, in virtual time.
 
+mod bootstrap_tokens;
+mod certificates;
 mod cron_jobs;
 mod daemon_sets;
 mod deployments;
@@ -9,6 +11,7 @@ mod endpoints;
 mod endpoints_v1;
 mod garbage;
 mod horizontal_pod_autoscalers;
+mod hot_loops;
 mod jobs;
 mod namespaces;
 mod nodes;
@@ -24,3 +27,5 @@ mod service_cidrs;
 mod soak;
 mod stateful_sets;
 mod test_cluster;
+mod volume_attachments;
+mod volume_claims;
