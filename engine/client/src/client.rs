@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::link::{ApiServers, Link};
+use crate::metrics::Metrics;
 use crate::service::{Body, RemoteAddress, Response};
 use crate::session::Pipe;
 use crate::watch::WatchStream;
@@ -124,6 +125,7 @@ impl Client {
             address: RemoteAddress::default(),
             servers,
             timeout: Duration::from_secs(60),
+            metrics: Metrics::default(),
         };
         Client { link, managed_fields: false }
     }
@@ -158,6 +160,16 @@ impl Client {
     /// Returns a client with another timeout for all requests but watches.
     pub fn with_timeout(&self, timeout: Duration) -> Client {
         Client { link: Link { timeout, ..self.link.clone() }, managed_fields: self.managed_fields }
+    }
+
+    /// Returns a client whose users count into these metrics.
+    pub fn with_metrics(&self, metrics: Metrics) -> Client {
+        Client { link: Link { metrics, ..self.link.clone() }, managed_fields: self.managed_fields }
+    }
+
+    /// Returns the metrics of the client's process.
+    pub fn metrics(&self) -> &Metrics {
+        &self.link.metrics
     }
 
     /// Returns a client that receives objects with `metadata.managedFields`.

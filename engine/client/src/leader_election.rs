@@ -14,10 +14,18 @@ use tokio::time::Instant;
 
 use crate::client::{Client, Error};
 use crate::events::{EventRecorder, EventType, reference};
+use crate::metrics::{Metric, MetricKind};
 use crate::typed::Api;
 
 /// A candidate waits between 1.0 and 2.2 retry periods, so that candidates do not retry at the same time.
 const JITTER_FACTOR: f64 = 1.2;
+
+static STATUS: Metric = Metric {
+    name: "leader_election_master_status",
+    help: "1 if this process holds the lease, otherwise 0.",
+    kind: MetricKind::Gauge,
+    labels: &["name"],
+};
 
 /// Configuration of a leader election.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,12 +78,14 @@ impl Elector {
     pub async fn acquire(&mut self) {
         let lease = format!("{}/{}", self.election.namespace, self.election.name);
         labkit_sim::log_info(0, || format!("attempting to acquire leader lease {lease}..."));
+        self.report_status(false);
         while !self.try_acquire_or_renew().await {
             let jitter =
                 labkit_sim::current_component().map_or(0.0, |own| own.random(|rng| rng.r#gen::<f64>()));
             tokio::time::sleep(self.election.retry_period.mul_f64(1.0 + JITTER_FACTOR * jitter)).await;
         }
         labkit_sim::log_info(0, || format!("successfully acquired lease {lease}"));
+        self.report_status(true);
         self.event("became leader").await;
     }
 
@@ -94,6 +104,7 @@ impl Elector {
                     let LeaderElection { namespace, name, .. } = &self.election;
                     format!("failed to renew lease {namespace}/{name}: context deadline exceeded")
                 });
+                self.report_status(false);
                 self.event("stopped leading").await;
                 return;
             }
@@ -164,6 +175,10 @@ impl Elector {
         let seconds =
             u64::try_from(self.spec().lease_duration_seconds.unwrap_or_default()).unwrap_or_default();
         self.observed.as_ref().is_some_and(|(_, since)| since.elapsed() < Duration::from_secs(seconds))
+    }
+
+    fn report_status(&self, is_leader: bool) {
+        self.leases.client().metrics().set(&STATUS, &[&self.election.name], u8::from(is_leader).into());
     }
 
     fn now(&self) -> Timestamp {

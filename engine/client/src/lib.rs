@@ -10,6 +10,7 @@
 //! - [`leader_election`]: [`Elector`], which uses a Lease as the lock.
 //! - [`events`]: [`EventRecorder`], which records events about objects.
 //! - [`queue`]: [`WorkQueue`], a queue of unique keys with exponential back-off.
+//! - [`metrics`]: [`Metrics`], the counters of a process. `queue_metrics`: those of work queues.
 //! - [`taints`]: whether a pod tolerates a taint. [`node_affinity`]: whether a pod selects a node. [`selectors`]: label
 //!   selectors of typed objects. [`host_ports`]: the ports of a node that pods open. [`volume_matching`]: the volume for
 //!   a claim.
@@ -23,8 +24,10 @@ pub mod host_ports;
 pub mod informer;
 pub mod leader_election;
 pub mod link;
+pub mod metrics;
 pub mod node_affinity;
 pub mod queue;
+mod queue_metrics;
 pub mod selectors;
 pub mod service;
 pub mod session;
@@ -39,6 +42,7 @@ pub use host_ports::HostPort;
 pub use informer::{Change, Changes, Informer, Store};
 pub use leader_election::{Elector, LeaderElection};
 pub use link::{ApiServers, CONNECTION_REFUSED, Caller, FullRequest, HttpRequest, HttpResponse};
+pub use metrics::{Metric, MetricKind, Metrics};
 pub use queue::WorkQueue;
 pub use service::{Body, Chunk, ReadInServer, RemoteAddress, Request, Response, Transport, WatchEventInfo};
 pub use session::{Input, Output, Pipe, PortRequest, ServerSession, Session};

@@ -20,6 +20,7 @@ use tokio::task::AbortHandle;
 use tower::ServiceExt;
 
 use crate::client::Error;
+use crate::metrics::Metrics;
 use crate::service::{Body, Chunk, RemoteAddress, Request, Response, Transport, WatchEventInfo};
 
 /// Time after which a stream on a broken link is closed: client-go sends a ping after 30 s without data and waits 15 s
@@ -50,6 +51,7 @@ pub(crate) struct Link {
     pub servers: Arc<dyn ApiServers>,
     /// Timeout of all requests except watches. kube-apiserver's own limit is 60 s.
     pub timeout: Duration,
+    pub metrics: Metrics,
 }
 
 /// The trace record of a request. Its kind is the HTTP method.

@@ -1,6 +1,7 @@
 //! A work queue of keys. A key is processed by one worker at a time, is never lost, and is retried with a back-off
 //! after a failure. Counterpart: client-go's `workqueue`, with its default rate limiter per item.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -8,6 +9,9 @@ use std::time::Duration;
 use labkit_sim::RecordId;
 use tokio::sync::Notify;
 use tokio::time::Instant;
+
+use crate::metrics::Metrics;
+use crate::queue_metrics::QueueMetrics;
 
 /// Back-off of client-go's ItemExponentialFailureRateLimiter: 5 ms, doubling up to 1000 s.
 const BACKOFF_FIRST: Duration = Duration::from_millis(5);
@@ -34,31 +38,41 @@ struct Shared<K> {
 #[derive(Debug)]
 struct State<K> {
     ready: VecDeque<K>,
-    /// Keys that must be processed: those in `ready`, and those added again during their processing.
-    dirty: BTreeSet<K>,
-    processing: BTreeSet<K>,
+    /// Keys that must be processed: those in `ready`, and those added again during their processing. The times
+    /// are for the metrics.
+    dirty: BTreeMap<K, Option<Instant>>,
+    processing: BTreeMap<K, Option<Instant>>,
     delayed: BTreeSet<(Instant, u64, K)>,
     sequence: u64,
     failures: BTreeMap<K, u32>,
     causes: BTreeMap<K, RecordId>,
+    metrics: QueueMetrics,
 }
 
 impl<K: Ord + Clone> Default for WorkQueue<K> {
     fn default() -> WorkQueue<K> {
         let state = State {
             ready: VecDeque::new(),
-            dirty: BTreeSet::new(),
-            processing: BTreeSet::new(),
+            dirty: BTreeMap::new(),
+            processing: BTreeMap::new(),
             delayed: BTreeSet::new(),
             sequence: 0,
             failures: BTreeMap::new(),
             causes: BTreeMap::new(),
+            metrics: QueueMetrics::default(),
         };
         WorkQueue { shared: Arc::new(Shared { state: Mutex::new(state), changed: Notify::new() }) }
     }
 }
 
 impl<K: Ord + Clone> WorkQueue<K> {
+    /// Creates a queue that reports the metrics `workqueue_*` with this name.
+    pub fn named(name: &'static str, metrics: &Metrics) -> WorkQueue<K> {
+        let queue = WorkQueue::default();
+        queue.locked().metrics = QueueMetrics::new(metrics, name);
+        queue
+    }
+
     /// Adds `key`. `cause` is the trace record that led to it. The latest cause replaces earlier ones.
     pub fn add(&self, key: K, cause: Option<RecordId>) {
         let mut state = self.locked();
@@ -76,6 +90,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
             return self.add(key, None);
         }
         let mut state = self.locked();
+        state.metrics.delayed();
         state.sequence += 1;
         let at = (Instant::now() + delay, state.sequence, key);
         state.delayed.insert(at);
@@ -115,8 +130,9 @@ impl<K: Ord + Clone> WorkQueue<K> {
                 let mut state = self.locked();
                 state.promote(Instant::now());
                 if let Some(key) = state.ready.pop_front() {
-                    state.dirty.remove(&key);
-                    state.processing.insert(key.clone());
+                    let added = state.dirty.remove(&key).flatten();
+                    let taken = state.metrics.taken(added);
+                    state.processing.insert(key.clone(), taken);
                     let cause = state.causes.remove(&key);
                     return (key, cause);
                 }
@@ -136,8 +152,9 @@ impl<K: Ord + Clone> WorkQueue<K> {
     /// Marks `key` as processed. If it was added again in the meantime, it becomes ready.
     pub fn done(&self, key: &K) {
         let mut state = self.locked();
-        state.processing.remove(key);
-        if state.dirty.contains(key) {
+        let taken = state.processing.remove(key).flatten();
+        state.metrics.done(taken);
+        if state.dirty.contains_key(key) {
             state.ready.push_back(key.clone());
             drop(state);
             self.shared.changed.notify_one();
@@ -151,7 +168,9 @@ impl<K: Ord + Clone> WorkQueue<K> {
 
 impl<K: Ord + Clone> State<K> {
     fn add(&mut self, key: K) {
-        if self.dirty.insert(key.clone()) && !self.processing.contains(&key) {
+        let Entry::Vacant(entry) = self.dirty.entry(key.clone()) else { return };
+        entry.insert(self.metrics.added());
+        if !self.processing.contains_key(&key) {
             self.ready.push_back(key);
         }
     }
@@ -164,9 +183,42 @@ impl<K: Ord + Clone> State<K> {
     }
 }
 
+/// The metrics outlive the queue if its process loses the leadership.
+impl<K> Drop for State<K> {
+    fn drop(&mut self) {
+        self.metrics.discarded(self.dirty.len());
+        self.processing.values().for_each(|taken| self.metrics.stop_timers(*taken));
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_named_queue_reports_its_keys_and_their_times() {
+        let metrics = Metrics::enabled();
+        let check = |lines: &[(&str, u32)]| {
+            for (name, value) in lines {
+                let line = format!("workqueue_{name}{{name=\"job\"}} {value}\n");
+                assert!(metrics.text().contains(&line), "{line}{}", metrics.text());
+            }
+        };
+        let queue = WorkQueue::named("job", &metrics);
+        ["a", "a", "b", "c"].into_iter().for_each(|key| queue.add(key, None));
+        for _ in 0..2 {
+            tokio::time::sleep(Duration::from_secs(2)).await;
+            queue.next().await;
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        check(&[("adds_total", 3), ("depth", 1), ("queue_duration_seconds_sum", 6)]);
+        check(&[("unfinished_work_seconds", 4), ("longest_running_processor_seconds", 3)]);
+        queue.add_rate_limited("a");
+        queue.done(&"a");
+        check(&[("retries_total", 1), ("work_duration_seconds_sum", 3), ("unfinished_work_seconds", 1)]);
+        drop(queue);
+        check(&[("depth", 0), ("unfinished_work_seconds", 0)]);
+    }
 
     #[tokio::test(start_paused = true)]
     async fn a_key_added_twice_is_processed_once() {
