@@ -10,7 +10,7 @@ use k8s_openapi::ByteString;
 use k8s_openapi::api::certificates::v1::{CertificateSigningRequest, CertificateSigningRequestCondition};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use labkit_api::ObjectKey;
-use labkit_client::{Store, WorkQueue};
+use labkit_client::Store;
 use labkit_pki::{Authority, SigningRequest};
 
 use crate::context::Context;
@@ -25,7 +25,7 @@ const USAGES: [&str; 3] = ["client auth", "digital signature", "key encipherment
 
 pub(crate) async fn run(context: Context) {
     let requests = context.informers.certificate_signing_requests().clone();
-    let (queue, store, authority) = (WorkQueue::default(), requests.store(), OnceLock::new());
+    let (queue, store, authority) = (context.queue("certificate"), requests.store(), OnceLock::new());
     let changes = for_each_change(requests.subscribe(), |change| {
         if change.new.is_some() {
             queue.add(change.key.name, change.cause);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use futures::future::pending;
 use k8s_openapi::api::rbac::v1::{AggregationRule, ClusterRole, PolicyRule};
 use labkit_api::ObjectKey;
-use labkit_client::{Store, WorkQueue};
+use labkit_client::Store;
 
 use crate::context::Context;
 use crate::worker::{ReconcileError, for_each_change, run_workers};
@@ -17,7 +17,7 @@ pub(crate) async fn run(context: Context) {
         return pending().await;
     }
     let roles = context.informers.cluster_roles().clone();
-    let (queue, store) = (WorkQueue::default(), roles.store());
+    let (queue, store) = (context.queue("ClusterRoleAggregator"), roles.store());
     // Any changed role may be selected by any role with an aggregation rule.
     let changes = for_each_change(roles.subscribe(), |change| {
         for role in store.list().iter().filter(|role| role.aggregation_rule.is_some()) {

@@ -19,7 +19,7 @@ use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::api::rbac::v1::ClusterRole;
 use k8s_openapi::api::storage::v1::StorageClass;
 use labkit_api::{Object, Resource, UserInfo};
-use labkit_client::{Client, EventRecorder, EventType, Informer, ListParams};
+use labkit_client::{Client, EventRecorder, EventType, Informer, ListParams, WorkQueue};
 
 use crate::config::ControllerManagerConfig;
 
@@ -49,6 +49,11 @@ impl Context {
         }
         let recorder = EventRecorder::new(&client, name, None);
         Context { client, recorder, ..self.clone() }
+    }
+
+    /// Creates a work queue. `name` is upstream's name of the queue in the metrics.
+    pub fn queue<K: Ord + Clone>(&self, name: &'static str) -> WorkQueue<K> {
+        WorkQueue::named(name, self.client.metrics())
     }
 
     /// Returns the same context with another component name in events. Some controllers use an older name there.

@@ -27,7 +27,7 @@ const FINALIZER_ESTIMATE_SECONDS: i64 = 15;
 
 pub(crate) async fn run(context: Context) {
     let namespaces = context.informers.namespaces().clone();
-    let (queue, store) = (WorkQueue::default(), namespaces.store());
+    let (queue, store) = (context.queue("namespace"), namespaces.store());
     let changes = for_each_change(namespaces.subscribe(), |change| {
         if change.new.as_deref().is_some_and(is_being_deleted) {
             queue.add_after(change.key.name, GRACE);

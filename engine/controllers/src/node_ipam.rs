@@ -23,7 +23,7 @@ pub(crate) async fn run(context: Context) {
     let controller = NodeRanges {
         nodes: nodes.store(),
         blocks: Mutex::new(Blocks::new(range, config.node_cidr_mask_size)),
-        queue: WorkQueue::default(),
+        queue: context.queue("cidrallocator_node"),
         context,
     };
     let changes = for_each_change(nodes.subscribe(), |change| controller.node_changed(&change));

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_client::{Client, Elector, LeaderElection};
+use labkit_client::{Client, Elector, LeaderElection, Metric, MetricKind, Metrics};
 use tokio::task::JoinHandle;
 
 use crate::config::ControllerManagerConfig;
@@ -11,6 +11,13 @@ use crate::context::Context;
 use crate::list::{CONTROLLERS, Controller};
 
 const NAME: &str = "kube-controller-manager";
+
+static RUNNING: Metric = Metric {
+    name: "running_managed_controllers",
+    help: "1 if this process runs the controller, otherwise 0.",
+    kind: MetricKind::Gauge,
+    labels: &["manager", "name"],
+};
 
 /// Runs the controller manager in the caller's component. Never returns.
 ///
@@ -42,7 +49,10 @@ pub fn run(client: Client, config: ControllerManagerConfig) -> BoxFuture<'static
 }
 
 /// The tasks of the controllers. Dropping it aborts them.
-struct ControllerTasks(Vec<JoinHandle<()>>);
+struct ControllerTasks {
+    tasks: Vec<(&'static str, JoinHandle<()>)>,
+    metrics: Metrics,
+}
 
 impl ControllerTasks {
     fn start(context: &Context) -> ControllerTasks {
@@ -50,16 +60,18 @@ impl ControllerTasks {
         let start = |controller: &Controller| {
             let task = labkit_sim::spawn((controller.run)(context.of(controller.name, controller.account)));
             labkit_sim::log_info(0, || format!("\"Started controller\" controller={:?}", controller.name));
-            task
+            context.client.metrics().set(&RUNNING, &[NAME, controller.name], 1.0);
+            (controller.name, task)
         };
-        ControllerTasks(enabled.map(start).collect())
+        ControllerTasks { tasks: enabled.map(start).collect(), metrics: context.client.metrics().clone() }
     }
 }
 
 impl Drop for ControllerTasks {
     fn drop(&mut self) {
-        for task in &self.0 {
+        for (name, task) in &self.tasks {
             task.abort();
+            self.metrics.set(&RUNNING, &[NAME, name], 0.0);
         }
     }
 }

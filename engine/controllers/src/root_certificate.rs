@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use k8s_openapi::api::core::v1::{ConfigMap, Namespace};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::ObjectKey;
-use labkit_client::{Change, Store, WorkQueue};
+use labkit_client::{Change, Store};
 
 use crate::context::Context;
 use crate::worker::{ReconcileError, for_each_change, is_namespace_terminating, run_workers};
@@ -23,7 +23,7 @@ const DESCRIPTION: &str = "Contains a CA bundle that can be used to verify the k
 pub(crate) async fn run(context: Context) {
     let (namespaces, config_maps) =
         (context.informers.namespaces().clone(), context.informers.config_maps().clone());
-    let (queue, store) = (WorkQueue::default(), config_maps.store());
+    let (queue, store) = (context.queue("root_ca_cert_publisher"), config_maps.store());
     let namespace_changes = for_each_change(namespaces.subscribe(), |change| {
         if is_new_or_active(&change) {
             queue.add(change.key.name, change.cause);

@@ -4,7 +4,7 @@
 use k8s_openapi::api::core::v1::{Namespace, ServiceAccount};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::ObjectKey;
-use labkit_client::{Store, WorkQueue};
+use labkit_client::Store;
 
 use crate::context::Context;
 use crate::worker::{ReconcileError, for_each_change, is_namespace_terminating, run_workers};
@@ -14,7 +14,7 @@ const DEFAULT: &str = "default";
 pub(crate) async fn run(context: Context) {
     let (namespaces, accounts) =
         (context.informers.namespaces().clone(), context.informers.service_accounts().clone());
-    let (queue, stores) = (WorkQueue::default(), (namespaces.store(), accounts.store()));
+    let (queue, stores) = (context.queue("serviceaccount"), (namespaces.store(), accounts.store()));
     let namespace_changes =
         for_each_change(namespaces.subscribe(), |change| queue.add(change.key.name, change.cause));
     let account_changes = for_each_change(accounts.subscribe(), |change| {

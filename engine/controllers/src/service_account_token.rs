@@ -22,8 +22,12 @@ const ACCOUNT_UID: &str = "kubernetes.io/service-account.uid";
 pub(crate) async fn run(context: Context) {
     let informers = context.informers.clone();
     let (accounts, secrets) = (informers.service_accounts(), informers.secrets());
-    let controller =
-        Tokens { accounts: accounts.store(), secrets: secrets.store(), queue: WorkQueue::default(), context };
+    let controller = Tokens {
+        accounts: accounts.store(),
+        secrets: secrets.store(),
+        queue: context.queue("serviceaccount_tokens_secret"),
+        context,
+    };
     let account_changes = for_each_change(accounts.subscribe(), |change| controller.account_changed(&change));
     let secret_changes = for_each_change(secrets.subscribe(), |change| {
         if change.new.as_ref().is_some_and(|secret| account_name(secret).is_some()) {

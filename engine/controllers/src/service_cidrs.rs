@@ -23,7 +23,7 @@ const MANAGED_BY: (&str, &str) = ("ipaddress.kubernetes.io/managed-by", "ipalloc
 pub(crate) async fn run(context: Context) {
     let ranges = context.informers.service_cidrs().clone();
     let addresses = context.informers.ip_addresses().clone();
-    let (queue, stores) = (WorkQueue::default(), (ranges.store(), addresses.store()));
+    let (queue, stores) = (context.queue("ipaddresses"), (ranges.store(), addresses.store()));
     // Queue all ranges, because a change of one may allow the deletion of another.
     let range_changes = for_each_change(ranges.subscribe(), |change| {
         stores.0.list().iter().for_each(|range| queue.add(name(&**range).to_owned(), change.cause));

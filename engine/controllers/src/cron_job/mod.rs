@@ -16,8 +16,12 @@ use crate::worker::{for_each_change, run_workers};
 pub(crate) async fn run(context: Context) {
     let (cron_jobs, jobs) = (context.informers.cron_jobs().clone(), context.informers.jobs().clone());
     let workers = context.config.concurrent_cron_job_syncs;
-    let controller =
-        CronJobs { cron_jobs: cron_jobs.store(), jobs: jobs.store(), queue: WorkQueue::default(), context };
+    let controller = CronJobs {
+        cron_jobs: cron_jobs.store(),
+        jobs: jobs.store(),
+        queue: context.queue("cronjob"),
+        context,
+    };
     let own_changes = for_each_change(cron_jobs.subscribe(), |change| controller.cron_job_changed(&change));
     let job_changes = for_each_change(jobs.subscribe(), |change| controller.job_changed(&change));
     let reconciles = async {

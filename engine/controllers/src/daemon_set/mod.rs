@@ -44,7 +44,7 @@ pub(crate) async fn run(context: Context) {
         revisions: revisions.store(),
         expectations: Expectations::default(),
         failed_pods: Backoff::default(),
-        queue: WorkQueue::default(),
+        queue: context.queue("daemonset"),
         context,
     };
     let own_changes = for_each_change(sets.subscribe(), |change| controller.set_changed(&change));

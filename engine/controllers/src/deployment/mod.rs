@@ -31,7 +31,7 @@ pub(crate) async fn run(context: Context) {
         deployments: deployments.store(),
         replica_sets: replica_sets.store(),
         pods: pods.store(),
-        queue: WorkQueue::default(),
+        queue: context.queue("deployment"),
         context,
     };
     let own_changes =

@@ -30,8 +30,8 @@ pub(crate) async fn run(context: Context) {
         budgets: budgets.store(),
         pods: pods.store(),
         scales: Scales::new(&context),
-        queue: WorkQueue::default(),
-        stale_pods: WorkQueue::default(),
+        queue: context.queue("disruption"),
+        stale_pods: context.queue("stale_pod_disruption"),
         context,
     };
     let budget_changes =

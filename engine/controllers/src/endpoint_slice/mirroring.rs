@@ -38,7 +38,7 @@ pub(crate) async fn run(context: Context) {
         endpoints: endpoints.store(),
         services: services.store(),
         slices: SliceWriter::new(&context, MANAGER),
-        queue: WorkQueue::default(),
+        queue: context.queue("endpoint_slice_mirroring"),
         context,
     };
     let queue = &controller.queue;

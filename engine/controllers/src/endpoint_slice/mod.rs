@@ -38,7 +38,7 @@ pub(crate) async fn run(context: Context) {
         pods: pods.store(),
         slices: SliceWriter::new(&context, MANAGER),
         nodes: nodes.store(),
-        queue: WorkQueue::default(),
+        queue: context.queue("endpoint_slice"),
         context,
     };
     let service_changes =

@@ -40,7 +40,7 @@ pub(crate) async fn run(context: Context) {
         endpoints: endpoints.store(),
         written: Mutex::default(),
         trigger_times: TriggerTimes::default(),
-        queue: WorkQueue::default(),
+        queue: context.queue("endpoint"),
         context,
     };
     let service_changes =

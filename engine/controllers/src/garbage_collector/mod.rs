@@ -35,7 +35,7 @@ pub(crate) async fn run(context: Context) {
         kinds.iter().map(|kind| monitor::monitor(&context, kind)).collect();
     join_all(monitors.iter().map(|monitor| monitor.synced())).await;
     let resources = kinds.into_iter().map(|resource| (resource.gvk.clone(), resource)).collect();
-    let (graph, queue) = (Mutex::default(), WorkQueue::default());
+    let (graph, queue) = (Mutex::default(), context.queue("garbage_collector_attempt_to_delete"));
     let collector =
         Collector { graph, resources: Mutex::new(resources), custom_kinds: Mutex::default(), queue, context };
     // Builds the whole graph before the first decision.

@@ -40,7 +40,7 @@ pub(crate) async fn run(context: Context) {
         pods: pods.store(),
         scales: Scales::new(context.client.clone()),
         memories: Mutex::default(),
-        queue: WorkQueue::default(),
+        queue: context.queue("horizontalpodautoscaler"),
         context,
     };
     let workers = controller.context.config.concurrent_horizontal_pod_autoscaler_syncs;

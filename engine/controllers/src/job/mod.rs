@@ -55,9 +55,9 @@ pub(crate) async fn run(context: Context) {
         pods: pods.store(),
         expectations: Expectations::default(),
         memory: Memory::default(),
-        queue: WorkQueue::default(),
+        queue: context.queue("job"),
         batches: Mutex::default(),
-        orphans: WorkQueue::default(),
+        orphans: context.queue("job_orphan_pod"),
         context,
     };
     let job_changes = for_each_change(jobs.subscribe(), |change| controller.job_changed(&change));

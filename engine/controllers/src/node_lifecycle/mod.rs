@@ -43,8 +43,8 @@ pub(crate) async fn run(context: Context) {
         leases: leases.store(),
         state: Mutex::default(),
         taint_queued: Notify::new(),
-        condition_taints: WorkQueue::default(),
-        assigned_pods: WorkQueue::default(),
+        condition_taints: context.queue("node_lifecycle_controller"),
+        assigned_pods: context.queue("node_lifecycle_controller_pods"),
         context,
     };
     let node_changes = for_each_change(nodes.subscribe(), |change| {

@@ -48,8 +48,8 @@ pub(crate) async fn run(context: Context) {
         volumes: Latest::new(volumes.store()),
         classes: classes.store(),
         pods: pods.store(),
-        claim_queue: WorkQueue::default(),
-        volume_queue: WorkQueue::default(),
+        claim_queue: context.queue("claims"),
+        volume_queue: context.queue("volumes"),
         context,
     };
     let claim_changes = for_each_change(claims.subscribe(), |change| controller.claim_changed(&change));

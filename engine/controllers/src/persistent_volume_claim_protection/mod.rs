@@ -20,8 +20,12 @@ const FINALIZER: &str = "kubernetes.io/pvc-protection";
 pub(crate) async fn run(context: Context) {
     let (claims, pods) =
         (context.informers.persistent_volume_claims().clone(), context.informers.pods().clone());
-    let controller =
-        ClaimProtection { claims: claims.store(), pods: pods.store(), queue: WorkQueue::default(), context };
+    let controller = ClaimProtection {
+        claims: claims.store(),
+        pods: pods.store(),
+        queue: context.queue("pvcprotection"),
+        context,
+    };
     let claim_changes =
         for_each_change(claims.subscribe(), |change| controller.queue.add(change.key, change.cause));
     let pod_changes = for_each_change(pods.subscribe(), |change| controller.pod_changed(&change));

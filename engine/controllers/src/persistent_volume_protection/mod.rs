@@ -5,7 +5,7 @@
 
 use k8s_openapi::api::core::v1::PersistentVolume;
 use labkit_api::ObjectKey;
-use labkit_client::{Kind, Store, WorkQueue};
+use labkit_client::{Kind, Store};
 
 use crate::context::Context;
 use crate::objects::is_being_deleted;
@@ -15,7 +15,7 @@ const FINALIZER: &str = "kubernetes.io/pv-protection";
 
 pub(crate) async fn run(context: Context) {
     let volumes = context.informers.persistent_volumes().clone();
-    let (queue, store) = (WorkQueue::default(), volumes.store());
+    let (queue, store) = (context.queue("pvprotection"), volumes.store());
     let changes = for_each_change(volumes.subscribe(), |change| queue.add(change.key, change.cause));
     let reconciles = async {
         volumes.synced().await;

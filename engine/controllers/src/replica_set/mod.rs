@@ -34,17 +34,22 @@ const BURST_REPLICAS: usize = 500;
 pub(crate) async fn run(context: Context) {
     let (replica_sets, workers) =
         (context.informers.replica_sets().clone(), context.config.concurrent_replicaset_syncs);
-    run_for(context, replica_sets, workers).await;
+    run_for(context, replica_sets, "replicaset", workers).await;
 }
 
-/// Runs the controller for the objects of one kind. Never returns.
-pub(crate) async fn run_for<K: ReplicaKind>(context: Context, replica_sets: Informer<K>, workers: usize) {
+/// Runs the controller for the objects of one kind. `queue` is the name in the metrics. Never returns.
+pub(crate) async fn run_for<K: ReplicaKind>(
+    context: Context,
+    replica_sets: Informer<K>,
+    queue: &'static str,
+    workers: usize,
+) {
     let pods = context.informers.pods().clone();
     let controller = ReplicaSets {
         replica_sets: replica_sets.store(),
         pods: pods.store(),
         expectations: Expectations::default(),
-        queue: WorkQueue::default(),
+        queue: context.queue(queue),
         context,
     };
     let own_changes =

@@ -14,7 +14,7 @@ pub(crate) async fn run(context: Context) {
     let context = context.with_event_source("replication-controller");
     let (controllers, workers) =
         (context.informers.replication_controllers().clone(), context.config.concurrent_rc_syncs);
-    replica_set::run_for(context, controllers, workers).await;
+    replica_set::run_for(context, controllers, "replicationmanager", workers).await;
 }
 
 impl ReplicaKind for ReplicationController {

@@ -29,7 +29,7 @@ const PERIODS_PER_RESYNC: u32 = 10;
 
 pub(crate) async fn run(context: Context) {
     let informer = context.informers.resource_quotas().clone();
-    let queue = WorkQueue::default();
+    let queue = context.queue("resourcequota_primary");
     let controller = ResourceQuotas {
         quotas: informer.store(),
         monitors: Monitors::new(&context),

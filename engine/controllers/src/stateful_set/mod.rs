@@ -33,7 +33,7 @@ pub(crate) async fn run(context: Context) {
         pods: pods.store(),
         claims: claims.store(),
         revisions: revisions.store(),
-        queue: WorkQueue::default(),
+        queue: context.queue("statefulset"),
         context,
     };
     let own_changes =

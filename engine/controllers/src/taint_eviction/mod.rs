@@ -29,7 +29,7 @@ pub(crate) async fn run(context: Context) {
         pods: pods.store(),
         state: Mutex::default(),
         scheduled: Notify::new(),
-        due: WorkQueue::default(),
+        due: context.queue("noexec_taint_pod"),
         context,
     };
     let (node_changes, pod_changes) = (nodes.subscribe(), pods.subscribe());

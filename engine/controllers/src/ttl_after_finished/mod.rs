@@ -15,7 +15,7 @@ use crate::worker::{ReconcileError, for_each_change, run_workers};
 
 pub(crate) async fn run(context: Context) {
     let jobs = context.informers.jobs().clone();
-    let (queue, store) = (WorkQueue::default(), jobs.store());
+    let (queue, store) = (context.queue("ttl_jobs_to_delete"), jobs.store());
     let changes = for_each_change(jobs.subscribe(), |change| {
         if change.new.is_some_and(|job| expiry(&job).is_some()) {
             queue.add(change.key, change.cause);
