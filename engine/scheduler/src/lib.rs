@@ -11,7 +11,7 @@
 //! - `preemption`: makes room for a pod that fits no node. `nominations`: the pods that wait for such a node.
 //! - `binding`: binds a pod to the chosen node, after its volumes.
 //! - `diagnosis`: messages for pods that fit no node. `failure`: what the scheduler writes about them.
-//! - [`decisions`]: the last decision per pod, with the results of each plugin.
+//! - [`decisions`]: the last decision per pod, with the results of each plugin. `metrics`: counts attempts and queues.
 //!
 //! Not implemented: limits of volumes per node, extenders, and the sampling of nodes in clusters with 100 or
 //! more nodes (every node is evaluated). The scheduler ignores fields of a pod that need one of them.
@@ -26,6 +26,7 @@ mod diagnosis;
 mod failure;
 mod filters;
 mod framework;
+mod metrics;
 mod nominations;
 mod objects;
 mod plugins;

@@ -9,11 +9,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::ObjectKey;
+use labkit_client::Metrics;
 use labkit_sim::RecordId;
 use tokio::time::Instant;
 
 use crate::cache::PodInfo;
 use crate::framework::ClusterEvent;
+use crate::metrics::{INCOMING_PODS, PENDING_PODS, event_label};
 use crate::plugins::{self, FILTERS};
 
 const BACKOFF_FIRST: Duration = Duration::from_secs(1);
@@ -28,6 +30,8 @@ pub(crate) struct QueuedPod {
     /// The trace record that put the pod into the queue.
     pub cause: Option<RecordId>,
     pub attempts: u32,
+    /// When the first attempt began, if there are metrics.
+    pub first_attempt: Option<Instant>,
     /// Filter plugins that rejected a node in the last attempt. Empty after an error.
     pub rejected_by: BTreeSet<&'static str>,
     since: Instant,
@@ -44,6 +48,18 @@ enum State {
     Gated,
 }
 
+impl State {
+    /// Returns the name of the queue in the metrics.
+    fn label(self) -> &'static str {
+        match self {
+            State::Active => "active",
+            State::BackingOff(_) => "backoff",
+            State::Unschedulable(_) => "unschedulable",
+            State::Gated => "gated",
+        }
+    }
+}
+
 type ActiveKey = (Reverse<i32>, Instant, u64, ObjectKey);
 
 #[derive(Debug, Default)]
@@ -53,9 +69,23 @@ pub(crate) struct Queue {
     backing_off: BTreeSet<(Instant, ObjectKey)>,
     unschedulable: BTreeSet<(Instant, ObjectKey)>,
     sequence: u64,
+    metrics: Metrics,
+}
+
+/// The metrics outlive the queue if the scheduler loses the leadership.
+impl Drop for Queue {
+    fn drop(&mut self) {
+        self.pods.values().for_each(|(_, state)| self.metrics.add(&PENDING_PODS, &[state.label()], -1.0));
+    }
 }
 
 impl Queue {
+    pub fn new(metrics: &Metrics) -> Queue {
+        let mut queue = Queue::default();
+        queue.metrics = metrics.clone();
+        queue
+    }
+
     /// Adds a new pod, or updates a pod in the queue.
     pub fn add_or_update(&mut self, info: Arc<PodInfo>, cause: Option<RecordId>, now: Instant) {
         let key = info.key.clone();
@@ -66,7 +96,7 @@ impl Queue {
         let event = ClusterEvent::PodUpdated { old: queued.info.pod.clone(), new: info.pod.clone() };
         let gated = plugins::is_gated(&info.pod);
         queued.info = info;
-        let state = match state {
+        let next = match state {
             _ if gated => State::Gated,
             State::Gated => State::Active,
             State::Unschedulable(_) if is_worth_requeuing(&queued, &event) => {
@@ -75,16 +105,27 @@ impl Queue {
             }
             state => state,
         };
-        self.insert(queued, state);
+        if next == state {
+            self.insert(queued, state);
+        } else {
+            self.enter(queued, next, event_label(&event));
+        }
     }
 
     fn add_new(&mut self, info: Arc<PodInfo>, cause: Option<RecordId>, now: Instant) {
         self.sequence += 1;
         let state = if plugins::is_gated(&info.pod) { State::Gated } else { State::Active };
         let sequence = self.sequence;
-        let queued =
-            QueuedPod { info, cause, attempts: 0, rejected_by: BTreeSet::new(), since: now, sequence };
-        self.insert(queued, state);
+        let queued = QueuedPod {
+            info,
+            cause,
+            attempts: 0,
+            first_attempt: None,
+            rejected_by: BTreeSet::new(),
+            since: now,
+            sequence,
+        };
+        self.enter(queued, state, "UnschedulablePodAdd");
     }
 
     pub fn remove(&mut self, key: &ObjectKey) {
@@ -100,6 +141,7 @@ impl Queue {
         let (.., key) = self.active.first()?.clone();
         let (mut queued, _) = self.take(&key)?;
         queued.attempts += 1;
+        queued.first_attempt = queued.first_attempt.or_else(|| self.metrics.now());
         Some(queued)
     }
 
@@ -113,7 +155,7 @@ impl Queue {
         } else {
             State::Unschedulable(now + UNSCHEDULABLE_MAX)
         };
-        self.insert(queued, state);
+        self.enter(queued, state, "ScheduleAttemptFailure");
     }
 
     /// Reactivates the unschedulable pods that this event may make schedulable.
@@ -125,7 +167,7 @@ impl Queue {
             let Some((mut queued, _)) = self.take(&key) else { continue };
             queued.cause = cause.or(queued.cause);
             let state = queued.after_backoff(now);
-            self.insert(queued, state);
+            self.enter(queued, state, event_label(event));
         }
     }
 
@@ -134,11 +176,11 @@ impl Queue {
         while let Some((at, key)) = self.unschedulable.first().cloned().filter(|(at, _)| *at <= now) {
             let Some((queued, _)) = self.take(&key) else { unreachable!("{key} waits until {at:?}") };
             let state = queued.after_backoff(now);
-            self.insert(queued, state);
+            self.enter(queued, state, "UnschedulableTimeout");
         }
         while let Some((at, key)) = self.backing_off.first().cloned().filter(|(at, _)| *at <= now) {
             let Some((queued, _)) = self.take(&key) else { unreachable!("{key} backs off until {at:?}") };
-            self.insert(queued, State::Active);
+            self.enter(queued, State::Active, "BackoffComplete");
         }
     }
 
@@ -148,7 +190,16 @@ impl Queue {
         [first(&self.backing_off), first(&self.unschedulable)].into_iter().flatten().min()
     }
 
+    /// Inserts a pod that `event` has moved to another state.
+    fn enter(&mut self, queued: QueuedPod, state: State, event: &str) {
+        // Upstream keeps gated pods among the unschedulable ones.
+        let queue = if state == State::Gated { "unschedulable" } else { state.label() };
+        self.metrics.add(&INCOMING_PODS, &[event, queue], 1.0);
+        self.insert(queued, state);
+    }
+
     fn insert(&mut self, queued: QueuedPod, state: State) {
+        self.metrics.add(&PENDING_PODS, &[state.label()], 1.0);
         let key = queued.info.key.clone();
         match state {
             State::Active => drop(self.active.insert(queued.active_key())),
@@ -156,11 +207,14 @@ impl Queue {
             State::Unschedulable(until) => drop(self.unschedulable.insert((until, key.clone()))),
             State::Gated => {}
         }
-        self.pods.insert(key, (queued, state));
+        if let Some((_, replaced)) = self.pods.insert(key, (queued, state)) {
+            self.metrics.add(&PENDING_PODS, &[replaced.label()], -1.0);
+        }
     }
 
     fn take(&mut self, key: &ObjectKey) -> Option<(QueuedPod, State)> {
         let (queued, state) = self.pods.remove(key)?;
+        self.metrics.add(&PENDING_PODS, &[state.label()], -1.0);
         match state {
             State::Active => drop(self.active.remove(&queued.active_key())),
             State::BackingOff(until) => drop(self.backing_off.remove(&(until, key.clone()))),

@@ -23,6 +23,7 @@ use crate::config::SchedulerConfig;
 use crate::decisions::{Decision, Decisions};
 use crate::failure::{Failure, Nomination};
 use crate::framework::{Cluster, ClusterEvent};
+use crate::metrics::{self, Attempt};
 use crate::nominations::Nominations;
 use crate::objects::{Informers, ObjectChanges, Objects};
 use crate::plugins::volume_binding::{self, Plan, VolumeStores};
@@ -34,6 +35,7 @@ use crate::queue::{Queue, QueuedPod};
 /// one discards its state and takes part in the election again, like a restarted process.
 pub fn run(client: Client, config: SchedulerConfig, decisions: Decisions) -> BoxFuture<'static, ()> {
     Box::pin(async move {
+        metrics::register(client.metrics());
         let alive = "status.phase!=Succeeded,status.phase!=Failed".to_owned();
         let pods =
             Informer::<Pod>::start(&client, ListParams { field_selector: alive, ..ListParams::default() });
@@ -130,13 +132,13 @@ impl Scheduler {
         };
         Scheduler {
             profiles: config.profiles.iter().map(active).collect(),
+            queue: Queue::new(client.metrics()),
             client,
             decisions,
             stores,
             cache: Cache::default(),
             objects: Objects::default(),
             nominations: Nominations::default(),
-            queue: Queue::default(),
             failed,
             failures,
         }
@@ -223,8 +225,7 @@ impl Scheduler {
 
     /// Returns the profile of a pod, or `None` if the pod is for another scheduler.
     fn profile_of(&self, pod: &Pod) -> Option<&ActiveProfile> {
-        let wanted = pod.spec.as_ref().and_then(|spec| spec.scheduler_name.as_deref());
-        self.profiles.get(wanted.filter(|name| !name.is_empty()).unwrap_or("default-scheduler"))
+        self.profiles.get(scheduler_name(pod))
     }
 
     /// Returns the profile of a pod from the queue.
@@ -243,7 +244,8 @@ impl Scheduler {
             let message = format!("skip schedule deleting pod: {}", queued.info.key);
             return self.report_failure(&queued.info.pod, "FailedScheduling", message, None);
         }
-        let (outcome, next) = self.decide(&queued.info);
+        let mut attempt = Attempt::begin(self.client.metrics(), scheduler_name(&queued.info.pod));
+        let (outcome, next) = self.decide(&queued.info, &mut attempt);
         let message = if let Next::Report { failure, .. } = &next { failure.message.as_str() } else { "" };
         let record = self.record(&queued, outcome, message);
         caused_by(Some(record), async {
@@ -254,12 +256,13 @@ impl Scheduler {
                     if let Some(volumes) = &volumes {
                         volumes.assume(&node, &mut self.objects);
                     }
-                    self.spawn_binding(queued, node, volumes);
+                    self.spawn_binding(queued, node, volumes, attempt);
                 }
                 Next::Report { failure, candidate } => {
                     if let Some(candidate) = candidate {
                         self.spawn_eviction(queued.info.clone(), candidate);
                     }
+                    attempt.unschedulable();
                     self.handle_failure(queued, failure);
                 }
             }
@@ -267,7 +270,7 @@ impl Scheduler {
         .await;
     }
 
-    fn decide(&self, pod: &PodInfo) -> (Outcome, Next) {
+    fn decide(&self, pod: &PodInfo, attempt: &mut Attempt) -> (Outcome, Next) {
         let plugins = &self.own_profile(&pod.pod).plugins;
         let cluster = Cluster {
             nodes: self.cache.nodes().collect(),
@@ -284,7 +287,11 @@ impl Scheduler {
             return (outcome, Next::Bind { node: node.name.clone(), volumes });
         }
         let may_preempt = plugins.preempts && !outcome.nodes.is_empty();
+        attempt.begin_step();
         let preemption = may_preempt.then(|| preempt(&plugins.filters, pod, &cluster, &outcome));
+        if let Some(found) = &preemption {
+            attempt.preempted(found.as_ref().ok().map(|candidate| candidate.victims.len()));
+        }
         let failure = Failure::unschedulable(&outcome, preemption.as_ref());
         (outcome, Next::Report { failure, candidate: preemption.and_then(Result::ok) })
     }
@@ -311,14 +318,16 @@ impl Scheduler {
     }
 
     /// Binds the pod's volumes and then the pod, in the background.
-    fn spawn_binding(&self, queued: QueuedPod, node: String, volumes: Option<Plan>) {
+    fn spawn_binding(&self, queued: QueuedPod, node: String, volumes: Option<Plan>, mut attempt: Attempt) {
         let (client, stores) = (self.client.clone(), self.stores.clone());
         let recorder = self.own_profile(&queued.info.pod).recorder.clone();
         let failed = self.failed.clone();
         labkit_sim::spawn(async move {
             let pod = &queued.info;
+            attempt.begin_step();
             match bind(&client, pod, &node, volumes.as_ref(), &stores).await {
                 Ok(()) => {
+                    attempt.bound(queued.attempts, queued.first_attempt);
                     labkit_sim::log_info(2, || {
                         let key = pod.key.to_string();
                         format!("\"Successfully bound pod to node\" pod={key:?} node={node:?}")
@@ -327,6 +336,7 @@ impl Scheduler {
                     recorder.event(&reference(&*pod.pod), EventType::Normal, "Scheduled", &message).await;
                 }
                 Err(message) => {
+                    attempt.binding_failed();
                     let _the_scheduler_may_be_gone = failed.send(FailedBinding { queued, volumes, message });
                 }
             }
@@ -375,6 +385,11 @@ impl Scheduler {
             let _best_effort = client.api::<Pod>().patch(&namespace, &name, Some("status"), patch).await;
         });
     }
+}
+
+fn scheduler_name(pod: &Pod) -> &str {
+    let wanted = pod.spec.as_ref().and_then(|spec| spec.scheduler_name.as_deref());
+    wanted.filter(|name| !name.is_empty()).unwrap_or("default-scheduler")
 }
 
 fn node_of(pod: &Pod) -> Option<&str> {
