@@ -15,6 +15,7 @@ use crate::authn::token_webhook::TokenCache;
 use crate::authn::{self, service_account};
 use crate::authz::webhook::DecisionCache;
 use crate::authz::{self, Attributes, Decision};
+use crate::counters::{Count, Counters};
 use crate::registry::Registry;
 
 /// Members of this group may do everything in every mode, even without a binding.
@@ -22,6 +23,13 @@ const MASTERS: &str = "system:masters";
 
 fn is_master(user: &UserInfo) -> bool {
     user.groups.iter().any(|group| group == MASTERS)
+}
+
+fn permission(attributes: &Attributes, decision: Decision) -> Result<(), Status> {
+    match decision {
+        Decision::Allow(_) => Ok(()),
+        Decision::NoOpinion(reason) | Decision::Deny(reason) => Err(attributes.forbidden(&reason)),
+    }
 }
 
 /// Access control of one server.
@@ -35,10 +43,11 @@ pub(crate) struct AccessControl {
     pub issuer_keys: Vec<IssuerKeys>,
     pub token_cache: TokenCache,
     decision_cache: DecisionCache,
+    pub counters: Arc<Counters>,
 }
 
 impl AccessControl {
-    pub fn new(options: AccessOptions, registry: Arc<Registry>) -> AccessControl {
+    pub fn new(options: AccessOptions, registry: Arc<Registry>, counters: Arc<Counters>) -> AccessControl {
         AccessControl {
             issuer_keys: options.authentication.jwt.iter().map(|_| IssuerKeys::default()).collect(),
             options,
@@ -47,6 +56,7 @@ impl AccessControl {
             node_rules: OnceLock::new(),
             token_cache: TokenCache::default(),
             decision_cache: DecisionCache::default(),
+            counters,
         }
     }
 
@@ -60,7 +70,15 @@ impl AccessControl {
     }
 
     pub async fn authenticate(&self, request: &Request) -> Result<UserInfo, Status> {
-        authn::authenticate(self, request).await
+        let user = authn::authenticate(self, request).await;
+        self.counters.add(match &user {
+            Ok(_) => Count::Authenticated,
+            Err(_) if request.headers().contains_key(http::header::AUTHORIZATION) => {
+                Count::AuthenticationError
+            }
+            Err(_) => Count::AuthenticationFailed,
+        });
+        user
     }
 
     /// Asks the authorizers in order. Returns the first Allow or Deny, or else NoOpinion with all their reasons.
@@ -125,7 +143,11 @@ impl AccessControl {
 
     /// Returns 403 if the user may not do this.
     pub async fn authorize(&self, attributes: impl FnOnce() -> Attributes) -> Result<(), Status> {
-        self.authorize_request(&Audit::default(), attributes).await
+        if self.allows_everything() {
+            return Ok(());
+        }
+        let attributes = attributes();
+        permission(&attributes, self.decide(&attributes).await)
     }
 
     /// Returns 403 if the user may not make the request, and records the decision.
@@ -136,15 +158,18 @@ impl AccessControl {
     ) -> Result<(), Status> {
         if self.allows_everything() {
             audit.set_authorization(&Decision::Allow(String::new()));
+            self.counters.add(Count::Allowed);
             return Ok(());
         }
         let attributes = attributes();
         let decision = self.decide(&attributes).await;
         audit.set_authorization(&decision);
-        match decision {
-            Decision::Allow(_) => Ok(()),
-            Decision::NoOpinion(reason) | Decision::Deny(reason) => Err(attributes.forbidden(&reason)),
-        }
+        self.counters.add(match decision {
+            Decision::Allow(_) => Count::Allowed,
+            Decision::Deny(_) => Count::Denied,
+            Decision::NoOpinion(_) => Count::NoOpinion,
+        });
+        permission(&attributes, decision)
     }
 
     /// The signing key of service account tokens, generated at the first call. It is the same on every server of the

@@ -18,7 +18,7 @@
 //! - `compaction`: periodic compaction of etcd.
 //! - `streams`: upgraded connections for exec, attach and port-forward.
 //! - `table`, `respond`, `response_options`, `discovery`, `openapi`, `openapi_operations`, `openapi_v2`, `health`,
-//!   `metrics`, `non_resource_paths`: responses.
+//!   `metrics`, `counters`, `non_resource_paths`: responses.
 //! - `edge`: the HTTPS server (feature `edge`).
 //!
 //! Invariants: only this crate accesses etcd. An object's resourceVersion is the mod revision of its key and is never
@@ -37,6 +37,7 @@ mod bootstrap;
 mod cluster_ips;
 mod compaction;
 mod conditions;
+mod counters;
 mod custom;
 mod decode;
 mod devices;

@@ -31,7 +31,7 @@ pub(crate) fn serve<'a>(
                 Ok(health::serve(&access.registry, endpoint, rest, query).await)
             }
             ["metrics"] => {
-                let text = metrics.text(&access.registry);
+                let text = access.counters.text() + &metrics.text(&access.registry);
                 Ok(respond::full_response(
                     StatusCode::OK,
                     "text/plain; version=0.0.4; charset=utf-8",

@@ -131,7 +131,8 @@ impl Server {
             };
             made.await.map_err(StartError::DefaultObjects)?;
             let admission = Arc::new(admission::admission(&config.access.plugins));
-            let access_control = Arc::new(AccessControl::new(config.access, registry.clone()));
+            let access_control =
+                Arc::new(AccessControl::new(config.access, registry.clone(), auditor.counters.clone()));
             if access_control.has_rbac() {
                 bootstrap::create_default_roles(&registry).await.map_err(StartError::DefaultObjects)?;
             }

@@ -44,20 +44,23 @@ impl LogFile {
     }
 
     /// Writes one line. An error is logged, and the request continues: `--audit-log-mode=blocking`.
-    pub fn write(&self, line: &str, now: Timestamp) {
+    /// Returns whether it was written.
+    pub fn write(&self, line: &str, now: Timestamp) -> bool {
         let LogOptions { path, megabytes_max, .. } = &self.options;
         if path == "-" {
             self.files.print(line);
-            return;
+            return true;
         }
         let line = format!("{line}\n");
         let is_full = *megabytes_max > 0 && self.files.size(path) + line.len() > megabytes_max << 20;
         let rotated = if is_full { self.rotate(now) } else { Ok(()) };
-        if let Err(error) = rotated.and_then(|()| self.files.append(path, &line)) {
+        let written = rotated.and_then(|()| self.files.append(path, &line));
+        if let Err(error) = &written {
             log_error(|| {
                 format!("Error in audit plugin 'log' affecting 1 audit events: write {path}: {error}")
             });
         }
+        written.is_ok()
     }
 
     /// Renames the current file, and removes old ones.

@@ -18,6 +18,7 @@ use super::report::{self, Authorization, CommittedWrite, Phase, RequestReport, R
 use super::target::Target;
 use super::{AuditConfig, id, origin};
 use crate::authz::Decision;
+use crate::counters::{Count, Counters};
 use crate::decode;
 use crate::query::Query;
 use crate::registry::write::Committed;
@@ -31,6 +32,7 @@ pub(crate) struct Auditor {
     policy: Option<Arc<AuditPolicy>>,
     log: Option<LogFile>,
     reports: RequestReports,
+    pub counters: Arc<Counters>,
 }
 
 /// Records one request, if the policy selects it. The last event is written when the last clone is dropped: a stream or a
@@ -79,7 +81,14 @@ impl Auditor {
             }
         };
         let (world, component) = (component.world().clone(), component.clone());
-        Ok(Arc::new(Auditor { world, component, policy: options.policy, log, reports }))
+        Ok(Arc::new(Auditor {
+            world,
+            component,
+            policy: options.policy,
+            log,
+            reports,
+            counters: Arc::default(),
+        }))
     }
 
     /// Begins the record of a request, whose audit ID is added if it is missing. Each request of a student has a report,
@@ -92,6 +101,14 @@ impl Auditor {
         }
         let target = Target::of(request.method(), request.uri().path(), &Query::parse(request.uri().query()));
         let selected = self.policy.as_ref().and_then(|policy| policy.rule(user.as_ref().ok(), &target));
+        if self.policy.is_some() {
+            self.counters.add(match selected.map_or(Level::None, |rule| rule.level) {
+                Level::None => Count::LevelNone,
+                Level::Metadata => Count::LevelMetadata,
+                Level::Request => Count::LevelRequest,
+                Level::RequestResponse => Count::LevelRequestResponse,
+            });
+        }
         let rule = match selected {
             Some(rule) => rule.clone(),
             None if is_students => Arc::new(Rule::without_events()),
@@ -341,7 +358,10 @@ impl Recorder {
         state.event.stage_timestamp = now;
         let line = if log.is_legacy() { state.event.to_legacy_line() } else { state.event.to_json_line() };
         drop(state);
-        log.write(&line, now);
+        self.auditor.counters.add(Count::AuditEvent);
+        if !log.write(&line, now) {
+            self.auditor.counters.add(Count::AuditError);
+        }
     }
 }
 
