@@ -174,6 +174,21 @@ impl Network {
         Ok(())
     }
 
+    /// Whether a rule loses every message on this link.
+    pub fn is_cut(&self, from: &str, to: &str) -> bool {
+        let matches = |name: &Option<String>, actual: &str| name.as_deref().is_none_or(|name| name == actual);
+        self.locked().rules.values().any(|rule| match rule {
+            Rule::Partition { groups } => {
+                let group_of = |name: &str| groups.iter().position(|group| group.contains(name));
+                group_of(from).zip(group_of(to)).is_some_and(|(a, b)| a != b)
+            }
+            Rule::Drop { from: f, to: t, probability } => {
+                matches(f, from) && matches(t, to) && *probability >= 1.0
+            }
+            Rule::Delay { .. } | Rule::Hold { .. } => false,
+        })
+    }
+
     async fn hold(&self, held: HeldMessage) {
         let (sender, delivered) = oneshot::channel();
         let mut guard = HeldGuard { network: self, id: held.id, delivered };
