@@ -191,7 +191,7 @@ pub(super) fn print_del(out: &mut String, response: &DeleteRangeResponse) {
 }
 
 /// Returns the range of keys for `get` and `del`.
-fn keys(args: &Args, usage: &str) -> Result<(Bytes, Bytes), Failure> {
+pub(super) fn keys(args: &Args, usage: &str) -> Result<(Bytes, Bytes), Failure> {
     let (prefix, from_key) = (args.is_set("prefix"), args.is_set("from-key"));
     if prefix && from_key {
         let message = "`--prefix` and `--from-key` cannot be set at the same time, choose one";

@@ -2,7 +2,7 @@
 //!
 //! - [`args`]: flags and positional arguments.
 //! - [`kv`], [`txn`], [`lease`], [`members`], [`admin`], [`snapshot`]: the commands.
-//! - [`contend`]: `lock` and `elect`, which run until they are stopped.
+//! - [`contend`]: `lock` and `elect`, which run until they are stopped. So does [`watch`](mod@watch).
 //! - [`output`]: a command's output, or the reason of its failure.
 //! - [`print`]: output formats that several commands use.
 //! - [`usage`]: the version, the usage, and errors in flags, which need no connection.
@@ -18,6 +18,7 @@ mod print;
 mod snapshot;
 mod txn;
 mod usage;
+mod watch;
 
 use std::collections::BTreeMap;
 
@@ -31,6 +32,7 @@ use output::Failure;
 pub use contend::{Contender, is_lock_or_elect};
 pub use output::CtlOutput;
 pub use usage::run_unconnected;
+pub use watch::{is_watch, watch};
 
 /// Environment of a command.
 #[derive(Debug, Clone, Default)]

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use super::COMMANDS;
 use super::args::{Args, Command, Flag, GLOBAL_FLAGS, without_flags};
 use super::output::CtlOutput;
+use super::watch::{WATCH, is_watch};
 use crate::server::VERSION;
 
 /// Letters of flags that all commands have: `-d`, `-h` and `-w`.
@@ -37,6 +38,7 @@ const ABOUT: &[(&str, &str, &str)] = &[
     ("snapshot save", "<filename>", "Stores a snapshot in a file"),
     ("txn", "[options]", "Executes several requests in one transaction"),
     ("version", "", "Prints the version of etcdctl"),
+    ("watch", "[options] <key> [range_end]", "Prints the changes of a key or a range of keys"),
 ];
 
 /// Returns the output of a command line that needs no connection.
@@ -45,11 +47,14 @@ pub fn run_unconnected(args: &[&str]) -> Option<CtlOutput> {
     let words = without_flags(args);
     let wants_help = words.first() == Some(&"help");
     let words = if wants_help { &words[1..] } else { &words[..] };
-    let command = COMMANDS.iter().find(|command| words.starts_with(command.words));
+    let command = COMMANDS.iter().chain(WATCH).find(|command| words.starts_with(command.words));
     let flags = args.iter().copied().take_while(|word| *word != "--");
     let printed = |stdout: String| Some(CtlOutput { stdout, ..CtlOutput::default() });
     if let Some(error) = flags.clone().find_map(|word| unknown_shorthand(command, word)) {
         return Some(refused(&error, &usage(command, words)));
+    }
+    if let Some(flag) = flags.clone().find_map(unknown_global_flag).filter(|_| words.is_empty()) {
+        return Some(refused(&format!("unknown flag: --{flag}"), &usage(None, words)));
     }
     if wants_help || words.is_empty() || flags.clone().any(|word| ["-h", "--help"].contains(&word)) {
         return printed(usage(command, words));
@@ -57,12 +62,28 @@ pub fn run_unconnected(args: &[&str]) -> Option<CtlOutput> {
     if words == ["version"] {
         return printed(format!("etcdctl version: {VERSION}\nAPI version: {}\n", api_version()));
     }
-    let error = Args::parse(COMMANDS, args).err()?.message;
-    let usage = match command {
-        Some(_) => usage(command, words),
-        None => String::new(),
-    };
-    Some(refused(&error, &usage))
+    let error = Args::parse(if is_watch(args) { WATCH } else { COMMANDS }, args).err()?.message;
+    Some(match command {
+        Some(_) => refused(&error, &usage(command, words)),
+        None => refused(&(error + &suggestions(words[0])), ""),
+    })
+}
+
+fn unknown_global_flag(word: &str) -> Option<&str> {
+    let name = word.strip_prefix("--")?.split('=').next()?;
+    (name != "help" && GLOBAL_FLAGS.iter().all(|flag| flag.name != name)).then_some(name)
+}
+
+/// Lists the commands that begin with a word or differ from it in at most two letters.
+fn suggestions(word: &str) -> String {
+    let mut names: Vec<&str> = COMMANDS.iter().chain(WATCH).map(|command| command.words[0]).collect();
+    names.retain(|name| *name != word && (name.starts_with(word) || strsim::levenshtein(name, word) <= 2));
+    names.sort_unstable();
+    names.dedup();
+    match names.is_empty() {
+        true => String::new(),
+        false => format!("\n\nDid you mean this?\n\t{}\n", names.join("\n\t")),
+    }
 }
 
 /// Returns the error for a word such as `-keys-only`. With a single dash, etcdctl reads its letters as short flags.
@@ -156,9 +177,12 @@ mod tests {
     fn errors_in_flags_are_printed_around_the_usage() {
         let error = "Error: unknown shorthand flag: 'k' in -keys-only\n";
         check("get / -keys-only", "NAME:\n\tget - ", &format!("{error}\n{error}"));
+        let error = "Error: unknown flag: --version\n";
+        check("--version", "NAME:\n\tetcdctl - ", &format!("{error}\n{error}"));
         let error = "Error: unknown flag: --keyz\n";
         check("get / --keyz", "NAME:\n\tget - ", &format!("{error}\n{error}"));
-        let error = "Error: unknown command \"gte\" for \"etcdctl\"\n";
-        check("gte /", "", &format!("{error}Run 'etcdctl --help' for usage.\n{error}"));
+        let error =
+            "Error: unknown command \"set\" for \"etcdctl\"\n\nDid you mean this?\n\tdel\n\tget\n\tput\n\n";
+        check("set a b", "", &format!("{error}Run 'etcdctl --help' for usage.\n{error}"));
     }
 }
