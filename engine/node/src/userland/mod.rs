@@ -29,6 +29,7 @@ mod words;
 
 use std::sync::Arc;
 
+pub(crate) use commands::{OptionError, OptionSpec, Options};
 use context::path_of;
 pub(crate) use context::{MorePrograms, OtherProgram, OtherPrograms, PATH_DEFAULT, ProcessContext};
 pub(crate) use files::{Files, Mount, absolute, parent};
@@ -70,11 +71,12 @@ pub(crate) async fn run_in(process: Arc<Process>, words: &[String], at: ProcessC
     let mut interrupts = at.interrupts.clone();
     interrupts.mark_unchanged();
     let handles_them = at.is_terminal && words.len() == 1 && commands::is_shell(&words[0]);
+    let (stdin, shells) = (io.stdin.clone(), io.stdin.interactive_shells());
     let mut shell = Shell::new(at, process);
     tokio::select! {
         biased;
         code = shell.replace(words, io) => code,
-        Ok(()) = interrupts.changed(), if !handles_them => Signal::INTERRUPT.exit_code(),
+        () = stdin.interrupted(&mut interrupts, shells), if !handles_them => Signal::INTERRUPT.exit_code(),
     }
 }
 

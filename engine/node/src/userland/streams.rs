@@ -30,6 +30,8 @@ pub(crate) struct Io {
 pub(crate) struct Stdin {
     reader: Arc<tokio::sync::Mutex<Reader>>,
     is_terminal: bool,
+    /// On a terminal, each interactive shell holds a clone of the inner `Arc`.
+    shells: Option<Arc<Arc<()>>>,
 }
 
 struct Reader {
@@ -72,14 +74,18 @@ pub(crate) enum StreamError {
 impl Stdin {
     pub fn new(pieces: mpsc::Receiver<Bytes>, is_terminal: bool) -> Stdin {
         let reader = Reader { pieces, rest: BytesMut::new() };
-        Stdin { reader: Arc::new(tokio::sync::Mutex::new(reader)), is_terminal }
+        Stdin {
+            reader: Arc::new(tokio::sync::Mutex::new(reader)),
+            is_terminal,
+            shells: is_terminal.then(Arc::default),
+        }
     }
 
     /// Creates an input with fixed content.
     pub fn from_bytes(bytes: &[u8]) -> Stdin {
         let (_, pieces) = mpsc::channel(1);
         let reader = Reader { pieces, rest: BytesMut::from(bytes) };
-        Stdin { reader: Arc::new(tokio::sync::Mutex::new(reader)), is_terminal: false }
+        Stdin { reader: Arc::new(tokio::sync::Mutex::new(reader)), is_terminal: false, shells: None }
     }
 
     /// Creates a pipe and returns its two ends.
@@ -90,6 +96,26 @@ impl Stdin {
 
     pub fn is_terminal(&self) -> bool {
         self.is_terminal
+    }
+
+    /// Counts an interactive shell on the terminal until the result is dropped.
+    pub fn enter_shell(&self) -> Option<Arc<()>> {
+        self.shells.as_deref().cloned()
+    }
+
+    /// Returns the number of interactive shells on the terminal.
+    pub fn interactive_shells(&self) -> usize {
+        self.shells.as_deref().map_or(0, |shells| Arc::strong_count(shells) - 1)
+    }
+
+    /// Waits for a Ctrl-C while the terminal has at most `shells` interactive shells. A further shell handles it itself.
+    pub async fn interrupted(&self, interrupts: &mut labkit_sim::watch::Receiver<()>, shells: usize) {
+        while interrupts.changed().await.is_ok() {
+            if self.interactive_shells() <= shells {
+                return;
+            }
+        }
+        std::future::pending().await
     }
 
     /// Returns the next chunk, or `None` at the end of the input.

@@ -84,6 +84,11 @@ pub(crate) enum FileError {
 pub(crate) type VolumeFiles = BTreeMap<String, (Vec<u8>, u32)>;
 
 impl Volume {
+    /// Whether both are clones of one volume.
+    pub fn is_same(&self, other: &Volume) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
+
     /// Creates an empty tree.
     pub fn new(now: Timestamp) -> Volume {
         let root = Node { content: Content::Directory, mode: 0o755, modified: now };

@@ -37,6 +37,7 @@ use futures::{FutureExt, TryFutureExt};
 
 use self::call::{Call, ProgramCall};
 pub(super) use self::lookup::{Lookup, builtin, is_shell, look_up};
+pub(crate) use self::network::options::{OptionError, OptionSpec, Options};
 use self::options::Syntax;
 use super::shell::{Flow, Shell};
 use super::signals::Signal;

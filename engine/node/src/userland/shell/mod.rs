@@ -189,6 +189,8 @@ impl Shell {
         let mut interrupts = self.context.interrupts.clone();
         interrupts.mark_unchanged();
         let is_terminal = self.context.is_terminal;
+        let _counted = io.stdin.enter_shell();
+        let shells = io.stdin.interactive_shells();
         let mut text = String::new();
         loop {
             if is_terminal {
@@ -221,7 +223,7 @@ impl Shell {
             let flow = tokio::select! {
                 biased;
                 flow = self.list(&list, io.clone()) => flow,
-                Ok(()) = interrupts.changed(), if is_terminal => Flow::Next(Signal::INTERRUPT.exit_code()),
+                () = io.stdin.interrupted(&mut interrupts, shells), if is_terminal => Flow::Next(Signal::INTERRUPT.exit_code()),
             };
             self.last = flow.code();
             if let Flow::Exit(code) = flow {

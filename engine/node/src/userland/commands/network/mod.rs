@@ -10,7 +10,7 @@ mod ip;
 mod iptables_save;
 mod nc;
 mod nslookup;
-mod options;
+pub(super) mod options;
 mod ping;
 mod wget;
 

@@ -1,17 +1,17 @@
 //! Options of commands, as getopt parses them: `-q`, `-qO-`, `--timeout=5`.
 
 /// An option: its letter, its long name, and whether a value follows it. Either name can be empty.
-pub(super) type OptionSpec = (&'static str, &'static str, bool);
+pub(crate) type OptionSpec = (&'static str, &'static str, bool);
 
 /// The arguments of a command. An option is named as in its specification: by its letter, or else by its long name.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Options {
+pub(crate) struct Options {
     given: Vec<(&'static str, String)>,
     pub operands: Vec<String>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum OptionError {
+pub(crate) enum OptionError {
     /// The command does not support this option.
     Unknown(String),
     ValueMissing(String),
