@@ -59,7 +59,10 @@ impl PodMessage {
             }
             Message::Dns(question) => {
                 let record_type = format!("{:?}", question.record_type).to_uppercase();
-                ("DNS", json!({"name": question.name, "type": record_type, "source": source}))
+                (
+                    "DNS",
+                    json!({"name": question.name, "type": record_type, "source": source, "destination": to}),
+                )
             }
             Message::Ping => ("Ping", json!({"source": source, "destination": destination})),
         };
