@@ -10,6 +10,7 @@ use labkit_api::UserInfo;
 use labkit_apiserver::Backends;
 use labkit_client::{Client, Request, Response};
 use labkit_network::{ConnectError, Message, Reply, Sender};
+use labkit_node::system_program::{CONTROLLER_MANAGER_PORT, ComponentLocation, SCHEDULER_PORT};
 use labkit_node::{
     ClusterAccess, CommandOutput, EtcdctlCall, Machine, ResourceMetrics, SystemProcess, SystemProgram,
 };
@@ -100,7 +101,7 @@ impl Backends for PodNetwork {
 
     fn healthz(&self, component: &str) -> BoxFuture<'static, Result<(), String>> {
         let is_scheduler = component == "scheduler";
-        let port = if is_scheduler { SCHEDULER } else { CONTROLLER_MANAGER };
+        let port = if is_scheduler { SCHEDULER_PORT } else { CONTROLLER_MANAGER_PORT };
         let states: Vec<ComponentState> = self.cluster.upgrade().map_or_else(Vec::new, |inner| {
             let own = inner.booted.iter().filter(|target| match target {
                 Target::Scheduler(_) => is_scheduler,
@@ -121,9 +122,6 @@ impl Backends for PodNetwork {
     }
 }
 
-const SCHEDULER: u16 = 10259;
-const CONTROLLER_MANAGER: u16 = 10257;
-
 impl ClusterAccess for PodNetwork {
     fn client(&self, from: &str, user: UserInfo) -> Option<Client> {
         let inner = self.cluster.upgrade()?;
@@ -138,9 +136,9 @@ impl ClusterAccess for PodNetwork {
         message: Message,
     ) -> BoxFuture<'static, Result<Reply, ConnectError>> {
         let cluster = self.cluster.upgrade();
-        Box::pin(
-            async move { cluster.ok_or(ConnectError::NoRoute)?.carry(sender, address, port, message).await },
-        )
+        Box::pin(async move {
+            control_plane::send(cluster.ok_or(ConnectError::NoRoute)?, sender, address, port, message).await
+        })
     }
 
     fn resource_metrics(&self, node: &str) -> BoxFuture<'static, Result<ResourceMetrics, String>> {
@@ -178,6 +176,11 @@ impl ClusterAccess for PodNetwork {
 
     fn etcdctl_unconnected(&self, arguments: &[String]) -> Option<CommandOutput> {
         control_plane::etcdctl_unconnected(arguments)
+    }
+
+    fn locate(&self, component: &str) -> ComponentLocation {
+        let address_of = |node: &str| Some(self.cluster.upgrade()?.machines.get(node)?.config().internal_ip);
+        control_plane::locate(component, &address_of)
     }
 
     fn has_kubeadm(&self) -> bool {

@@ -52,6 +52,7 @@ pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), Boot
             config.use_service_account_credentials |= config.has_rbac && !is_set;
             let user = UserInfo::new("system:kube-controller-manager", &[]);
             let client = cluster.client_of(target, user).with_address(layout::address(*index).into());
+            let client = cluster.inner.control_plane.with_metrics(target, client);
             component.spawn(labkit_controllers::run(client, config));
             Ok(())
         }
@@ -63,6 +64,7 @@ pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), Boot
             config.identity = identity(&cluster.inner.spec, &component, *index);
             let user = UserInfo::new("system:kube-scheduler", &[]);
             let client = cluster.client_of(target, user).with_address(layout::address(*index).into());
+            let client = cluster.inner.control_plane.with_metrics(target, client);
             component.spawn(labkit_scheduler::run(client, config, cluster.inner.decisions.clone()));
             Ok(())
         }

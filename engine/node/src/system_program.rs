@@ -2,12 +2,26 @@
 //! [`ClusterAccess`](crate::ClusterAccess).
 
 use std::fmt;
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use jiff::Timestamp;
 use labkit_sim::Disk;
+use tokio::sync::mpsc;
 
 use crate::system_files::SystemFiles;
+
+/// The ports for health and metrics, on the loopback address.
+pub const CONTROLLER_MANAGER_PORT: u16 = 10257;
+pub const SCHEDULER_PORT: u16 = 10259;
+
+/// Where a component of the simulation runs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ComponentLocation {
+    pub address: Ipv4Addr,
+    /// The name of its program on a node. Empty if it is no component of Kubernetes.
+    pub program: &'static str,
+}
 
 /// A component of Kubernetes that a container runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -62,6 +76,8 @@ pub struct EtcdctlCall {
     pub input: String,
     /// The files that the command reads and writes.
     pub files: Disk,
+    /// Receives what `watch` prints while it runs.
+    pub events: mpsc::Sender<String>,
 }
 
 /// What a command printed, and its exit code.

@@ -33,6 +33,9 @@ pub(crate) async fn run(inner: Arc<Inner>, call: EtcdctlCall) -> CommandOutput {
     if !words.iter().any(|word| word.starts_with("--endpoints") || *word == "--cluster") {
         words.push("--endpoints=127.0.0.1:2379");
     }
+    if ctl::is_watch(&words) {
+        return command_output(ctl::watch(&etcd.client(&call.client), &hosts, &words, call.events).await);
+    }
     let terminal = Terminal { input: call.input, files: call.files, hosts };
     let output = ctl::run_in_terminal(&terminal, &etcd.client(&call.client), &words).await;
     command_output(output)

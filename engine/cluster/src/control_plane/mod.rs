@@ -3,9 +3,9 @@
 //! - `manifests`: the manifests of the static pods, with the flags of the running components.
 //! - `files`: the files of the nodes: manifests, certificates, units. `certificates`: who checks which certificate.
 //! - `kubeadm`: the program of this name.
-//! - `processes`: runs components as the processes of containers. `logs`: their logs.
+//! - `processes`: runs components as the processes of containers. `logs`: their logs. `ports`: their health and metrics.
 //! - `flag_files`: files that flags name. `audit`: the files of the audit log. `etcdctl`: executes `etcdctl` on a node.
-//! - `kube_proxy`: the DaemonSet of kube-proxy.
+//! - `kube_proxy`: the DaemonSet of kube-proxy. `locations`: the addresses of components.
 //!
 //! The components start with the cluster, as in other clusters. Then their containers take them over.
 
@@ -16,15 +16,17 @@ mod files;
 pub(crate) mod flag_files;
 mod kube_proxy;
 mod kubeadm;
+mod locations;
 mod logs;
 mod manifests;
+mod ports;
 mod processes;
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 use k8s_openapi::api::core::v1::Pod;
-use labkit_client::{Client, Error, Informer, ListParams};
+use labkit_client::{Client, Error, Informer, ListParams, Metrics};
 use labkit_node::SystemFiles;
 use labkit_sim::World;
 
@@ -37,9 +39,10 @@ pub(crate) use self::etcdctl::{run as etcdctl, run_unconnected as etcdctl_unconn
 pub(crate) use self::files::write as write_files;
 pub(crate) use self::kube_proxy::install as install_kube_proxy;
 pub(crate) use self::kubeadm::{run as kubeadm, upload_config};
+pub(crate) use self::locations::locate;
 use self::logs::ComponentLog;
 use self::manifests::NAMESPACE;
-pub(crate) use self::processes::{run, stop};
+pub(crate) use self::processes::{run, send, stop};
 use crate::layout::{control_plane_nodes, targets_on};
 use crate::spec::{ClusterSpec, Flags};
 use crate::target::Target;
@@ -54,6 +57,8 @@ pub(crate) struct ControlPlane {
     /// The files of the containers that started a component.
     files: Mutex<BTreeMap<Target, SystemFiles>>,
     logs: BTreeMap<Target, ComponentLog>,
+    /// The clients of the components that have a port for their metrics.
+    clients: Mutex<BTreeMap<Target, Client>>,
     pub certificates: Certificates,
 }
 
@@ -77,6 +82,7 @@ impl ControlPlane {
             settings: Mutex::default(),
             files: Mutex::default(),
             logs,
+            clients: Mutex::default(),
             certificates: Certificates::default(),
         }
     }
@@ -84,6 +90,20 @@ impl ControlPlane {
     /// Returns the flags that a component's container has set.
     pub fn flags(&self, target: &Target) -> Option<Flags> {
         self.settings().get(target).map(|settings| settings.flags.clone())
+    }
+
+    /// Gives the client of a new process its own metrics, if the process runs on a node and so has a port for them.
+    pub fn with_metrics(&self, target: &Target, client: Client) -> Client {
+        if !self.logs.contains_key(target) {
+            return client;
+        }
+        let client = client.with_metrics(Metrics::enabled());
+        self.clients().insert(target.clone(), client.clone());
+        client
+    }
+
+    fn clients(&self) -> std::sync::MutexGuard<'_, BTreeMap<Target, Client>> {
+        self.clients.lock().expect("no panic happens under this lock")
     }
 
     fn files(&self) -> std::sync::MutexGuard<'_, BTreeMap<Target, SystemFiles>> {

@@ -1,13 +1,17 @@
-//! Runs components as the processes of containers, with the flags of the container's command.
+//! Runs components as the processes of containers, with the flags of the container's command. Delivers
+//! messages to their ports.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use labkit_apiserver::Flags as ApiServerFlags;
 use labkit_controllers::ControllerManagerConfig;
+use labkit_network::{ConnectError, Message, Reply, Sender};
+use labkit_node::system_program::{CONTROLLER_MANAGER_PORT, SCHEDULER_PORT};
 use labkit_node::{SystemFiles, SystemProcess, SystemProgram};
 use labkit_scheduler::SchedulerConfig;
 
-use super::{Settings, flag_files, manifests};
+use super::{Settings, flag_files, manifests, ports};
 use crate::cluster::{Cluster, Inner};
 use crate::layout::target_of;
 use crate::process;
@@ -48,6 +52,41 @@ pub(crate) async fn stop(inner: Arc<Inner>, node: &str, program: SystemProgram) 
     if process::is_up(&cluster, &target) {
         process::end(&cluster, &target).await;
     }
+}
+
+/// Sends a message of a container or a node. On the network of a node, the loopback address reaches the node's processes.
+pub(crate) async fn send(
+    inner: Arc<Inner>,
+    sender: Sender,
+    address: Ipv4Addr,
+    port: u16,
+    message: Message,
+) -> Result<Reply, ConnectError> {
+    if !(sender.has_host_network && (address.is_loopback() || address == sender.address)) {
+        return inner.carry(sender, address, port, message).await;
+    }
+    let program = match port {
+        CONTROLLER_MANAGER_PORT => Some(SystemProgram::ControllerManager),
+        SCHEDULER_PORT => Some(SystemProgram::Scheduler),
+        _ => None,
+    };
+    let target = program
+        .filter(|_| address.is_loopback())
+        .and_then(|program| target_of(&inner.spec, &sender.node, program));
+    if let Some(target) = target {
+        let client = inner.control_plane.clients().get(&target).cloned();
+        let (client, component) =
+            client.zip(inner.world.find(&target.component())).ok_or(ConnectError::Refused)?;
+        // A killed component drops the task.
+        return component.spawn(ports::answer(client, message)).await.unwrap_or(Err(ConnectError::Refused));
+    }
+    let listens =
+        || inner.machines.get(&sender.node).is_some_and(|machine| machine.listens_on(address, port));
+    if matches!(message, Message::Connect) && listens() {
+        return Ok(Reply::Connected);
+    }
+    let own = sender.address;
+    inner.carry(sender, own, port, message).await
 }
 
 async fn start(

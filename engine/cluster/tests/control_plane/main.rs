@@ -1,6 +1,8 @@
 //! The control plane as static pods, and commands on its nodes, in virtual time.
 
 mod certificates;
+mod host_programs;
+mod metrics;
 
 use std::time::Duration;
 

@@ -1,17 +1,15 @@
 //! `etcdctl` in etcd's containers and on the nodes of the control plane. It checks what the connection needs; the crate
 //! `cluster` executes the command.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use futures::FutureExt;
-use futures::future::BoxFuture;
 use labkit_sim::Disk;
+use tokio::sync::mpsc;
 
 use super::Machine;
 use super::system_process::system_program;
 use crate::system_program::{CommandOutput, EtcdctlCall, SystemProgram};
-use crate::userland::{Io, MorePrograms, ProcessContext, StreamError, absolute};
+use crate::userland::{Io, ProcessContext, StreamError, absolute};
 
 /// Name of the program, and of its requests in the trace.
 const NAME: &str = "etcdctl";
@@ -23,41 +21,22 @@ const TLS_FILES: [(&str, &str); 3] =
 /// Maximum size of the standard input.
 const INPUT_MAX: usize = 1 << 20;
 
-/// The programs in a container of etcd.
-struct EtcdPrograms {
-    machine: Machine,
-}
-
-impl MorePrograms for EtcdPrograms {
-    fn has(&self, name: &str) -> bool {
-        name == "etcdctl"
-    }
-
-    fn run<'a>(
-        &'a self,
-        _: &'a str,
-        words: &'a [String],
-        context: &'a ProcessContext,
-        io: Io,
-    ) -> BoxFuture<'a, Result<i32, StreamError>> {
-        run(&self.machine, NAME, words, context, io).boxed()
-    }
-}
-
 impl Machine {
-    /// Returns the programs that a container has in addition to the usual ones.
-    pub(super) fn more_programs(&self, uid: &str, id: &str) -> Option<Arc<dyn MorePrograms>> {
-        let mut state = self.locked();
-        let is_etcd = system_program(&state.container(uid, id)?.program) == Some(SystemProgram::Etcd);
-        is_etcd.then(|| Arc::new(EtcdPrograms { machine: self.clone() }) as Arc<dyn MorePrograms>)
-    }
-
     /// Whether a container of the machine runs etcd.
     pub(super) fn runs_etcd(&self) -> bool {
         let state = self.locked();
         let mut running = state.pods.values().flat_map(|pod| pod.running());
         running.any(|(container, _)| system_program(&container.program) == Some(SystemProgram::Etcd))
     }
+}
+
+pub(super) async fn run_in_container(
+    machine: &Machine,
+    words: &[String],
+    context: &ProcessContext,
+    io: Io,
+) -> Result<i32, StreamError> {
+    run(machine, NAME, words, context, io).await
 }
 
 /// Runs `etcdctl` on the machine itself. Its requests get their own client name in the trace. A replay repeats the
@@ -82,6 +61,10 @@ async fn run(
 ) -> Result<i32, StreamError> {
     let arguments = &words[1..];
     let Some(cluster) = machine.inner.cluster_access.get() else { return Ok(1) };
+    if context.environment.get("ETCDCTL_API").is_some_and(|version| !matches!(version.as_str(), "" | "3")) {
+        io.stderr.write("unsupported API version: labkit's etcdctl has only version 3\n").await?;
+        return Ok(1);
+    }
     if let Some(output) = cluster.etcdctl_unconnected(arguments) {
         return print(output, &io).await;
     }
@@ -89,7 +72,10 @@ async fn run(
     for (flag, variable) in TLS_FILES {
         let given = value_of(arguments, flag).or_else(|| context.environment.get(variable).cloned());
         let Some(file) = given else {
-            // Without TLS, etcd closes each connection.
+            // Without TLS, etcd closes each connection. A watch has no timeout, and connects again and again.
+            if arguments.iter().find(|word| !word.starts_with('-')).is_some_and(|word| word == "watch") {
+                return std::future::pending().await;
+            }
             tokio::time::sleep(TIMEOUT).await;
             io.stderr.write("Error: context deadline exceeded\n").await?;
             return Ok(1);
@@ -108,14 +94,22 @@ async fn run(
             let _an_empty_disk_has_space = files.replace(word, content);
         }
     }
+    let (events, mut printed) = mpsc::channel(1);
     let output = cluster.etcdctl(EtcdctlCall {
         node: machine.config().name.clone(),
         client: client.to_owned(),
         arguments: arguments.to_vec(),
         input: String::from_utf8_lossy(&input).into_owned(),
         files: files.clone(),
+        events,
     });
-    let output = output.await;
+    let printing = async {
+        while let Some(text) = printed.recv().await {
+            io.stdout.write(text).await?;
+        }
+        Ok::<(), StreamError>(())
+    };
+    let (output, ()) = futures::try_join!(async { Ok(output.await) }, printing)?;
     let now = machine.world().clock().now();
     for file in files.files("") {
         let (path, content) = (path_of(&file), files.read(&file));

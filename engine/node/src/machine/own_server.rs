@@ -29,7 +29,7 @@ impl OwnServer {
         }
     }
 
-    fn port(&self) -> u16 {
+    pub fn port(&self) -> u16 {
         match self {
             OwnServer::Metrics(server) => server.options.port,
             OwnServer::Dns(_) => DNS_PORT,

@@ -57,6 +57,9 @@ pub(super) struct Sandbox {
     pub id: String,
     pub address: Option<Ipv4Addr>,
     pub ready: bool,
+    pub created: Timestamp,
+    /// Number of earlier sandboxes of the pod.
+    pub attempt: u32,
 }
 
 /// One run of a container.
@@ -230,7 +233,9 @@ impl Machine {
         if let Some(address) = address.filter(|_| !pod.host_network) {
             self.kernel().open_host_ports(&id, address, ports);
         }
-        known.sandbox = Some(Sandbox { id, address, ready: true });
+        let attempt = known.sandbox.as_ref().map_or(0, |before| before.attempt + 1);
+        known.sandbox =
+            Some(Sandbox { id, address, ready: true, created: self.world().clock().now(), attempt });
         state.notify(&pod.uid, Some(record));
     }
 
@@ -398,6 +403,7 @@ impl Machine {
             container: container.to_owned(),
             image: image.to_owned(),
         };
+        self.log_runtime_call(&request);
         let config = &self.inner.config;
         self.world().trace().record(&config.kubelet_component(), &config.machine_component(), request)
     }

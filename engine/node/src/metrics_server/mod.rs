@@ -25,7 +25,7 @@ use labkit_sim::World;
 
 pub(crate) use self::serve::response;
 use self::storage::Storage;
-use crate::system_program::{CommandOutput, EtcdctlCall, SystemProcess, SystemProgram};
+use crate::system_program::{CommandOutput, ComponentLocation, EtcdctlCall, SystemProcess, SystemProgram};
 use crate::usage::ResourceMetrics;
 
 /// Access of programs in containers to the cluster. The crate `cluster` implements it.
@@ -55,6 +55,9 @@ pub trait ClusterAccess: Send + Sync + Debug {
 
     /// Returns the output of an `etcdctl` command that needs no connection.
     fn etcdctl_unconnected(&self, arguments: &[String]) -> Option<CommandOutput>;
+
+    /// Returns where the component with this name in the trace runs.
+    fn locate(&self, component: &str) -> ComponentLocation;
 
     /// Whether the nodes were installed with kubeadm.
     fn has_kubeadm(&self) -> bool;

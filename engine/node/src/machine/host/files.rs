@@ -6,6 +6,8 @@ use super::super::Machine;
 use crate::system_files::SystemFiles;
 use crate::userland::{FileError, Files, absolute};
 
+const BASH: &str = "/bin/bash";
+
 const KUBELET_UNIT: &str = "\
 [Unit]
 Description=kubelet: The Kubernetes Node Agent
@@ -64,6 +66,18 @@ impl Machine {
                 let _a_full_disk_stays_without_it = self.write_file(path, &content);
             }
         });
+    }
+
+    /// Returns the machine's files for a shell, with the files that only sessions need.
+    pub(super) fn files_of_sessions(&self) -> Files {
+        self.write_usual_files();
+        let now = self.world().clock().now();
+        let files = Files::of(self.locked().host_files.clone(), now);
+        if files.node(BASH).is_none() {
+            let written = files.write(BASH, b"exec sh \"$@\"\n", false, now);
+            let _a_full_disk_stays_without_it = written.and_then(|()| files.set_mode(BASH, 0o755));
+        }
+        files
     }
 
     /// Returns the machine's `/etc/hosts`.

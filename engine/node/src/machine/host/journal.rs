@@ -1,18 +1,21 @@
-//! The journal: the kubelet's log lines. Counterpart: `systemd-journald`.
+//! The journal: the kubelet's log lines, and the calls that the container runtime received. Counterpart: `systemd-journald`.
 
 use std::fmt;
 use std::sync::{Arc, Mutex};
 
 use jiff::Timestamp;
-use labkit_sim::{LogFormat, LogSink};
+use labkit_sim::{LogFormat, LogSink, watch};
 
 use super::super::Machine;
 use super::super::log::Log;
+use super::super::payload::RuntimeRequest;
 
 /// Verbosity of the kubelet's log.
 const VERBOSITY: u8 = 2;
 /// Process id of the machine's first kubelet.
 const FIRST_KUBELET: u32 = 812;
+/// Process id of the container runtime.
+pub(super) const CONTAINERD: u32 = 640;
 
 /// The journal of a machine. It is empty unless [`Machine::keep_journal`] was called. Clones share it.
 #[derive(Clone, Default)]
@@ -21,6 +24,7 @@ pub(in crate::machine) struct Journal(Arc<Mutex<State>>);
 #[derive(Default)]
 struct State {
     log: Log,
+    is_kept: bool,
     /// Number of kubelets that were started.
     kubelets: u32,
     /// When the last one was started.
@@ -34,9 +38,19 @@ impl fmt::Debug for Journal {
 }
 
 impl Journal {
-    /// Calls `read` with the log.
-    pub fn with_log<T>(&self, read: impl FnOnce(&Log) -> T) -> T {
-        read(&self.locked().log)
+    /// Returns the lines from number `from` on, and the number of the next line. With `unit`, only its lines count. With
+    /// `tail`, only so many last ones.
+    pub fn read(&self, from: usize, unit: Option<&str>, tail: Option<usize>) -> (String, usize) {
+        let (text, next) = self.locked().log.read(from, None, false);
+        // The program follows the month, the day, the time and the node.
+        let has_unit = |line: &&str| unit.is_none() || line.split([' ', '[']).nth(4) == unit;
+        let lines: Vec<&str> = text.split_inclusive('\n').filter(has_unit).collect();
+        (lines[tail.map_or(0, |tail| lines.len().saturating_sub(tail))..].concat(), next)
+    }
+
+    /// Signals each further line.
+    pub fn changes(&self) -> watch::Receiver<()> {
+        self.locked().log.changes()
     }
 
     /// Returns the process id of the last kubelet.
@@ -55,8 +69,9 @@ impl Journal {
 }
 
 impl Machine {
-    /// Keeps the log of all kubelets that start from now on.
+    /// Keeps the log of the runtime, and of all kubelets that start from now on.
     pub fn keep_journal(&self) {
+        self.inner.journal.locked().is_kept = true;
         let (journal, node) = (self.inner.journal.clone(), self.config().name.clone());
         let write = Arc::new(move |at: Timestamp, line: String| {
             let id = journal.kubelet_id();
@@ -65,6 +80,24 @@ impl Machine {
         });
         let sink = LogSink { verbosity: VERBOSITY, format: LogFormat::Klog, write };
         self.world().set_log_sink(&self.config().kubelet_component(), sink);
+    }
+
+    /// Writes a call of the CRI into the runtime's log.
+    pub(in crate::machine) fn log_runtime_call(&self, request: &RuntimeRequest) {
+        if !self.inner.journal.locked().is_kept {
+            return;
+        }
+        let (at, node) = (self.world().clock().now(), &self.config().name);
+        let RuntimeRequest { verb, pod, container, image } = request;
+        let time = at.strftime("%b %d %H:%M:%S");
+        let mut line =
+            format!("{time} {node} containerd[{CONTAINERD}]: time=\"{at:.9}\" level=info msg={verb:?}");
+        for (name, value) in [("pod", pod), ("container", container), ("image", image)] {
+            if !value.is_empty() {
+                line.push_str(&format!(" {name}={value:?}"));
+            }
+        }
+        self.inner.journal.locked().log.push(at, line);
     }
 
     /// Counts the starts of the kubelet, because each process has another id.

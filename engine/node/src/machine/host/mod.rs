@@ -1,6 +1,6 @@
 //! The machine itself, outside of its containers: what an administrator sees who logs in to a node.
 //!
-//! - `files`: the machine's files. `journal`: the log of its kubelet.
+//! - `files`: the machine's files. `journal`: the logs of its kubelet and its container runtime.
 //! - `session`: commands on the machine, with the shell of the containers. `programs`: the programs that only machines
 //!   have, one module each.
 

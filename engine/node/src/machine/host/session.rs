@@ -9,7 +9,7 @@ use labkit_sim::{ComponentState, watch};
 use super::super::Machine;
 use super::super::session::{Place, SessionOptions, exec};
 use super::programs::HostPrograms;
-use crate::userland::{Files, PATH_DEFAULT, ProcessContext, Sink};
+use crate::userland::{PATH_DEFAULT, ProcessContext, Sink};
 
 const HOME: &str = "/root";
 
@@ -52,9 +52,7 @@ impl Machine {
         if is_terminal {
             environment.insert("TERM", "xterm");
         }
-        let now = self.world().clock().now();
-        self.write_usual_files();
-        let files = Files::of(self.locked().host_files.clone(), now);
+        let files = self.files_of_sessions();
         let environment = environment.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
         ProcessContext {
             world: self.world().clone(),
@@ -68,7 +66,7 @@ impl Machine {
             main_output: Sink::Null,
             sockets: self.host_sockets(),
             other_programs: None,
-            more_programs: Some(Arc::new(HostPrograms { machine: self.clone() })),
+            more_programs: Some(Arc::new(HostPrograms { machine: self.clone(), is_in_container: false })),
         }
     }
 }

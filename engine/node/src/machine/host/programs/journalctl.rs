@@ -1,4 +1,4 @@
-//! `journalctl`: prints the kubelet's log.
+//! `journalctl`: prints the logs of the kubelet and of containerd.
 
 use super::super::super::Machine;
 use super::{ProgramResult, failure};
@@ -17,13 +17,8 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
         Err(why) => return failure(1, format!("journalctl: {why}")),
     };
     let unit = options.unit.as_deref().map(|unit| unit.trim_end_matches(".service"));
-    if unit.is_some_and(|unit| unit != "kubelet") {
-        io.stdout.write("-- No entries --\n").await?;
-        return Ok(0);
-    }
     let journal = &machine.inner.journal;
-    let tail = options.lines.or(options.follows.then_some(10));
-    let (mut text, mut next) = journal.with_log(|log| log.tail(tail));
+    let (mut text, mut next) = journal.read(0, unit, options.lines.or(options.follows.then_some(10)));
     if text.is_empty() && !options.follows {
         text = "-- No entries --\n".to_owned();
     }
@@ -32,12 +27,11 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
         if !options.follows {
             return Ok(0);
         }
-        let mut changed = journal.with_log(|log| log.changes());
-        let (fresh, after) = journal.with_log(|log| log.read(next, None, false));
-        if fresh.is_empty() && changed.changed().await.is_err() {
+        let mut changed = journal.changes();
+        (text, next) = journal.read(next, unit, None);
+        if text.is_empty() && changed.changed().await.is_err() {
             return Ok(0);
         }
-        (text, next) = (fresh, after);
     }
 }
 

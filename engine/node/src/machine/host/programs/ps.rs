@@ -5,13 +5,13 @@ use labkit_api::Quantity;
 use labkit_sim::ComponentState;
 
 use super::super::super::Machine;
+use super::super::journal::CONTAINERD;
 use super::{ProgramResult, failure};
 use crate::usage::cpu_nanoseconds_used;
 use crate::userland::Io;
 
-/// Process ids that every machine has.
+/// Id of the first process of every machine.
 const INIT: u32 = 1;
-const CONTAINERD: u32 = 640;
 
 pub(super) struct HostProcess {
     pub id: u32,

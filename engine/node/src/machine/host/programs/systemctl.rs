@@ -1,4 +1,4 @@
-//! `systemctl`: shows, starts and stops the kubelet.
+//! `systemctl`: shows the kubelet and containerd, and starts and stops the kubelet.
 
 use std::time::Duration;
 
@@ -6,10 +6,13 @@ use labkit_api::duration::human_duration;
 use labkit_sim::ComponentState;
 
 use super::super::super::Machine;
+use super::super::journal::CONTAINERD;
 use super::{ProgramResult, failure};
 use crate::userland::Io;
 
 const UNITS: &str = "/etc/systemd/system";
+/// The directory of units that packages install.
+const PACKAGE_UNITS: &str = "/lib/systemd/system";
 /// Number of log lines in `systemctl status`.
 const LOG_LINES: usize = 10;
 
@@ -22,12 +25,14 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
     };
     let name = unit.trim_end_matches(".service");
     let unit = format!("{name}.service");
-    let exists = machine.files_in(UNITS).iter().any(|(path, _)| path.ends_with(&format!("/{unit}")));
-    let is_active = name == "kubelet" && machine.has_kubelet();
+    let is_runtime = name == "containerd";
+    let exists =
+        is_runtime || machine.files_in(UNITS).iter().any(|(path, _)| path.ends_with(&format!("/{unit}")));
+    let is_active = is_runtime || (name == "kubelet" && machine.has_kubelet());
     match verb {
         "status" if !exists => failure(4, format!("Unit {unit} could not be found.")),
         "status" => {
-            io.stdout.write(status(machine, &unit, is_active)).await?;
+            io.stdout.write(status(machine, name, is_active)).await?;
             Ok(if is_active { 0 } else { 3 })
         }
         "is-active" => {
@@ -37,9 +42,10 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
         "start" | "stop" | "restart" if !exists => {
             failure(5, format!("Failed to {verb} {unit}: Unit {unit} not found."))
         }
-        "start" | "stop" | "restart" if name != "kubelet" => {
-            failure(1, format!("Failed to {verb} {unit}: labkit runs only the unit kubelet.service"))
-        }
+        "start" | "stop" | "restart" if name != "kubelet" => failure(
+            1,
+            format!("Failed to {verb} {unit}: labkit starts and stops only the unit kubelet.service"),
+        ),
         "start" | "stop" | "restart" => {
             let Some(cluster) = machine.inner.cluster_access.get() else { return Ok(1) };
             let node = &machine.config().name;
@@ -55,23 +61,28 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
     }
 }
 
-fn status(machine: &Machine, unit: &str, is_active: bool) -> String {
-    let is_enabled = unit == "kubelet.service";
+fn status(machine: &Machine, name: &str, is_active: bool) -> String {
+    let (is_runtime, unit) = (name == "containerd", format!("{name}.service"));
+    let is_enabled = is_runtime || name == "kubelet";
+    let directory = if is_runtime { PACKAGE_UNITS } else { UNITS };
     let (mark, enabled) =
         (if is_active { '●' } else { '○' }, if is_enabled { "enabled" } else { "disabled" });
-    let mut text = format!("{mark} {unit}\n     Loaded: loaded ({UNITS}/{unit}; {enabled})\n");
+    let mut text = format!("{mark} {unit}\n     Loaded: loaded ({directory}/{unit}; {enabled})\n");
     if !is_active {
         return text + "     Active: inactive (dead)\n";
     }
     let journal = &machine.inner.journal;
-    let (since, id) = (journal.kubelet_since(), journal.kubelet_id());
+    let (since, id) = match is_runtime {
+        true => (machine.locked().booted, CONTAINERD),
+        false => (journal.kubelet_since(), journal.kubelet_id()),
+    };
     let age = Duration::try_from(machine.world().clock().now().duration_since(since)).unwrap_or_default();
     let age = human_duration(age);
     text.push_str(&format!(
-        "     Active: active (running) since {}; {age} ago\n   Main PID: {id} (kubelet)\n\n",
+        "     Active: active (running) since {}; {age} ago\n   Main PID: {id} ({name})\n\n",
         since.strftime("%a %F %T UTC")
     ));
-    text + &journal.with_log(|log| log.tail(Some(LOG_LINES))).0
+    text + &journal.read(0, Some(name), Some(LOG_LINES)).0
 }
 
 impl Machine {

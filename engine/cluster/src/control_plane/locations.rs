@@ -1,0 +1,34 @@
+//! Where the components run, by their names in the trace.
+
+use std::net::Ipv4Addr;
+
+use labkit_node::SystemProgram;
+use labkit_node::system_program::ComponentLocation;
+
+use crate::layout::address;
+
+/// The location of all clients outside of the cluster, such as `kubectl`.
+const OUTSIDE: ComponentLocation =
+    ComponentLocation { address: Ipv4Addr::new(192, 168, 0, 100), program: "" };
+
+/// Returns where a component runs. `address_of` returns the address of a node.
+pub(crate) fn locate(component: &str, address_of: &dyn Fn(&str) -> Option<Ipv4Addr>) -> ComponentLocation {
+    // External clients choose their names, so a number can be out of range.
+    let replica = |number: &str, first: u8| {
+        let index = number.parse::<u8>().ok()?.checked_sub(first)?;
+        (index < u8::MAX).then(|| address(index))
+    };
+    let (program, found) = match component.split_once('/') {
+        Some(("apiServer", index)) => (SystemProgram::ApiServer.name(), replica(index, 0)),
+        Some(("controllerManager", index)) => (SystemProgram::ControllerManager.name(), replica(index, 0)),
+        Some(("scheduler", index)) => (SystemProgram::Scheduler.name(), replica(index, 0)),
+        Some(("kubeProxy", node)) => (SystemProgram::KubeProxy.name(), address_of(node)),
+        Some(("kubelet", node)) => ("kubelet", address_of(node)),
+        // Containers, and commands such as `etcdctl`.
+        Some((_, node)) => ("", address_of(node)),
+        None => {
+            (SystemProgram::Etcd.name(), component.strip_prefix("etcd").and_then(|number| replica(number, 1)))
+        }
+    };
+    found.map_or(OUTSIDE, |address| ComponentLocation { address, program })
+}

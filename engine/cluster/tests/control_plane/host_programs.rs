@@ -1,0 +1,200 @@
+//! The programs of nodes: `tcpdump`, `ss`, `crictl`, the runtime's journal, and `chroot` from a container.
+
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Pod;
+use labkit_cluster::Cluster;
+use labkit_cluster::client::{Decode, Input, Output, Session};
+use labkit_cluster::node::SessionOptions;
+use labkit_sim::Rule;
+use serde_json::{Value, json};
+
+use crate::{TLS, on_node, options, result_of, run};
+
+/// Creates a pod and waits until it has had time to start.
+pub async fn start_pod(cluster: &Cluster, name: &str, spec: Value) {
+    let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "namespace": "default"}, "spec": spec});
+    cluster.client("test").unwrap().api::<Pod>().create(&Pod::from_value(&pod).unwrap()).await.unwrap();
+    tokio::time::sleep(Duration::from_secs(10)).await;
+}
+
+fn nginx() -> Value {
+    json!({"containers": [{"name": "nginx", "image": "nginx"}]})
+}
+
+/// Runs a command on a node, which must print each of the texts.
+pub async fn check(cluster: &Cluster, node: &str, command: &str, expected: &[&str]) -> String {
+    let text = on_node(cluster, node, command).await;
+    let missing: Vec<&&str> = expected.iter().filter(|expected| !text.contains(**expected)).collect();
+    assert!(missing.is_empty(), "{command}: missing {missing:?} in:\n{text}");
+    text
+}
+
+#[test]
+fn tcpdump_shows_the_messages_of_its_node() {
+    run(1, |cluster| async move {
+        let expected = [
+            "eth0  Out IP 10.0.0.11.",
+            " > 10.0.0.1.6443: Flags [P.], seq 1:",
+            "eth0  In  IP 10.0.0.1.6443 > ",
+            "4 packets captured",
+        ];
+        let text = check(&cluster, "worker1", "tcpdump -i any port 6443 -n -c 4", &expected).await;
+        assert_eq!(text.matches(" IP ").count(), 4, "{text}");
+        check(&cluster, "master", "tcpdump -i lo -c1 dst port 2379", &[" > localhost.2379: "]).await;
+        let other = on_node(&cluster, "worker1", "timeout 30 tcpdump -ni any port 2379").await;
+        assert!(other.starts_with("listening on any") && !other.contains(" IP "), "{other}");
+        for (wrong, why) in
+            [("-w a", "invalid option -w"), ("-i eth9", "No such device"), ("-c 0", "invalid packet count")]
+        {
+            check(&cluster, "master", &format!("tcpdump {wrong}"), &[why]).await;
+        }
+    });
+}
+
+#[test]
+fn tcpdump_shows_lost_messages_only_where_they_leave() {
+    run(1, |cluster| async move {
+        let groups = ["kubelet/worker1", "apiServer/0"].map(|name| [name.to_owned()].into()).to_vec();
+        cluster.world().network().add(Rule::Partition { groups });
+        let command = "timeout 30 tcpdump -n src host 10.0.0.11 2> /dev/null | grep -c ' IP '";
+        assert_eq!(on_node(&cluster, "master", command).await, "0\n");
+        assert_ne!(on_node(&cluster, "worker1", command).await, "0\n");
+    });
+}
+
+#[test]
+fn tcpdump_shows_requests_to_pods() {
+    run(1, |cluster| async move {
+        start_pod(&cluster, "web", nginx()).await;
+        let command = "(sleep 1; curl -s -o /dev/null 10.244.1.2/a) & tcpdump -i cni0 -c 1 port http";
+        check(&cluster, "worker1", command, &[" > 10.244.1.2.http: ", ": HTTP: GET /a HTTP/1.1\n"]).await;
+    });
+}
+
+#[test]
+fn ss_shows_what_runs_on_the_node() {
+    run(1, |cluster| async move {
+        let expected = [
+            "127.0.0.1:2379 ",
+            "10.0.0.1:2380 ",
+            "0.0.0.0:6443 ",
+            "127.0.0.1:10259 ",
+            "((\"kube-controller\",pid=",
+        ];
+        check(&cluster, "master", "ss -tlnp", &expected).await;
+        check(&cluster, "worker1", "ss -tnp", &["ESTAB ", " 10.0.0.1:6443 users:((\"kubelet\",pid=812))"])
+            .await;
+        start_pod(&cluster, "own", nginx()).await;
+        assert!(!on_node(&cluster, "worker1", "ss -tln").await.contains(":80 "));
+        let mut spec = nginx();
+        spec["hostNetwork"] = json!(true);
+        start_pod(&cluster, "shared", spec).await;
+        check(
+            &cluster,
+            "worker1",
+            "ss -tln; curl -s localhost",
+            &["0.0.0.0:80 ", "0.0.0.0:10250 ", "nginx!"],
+        )
+        .await;
+        let stopped = on_node(&cluster, "worker1", "systemctl stop kubelet; ss -tan").await;
+        assert!(!stopped.contains(":10250") && !stopped.contains("ESTAB"), "{stopped}");
+    });
+}
+
+#[test]
+fn crictl_shows_and_changes_the_runtime() {
+    run(1, |cluster| async move {
+        start_pod(&cluster, "web", nginx()).await;
+        let on_worker =
+            async |command: &str, expected: &[&str]| check(&cluster, "worker1", command, expected).await;
+        on_worker("crictl pods --namespace default", &["POD ID ", " Ready ", " web "]).await;
+        assert_eq!(on_worker("crictl pods -q --name other", &[]).await, "");
+        on_worker("crictl images", &["docker.io/library/nginx ", " latest "]).await;
+        let id = on_worker("crictl ps -q --pod $(crictl pods -q)", &[]).await;
+        let id = id.trim();
+        let details: Value =
+            serde_json::from_str(&on_worker(&format!("crictl inspect {id}"), &[]).await).unwrap();
+        assert_eq!(details["status"]["state"], "CONTAINER_RUNNING");
+        assert_eq!(details["status"]["labels"]["io.kubernetes.pod.name"], "web");
+        on_worker(
+            &format!("echo a | crictl exec -i {id} sh -c 'cat; hostname; exit 3'; echo $?"),
+            &["a\nweb\n3\n"],
+        )
+        .await;
+        on_worker(&format!("crictl rm {id}"), &["is running, please stop it first"]).await;
+        on_worker(&format!("crictl rm -f {id}; sleep 20"), &[id]).await;
+        let after = on_worker("crictl ps -a --quiet", &[]).await;
+        assert!(after.lines().count() == 1 && !after.contains(id), "{after}");
+        let calls =
+            on_worker("journalctl -u containerd | cut -d'\"' -f4 | head -6 | tr '\\n' ' '", &[]).await;
+        assert_eq!(calls, "RunPodSandbox PullImage CreateContainer StartContainer Exec StopContainer ");
+        assert!(!on_worker("journalctl -u kubelet", &["kubelet[812]"]).await.contains("containerd["));
+    });
+}
+
+/// Types a text into a terminal, and returns what it prints within five seconds.
+async fn type_text(session: &mut Session, text: &'static str) -> String {
+    session.input.send(Input::Stdin(text.into())).await.unwrap();
+    let mut printed = String::new();
+    let reading = async {
+        while let Some(Output::Stdout(bytes)) = session.output.recv().await {
+            printed.push_str(&String::from_utf8_lossy(&bytes));
+        }
+    };
+    assert!(tokio::time::timeout(Duration::from_secs(5), reading).await.is_err(), "it has ended: {printed}");
+    printed
+}
+
+#[test]
+fn chroot_gives_a_container_the_programs_of_its_node() {
+    run(1, |cluster| async move {
+        let mounts = json!([{"name": "root", "mountPath": "/host"}]);
+        let container = json!({"name": "debugger", "image": "busybox", "command": ["sleep", "9999"], "volumeMounts": mounts});
+        let volumes = json!([{"name": "root", "hostPath": {"path": "/"}}]);
+        start_pod(
+            &cluster,
+            "debug",
+            json!({"hostNetwork": true, "containers": [container], "volumes": volumes}),
+        )
+        .await;
+        let open = |options| {
+            cluster.machine("worker1").unwrap().open_session("default", "debug", "debugger", options).unwrap()
+        };
+        assert_eq!(result_of(open(options("crictl ps"))).await.1, 127);
+        assert_eq!(result_of(open(options("chroot /tmp"))).await.1, 1);
+        let command = "chroot /host bash -c 'systemctl is-active kubelet > /tmp/state'";
+        assert_eq!(result_of(open(options(command))).await, (String::new(), 0));
+        assert_eq!(on_node(&cluster, "worker1", "cat /tmp/state").await, "active\n");
+
+        // Ctrl-C ends the program, and not the shell that `chroot` has started.
+        let mut terminal =
+            open(SessionOptions { command: Some(vec!["sh".to_owned()]), tty: true, ..options("") });
+        for text in ["chroot /host\n", "tcpdump icmp\n", "\x03"] {
+            type_text(&mut terminal, text).await;
+        }
+        assert!(type_text(&mut terminal, "crictl ps\n").await.contains(" debugger "));
+        type_text(&mut terminal, "exit\n").await;
+        assert!(type_text(&mut terminal, "crictl ps\n").await.contains("not found"));
+    });
+}
+
+#[test]
+fn etcdctl_watches_until_it_is_stopped() {
+    run(1, |cluster| async move {
+        let changes = format!("(sleep 1; etcdctl {TLS} put /a/b c; etcdctl {TLS} del /a/b) > /dev/null &");
+        let watched =
+            on_node(&cluster, "master", &format!("{changes} timeout 5 etcdctl {TLS} watch --prefix /a/"))
+                .await;
+        assert_eq!(watched, "PUT\n/a/b\nc\nDELETE\n/a/b\n\n");
+        let old = format!("etcdctl {TLS} compaction 5; etcdctl {TLS} watch --rev 2 a; echo $?");
+        check(
+            &cluster,
+            "master",
+            &old,
+            &["has been compacted)\nError: watch is canceled by the server\n5\n"],
+        )
+        .await;
+        check(&cluster, "master", "ETCDCTL_API=2 etcdctl get a", &["only version 3"]).await;
+    });
+}

@@ -1,0 +1,205 @@
+//! The commands of `crictl` for containers.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use super::super::{ProgramError, ProgramResult, failure};
+use super::output::{age, pattern, short, table};
+use crate::machine::process::KILLED;
+use crate::machine::runtime::{Container, ContainerState, PodId};
+use crate::machine::{Machine, digest};
+use crate::userland::{self, Io, Options, ProcessContext, Stdin};
+
+/// `crictl ps`.
+pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
+    let (name, sandbox) = (pattern(options, "name")?, options.value("p").unwrap_or_default());
+    let (now, state) = (machine.world().clock().now(), machine.locked());
+    let all =
+        state.pods.values().flat_map(|pod| pod.containers.iter().map(|container| (&pod.id.key, container)));
+    let mut found: Vec<_> = all.filter(|(_, container)| options.has("a") || is_running(container)).collect();
+    found.retain(|(_, container)| name.is_match(&container.name) && container.sandbox.starts_with(sandbox));
+    found.sort_by(|(_, left), (_, right)| (started(right), &left.id).cmp(&(started(left), &right.id)));
+    let rows = found.into_iter().map(|(key, container)| {
+        let cells = vec![
+            short(&container.id),
+            short(&digest(&container.image.to_string())),
+            age(started(container).unwrap_or(now), now),
+            state_name(container).to_owned(),
+            container.name.clone(),
+            container.attempt.to_string(),
+            short(&container.sandbox),
+            key.name.clone(),
+            key.namespace.clone(),
+        ];
+        (container.id.clone(), cells)
+    });
+    let heads = ["CONTAINER", "IMAGE", "CREATED", "STATE", "NAME", "ATTEMPT", "POD ID", "POD", "NAMESPACE"];
+    Ok(table(options, &heads, rows.collect()))
+}
+
+pub(super) fn inspect(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
+    let found = options.operands.iter().map(|id| with_container(machine, id, details));
+    let mut found = found.collect::<Result<Vec<Value>, ProgramError>>()?;
+    Ok(format!("{:#}\n", if found.len() == 1 { found.remove(0) } else { Value::Array(found) }))
+}
+
+fn details(pod: &PodId, container: &Container) -> Value {
+    let time = |at: Option<Timestamp>| at.map_or("0001-01-01T00:00:00Z".to_owned(), |at| at.to_string());
+    let (finished, code, reason) = match container.state {
+        ContainerState::Exited { finished, code, reason, .. } => (Some(finished), code, reason),
+        _ => (None, 0, ""),
+    };
+    let Container { id, name, attempt, image, settings, .. } = container;
+    let mounts = container
+        .mounts
+        .iter()
+        .map(|mount| json!({"containerPath": mount.path, "readonly": mount.is_read_only}));
+    let environment = settings.environment.iter().map(|(name, value)| format!("{name}={value}"));
+    let arguments = match container.program.command.as_slice() {
+        [] => vec![container.command_line()],
+        words => words.to_vec(),
+    };
+    json!({
+        "info": {
+            "pid": if is_running(container) { container.host_id } else { 0 },
+            "runtimeSpec": {"process": {
+                "args": arguments, "cwd": settings.working_directory, "env": environment.collect::<Vec<_>>(),
+                "user": {"gid": settings.ids.1, "uid": settings.ids.0},
+            }},
+            "sandboxID": container.sandbox,
+        },
+        "status": {
+            "exitCode": code,
+            "finishedAt": time(finished),
+            "id": id,
+            "image": {"image": image.to_string()},
+            "imageRef": format!("{}@sha256:{}", image.repository, digest(&image.to_string())),
+            "labels": {
+                "io.kubernetes.container.name": name, "io.kubernetes.pod.name": pod.key.name,
+                "io.kubernetes.pod.namespace": pod.key.namespace, "io.kubernetes.pod.uid": pod.uid,
+            },
+            "metadata": {"attempt": attempt, "name": name},
+            "mounts": mounts.collect::<Vec<_>>(),
+            "reason": reason,
+            "startedAt": time(started(container)),
+            "state": format!("CONTAINER_{}", state_name(container).to_uppercase()),
+        },
+    })
+}
+
+pub(super) fn logs(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
+    let lines = number(options, "tail", "--tail")?.map(|lines| lines as usize);
+    with_container(machine, &options.operands[0], |_, container| container.log.tail(lines).0)
+}
+
+pub(super) async fn exec(
+    machine: &Machine,
+    options: &Options,
+    command: &[String],
+    context: &ProcessContext,
+    io: &Io,
+) -> ProgramResult {
+    let (pod, id, name, settings, mut ended) =
+        with_container(machine, &options.operands[0], |pod, container| {
+            let Container { id, name, settings, ended, .. } = container;
+            (pod.clone(), id.clone(), name.clone(), settings.clone(), ended.subscribe())
+        })?;
+    let failed = |why: &str| failure(1, format!("execing command in container {id}: {why}"));
+    if !with_container(machine, &id, |_, container| is_running(container))? {
+        return failed("container is not running");
+    }
+    if options.has("t") && !options.has("i") {
+        return failed("tty=true is specified without interactive");
+    }
+    let is_terminal = options.has("t") && context.is_terminal;
+    let inside = machine.process_context(&pod.uid, &id, &settings, is_terminal, context.interrupts.clone());
+    let Some(inside) = inside else { return failed("container is not running") };
+    machine.record("Exec", &pod.key.to_string(), &name, "");
+    let stdin = if options.has("i") { io.stdin.clone() } else { Stdin::from_bytes(b"") };
+    tokio::select! {
+        biased;
+        _ = async { ended.wait_for(|ended| *ended).await.is_ok() } => Ok(KILLED),
+        code = Box::pin(userland::run(command, inside, Io { stdin, ..io.clone() })) => code.or_else(|why| failed(&why)),
+    }
+}
+
+pub(super) async fn stop(machine: &Machine, options: &Options, io: &Io) -> ProgramResult {
+    let grace = Duration::from_secs(number(options, "t", "--timeout")?.unwrap_or_default().into());
+    for given in &options.operands {
+        let (pod, id) = with_container(machine, given, |pod, container| (pod.clone(), container.id.clone()))?;
+        machine.stop_container(&pod, &id, grace).await;
+        io.stdout.write(format!("{given}\n")).await?;
+    }
+    Ok(0)
+}
+
+/// `crictl rm`. With `-a`, running containers are skipped unless there is `-f`.
+pub(super) async fn remove(machine: &Machine, options: &Options, io: &Io) -> ProgramResult {
+    let mut ids = options.operands.clone();
+    if options.has("a") {
+        let state = machine.locked();
+        let all = state.pods.values().flat_map(|pod| &pod.containers);
+        ids = all.filter(|one| options.has("f") || !is_running(one)).map(|one| one.id.clone()).collect();
+    }
+    for given in &ids {
+        let (pod, id, name, runs) = with_container(machine, given, |pod, container| {
+            (pod.clone(), container.id.clone(), container.name.clone(), is_running(container))
+        })?;
+        if runs && !options.has("f") {
+            return failure(1, format!("container {given:?} is running, please stop it first"));
+        }
+        machine.stop_container(&pod, &id, Duration::ZERO).await;
+        let record = machine.record("RemoveContainer", &pod.key.to_string(), &name, "");
+        {
+            let mut state = machine.locked();
+            if let Some(known) = state.pods.get_mut(&pod.uid) {
+                known.containers.retain(|container| container.id != id);
+            }
+            state.notify(&pod.uid, Some(record));
+        }
+        io.stdout.write(format!("{given}\n")).await?;
+    }
+    Ok(0)
+}
+
+/// Reads the only container whose id begins with `id`.
+fn with_container<T>(
+    machine: &Machine,
+    id: &str,
+    read: impl FnOnce(&PodId, &Container) -> T,
+) -> Result<T, ProgramError> {
+    let state = machine.locked();
+    let all = state.pods.values().flat_map(|pod| pod.containers.iter().map(|container| (&pod.id, container)));
+    let mut found = all.filter(|(_, container)| container.id.starts_with(id));
+    match (found.next(), found.next()) {
+        _ if id.is_empty() => failure(1, "ID cannot be empty"),
+        (Some((pod, container)), None) => Ok(read(pod, container)),
+        (Some(_), Some(_)) => failure(1, format!("multiple IDs found with provided prefix: {id}")),
+        (None, _) => failure(1, format!("could not find container {id:?}: not found")),
+    }
+}
+
+fn number(options: &Options, name: &str, flag: &str) -> Result<Option<u32>, ProgramError> {
+    options.value(name).map(str::parse).transpose().or_else(|_| failure(1, format!("{flag} needs a number")))
+}
+
+fn is_running(container: &Container) -> bool {
+    matches!(container.state, ContainerState::Running { .. })
+}
+
+fn started(container: &Container) -> Option<Timestamp> {
+    match container.state {
+        ContainerState::Created => None,
+        ContainerState::Running { started } | ContainerState::Exited { started, .. } => Some(started),
+    }
+}
+
+fn state_name(container: &Container) -> &'static str {
+    match container.state {
+        ContainerState::Created => "Created",
+        ContainerState::Running { .. } => "Running",
+        ContainerState::Exited { .. } => "Exited",
+    }
+}

@@ -1,0 +1,35 @@
+//! `crictl images`: lists the images.
+
+use super::output::{short, table};
+use crate::machine::{Machine, digest};
+use crate::userland::Options;
+
+pub(super) fn list(machine: &Machine, options: &Options) -> String {
+    let rows = machine.images().into_iter().map(|(name, image)| {
+        let (id, tag) = (digest(&name), image.name.tag().unwrap_or("<none>").to_owned());
+        (format!("sha256:{id}"), vec![image.name.repository, tag, short(&id), size(image.size_bytes)])
+    });
+    table(options, &["IMAGE", "TAG", "IMAGE ID", "SIZE"], rows.collect())
+}
+
+/// Formats a size with three digits and a decimal unit.
+fn size(bytes: u64) -> String {
+    let power = (bytes.max(1).ilog10() / 3).min(3);
+    let value = bytes as f64 / 1000_u64.pow(power) as f64;
+    let scale = if value >= 100.0 {
+        1.0
+    } else if value >= 10.0 {
+        10.0
+    } else {
+        100.0
+    };
+    format!("{}{}", (value * scale).round() / scale, ["B", "kB", "MB", "GB"][power as usize])
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn sizes_have_three_digits() {
+        assert_eq!([0, 320_368, 2_160_000, 72_249_000].map(super::size), ["0B", "320kB", "2.16MB", "72.2MB"]);
+    }
+}

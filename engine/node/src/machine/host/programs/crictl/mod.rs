@@ -1,0 +1,70 @@
+//! `crictl`: the client of the container runtime.
+//!
+//! - `containers`: `ps`, `inspect`, `logs`, `exec`, `stop` and `rm`. `pods`: sandboxes. `images`: images.
+//! - `output`: tables.
+
+mod containers;
+mod images;
+mod output;
+mod pods;
+
+use super::super::super::Machine;
+use super::{ProgramResult, failure};
+use crate::userland::{Io, OptionError, OptionSpec, Options, ProcessContext};
+
+const USAGE: &str = "\
+Usage: crictl ps [-a] [-q] [--name NAME] [--pod ID]
+       crictl pods [-q] [--name NAME] [--namespace NAMESPACE]
+       crictl images [-q]
+       crictl inspect ID...
+       crictl logs [--tail N] ID
+       crictl exec [-i] [-t] ID COMMAND...
+       crictl stop [--timeout SECONDS] ID...
+       crictl rm [-a] [-f] ID...";
+
+const QUIET: OptionSpec = ("q", "quiet", false);
+const ALL: OptionSpec = ("a", "all", false);
+const NAME: OptionSpec = ("", "name", true);
+
+pub(super) async fn run(
+    machine: &Machine,
+    arguments: &[String],
+    context: &ProcessContext,
+    io: &Io,
+) -> ProgramResult {
+    let Some((verb, arguments)) = arguments.split_first() else { return failure(1, USAGE) };
+    let specs: &[OptionSpec] = match verb.as_str() {
+        "ps" => &[ALL, QUIET, NAME, ("p", "pod", true)],
+        "pods" => &[QUIET, NAME, ("", "namespace", true)],
+        "images" | "image" | "img" => &[QUIET],
+        "inspect" => &[],
+        "logs" => &[("", "tail", true)],
+        "exec" => &[("i", "interactive", false), ("t", "tty", false)],
+        "stop" => &[("t", "timeout", true)],
+        "rm" => &[ALL, ("f", "force", false)],
+        _ => return failure(1, USAGE),
+    };
+    // The words after the id of `exec` belong to its command.
+    let id = arguments.iter().position(|word| !word.starts_with('-')).filter(|_| verb == "exec");
+    let (own, command) = arguments.split_at(id.map_or(arguments.len(), |id| id + 1));
+    let options = Options::parse(specs, own).or_else(|error| match error {
+        OptionError::Unknown(flag) => failure(1, format!("flag provided but not defined: {flag}\n{USAGE}")),
+        OptionError::ValueMissing(flag) => failure(1, format!("flag needs an argument: {flag}")),
+    })?;
+    let text = match verb.as_str() {
+        "ps" | "pods" | "images" | "image" | "img" if !options.operands.is_empty() => {
+            return failure(1, USAGE);
+        }
+        "ps" => containers::list(machine, &options)?,
+        "pods" => pods::list(machine, &options)?,
+        "images" | "image" | "img" => images::list(machine, &options),
+        _ if options.operands.is_empty() && !options.has("a") => return failure(1, "ID cannot be empty"),
+        "inspect" => containers::inspect(machine, &options)?,
+        "logs" => containers::logs(machine, &options)?,
+        "exec" => return containers::exec(machine, &options, command, context, io).await,
+        "stop" => return containers::stop(machine, &options, io).await,
+        _ => return containers::remove(machine, &options, io).await,
+    };
+    io.stdout.write(text).await?;
+    Ok(0)
+}
