@@ -11,14 +11,15 @@ use nix::sys::termios::{SetArg, Termios, cfmakeraw, tcgetattr, tcsetattr};
 use crate::arguments::NodeArguments;
 use crate::control::{Request, connect, select_lab};
 use crate::failure::{Failure, Outcome};
-use crate::node_session::{NodeInput, NodeOutput, NodeRequest, UP_FOLDER};
+use crate::node_session::{NodeInput, NodeOutput, NodeRequest, UP_FOLDER, notes};
 use crate::screen::{Screen, localized};
 use crate::state::LabState;
 
 pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     let place = place(screen, arguments.selector.name.as_deref())?;
     let tty = arguments.node_command.is_empty() && stdin().is_terminal() && stdout().is_terminal();
-    let request = NodeRequest { node: arguments.node, command: arguments.node_command, tty };
+    let command = arguments.node_command;
+    let request = NodeRequest { node: arguments.node, command: command.clone(), tty };
     let lost = |error: std::io::Error| {
         Failure::failed(localized!(
             screen.language,
@@ -28,6 +29,7 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     };
     let mut stream = connect(&place).map_err(lost)?;
     send(&mut stream, &Request::Node(request)).map_err(lost)?;
+    print_note(notes::before(screen.language, &command));
     let raw_mode = tty.then(RawMode::enter).flatten();
     let keys = stream.try_clone().map_err(lost)?;
     #[expect(clippy::disallowed_methods, reason = "this process runs no simulation")]
@@ -50,6 +52,9 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     }
     drop(raw_mode);
     let code = code.ok_or_else(|| lost(std::io::ErrorKind::UnexpectedEof.into()))?;
+    if code != 0 {
+        print_note(notes::after_failure(screen.language, &command));
+    }
     // The exit code is the command's, which `Exit` cannot express.
     std::process::exit(code)
 }
@@ -78,6 +83,12 @@ fn forward_stdin(mut stream: UnixStream) {
         if send(&mut stream, &message).is_err() || message == NodeInput::StdinEnd {
             return;
         }
+    }
+}
+
+fn print_note(note: Option<String>) {
+    if let Some(note) = note {
+        let _nobody_reads = writeln!(stderr(), "{note}");
     }
 }
 
