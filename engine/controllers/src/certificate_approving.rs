@@ -19,7 +19,7 @@ const PERMISSIONS: [(&str, &str); 2] = [("selfnodeclient", "self kubelet"), ("no
 
 pub(crate) async fn run(context: Context) {
     let requests = context.informers.certificate_signing_requests().clone();
-    let (queue, store) = (WorkQueue::default(), requests.store());
+    let (queue, store) = (context.queue("certificate"), requests.store());
     let changes = for_each_change(requests.subscribe(), |change| {
         if change.new.as_deref().is_some_and(is_pending) {
             queue.add(change.key, change.cause);

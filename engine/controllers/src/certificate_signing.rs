@@ -9,7 +9,7 @@ use k8s_openapi::ByteString;
 use k8s_openapi::api::certificates::v1::{CertificateSigningRequest, CertificateSigningRequestCondition};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use labkit_api::ObjectKey;
-use labkit_client::{Store, WorkQueue};
+use labkit_client::Store;
 use labkit_pki::{Authority, Certificate};
 
 use crate::certificate_signers::{SIGNERS, has_condition, is_issued, validate};
@@ -25,7 +25,7 @@ const LONG_VALIDITY: Duration = Duration::from_secs(8 * 3600);
 
 pub(crate) async fn run(context: Context) {
     let requests = context.informers.certificate_signing_requests().clone();
-    let (queue, store, authority) = (WorkQueue::default(), requests.store(), OnceLock::new());
+    let (queue, store, authority) = (context.queue("certificate"), requests.store(), OnceLock::new());
     let changes = for_each_change(requests.subscribe(), |change| {
         if change.new.is_some() {
             queue.add(change.key.name, change.cause);

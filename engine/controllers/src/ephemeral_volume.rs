@@ -14,7 +14,7 @@ use crate::worker::{ReconcileError, for_each_change, run_workers};
 pub(crate) async fn run(context: Context) {
     let context = context.with_event_source("ephemeral_volume");
     let (pods, claims) = (context.informers.pods(), context.informers.persistent_volume_claims());
-    let queue = WorkQueue::default();
+    let queue = context.queue("ephemeral_volume");
     let pod_changes = for_each_change(pods.subscribe(), |change| {
         // The volumes of a pod never change.
         if let Some(pod) = change.new.filter(|pod| templates(pod).next().is_some())

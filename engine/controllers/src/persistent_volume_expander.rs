@@ -17,7 +17,7 @@ use crate::worker::{ReconcileError, for_each_change, run_workers};
 
 pub(crate) async fn run(context: Context) {
     let context = context.with_event_source("volume_expand");
-    let queue = WorkQueue::default();
+    let queue = context.queue("volume_expand");
     let changes = for_each_change(context.informers.persistent_volume_claims().subscribe(), |change| {
         let size = change.new.as_deref().and_then(pending_size);
         if size.is_some() && size != change.old.as_deref().and_then(pending_size) {

@@ -21,15 +21,15 @@ pub struct Decisions {
 
 #[derive(Debug, Default)]
 struct Stored {
-    last: BTreeMap<ObjectKey, Attempt>,
+    last: BTreeMap<ObjectKey, StoredDecision>,
     /// Oldest first, also those that a newer one has replaced.
-    attempts: VecDeque<Attempt>,
+    all: VecDeque<StoredDecision>,
     node_results: usize,
 }
 
 /// A decision in the compact form in which it is stored and recorded.
 #[derive(Debug, Clone)]
-pub(crate) struct Attempt {
+pub(crate) struct StoredDecision {
     pub at_ms: u64,
     pub pod: ObjectKey,
     pub outcome: Arc<Outcome>,
@@ -81,8 +81,8 @@ pub struct PluginScore {
     pub weight: i64,
 }
 
-impl Attempt {
-    fn decision(&self) -> Decision {
+impl StoredDecision {
+    fn expand(&self) -> Decision {
         let mut feasible = 0..;
         let nodes = self.outcome.nodes.iter().map(|(node, rejected)| {
             let node = node.to_string();
@@ -117,16 +117,16 @@ impl Attempt {
 
 impl Decisions {
     pub fn of(&self, pod: &ObjectKey) -> Option<Decision> {
-        self.locked().last.get(pod).map(Attempt::decision)
+        self.locked().last.get(pod).map(StoredDecision::expand)
     }
 
-    pub(crate) fn store(&self, attempt: Attempt) {
-        let Stored { last, attempts, node_results } = &mut *self.locked();
-        *node_results += attempt.size();
-        last.insert(attempt.pod.clone(), attempt.clone());
-        attempts.push_back(attempt);
+    pub(crate) fn store(&self, decision: StoredDecision) {
+        let Stored { last, all, node_results } = &mut *self.locked();
+        *node_results += decision.size();
+        last.insert(decision.pod.clone(), decision.clone());
+        all.push_back(decision);
         while *node_results > NODE_RESULTS_MAX {
-            let oldest = attempts.pop_front().expect("they have the results");
+            let oldest = all.pop_front().expect("they have the results");
             *node_results -= oldest.size();
             if last.get(&oldest.pod).is_some_and(|last| Arc::ptr_eq(&last.outcome, &oldest.outcome)) {
                 last.remove(&oldest.pod);
@@ -140,13 +140,13 @@ impl Decisions {
 }
 
 /// The record of a decision in the trace. The scheduler is both sender and recipient.
-impl Payload for Attempt {
+impl Payload for StoredDecision {
     fn kind(&self) -> &str {
         "Schedule"
     }
 
     fn fields(&self) -> Value {
-        let Decision { nodes, chosen, .. } = self.decision();
+        let Decision { nodes, chosen, .. } = self.expand();
         let filtered =
             nodes.iter().filter_map(|node| Some((node.node.clone(), json!(node.filtered_by.as_ref()?))));
         let scored = nodes.iter().filter(|node| !node.scores.is_empty());

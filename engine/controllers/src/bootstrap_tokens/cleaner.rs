@@ -11,7 +11,7 @@ use crate::worker::{ReconcileError, for_each_change, run_workers};
 
 pub(crate) async fn run(context: Context) {
     let secrets = context.informers.secrets().clone();
-    let (queue, store) = (WorkQueue::default(), secrets.store());
+    let (queue, store) = (context.queue("token_cleaner"), secrets.store());
     let changes = for_each_change(secrets.subscribe(), |change| {
         if change.new.as_deref().is_some_and(is_token) {
             queue.add(change.key, change.cause);

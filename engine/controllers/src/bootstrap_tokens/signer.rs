@@ -17,7 +17,8 @@ const SIGNATURE_PREFIX: &str = "jws-kubeconfig-";
 
 pub(crate) async fn run(context: Context) {
     let (secrets, config_maps) = (context.informers.secrets(), context.informers.config_maps());
-    let (queue, cluster_info) = (WorkQueue::default(), ObjectKey::new("kube-public", "cluster-info"));
+    let (queue, cluster_info) =
+        (context.queue("bootstrap_signer_queue"), ObjectKey::new("kube-public", "cluster-info"));
     let token_changes = for_each_change(secrets.subscribe(), |change| {
         if change.old.iter().chain(&change.new).any(|secret| is_token(secret)) {
             queue.add(cluster_info.clone(), change.cause);

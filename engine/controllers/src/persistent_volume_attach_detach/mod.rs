@@ -46,7 +46,7 @@ pub(crate) async fn run(context: Context) {
         attachments: attachments.store(),
         drivers: drivers.store(),
         state: Mutex::default(),
-        queue: WorkQueue::default(),
+        queue: context.queue("pvcs"),
         context,
     };
     let queue = &controller.queue;
