@@ -29,6 +29,8 @@ pub(crate) fn add_rules(nat: &mut Table, pods: &BTreeMap<String, PodPorts>) {
     for chain in ["PREROUTING", "OUTPUT"] {
         nat.append(chain, Rule::new([Match::LocalDestination], Target::Jump(ALL_PODS.to_owned())));
     }
+    // In the mode `nftables`, kube-proxy has no chain that marks packets, so portmap brings its own.
+    let mark = if nat.has_chain(MARK) { MARK } else { add_own_masquerading(nat) };
     for (id, pod) in pods {
         let chain = chain_name(id);
         let mut numbers: BTreeMap<Protocol, Vec<u16>> = BTreeMap::new();
@@ -44,7 +46,7 @@ pub(crate) fn add_rules(nat: &mut Table, pods: &BTreeMap<String, PodPorts>) {
             };
             // Masquerade packets from the pod itself and from the node's loopback address, so that replies can return.
             for source in [pod.address, Ipv4Addr::LOCALHOST] {
-                nat.append(&chain, Rule::new(matches(Some(Cidr::of(source))), Target::Jump(MARK.to_owned())));
+                nat.append(&chain, Rule::new(matches(Some(Cidr::of(source))), Target::Jump(mark.to_owned())));
             }
             nat.append(&chain, Rule::new(matches(None), Target::Dnat(pod.address, to)));
         }
@@ -54,6 +56,15 @@ pub(crate) fn add_rules(nat: &mut Table, pods: &BTreeMap<String, PodPorts>) {
             nat.append(ALL_PODS, rule);
         }
     }
+}
+
+/// Returns the chain that marks packets.
+fn add_own_masquerading(nat: &mut Table) -> &'static str {
+    let (mark, masquerade) = ("CNI-HOSTPORT-SETMARK", "CNI-HOSTPORT-MASQ");
+    nat.append(mark, Rule::new([], Target::Mark));
+    nat.append("POSTROUTING", Rule::new([], Target::Jump(masquerade.to_owned())));
+    nat.append(masquerade, Rule::new([Match::Marked(true)], Target::Masquerade { is_random: false }));
+    mark
 }
 
 fn numbers_of(port: &HostPort) -> Option<(Protocol, u16, u16)> {
@@ -74,8 +85,9 @@ fn chain_name(id: &str) -> String {
 mod tests {
     use super::*;
     use crate::Kernel;
-    use crate::iptables::{Origin, TableName};
+    use crate::iptables::TableName;
     use crate::packet::Packet;
+    use crate::passage::Origin;
     use labkit_sim::seed::Seed;
 
     #[test]

@@ -6,11 +6,16 @@ use std::sync::{Arc, Mutex};
 
 use jiff::Timestamp;
 use labkit_client::HostPort;
-use labkit_sim::seed::Seed;
+use labkit_sim::seed::{Rng, Seed};
+use tokio::sync::Notify;
 
+use crate::health_check::HealthCheck;
 use crate::host_ports::{self, PodPorts};
-use crate::iptables::{Netfilter, Origin, TableName, Tables, Walk};
+use crate::iptables::{TableName, Tables};
+use crate::ipvs::{Ipvs, VirtualAddress, VirtualServer};
+use crate::nftables::{self, Listed};
 use crate::packet::Packet;
+use crate::passage::{Hook, Origin, Outcome, Passage, RecentSources, Walk};
 use crate::policy::{Direction, PolicySet, PolicyStep};
 
 /// A handle to the kernel's state. Clones share it.
@@ -19,74 +24,157 @@ pub struct Kernel {
     state: Arc<Mutex<State>>,
 }
 
+/// What kube-proxy writes, in any of its modes.
+#[derive(Debug, Default)]
+pub(crate) struct ProxyRules {
+    pub iptables: Tables,
+    pub nftables: Option<nftables::Table>,
+    pub virtual_servers: BTreeMap<VirtualAddress, VirtualServer>,
+    /// Addresses of the interface `kube-ipvs0`.
+    pub bound: BTreeSet<Ipv4Addr>,
+    /// The TCP node ports that the rules serve, each with the name of its service port.
+    pub node_ports: BTreeMap<u16, String>,
+}
+
 #[derive(Debug, Clone)]
 struct State {
-    netfilter: Netfilter,
-    /// The rules without those for host ports.
-    restored: Arc<Tables>,
+    /// Address of the node.
+    address: Ipv4Addr,
+    rng: Rng,
+    /// Notified when the node ports change.
+    observer: Option<Arc<Notify>>,
+    volatile: Volatile,
+}
+
+/// The state that a reboot loses.
+#[derive(Debug, Clone, Default)]
+struct Volatile {
+    /// The rules of kube-proxy. Its virtual servers are in `ipvs`.
+    proxy: Arc<ProxyRules>,
     /// The host ports of pods by the id of their sandbox.
     host_ports: BTreeMap<String, PodPorts>,
+    /// kube-proxy's iptables with the rules for host ports, if there are any.
+    with_host_ports: Option<Arc<Tables>>,
+    ipvs: Ipvs,
+    recent: RecentSources,
     policies: Arc<PolicySet>,
+    /// The ports that kube-proxy listens on.
+    health_checks: BTreeMap<u16, HealthCheck>,
 }
 
 impl Kernel {
     /// Creates the state of a node without rules. `address` is the node's own address.
     pub fn new(seed: Seed, node: &str, address: Ipv4Addr) -> Kernel {
-        let netfilter = Netfilter::new(seed, node, address);
-        let (restored, policies) = (Arc::default(), Arc::default());
-        let state = State { netfilter, restored, host_ports: BTreeMap::new(), policies };
+        let rng = seed.stream(&format!("netfilter/{node}"));
+        let state = State { address, rng, observer: None, volatile: Volatile::default() };
         Kernel { state: Arc::new(Mutex::new(state)) }
     }
 
-    /// Replaces the rules at once, as `iptables-restore` does. Those for host ports stay.
-    pub fn restore(&self, tables: Tables) {
+    pub(crate) fn address(&self) -> Ipv4Addr {
+        self.locked().address
+    }
+
+    /// Replaces the rules of kube-proxy at once. Those for host ports stay.
+    pub(crate) fn restore(&self, mut rules: ProxyRules) {
         let mut state = self.locked();
-        state.restored = Arc::new(tables);
-        state.apply_rules();
+        state.announce(&rules.node_ports);
+        state.volatile.ipvs.configure(std::mem::take(&mut rules.virtual_servers));
+        state.volatile.proxy = Arc::new(rules);
+        state.volatile.add_host_ports();
     }
 
     /// Opens the host ports of a pod with this address. `sandbox` is the id of the pod's sandbox.
     pub fn open_host_ports(&self, sandbox: &str, address: Ipv4Addr, ports: BTreeSet<HostPort>) {
         if !ports.is_empty() {
-            let mut state = self.locked();
-            state.host_ports.insert(sandbox.to_owned(), PodPorts { address, ports });
-            state.apply_rules();
+            let volatile = &mut self.locked().volatile;
+            volatile.host_ports.insert(sandbox.to_owned(), PodPorts { address, ports });
+            volatile.add_host_ports();
         }
     }
 
     pub fn close_host_ports(&self, sandbox: &str) {
-        let mut state = self.locked();
-        if state.host_ports.remove(sandbox).is_some() {
-            state.apply_rules();
+        let volatile = &mut self.locked().volatile;
+        if volatile.host_ports.remove(sandbox).is_some() {
+            volatile.add_host_ports();
         }
     }
 
     pub fn set_policies(&self, policies: PolicySet) {
-        self.locked().policies = Arc::new(policies);
+        self.locked().volatile.policies = Arc::new(policies);
+    }
+
+    pub(crate) fn set_health_checks(&self, checks: BTreeMap<u16, HealthCheck>) {
+        self.locked().volatile.health_checks = checks;
+    }
+
+    /// Returns the health check that kube-proxy serves on a port of the node.
+    pub fn health_check(&self, port: u16) -> Option<HealthCheck> {
+        self.locked().volatile.health_checks.get(&port).cloned()
+    }
+
+    /// Returns the TCP node ports that the rules serve, each with the name of its service port.
+    pub fn node_ports(&self) -> BTreeMap<u16, String> {
+        self.locked().volatile.proxy.node_ports.clone()
+    }
+
+    /// Notifies `observer` whenever the node ports change.
+    pub fn observe_node_ports(&self, observer: Arc<Notify>) {
+        self.locked().observer = Some(observer);
     }
 
     /// Forgets everything, as a reboot does.
     pub fn reset(&self) {
         let mut state = self.locked();
-        state.netfilter.reset();
-        state.restored = Arc::default();
-        state.host_ports.clear();
-        state.policies = Arc::default();
+        state.announce(&BTreeMap::new());
+        state.volatile = Volatile::default();
     }
 
     /// Returns what `iptables-save -t <table>` prints.
     pub fn save(&self, table: TableName) -> String {
-        self.locked().netfilter.tables().save(table)
+        let volatile = &self.locked().volatile;
+        volatile.with_host_ports.as_deref().unwrap_or(&volatile.proxy.iptables).save(table)
+    }
+
+    /// Returns what `ipvsadm -Ln` prints for all virtual servers or for one, or `None` if that one does not exist.
+    pub fn list_ipvs(&self, only: Option<VirtualAddress>, now: Timestamp) -> Option<String> {
+        self.locked().volatile.ipvs.list(only, now)
+    }
+
+    /// Returns the addresses of the interface `kube-ipvs0`.
+    pub fn ipvs_addresses(&self) -> BTreeSet<Ipv4Addr> {
+        self.locked().volatile.proxy.bound.clone()
+    }
+
+    /// Returns what `nft list` prints for kube-proxy's table or a part of it, or `None` if that does not exist.
+    pub fn list_nftables(&self, listed: Listed<'_>, now: Timestamp) -> Option<String> {
+        let volatile = &self.locked().volatile;
+        volatile.proxy.nftables.as_ref()?.list(listed, &volatile.recent, now)
     }
 
     /// Passes the first packet of a connection through the rules.
     pub fn pass(&self, packet: Packet, origin: Origin, now: Timestamp) -> Walk {
-        self.locked().netfilter.pass(packet, origin, now)
+        let State { address, rng, volatile, .. } = &mut *self.locked();
+        let Volatile { proxy, with_host_ports, ipvs, recent, .. } = volatile;
+        let mut passage = Passage {
+            packet,
+            is_marked: false,
+            has_new_destination: false,
+            steps: Vec::new(),
+            now,
+            node: *address,
+            bound: &proxy.bound,
+            recent,
+            rng,
+        };
+        let iptables = with_host_ports.as_deref().unwrap_or(&proxy.iptables);
+        let hooks = Hooks { iptables, nftables: proxy.nftables.as_ref() };
+        let outcome = hooks.pass(ipvs, origin, &mut passage).err().unwrap_or(Outcome::Passed);
+        Walk { steps: passage.steps, outcome, packet: passage.packet }
     }
 
     /// Returns the decision of the policies about a packet, or `None` if none selects the pod.
     pub fn decide(&self, packet: &Packet, direction: Direction) -> Option<PolicyStep> {
-        let policies = self.locked().policies.clone();
+        let policies = self.locked().volatile.policies.clone();
         policies.decide(packet, direction)
     }
 
@@ -102,11 +190,57 @@ impl Kernel {
 }
 
 impl State {
-    fn apply_rules(&mut self) {
-        let mut tables = self.restored.clone();
-        if !self.host_ports.is_empty() {
-            host_ports::add_rules(&mut Arc::make_mut(&mut tables).nat, &self.host_ports);
+    /// Notifies the observer if these node ports differ from the current ones.
+    fn announce(&self, node_ports: &BTreeMap<u16, String>) {
+        if let Some(observer) =
+            self.observer.as_ref().filter(|_| *node_ports != self.volatile.proxy.node_ports)
+        {
+            observer.notify_one();
         }
-        self.netfilter.restore(tables);
     }
+}
+
+impl Volatile {
+    fn add_host_ports(&mut self) {
+        self.with_host_ports = (!self.host_ports.is_empty()).then(|| {
+            let mut tables = self.proxy.iptables.clone();
+            host_ports::add_rules(&mut tables.nat, &self.host_ports);
+            Arc::new(tables)
+        });
+    }
+}
+
+/// The chains that the kernel calls for a packet. Counterpart: netfilter.
+struct Hooks<'a> {
+    iptables: &'a Tables,
+    nftables: Option<&'a nftables::Table>,
+}
+
+impl Hooks<'_> {
+    /// Calls the hooks in the kernel's order. The error is the outcome that stopped the packet.
+    fn pass(&self, ipvs: &mut Ipvs, origin: Origin, passage: &mut Passage<'_>) -> Result<(), Outcome> {
+        self.call(if origin == Origin::Host { Hook::Output } else { Hook::Prerouting }, passage)?;
+        if passage.is_local(passage.packet.destination) {
+            self.call(Hook::Input, passage)?;
+            proceed(ipvs.schedule(passage))?;
+        } else if origin == Origin::Interface {
+            self.call(Hook::Forward, passage)?;
+        }
+        if passage.is_local(passage.packet.destination) {
+            Ok(())
+        } else {
+            self.call(Hook::Postrouting, passage)
+        }
+    }
+
+    fn call(&self, hook: Hook, passage: &mut Passage<'_>) -> Result<(), Outcome> {
+        for table in [TableName::Nat, TableName::Filter] {
+            proceed(self.iptables.walk(table, hook.chain(), passage))?;
+        }
+        proceed(self.nftables.map(|table| table.walk(hook, passage)))
+    }
+}
+
+fn proceed(outcome: Option<Outcome>) -> Result<(), Outcome> {
+    outcome.filter(|outcome| *outcome != Outcome::Passed).map_or(Ok(()), Err)
 }

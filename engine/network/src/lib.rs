@@ -2,29 +2,39 @@
 //! packet is sent: a connection and its content are one request, which the rules route to its destination.
 //!
 //! - [`packet`]: [`Packet`], [`Protocol`] and [`Cidr`]. [`message`]: what processes send each other.
-//! - [`iptables`]: the rules, their text, and the passage of a packet through them.
+//! - [`iptables`], [`ipvs`] and [`nftables`]: rules, their text, and the way of a packet through them. `passage`: that
+//!   packet.
 //! - [`kernel`]: [`Kernel`], the state of a node that outlives its processes. `host_ports`: its rules for host ports.
 //! - [`route`]: the route of a packet from node to node.
-//! - [`kube_proxy`]: [`run_kube_proxy`], which writes the rules for services.
+//! - [`kube_proxy`]: [`run_kube_proxy`], which writes the rules for services. `health_check`: its answer to load
+//!   balancers. `load_balancers`: [`run_service_controller`], which gives addresses to services.
 //! - [`policy`]: [`run_policy_agent`], which enforces network policies.
 //! - [`dns`]: [`DnsServer`], the names of services and pods.
 //!
 //! Invariant: kube-proxy, the DNS server and the policies learn everything from the API. Not implemented: IPv6.
 
 pub mod dns;
+mod health_check;
 mod host_ports;
 pub mod iptables;
+pub mod ipvs;
 pub mod kernel;
 pub mod kube_proxy;
+mod load_balancers;
 pub mod message;
+pub mod nftables;
 pub mod packet;
+mod passage;
 pub mod policy;
 pub mod route;
 
 pub use dns::DnsServer;
+pub use health_check::HealthCheck;
 pub use kernel::Kernel;
-pub use kube_proxy::run_kube_proxy;
+pub use kube_proxy::{ProxyMode, run_kube_proxy};
+pub use load_balancers::run_service_controller;
 pub use message::{ConnectError, Message, Reply};
 pub use packet::{Cidr, Packet, Protocol};
+pub use passage::{Origin, Outcome, RuleStep, Walk};
 pub use policy::run_policy_agent;
 pub use route::{Place, Route, Sender, Topology, route};

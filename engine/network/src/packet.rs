@@ -25,10 +25,34 @@ pub struct Packet {
 }
 
 /// An IPv4 address range such as `10.244.0.0/16`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Cidr {
     network: u32,
     bits: u32,
+}
+
+/// An entry of a set that packets are looked up in. A field without a value matches every packet.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Pattern {
+    pub source: Option<Cidr>,
+    pub destination: Option<Ipv4Addr>,
+    pub port: Option<(Protocol, u16)>,
+}
+
+impl Pattern {
+    pub fn address(destination: Ipv4Addr) -> Pattern {
+        Pattern { destination: Some(destination), ..Pattern::default() }
+    }
+
+    pub fn port(protocol: Protocol, port: u16) -> Pattern {
+        Pattern { port: Some((protocol, port)), ..Pattern::default() }
+    }
+
+    pub fn matches(&self, packet: &Packet) -> bool {
+        self.source.is_none_or(|range| range.contains(packet.source))
+            && self.destination.is_none_or(|address| address == packet.destination)
+            && self.port.is_none_or(|port| port == (packet.protocol, packet.port))
+    }
 }
 
 impl Protocol {

@@ -5,9 +5,9 @@ use std::net::Ipv4Addr;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::iptables::{Origin, Outcome, RuleStep};
 use crate::kernel::Kernel;
 use crate::packet::Packet;
+use crate::passage::{Origin, Outcome, RuleStep};
 use crate::policy::{Direction, PolicyStep};
 
 /// Maximum number of nodes on a route. A node port needs at most three: the client's node, the addressed node and the
@@ -52,6 +52,9 @@ pub struct Hop {
     pub rules: Vec<RuleStep>,
     /// Decisions of network policies about the node's pods.
     pub policies: Vec<PolicyStep>,
+    /// The entry with which the node translates the replies back, if it changed an address.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub conntrack: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -81,7 +84,13 @@ pub fn route(topology: &dyn Topology, from: &Sender, packet: Packet, now: Timest
     let mut hops = Vec::new();
     while hops.len() < HOPS_MAX {
         let Some(kernel) = topology.kernel(&node) else { return Route { hops, packet, end: End::NoRoute } };
-        let walk = kernel.pass(packet, origin, now);
+        let mut walk = kernel.pass(packet, origin, now);
+        let is_translated = walk.outcome == Outcome::Passed && walk.packet != packet;
+        let conntrack = is_translated.then(|| conntrack_entry(&packet, &walk.packet));
+        // A process that listens on the node's address listens on its loopback address, too.
+        if origin == Origin::Host && walk.packet.destination.is_loopback() {
+            walk.packet.destination = from.address;
+        }
         let place = topology.locate(walk.packet.destination);
         let is_from_pod = hops.is_empty() && !from.has_host_network;
         let is_to_pod = place == Place::Pod(node.clone());
@@ -94,7 +103,7 @@ pub fn route(topology: &dyn Topology, from: &Sender, packet: Packet, now: Timest
             policies.extend(restricted.filter_map(|(direction, _)| kernel.decide(&filtered, direction)));
         }
         let is_denied = policies.iter().any(|step| !step.is_allowed);
-        hops.push(Hop { node: node.clone(), rules: walk.steps, policies });
+        hops.push(Hop { node: node.clone(), rules: walk.steps, policies, conntrack });
         packet = walk.packet;
         let end = match (walk.outcome, place) {
             (Outcome::Refused, _) => End::Refused,
@@ -111,4 +120,11 @@ pub fn route(topology: &dyn Topology, from: &Sender, packet: Packet, now: Timest
         return Route { hops, packet, end };
     }
     Route { hops, packet, end: End::Lost }
+}
+
+/// Returns the addresses of a connection and those of its replies, as `conntrack -L` names them.
+fn conntrack_entry(original: &Packet, translated: &Packet) -> String {
+    let Packet { protocol, source, destination, port } = original;
+    let reply = format!("src={} dst={} sport={}", translated.destination, translated.source, translated.port);
+    format!("{protocol} src={source} dst={destination} dport={port} {reply}")
 }

@@ -1,7 +1,7 @@
 //! The rules of a node's kernel as data. Their text is that of `iptables-save`.
 //!
 //! - `rule`: [`Rule`], [`Match`] and [`Target`], and their text.
-//! - `walk`: [`Netfilter`], which passes a packet through the rules, one after the other.
+//! - `walk`: passes a packet through the rules, one after the other.
 //!
 //! Not implemented: matches and targets that kube-proxy does not use, counters, and IPv6.
 
@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 pub use rule::{Match, Rule, Target};
-pub use walk::{Netfilter, Origin, Outcome, RuleStep, Walk};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TableName {
@@ -61,6 +60,10 @@ impl Table {
     /// Appends a rule to a chain.
     pub fn append(&mut self, chain: &str, rule: Rule) {
         self.chains.entry(chain.to_owned()).or_default().push(rule);
+    }
+
+    pub fn has_chain(&self, chain: &str) -> bool {
+        self.chains.contains_key(chain)
     }
 
     fn rules(&self, chain: &str) -> &[Rule] {

@@ -3,7 +3,7 @@
 use std::fmt::{self, Write as _};
 use std::net::Ipv4Addr;
 
-use crate::packet::{Cidr, Protocol};
+use crate::packet::{Cidr, Pattern, Protocol};
 
 /// The bit of a packet's mark that requests a new source address.
 const MASQUERADE_MARK: &str = "0x4000/0x4000";
@@ -28,11 +28,23 @@ pub enum Match {
     Protocol(Protocol, Option<u16>),
     /// `-p`, and one of several ports.
     AnyPort(Protocol, Vec<u16>),
+    /// `-p`, without the protocol's module.
+    OnlyProtocol(Protocol),
+    /// The packet is in an ipset. `fields` are those of the packet that are looked up, such as `dst,dst`.
+    Set {
+        name: &'static str,
+        fields: &'static str,
+        entries: Vec<Pattern>,
+    },
     Comment(String),
     /// The destination is an address of the node itself.
     LocalDestination,
     /// The source is an address of the node itself.
     LocalSource,
+    /// The source is neither a pod nor the node itself.
+    ExternalSource {
+        pods: Cidr,
+    },
     /// The packet is marked for a new source address, or it is not.
     Marked(bool),
     /// The connection has this state. Only new connections are evaluated.
@@ -65,8 +77,10 @@ pub enum Target {
     /// Sets the mark that requests a new source address.
     Mark,
     ClearMark,
-    /// Replaces the source by the node's address.
-    Masquerade,
+    /// Replaces the source by the node's address, and the source port by a random one if `is_random`.
+    Masquerade {
+        is_random: bool,
+    },
 }
 
 impl Rule {
@@ -93,7 +107,9 @@ impl fmt::Display for Rule {
             _ => None,
         });
         first(&|one| match one {
-            Match::Protocol(protocol, _) | Match::AnyPort(protocol, _) => Some(format!("-p {protocol} ")),
+            Match::Protocol(protocol, _) | Match::AnyPort(protocol, _) | Match::OnlyProtocol(protocol) => {
+                Some(format!("-p {protocol} "))
+            }
             _ => None,
         });
         for one in &self.matches {
@@ -111,7 +127,9 @@ impl fmt::Display for Rule {
 /// Returns the text of a match that belongs to a module (`-m`).
 fn option(one: &Match) -> Option<String> {
     Some(match one {
-        Match::Source { .. } | Match::Destination(_) => return None,
+        Match::Source { .. } | Match::Destination(_) | Match::OnlyProtocol(_) => return None,
+        Match::Set { name, fields, .. } => format!("set --match-set {name} {fields}"),
+        Match::ExternalSource { .. } => "physdev ! --physdev-is-in -m addrtype ! --src-type LOCAL".to_owned(),
         Match::Protocol(protocol, None) => protocol.to_string(),
         Match::Protocol(protocol, Some(port)) => format!("{protocol} --dport {port}"),
         Match::AnyPort(_, ports) => {
@@ -157,7 +175,8 @@ impl fmt::Display for Target {
             Target::Dnat(address, port) => write!(f, "DNAT --to-destination {address}:{port}"),
             Target::Mark => f.write_str("MARK --set-xmark 0x4000/0x4000"),
             Target::ClearMark => f.write_str("MARK --set-xmark 0x4000/0x0"),
-            Target::Masquerade => f.write_str("MASQUERADE --random-fully"),
+            Target::Masquerade { is_random: true } => f.write_str("MASQUERADE --random-fully"),
+            Target::Masquerade { is_random: false } => f.write_str("MASQUERADE"),
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Names of the chains of a service port and its endpoints. Counterpart: `portProtoHash`.
 
+use std::net::SocketAddrV4;
+
 use sha2::{Digest, Sha256};
 
 use crate::packet::Protocol;
@@ -8,7 +10,7 @@ use crate::packet::Protocol;
 const HASH_LENGTH: usize = 16;
 const BASE_32: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-/// Returns the name of a service port's chain. `prefix` is `KUBE-SVC`, `KUBE-SVL` or `KUBE-EXT`.
+/// Returns the name of a service port's chain. `prefix` is `KUBE-SVC`, `KUBE-SVL`, `KUBE-EXT` or `KUBE-FW`.
 pub(super) fn of_service_port(prefix: &str, port_name: &str, protocol: Protocol) -> String {
     format!("{prefix}-{}", hash(&format!("{port_name}{protocol}")))
 }
@@ -16,6 +18,19 @@ pub(super) fn of_service_port(prefix: &str, port_name: &str, protocol: Protocol)
 /// Returns the name of an endpoint's chain. `endpoint` is its address and port.
 pub(super) fn of_endpoint(port_name: &str, protocol: Protocol, endpoint: &str) -> String {
     format!("KUBE-SEP-{}", hash(&format!("{port_name}{protocol}{endpoint}")))
+}
+
+/// Returns the name of a chain or a set of nftables, such as `service-ULMVA6XW-ns1/svc1/tcp/p80`.
+pub(super) fn of_nftables(
+    kind: &str,
+    port_name: &str,
+    protocol: Protocol,
+    endpoint: Option<SocketAddrV4>,
+) -> String {
+    let (service, port) = port_name.split_once(':').unwrap_or((port_name, ""));
+    let endpoint = endpoint.map(|endpoint| format!("__{}/{}", endpoint.ip(), endpoint.port()));
+    let name = format!("{service}/{protocol}/{port}{}", endpoint.unwrap_or_default());
+    format!("{kind}-{}-{name}", &hash(&name)[..8])
 }
 
 fn hash(text: &str) -> String {

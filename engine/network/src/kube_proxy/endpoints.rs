@@ -31,6 +31,11 @@ impl<'a> Selection<'a> {
         }
     }
 
+    /// Whether there is an endpoint for the traffic policy `Local`, or else for `Cluster`.
+    pub fn serves(&self, is_local: bool) -> bool {
+        if is_local { !self.local.is_empty() } else { self.has_any }
+    }
+
     /// Returns the endpoints of both policies, without duplicates.
     pub fn reachable(&self) -> Vec<&'a Endpoint> {
         let mut all: Vec<&Endpoint> = self.cluster.iter().chain(&self.local).copied().collect();

@@ -1,29 +1,29 @@
-//! The rules that kube-proxy writes, a pure function of the service ports. Counterpart: `syncProxyRules` of
-//! `pkg/proxy/iptables`.
+//! The mode `iptables`: chains for each service port and endpoint. A pure function of the service ports. Counterpart:
+//! `syncProxyRules` of `pkg/proxy/iptables`.
 
 use std::net::Ipv4Addr;
 
 use super::chain_names;
 use super::endpoints::Selection;
-use super::service_port::{Endpoint, ServicePort};
+use super::service_port::{Endpoint, ServicePort, cluster_cidr};
 use crate::iptables::{Match, Rule, Table, Tables, Target};
-use crate::packet::Cidr;
+use crate::packet::{Cidr, Protocol};
 
-const SERVICES: &str = "KUBE-SERVICES";
+pub(super) const SERVICES: &str = "KUBE-SERVICES";
 const EXTERNAL_SERVICES: &str = "KUBE-EXTERNAL-SERVICES";
 const NODE_PORTS: &str = "KUBE-NODEPORTS";
-const POSTROUTING: &str = "KUBE-POSTROUTING";
-const MARK: &str = "KUBE-MARK-MASQ";
-const FORWARD: &str = "KUBE-FORWARD";
-/// Addresses of all pods (`clusterCIDR`), as kubeadm configures them for Flannel.
-const CLUSTER_CIDR: &str = "10.244.0.0/16";
+pub(super) const POSTROUTING: &str = "KUBE-POSTROUTING";
+pub(super) const MARK: &str = "KUBE-MARK-MASQ";
+pub(super) const FORWARD: &str = "KUBE-FORWARD";
+pub(super) const FIREWALL: &str = "KUBE-PROXY-FIREWALL";
+const PORTALS: &str = "kubernetes service portals";
 
-/// Returns both tables for these service ports.
-pub(super) fn tables(ports: &[ServicePort]) -> Tables {
+/// Returns both tables of the node with this address.
+pub(super) fn tables(ports: &[ServicePort], node: Ipv4Addr) -> Tables {
     let mut tables = Tables::default();
     add_top_level_rules(&mut tables);
     for port in ports {
-        ServiceRules::new(port).write(&mut tables);
+        ServiceRules::new(port, node).write(&mut tables);
     }
     let note = "kubernetes service nodeports; NOTE: this must be the last rule in this chain";
     tables.nat.append(SERVICES, Rule::new([comment(note), Match::LocalDestination], jump(NODE_PORTS)));
@@ -33,30 +33,42 @@ pub(super) fn tables(ports: &[ServicePort]) -> Tables {
 /// Adds the rules that do not depend on services.
 fn add_top_level_rules(tables: &mut Tables) {
     let Tables { nat, filter } = tables;
-    let portals = "kubernetes service portals";
+    add_nat_rules(nat);
+    nat.add_chain(NODE_PORTS);
+
+    let new = |text: &str, chain: &str| Rule::new([Match::State("NEW"), comment(text)], jump(chain));
+    let external = "kubernetes externally-visible service portals";
+    for chain in ["INPUT", "FORWARD", "OUTPUT"] {
+        filter.append(chain, new("kubernetes load balancer firewall", FIREWALL));
+    }
+    filter.append("INPUT", Rule::new([comment("kubernetes health check service ports")], jump(NODE_PORTS)));
+    filter.append("INPUT", new(external, EXTERNAL_SERVICES));
+    filter.append("FORWARD", Rule::new([comment("kubernetes forwarding rules")], jump(FORWARD)));
+    filter.append("FORWARD", new(PORTALS, SERVICES));
+    filter.append("FORWARD", new(external, EXTERNAL_SERVICES));
+    filter.append("OUTPUT", new(PORTALS, SERVICES));
+    for chain in [SERVICES, EXTERNAL_SERVICES, NODE_PORTS, FIREWALL] {
+        filter.add_chain(chain);
+    }
+    filter.append(FORWARD, Rule::new([Match::State("INVALID")], Target::Drop));
+    add_forwarding_rules(filter);
+}
+
+/// Adds the jumps to the chain of services, and the rules that masquerade. The mode `ipvs` has them, too.
+pub(super) fn add_nat_rules(nat: &mut Table) {
     for chain in ["PREROUTING", "OUTPUT"] {
-        nat.append(chain, Rule::new([comment(portals)], jump(SERVICES)));
+        nat.append(chain, Rule::new([comment(PORTALS)], jump(SERVICES)));
     }
     nat.append("POSTROUTING", Rule::new([comment("kubernetes postrouting rules")], jump(POSTROUTING)));
     nat.append(MARK, Rule::new([], Target::Mark));
     nat.append(POSTROUTING, Rule::new([Match::Marked(false)], Target::Return));
     nat.append(POSTROUTING, Rule::new([], Target::ClearMark));
     let masquerade = comment("kubernetes service traffic requiring SNAT");
-    nat.append(POSTROUTING, Rule::new([masquerade], Target::Masquerade));
-    nat.add_chain(NODE_PORTS);
+    nat.append(POSTROUTING, Rule::new([masquerade], Target::Masquerade { is_random: true }));
+}
 
-    let new = |text: &str, chain: &str| Rule::new([Match::State("NEW"), comment(text)], jump(chain));
-    let external = "kubernetes externally-visible service portals";
-    filter.append("INPUT", Rule::new([comment("kubernetes health check service ports")], jump(NODE_PORTS)));
-    filter.append("INPUT", new(external, EXTERNAL_SERVICES));
-    filter.append("FORWARD", Rule::new([comment("kubernetes forwarding rules")], jump(FORWARD)));
-    filter.append("FORWARD", new(portals, SERVICES));
-    filter.append("FORWARD", new(external, EXTERNAL_SERVICES));
-    filter.append("OUTPUT", new(portals, SERVICES));
-    for chain in [SERVICES, EXTERNAL_SERVICES, NODE_PORTS] {
-        filter.add_chain(chain);
-    }
-    filter.append(FORWARD, Rule::new([Match::State("INVALID")], Target::Drop));
+/// Adds the rules that accept forwarded packets of services. The mode `ipvs` has them, too.
+pub(super) fn add_forwarding_rules(filter: &mut Table) {
     let forwarding = comment("kubernetes forwarding rules");
     filter.append(FORWARD, Rule::new([forwarding, Match::Marked(true)], Target::Accept));
     let established = comment("kubernetes forwarding conntrack rule");
@@ -66,6 +78,8 @@ fn add_top_level_rules(tables: &mut Tables) {
 /// Writes the rules of one service port.
 struct ServiceRules<'a> {
     port: &'a ServicePort,
+    /// Address of the node.
+    node: Ipv4Addr,
     selection: Selection<'a>,
     /// Chains for the traffic policies `Cluster` and `Local`, and for external addresses.
     cluster_chain: String,
@@ -74,10 +88,11 @@ struct ServiceRules<'a> {
 }
 
 impl<'a> ServiceRules<'a> {
-    fn new(port: &'a ServicePort) -> ServiceRules<'a> {
+    fn new(port: &'a ServicePort, node: Ipv4Addr) -> ServiceRules<'a> {
         let chain = |prefix: &str| chain_names::of_service_port(prefix, &port.name, port.protocol);
         ServiceRules {
             port,
+            node,
             selection: Selection::of(port),
             cluster_chain: chain("KUBE-SVC"),
             local_chain: chain("KUBE-SVL"),
@@ -90,6 +105,11 @@ impl<'a> ServiceRules<'a> {
         if self.port.is_externally_accessible() {
             self.write_external_addresses(tables);
         }
+        if let Some(number) = self.port.health_check_node_port {
+            let text = comment(&format!("{} health check node port", self.port.name));
+            let rule = Rule::new([text, Match::Protocol(Protocol::Tcp, Some(number))], Target::Accept);
+            tables.filter.append(NODE_PORTS, rule);
+        }
         let nat = &mut tables.nat;
         self.write_balancing(nat, &self.cluster_chain, &self.selection.cluster);
         self.write_balancing(nat, &self.local_chain, &self.selection.local);
@@ -101,8 +121,7 @@ impl<'a> ServiceRules<'a> {
     fn write_cluster_ip(&self, tables: &mut Tables) {
         let port = self.port;
         let is_local = port.is_internal_local;
-        let has_endpoints = if is_local { !self.selection.local.is_empty() } else { self.selection.has_any };
-        if !has_endpoints {
+        if !self.selection.serves(is_local) {
             let (text, target) = self.refusal();
             tables.filter.append(SERVICES, Rule::new(self.to(port.cluster_ip, &text), target));
             return;
@@ -118,14 +137,16 @@ impl<'a> ServiceRules<'a> {
     /// Writes the rules for external IPs, load balancers and node ports.
     fn write_external_addresses(&self, tables: &mut Tables) {
         let port = self.port;
-        let external = port.external_ips.iter().map(|ip| (*ip, "external IP"));
-        let balancers = port.load_balancer_ips.iter().map(|ip| (*ip, "loadbalancer IP"));
-        let addresses: Vec<(Ipv4Addr, &str)> = external.chain(balancers).collect();
+        let firewall = (self.selection.has_any && port.has_firewall()).then(|| self.write_firewall(tables));
+        let external = port.external_ips.iter().map(|ip| (*ip, "external IP", &self.external_chain));
+        let first = firewall.as_ref().unwrap_or(&self.external_chain);
+        let balancers = port.load_balancer_ips.iter().map(|ip| (*ip, "loadbalancer IP", first));
+        let addresses: Vec<(Ipv4Addr, &str, &String)> = external.chain(balancers).collect();
         let node_port = port.node_port.map(|number| Match::Protocol(port.protocol, Some(number)));
         if self.selection.has_any {
-            for (ip, kind) in &addresses {
+            for (ip, kind, chain) in &addresses {
                 let matches = self.to(*ip, &format!("{} {kind}", port.name));
-                tables.nat.append(SERVICES, Rule::new(matches, jump(&self.external_chain)));
+                tables.nat.append(SERVICES, Rule::new(matches, jump(chain)));
             }
             if let Some(matched) = node_port.clone() {
                 let rule = Rule::new([comment(&port.name), matched], jump(&self.external_chain));
@@ -133,13 +154,9 @@ impl<'a> ServiceRules<'a> {
             }
             self.write_external_chain(&mut tables.nat);
         }
-        let has_endpoints = match port.is_external_local {
-            true => !self.selection.local.is_empty(),
-            false => self.selection.has_any,
-        };
-        if !has_endpoints {
+        if !self.selection.serves(port.is_external_local) {
             let (text, target) = self.refusal();
-            for (ip, _) in addresses {
+            for (ip, ..) in addresses {
                 tables.filter.append(EXTERNAL_SERVICES, Rule::new(self.to(ip, &text), target.clone()));
             }
             if let Some(matched) = node_port {
@@ -147,6 +164,25 @@ impl<'a> ServiceRules<'a> {
                 tables.filter.append(EXTERNAL_SERVICES, Rule::new(matches, target));
             }
         }
+    }
+
+    /// Writes the rules for `loadBalancerSourceRanges`, and returns their chain. The table `nat` cannot drop packets, so
+    /// it leaves those of other sources unchanged, and the table `filter` drops them.
+    fn write_firewall(&self, tables: &mut Tables) -> String {
+        let ServicePort { name, protocol, load_balancer_ips, .. } = self.port;
+        let chain = chain_names::of_service_port("KUBE-FW", name, *protocol);
+        for range in self.port.allowed_sources(self.node) {
+            let matches =
+                [Match::Source { range, is_negated: false }, comment(&format!("{name} loadbalancer IP"))];
+            tables.nat.append(&chain, Rule::new(matches, jump(&self.external_chain)));
+        }
+        let note = comment(&format!("other traffic to {name} will be dropped by {FIREWALL}"));
+        tables.nat.append(&chain, Rule { matches: vec![note], target: None });
+        for address in load_balancer_ips {
+            let matches = self.to(*address, &format!("{name} traffic not accepted by {chain}"));
+            tables.filter.append(FIREWALL, Rule::new(matches, Target::Drop));
+        }
+        chain
     }
 
     fn write_external_chain(&self, nat: &mut Table) {
@@ -215,16 +251,12 @@ impl<'a> ServiceRules<'a> {
     }
 }
 
-fn comment(text: &str) -> Match {
+pub(super) fn comment(text: &str) -> Match {
     Match::Comment(text.to_owned())
 }
 
-fn jump(chain: &str) -> Target {
+pub(super) fn jump(chain: &str) -> Target {
     Target::Jump(chain.to_owned())
-}
-
-fn cluster_cidr() -> Cidr {
-    Cidr::parse(CLUSTER_CIDR).expect("the range is valid")
 }
 
 #[cfg(test)]

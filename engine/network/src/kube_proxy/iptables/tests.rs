@@ -2,33 +2,10 @@
 
 use super::*;
 use crate::iptables::TableName;
-use crate::packet::Protocol;
+use crate::kube_proxy::service_port::examples::{NODE, endpoint, port};
 
-fn endpoint(last: u8, is_local: bool) -> Endpoint {
-    Endpoint {
-        address: Ipv4Addr::new(10, 180, 0, last),
-        port: 80,
-        is_local,
-        is_ready: true,
-        is_serving_until_its_end: false,
-    }
-}
-
-/// The port `p80` of the service `ns<number>/svc<number>`.
-fn port(number: u8, endpoints: Vec<Endpoint>) -> ServicePort {
-    ServicePort {
-        name: format!("ns{number}/svc{number}:p80"),
-        protocol: Protocol::Tcp,
-        cluster_ip: Ipv4Addr::new(172, 30, 0, 40 + number),
-        port: 80,
-        node_port: None,
-        external_ips: Vec::new(),
-        load_balancer_ips: Vec::new(),
-        affinity_seconds: None,
-        is_internal_local: false,
-        is_external_local: false,
-        endpoints,
-    }
+fn tables(ports: &[ServicePort]) -> Tables {
+    super::tables(ports, NODE)
 }
 
 /// Compares the rules of a table that name the service or a chain of it.
@@ -115,4 +92,22 @@ fn endpoints_that_are_being_deleted_are_the_last_resort() {
     let text = |endpoints| tables(&[port(4, endpoints)]).save(TableName::Nat);
     assert!(text(vec![ending.clone()]).contains("--to-destination 10.180.0.4:80"));
     assert!(!text(vec![ending, endpoint(5, false)]).contains("--to-destination 10.180.0.4:80"));
+}
+
+#[test]
+fn a_load_balancer_has_a_firewall_and_a_health_check() {
+    let balanced = ServicePort {
+        load_balancer_ips: vec![Ipv4Addr::new(5, 6, 7, 8)],
+        source_ranges: vec![Cidr::parse("203.0.113.0/25").unwrap()],
+        health_check_node_port: Some(30000),
+        ..port(5, vec![endpoint(3, false)])
+    };
+    check(
+        &balanced,
+        TableName::Filter,
+        &[
+            "-A KUBE-NODEPORTS -p tcp -m comment --comment \"ns5/svc5:p80 health check node port\" -m tcp --dport 30000 -j ACCEPT",
+            "-A KUBE-PROXY-FIREWALL -d 5.6.7.8/32 -p tcp -m comment --comment \"ns5/svc5:p80 traffic not accepted by KUBE-FW-NUKIZ6OKUXPJNT4C\" -m tcp --dport 80 -j DROP",
+        ],
+    );
 }
