@@ -2,6 +2,7 @@
 
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_client::{Client, Error, Informer, ListParams};
+use labkit_network::dns::{COREDNS_VERSION, KUBEADM_COREFILE};
 use serde_json::{Value, json};
 
 use crate::add_on;
@@ -55,6 +56,10 @@ fn manifests() -> Vec<Value> {
                 "ports": [port("dns", "UDP", 53), port("dns-tcp", "TCP", 53)],
             },
         }),
+        json!({
+            "apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": NAME, "namespace": NAMESPACE},
+            "data": {"Corefile": KUBEADM_COREFILE},
+        }),
         deployment(own(NAME)),
     ]
 }
@@ -63,12 +68,15 @@ fn deployment(metadata: Value) -> Value {
     let labels = json!({"k8s-app": SERVICE});
     let port = |name: &str, protocol: &str| json!({"name": name, "containerPort": 53, "protocol": protocol});
     let container = json!({
-        "name": NAME, "image": "registry.k8s.io/coredns/coredns:v1.13.1",
+        "name": NAME, "image": format!("registry.k8s.io/coredns/coredns:v{COREDNS_VERSION}"),
+        "args": ["-conf", "/etc/coredns/Corefile"],
+        "volumeMounts": [{"name": "config-volume", "mountPath": "/etc/coredns", "readOnly": true}],
         "ports": [port("dns", "UDP"), port("dns-tcp", "TCP")],
         "resources": {"limits": {"memory": "170Mi"}, "requests": {"cpu": "100m", "memory": "70Mi"}},
         "livenessProbe": {"httpGet": {"path": "/health", "port": 8080}, "initialDelaySeconds": 60},
         "readinessProbe": {"httpGet": {"path": "/ready", "port": 8181}},
     });
+    let corefile = json!({"name": NAME, "items": [{"key": "Corefile", "path": "Corefile"}]});
     json!({
         "apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata,
         "spec": {
@@ -78,6 +86,7 @@ fn deployment(metadata: Value) -> Value {
                 "spec": {
                     "containers": [container], "priorityClassName": "system-cluster-critical",
                     "serviceAccountName": NAME, "dnsPolicy": "Default",
+                    "volumes": [{"name": "config-volume", "configMap": corefile}],
                 },
             },
         },

@@ -12,7 +12,8 @@ use crate::passage::{Outcome, Passage};
 
 /// The name of IPVS in a [`RuleStep`](crate::RuleStep).
 pub const TABLE: &str = "ipvs";
-const HEAD: &str = "\
+/// What `ipvsadm -Ln` prints before the virtual servers.
+pub const HEAD: &str = "\
 IP Virtual Server version 1.2.1 (size=4096)
 Prot LocalAddress:Port Scheduler Flags
   -> RemoteAddress:Port           Forward Weight ActiveConn InActConn

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::net::Ipv4Addr;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RecordType {
     A,
     Aaaa,
@@ -13,7 +13,7 @@ pub enum RecordType {
 }
 
 /// A question. The name is absolute and in lower case, without the final dot.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Question {
     pub name: String,
     pub record_type: RecordType,
@@ -23,6 +23,8 @@ pub struct Question {
 pub struct Answer {
     pub code: ResponseCode,
     pub records: Vec<Record>,
+    /// Time to live of the records, in seconds.
+    pub ttl: u32,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,6 +32,10 @@ pub enum ResponseCode {
     NoError,
     /// The name does not exist.
     NxDomain,
+    /// The server could not find an answer.
+    ServFail,
+    /// The server is not responsible for the name, or is too busy.
+    Refused,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -73,7 +79,7 @@ impl Question {
 
 impl Answer {
     pub fn error(code: ResponseCode) -> Answer {
-        Answer { code, records: Vec::new() }
+        Answer { code, records: Vec::new(), ttl: 0 }
     }
 
     /// Returns the addresses in the answer.
@@ -85,11 +91,19 @@ impl Answer {
     }
 }
 
+impl fmt::Display for RecordType {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&format!("{self:?}").to_uppercase())
+    }
+}
+
 impl fmt::Display for ResponseCode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             ResponseCode::NoError => "NOERROR",
             ResponseCode::NxDomain => "NXDOMAIN",
+            ResponseCode::ServFail => "SERVFAIL",
+            ResponseCode::Refused => "REFUSED",
         })
     }
 }

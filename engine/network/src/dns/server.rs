@@ -1,14 +1,26 @@
-//! The DNS server of the cluster. Counterpart: CoreDNS with the plugins `kubernetes` and `loadbalance`.
+//! The process of CoreDNS: reads its Corefile, follows changes of it, and watches the API's objects.
 
-use std::sync::Mutex;
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::net::Ipv4Addr;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex};
 
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::{Namespace, Service};
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_client::{Client, Informer, ListParams};
+use sha2::{Digest, Sha512};
 
-use super::message::{Answer, Question, RecordData};
-use super::zone::Objects;
+use super::corefile::{Corefile, KUBEADM_COREFILE};
+use super::message::{Answer, Question, RecordType};
+use super::plugins::{DnsContainer, Plugins, Query};
+use super::records::Objects;
+
+/// Version of CoreDNS in kubeadm's clusters.
+pub const COREDNS_VERSION: &str = "1.13.1";
+/// Start of the name that the plugin `loop` asks for, to see whether the question comes back.
+const PROBE: &str = "4547991504243258144.3688648895315093531";
 
 /// A running server.
 #[derive(Debug)]
@@ -16,44 +28,142 @@ pub struct DnsServer {
     services: Informer<Service>,
     slices: Informer<EndpointSlice>,
     namespaces: Informer<Namespace>,
-    /// Number of answers so far.
-    answered: Mutex<usize>,
+    plugins: Mutex<Arc<Plugins>>,
+    /// How often the server was asked for the name of the plugin `loop`.
+    probes: AtomicU32,
 }
 
 impl DnsServer {
-    /// Starts the server's watches in the caller's component.
+    /// Starts the server's watches in the caller's component. It listens when [`DnsServer::run`] has read its Corefile.
     pub fn start(client: &Client) -> DnsServer {
         DnsServer {
             services: Informer::start(client, ListParams::default()),
             slices: Informer::start(client, ListParams::default()),
             namespaces: Informer::start(client, ListParams::default()),
-            answered: Mutex::default(),
+            plugins: Mutex::default(),
+            probes: AtomicU32::default(),
         }
     }
 
-    /// Waits until the server knows the services of the cluster.
-    pub async fn ready(&self) {
-        futures::join!(self.services.synced(), self.slices.synced(), self.namespaces.synced());
+    /// Runs the process with the words of its command. Returns its exit code if it fails.
+    pub fn run<'a>(&'a self, command: &'a [String], container: &'a dyn DnsContainer) -> BoxFuture<'a, i32> {
+        Box::pin(async move {
+            let Err(why) = self.serve(command, container).await;
+            container.print(&why);
+            1
+        })
     }
 
-    /// Answers a question. The order of addresses changes with each answer, so that clients use all of them.
-    pub fn answer<'a>(&'a self, question: &'a Question) -> BoxFuture<'a, Answer> {
+    /// Returns the ports that the Corefile names.
+    pub fn ports(&self) -> BTreeSet<u16> {
+        self.plugins().corefile.servers.iter().map(|server| server.port).collect()
+    }
+
+    /// Answers a question that `source` has sent to a port, as soon as the server knows the services of the cluster.
+    pub fn answer<'a>(
+        &'a self,
+        question: &'a Question,
+        source: Ipv4Addr,
+        port: u16,
+        container: &'a dyn DnsContainer,
+    ) -> BoxFuture<'a, Answer> {
         Box::pin(async move {
-            self.ready().await;
+            futures::join!(self.services.synced(), self.slices.synced(), self.namespaces.synced());
+            if question.name.starts_with(PROBE) {
+                self.probes.fetch_add(1, Ordering::Relaxed);
+            }
             let namespaces = self.namespaces.store().list();
             let objects = Objects {
                 services: self.services.store().list(),
                 slices: self.slices.store().list(),
                 namespaces: namespaces.iter().filter_map(|one| one.metadata.name.clone()).collect(),
             };
-            let mut answer = objects.answer(question);
-            let first = answer.records.iter().position(|record| matches!(record.data, RecordData::A(_)));
-            if let Some(addresses) = first.map(|first| &mut answer.records[first..]) {
-                let mut answered = self.answered.lock().expect("no panic happens under this lock");
-                addresses.rotate_left(*answered % addresses.len());
-                *answered += 1;
-            }
-            answer
+            self.plugins().answer(Query { question, source, port, objects: &objects, container }).await
         })
+    }
+
+    async fn serve(&self, command: &[String], container: &dyn DnsContainer) -> Result<Infallible, String> {
+        let path = corefile_path(command)?;
+        let read = || match path {
+            None => Ok(KUBEADM_COREFILE.to_owned()),
+            Some(path) => container.read(path).map_err(|why| format!("open {path}: {}", why.to_lowercase())),
+        };
+        let parse =
+            |text: &str| Corefile::parse(path.unwrap_or("Corefile"), text, &|path| container.read(path));
+        let mut text = read().map_err(|why| format!("loading Caddyfile via flag: {why}"))?;
+        let corefile = parse(&text)?;
+        corefile.servers.iter().for_each(|server| container.print(&server.address()));
+        self.load(corefile, &text, container);
+        container.print(&format!("CoreDNS-{COREDNS_VERSION}"));
+        container.print("linux/amd64, go1.25.2");
+        self.detect_loops(container).await?;
+        while let Some(interval) = self.plugins().corefile.reload {
+            tokio::time::sleep(interval).await;
+            let Some(new) = read().ok().filter(|new| *new != text) else { continue };
+            text = new;
+            container.print("[INFO] Reloading");
+            match parse(&text) {
+                Ok(corefile) => {
+                    self.load(corefile, &text, container);
+                    container.print("[INFO] Reloading complete");
+                    self.detect_loops(container).await?;
+                }
+                Err(why) => {
+                    container.print(&format!("[ERROR] Restart failed: {why}"));
+                    container.print(&format!(
+                        "[ERROR] plugin/reload: Corefile changed but reload failed: starting with listener file \
+                         descriptors: {why}"
+                    ));
+                }
+            }
+        }
+        std::future::pending().await
+    }
+
+    fn load(&self, corefile: Corefile, text: &str, container: &dyn DnsContainer) {
+        corefile.warnings.iter().for_each(|warning| container.print(&format!("[WARNING] labkit: {warning}")));
+        if corefile.reload.is_some() {
+            container.print(&format!(
+                "[INFO] plugin/reload: Running configuration SHA512 = {:x}",
+                Sha512::digest(text)
+            ));
+        }
+        *self.plugins.lock().expect("no panic happens under this lock") = Arc::new(Plugins::new(corefile));
+    }
+
+    /// Asks each server with the plugin `loop` a question. If it comes back twice, the server forwards to itself.
+    async fn detect_loops(&self, container: &dyn DnsContainer) -> Result<(), String> {
+        let plugins = self.plugins();
+        for server in plugins.corefile.servers.iter().filter(|server| server.detects_loops) {
+            self.probes.store(0, Ordering::Relaxed);
+            let (zone, port) = (&server.zone, server.port);
+            let question = Question::new(&format!("{PROBE}.{zone}"), RecordType::A);
+            self.answer(&question, Ipv4Addr::LOCALHOST, port, container).await;
+            if self.probes.load(Ordering::Relaxed) > 2 {
+                return Err(format!(
+                    "[FATAL] plugin/loop: Loop (127.0.0.1 -> :{port}) detected for zone \"{zone}.\", see \
+                     https://coredns.io/plugins/loop#troubleshooting. Query: \"A {}.\"",
+                    question.name
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn plugins(&self) -> Arc<Plugins> {
+        self.plugins.lock().expect("no panic happens under this lock").clone()
+    }
+}
+
+/// Returns the value of `-conf`. Without it, the server runs with kubeadm's Corefile.
+fn corefile_path(command: &[String]) -> Result<Option<&str>, String> {
+    let words = command.iter().skip_while(|word| !word.starts_with('-')).flat_map(|word| word.splitn(2, '='));
+    match words.collect::<Vec<&str>>()[..] {
+        [] => Ok(None),
+        ["-conf" | "--conf"] => Err("flag needs an argument: -conf".to_owned()),
+        ["-conf" | "--conf", path] => Ok(Some(path)),
+        ["-conf" | "--conf", _, other, ..] | [other, ..] => {
+            Err(format!("labkit does not support {other} here"))
+        }
     }
 }

@@ -1,39 +1,73 @@
 //! The servers of labkit that containers can run.
 
-use std::convert::Infallible;
-use std::net::Ipv4Addr;
+use std::collections::BTreeSet;
+use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use labkit_api::UserInfo;
-use labkit_network::DnsServer;
+use labkit_network::dns::{Answer, DnsContainer, Question};
+use labkit_network::{ConnectError, DnsServer, Message, Packet, Reply};
 
 use super::Machine;
 use crate::catalogue::OwnProgram;
 use crate::metrics_server::{self, MetricsServer};
 use crate::program::Program;
-
-const DNS_PORT: u16 = 53;
+use crate::system_files::SystemFiles;
 
 /// A running server.
 #[derive(Debug, Clone)]
 pub(super) enum OwnServer {
     Metrics(Arc<MetricsServer>),
-    Dns(Arc<DnsServer>),
+    Dns(Arc<CoreDns>),
 }
 
+/// A DNS server, with the pod and the container that it runs in.
+#[derive(Debug)]
+pub(super) struct CoreDns {
+    server: DnsServer,
+    uid: String,
+    id: String,
+}
+
+/// The container of a DNS server. The server does not keep the machine, because the machine keeps the server.
+struct ContainerOf<'a>(&'a CoreDns, &'a Machine);
+
 impl OwnServer {
-    pub async fn run(&self) -> Infallible {
+    /// Runs the server. Returns its exit code if it fails.
+    pub async fn run(&self, machine: &Machine, program: &Program) -> i32 {
         match self {
-            OwnServer::Metrics(server) => server.run().await,
-            OwnServer::Dns(_) => std::future::pending().await,
+            OwnServer::Metrics(server) => match server.run().await {},
+            OwnServer::Dns(dns) => dns.server.run(&program.command, &ContainerOf(dns, machine)).await,
         }
     }
 
-    fn port(&self) -> u16 {
+    fn ports(&self) -> BTreeSet<u16> {
         match self {
-            OwnServer::Metrics(server) => server.options.port,
-            OwnServer::Dns(_) => DNS_PORT,
+            OwnServer::Metrics(server) => [server.options.port].into(),
+            OwnServer::Dns(dns) => dns.server.ports(),
         }
+    }
+}
+
+impl CoreDns {
+    pub async fn answer(&self, machine: &Machine, question: &Question, packet: &Packet) -> Answer {
+        self.server.answer(question, packet.source, packet.port, &ContainerOf(self, machine)).await
+    }
+}
+
+impl DnsContainer for ContainerOf<'_> {
+    fn read(&self, path: &str) -> Result<String, String> {
+        let files = self.1.files(&self.0.uid, &self.0.id).ok_or("the container has ended")?;
+        SystemFiles::new(self.1.world(), files).read(path)
+    }
+
+    fn print(&self, line: &str) {
+        self.1.print(&self.0.uid, &self.0.id, line);
+    }
+
+    fn send(&self, to: SocketAddrV4, message: Message) -> BoxFuture<'static, Result<Reply, ConnectError>> {
+        self.1.sockets(&self.0.uid).send(*to.ip(), to.port(), message)
     }
 }
 
@@ -61,7 +95,8 @@ impl Machine {
                 OwnServer::Metrics(Arc::new(server))
             }
             OwnProgram::CoreDns => {
-                OwnServer::Dns(Arc::new(DnsServer::start(&client.with_user_agent("coredns"))))
+                let server = DnsServer::start(&client.with_user_agent("coredns"));
+                OwnServer::Dns(Arc::new(CoreDns { server, uid: uid.to_owned(), id: id.to_owned() }))
             }
             OwnProgram::System(_) => return None,
         };
@@ -75,6 +110,6 @@ impl Machine {
         let pods = state.pods.values().filter(|pod| pod.address() == Some(address));
         let mut servers =
             pods.flat_map(|pod| pod.running()).filter_map(|(container, _)| container.own_server.as_ref());
-        servers.find(|server| server.port() == port).cloned()
+        servers.find(|server| server.ports().contains(&port)).cloned()
     }
 }

@@ -76,7 +76,7 @@ pub(super) async fn run(machine: Machine, uid: String, id: String, main: MainPro
                         return machine.run_system_program((&uid, &id), system, &program).await;
                     }
                     match machine.start_own_server(&uid, &id, &program) {
-                        Some(server) => match server.run().await {},
+                        Some(server) => server.run(&machine, &program).await,
                         None => run_image_program(&machine, &uid, &id, &program).await,
                     }
                 };

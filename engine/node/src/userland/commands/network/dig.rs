@@ -10,8 +10,6 @@ use rand::Rng as _;
 use crate::userland::commands::call::{CommandResult, ProgramCall};
 use crate::userland::resolver::ResolverConfig;
 
-/// Time to live that CoreDNS gives to the records of the cluster.
-const TTL: u32 = 30;
 /// Exit codes for a wrong option, and without an answer.
 const INVALID: i32 = 1;
 const NO_REPLY: i32 = 9;
@@ -173,7 +171,7 @@ fn full(
     }
     if query.question {
         let header = if query.comments { ";; QUESTION SECTION:\n" } else { "" };
-        let record_type = format!("{:?}", query.record_type).to_uppercase();
+        let record_type = query.record_type.to_string();
         text += &format!("{header}{}\n\n", columns(&format!(";{asked}."), &[(1, "IN"), (2, &record_type)]));
     }
     if query.answer && count > 0 {
@@ -182,7 +180,7 @@ fn full(
         }
         for record in &answer.records {
             let (record_type, data) = data(&record.data);
-            let ttl = TTL.to_string();
+            let ttl = answer.ttl.to_string();
             let fields = [(0, ttl.as_str()), (1, "IN"), (2, record_type), (3, &data)];
             text += &(columns(&format!("{}.", record.name), &fields) + "\n");
         }

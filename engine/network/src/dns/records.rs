@@ -10,10 +10,9 @@ use k8s_openapi::api::discovery::v1::{Endpoint, EndpointSlice};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
 use super::message::{Answer, Question, Record, RecordData, RecordType, ResponseCode};
+use super::zones::relative;
 use crate::kube_proxy::SERVICE_NAME;
 
-/// The cluster's domain.
-const DOMAIN: &str = "cluster.local";
 /// Maximum length of a chain of CNAME records.
 const ALIASES_MAX: usize = 8;
 
@@ -23,6 +22,14 @@ pub(super) struct Objects {
     pub services: Vec<Arc<Service>>,
     pub slices: Vec<Arc<EndpointSlice>>,
     pub namespaces: BTreeSet<String>,
+}
+
+/// The cluster's domain, such as `cluster.local`. Its answers leave the time to live to the caller.
+pub(super) struct Domain<'a> {
+    pub name: &'a str,
+    /// Whether names such as `10-244-1-2.default.pod` exist.
+    pub has_pods: bool,
+    pub objects: &'a Objects,
 }
 
 /// What a name of the zone stands for.
@@ -50,7 +57,7 @@ struct ServiceName<'a> {
     port: Option<(&'a str, &'a str)>,
 }
 
-impl Objects {
+impl Domain<'_> {
     pub fn answer(&self, question: &Question) -> Answer {
         if let Some(reversed) = question.name.strip_suffix(".in-addr.arpa") {
             return self.name_of_address(question, reversed);
@@ -58,7 +65,7 @@ impl Objects {
         let mut records = Vec::new();
         let mut name = question.name.clone();
         while records.len() < ALIASES_MAX {
-            let Some(relative) = in_domain(&name) else { break };
+            let Some(relative) = relative(&name, self.name) else { break };
             match self.find(relative) {
                 None => return Answer::error(ResponseCode::NxDomain),
                 Some(Found::Nothing) => break,
@@ -75,9 +82,9 @@ impl Objects {
                 }
             }
         }
-        match records.is_empty() && in_domain(&name).is_none() {
+        match records.is_empty() && relative(&name, self.name).is_none() {
             true => Answer::error(ResponseCode::NxDomain),
-            false => Answer { code: ResponseCode::NoError, records },
+            false => Answer { code: ResponseCode::NoError, records, ttl: 0 },
         }
     }
 
@@ -86,7 +93,9 @@ impl Objects {
         let labels: Vec<&str> = relative.split('.').rev().filter(|label| !label.is_empty()).collect();
         match labels.as_slice() {
             [] | ["svc" | "pod"] => Some(Found::Nothing),
-            ["svc" | "pod", namespace] => self.namespaces.contains(*namespace).then_some(Found::Nothing),
+            ["svc" | "pod", namespace] => {
+                self.objects.namespaces.contains(*namespace).then_some(Found::Nothing)
+            }
             ["svc", namespace, service] => {
                 self.find_service(&ServiceName { namespace, service, ..ServiceName::default() })
             }
@@ -98,9 +107,9 @@ impl Objects {
                 let endpoint = Some(*endpoint);
                 self.find_service(&ServiceName { namespace, service, endpoint, port: None })
             }
-            ["pod", namespace, dashed] if self.namespaces.contains(*namespace) => {
+            ["pod", namespace, dashed] if self.has_pods && self.objects.namespaces.contains(*namespace) => {
                 let address = dashed.replace('-', ".").parse().ok()?;
-                let host = format!("{relative}.{DOMAIN}");
+                let host = format!("{relative}.{}", self.name);
                 Some(Found::Ports(vec![PortOfHost { host, address, port: 0 }]))
             }
             _ => None,
@@ -108,14 +117,17 @@ impl Objects {
     }
 
     fn find_service(&self, wanted: &ServiceName<'_>) -> Option<Found> {
-        let service =
-            self.services.iter().find(|one| is_named(&one.metadata, wanted.namespace, wanted.service))?;
+        let service = self
+            .objects
+            .services
+            .iter()
+            .find(|one| is_named(&one.metadata, wanted.namespace, wanted.service))?;
         let spec = service.spec.as_ref()?;
         if spec.type_.as_deref() == Some("ExternalName") {
             let is_plain = wanted.endpoint.is_none() && wanted.port.is_none();
             return spec.external_name.clone().filter(|_| is_plain).map(Found::Alias);
         }
-        let host = format!("{}.{}.svc.{DOMAIN}", wanted.service, wanted.namespace);
+        let host = format!("{}.{}.svc.{}", wanted.service, wanted.namespace, self.name);
         let cluster_ip = spec.cluster_ip.as_deref().and_then(|ip| ip.parse::<Ipv4Addr>().ok());
         let ports: Vec<PortOfHost> = match cluster_ip.filter(|_| wanted.endpoint.is_none()) {
             Some(address) => {
@@ -163,7 +175,7 @@ impl Objects {
         let is_own = move |slice: &&EndpointSlice| {
             slice.metadata.namespace.as_deref() == Some(namespace) && owner(slice).as_deref() == Some(service)
         };
-        self.slices.iter().map(Arc::as_ref).filter(is_own)
+        self.objects.slices.iter().map(Arc::as_ref).filter(is_own)
     }
 
     fn name_of_address(&self, question: &Question, reversed: &str) -> Answer {
@@ -175,16 +187,21 @@ impl Objects {
         let is_it = |service: &&Arc<Service>| {
             service.spec.as_ref().is_some_and(|spec| spec.cluster_ip.as_deref() == Some(&text))
         };
-        let of_service = self.services.iter().find(is_it).map(|service| host_of(&service.metadata, None));
+        let of_service = self
+            .objects
+            .services
+            .iter()
+            .find(is_it)
+            .map(|service| host_of(&service.metadata, None, self.name));
         let of_endpoint = || {
-            self.slices.iter().find_map(|slice| {
+            self.objects.slices.iter().find_map(|slice| {
                 let mut endpoints = slice.endpoints.iter().flatten();
                 let endpoint = endpoints.find(|endpoint| endpoint.addresses.first() == Some(&text))?;
                 let service = slice.metadata.labels.as_ref()?.get(SERVICE_NAME)?;
                 Some(format!(
                     "{}.{}",
                     endpoint_name(endpoint, address),
-                    host_of(&slice.metadata, Some(service))
+                    host_of(&slice.metadata, Some(service), self.name)
                 ))
             })
         };
@@ -196,6 +213,7 @@ impl Objects {
                 Answer {
                     code: ResponseCode::NoError,
                     records: is_wanted.then_some(record).into_iter().collect(),
+                    ttl: 0,
                 }
             }
         }
@@ -227,20 +245,14 @@ fn port_records(name: &str, record_type: RecordType, ports: &[PortOfHost]) -> Ve
     records
 }
 
-/// Returns the part of a name before the cluster's domain.
-fn in_domain(name: &str) -> Option<&str> {
-    let relative = name.strip_suffix(DOMAIN)?;
-    (relative.is_empty() || relative.ends_with('.')).then(|| relative.trim_end_matches('.'))
-}
-
 fn is_named(metadata: &ObjectMeta, namespace: &str, name: &str) -> bool {
     metadata.namespace.as_deref() == Some(namespace) && metadata.name.as_deref() == Some(name)
 }
 
 /// Returns the fully qualified name of a service. Without `service`, the name in `metadata` is used.
-fn host_of(metadata: &ObjectMeta, service: Option<&str>) -> String {
+fn host_of(metadata: &ObjectMeta, service: Option<&str>, domain: &str) -> String {
     let service = service.or(metadata.name.as_deref()).unwrap_or_default();
-    format!("{service}.{}.svc.{DOMAIN}", metadata.namespace.as_deref().unwrap_or_default())
+    format!("{service}.{}.svc.{domain}", metadata.namespace.as_deref().unwrap_or_default())
 }
 
 fn is_ready(endpoint: &Endpoint) -> bool {
@@ -262,13 +274,13 @@ fn number(port: Option<i32>) -> u16 {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use labkit_client::Decode as _;
     use serde_json::{Value, json};
 
     use super::*;
 
-    fn objects() -> Objects {
+    pub(in crate::dns) fn objects() -> Objects {
         let service = |name: &str, spec: Value| {
             let value = json!({"metadata": {"name": name, "namespace": "shop"}, "spec": spec});
             Arc::new(Service::from_value(&value).unwrap())
@@ -302,7 +314,7 @@ mod tests {
     #[track_caller]
     fn check(name: &str, record_type: &str, expected: &[&str]) {
         let question = Question::new(name, RecordType::parse(record_type).unwrap());
-        let answer = objects().answer(&question);
+        let answer = Domain { name: "cluster.local", has_pods: true, objects: &objects() }.answer(&question);
         let text = |record: &Record| match &record.data {
             RecordData::A(address) => address.to_string(),
             RecordData::Cname(name) | RecordData::Ptr(name) => name.clone(),
