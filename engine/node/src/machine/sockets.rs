@@ -6,7 +6,6 @@ use std::sync::Arc;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_client::Body;
-use labkit_network::iptables::{TableName, Tables};
 use labkit_network::{ConnectError, Kernel, Message, Packet, Reply, Sender};
 
 use super::agnhost::ClientAddress;
@@ -49,12 +48,8 @@ impl Sockets for MachineSockets {
         .boxed()
     }
 
-    fn saved_rules(&self, table: TableName) -> String {
-        match self.sender() {
-            Some(sender) if sender.has_host_network => self.machine.kernel().save(table),
-            // kube-proxy writes no rules into the namespaces of pods.
-            _ => Tables::default().save(table),
-        }
+    fn kernel(&self) -> Option<Kernel> {
+        self.sender().filter(|sender| sender.has_host_network).map(|_| self.machine.kernel().clone())
     }
 }
 
@@ -125,7 +120,7 @@ impl Machine {
                     let Some(OwnServer::Dns(server)) = self.own_server_at(address, port) else {
                         return Err(ConnectError::Refused);
                     };
-                    Ok(Reply::Dns(server.answer(&question).await))
+                    Ok(Reply::Dns(server.answer(self, &question, packet).await))
                 }
                 Message::Http { mut request, has_tls } => {
                     let (own_tls, is_open) = (self.has_tls_at(address, port), self.dial(address, port));

@@ -3,8 +3,7 @@
 use std::net::Ipv4Addr;
 
 use futures::future::BoxFuture;
-use labkit_network::iptables::TableName;
-use labkit_network::{ConnectError, Message, Reply};
+use labkit_network::{ConnectError, Kernel, Message, Reply};
 
 /// Opens connections from one container.
 pub(crate) trait Sockets: Send + Sync {
@@ -17,6 +16,6 @@ pub(crate) trait Sockets: Send + Sync {
         message: Message,
     ) -> BoxFuture<'static, Result<Reply, ConnectError>>;
 
-    /// Returns the rules of the container's network namespace.
-    fn saved_rules(&self, table: TableName) -> String;
+    /// Returns the node's rules, or `None` in the network namespace of a pod, which has no rules.
+    fn kernel(&self) -> Option<Kernel>;
 }

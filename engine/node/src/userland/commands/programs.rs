@@ -12,9 +12,8 @@ pub(super) async fn run(name: &str, call: ProgramCall<'_>) -> CommandResult {
         "chmod" | "cp" | "ln" | "mkdir" | "mv" | "readlink" | "rm" | "rmdir" | "touch" => {
             file_system::run(name, &call).await
         }
-        "curl" | "dig" | "getent" | "ip" | "iptables-save" | "nc" | "nslookup" | "ping" | "wget" => {
-            network::run(name, &call).await
-        }
+        "curl" | "dig" | "getent" | "ip" | "iptables-save" | "ipvsadm" | "nc" | "nft" | "nslookup"
+        | "ping" | "wget" => network::run(name, &call).await,
         "cut" | "head" | "sort" | "tail" | "uniq" | "wc" => lines::run(name, &call).await,
         "expr" => expr::run(&call).await,
         "grep" => grep::run(&call).await,

@@ -5,8 +5,7 @@ use std::net::Ipv4Addr;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_network::dns::{Answer, Record, RecordData, RecordType, ResponseCode};
-use labkit_network::iptables::{TableName, Tables};
-use labkit_network::{ConnectError, Message, Reply};
+use labkit_network::{ConnectError, Kernel, Message, Reply};
 
 use super::*;
 
@@ -30,6 +29,7 @@ impl Sockets for FakeNetwork {
                     Ok(Reply::Dns(Answer {
                         code: ResponseCode::NoError,
                         records: records.into_iter().collect(),
+                        ttl: 30,
                     }))
                 }
                 Message::Dns(_) => Ok(Reply::Dns(Answer::error(ResponseCode::NxDomain))),
@@ -50,8 +50,8 @@ impl Sockets for FakeNetwork {
         .boxed()
     }
 
-    fn saved_rules(&self, table: TableName) -> String {
-        Tables::default().save(table)
+    fn kernel(&self) -> Option<Kernel> {
+        None
     }
 }
 
@@ -137,4 +137,13 @@ fn iptables_save_prints_the_rules_of_the_containers_namespace() {
         "*filter\n:INPUT ACCEPT [0:0]\n:FORWARD ACCEPT [0:0]\n:OUTPUT ACCEPT [0:0]\nCOMMIT\n",
     );
     check_network("iptables-save -t magic", 1, "iptables-save: table 'magic' does not exist\n");
+}
+
+#[test]
+fn ipvsadm_and_nft_only_list() {
+    check_network("ipvsadm -Ln | wc -l; nft list ruleset", 0, "3\n");
+    check_network("ipvsadm -Ln -t 10.96.0.80:80", 2, "ipvsadm: No such service\n");
+    check_network("ipvsadm -C 2>&1 | grep -c 'does not simulate -C'", 0, "1\n");
+    check_network("nft list table ip nat", 1, "Error: No such file or directory\nlist table ip nat\n");
+    check_network("nft flush ruleset 2>&1 | grep -c 'simulates only'", 0, "1\n");
 }

@@ -12,6 +12,11 @@ const LOOPBACK: &str = "\
 ";
 const LOOPBACK_ADDRESS: &str =
     "    inet 127.0.0.1/8 scope host lo\n       valid_lft forever preferred_lft forever\n";
+/// The interface that has the addresses of services in kube-proxy's mode `ipvs`.
+const IPVS_LINK: &str = "\
+3: kube-ipvs0: <BROADCAST,NOARP> mtu 1500 qdisc noop state DOWN
+    link/ether 02:00:00:00:00:03 brd ff:ff:ff:ff:ff:ff
+";
 
 pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
     let words =
@@ -34,12 +39,20 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
          0a:58:{a:02x}:{b:02x}:{c:02x}:{d:02x} brd ff:ff:ff:ff:ff:ff\n",
         u16::from(d) + 3
     );
+    let bound = call.context.sockets.kernel().map(|kernel| kernel.ipvs_addresses()).unwrap_or_default();
+    let dummy = if bound.is_empty() { "" } else { IPVS_LINK };
+    let mut dummy_addresses = dummy.to_owned();
+    dummy_addresses.extend(bound.iter().map(|address| {
+        format!(
+            "    inet {address}/32 scope global kube-ipvs0\n       valid_lft forever preferred_lft forever\n"
+        )
+    }));
     let text = match *object {
         "a" | "ad" | "addr" | "address" => format!(
             "{LOOPBACK}{LOOPBACK_ADDRESS}{link}    inet {address}/24 brd {a}.{b}.{c}.255 scope global eth0\n       \
-             valid_lft forever preferred_lft forever\n"
+             valid_lft forever preferred_lft forever\n{dummy_addresses}"
         ),
-        "l" | "link" => format!("{LOOPBACK}{link}"),
+        "l" | "link" => format!("{LOOPBACK}{link}{dummy}"),
         "r" | "ro" | "route" => {
             format!(
                 "default via {a}.{b}.{c}.1 dev eth0\n{a}.{b}.{c}.0/24 dev eth0 scope link  src {address}\n"

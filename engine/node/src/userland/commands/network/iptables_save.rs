@@ -1,6 +1,6 @@
 //! `iptables-save`, without its comments that contain the time.
 
-use labkit_network::iptables::TableName;
+use labkit_network::iptables::{TableName, Tables};
 
 use super::options::{OptionError, OptionSpec, Options};
 use crate::userland::commands::call::{CommandResult, ProgramCall};
@@ -20,8 +20,12 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
         Some("nat") => vec![TableName::Nat],
         Some(other) => return call.print_error(format!("table '{other}' does not exist")).await,
     };
+    let kernel = call.context.sockets.kernel();
     for table in tables {
-        call.print(call.context.sockets.saved_rules(table)).await?;
+        call.print(
+            kernel.as_ref().map_or_else(|| Tables::default().save(table), |kernel| kernel.save(table)),
+        )
+        .await?;
     }
     Ok(0)
 }

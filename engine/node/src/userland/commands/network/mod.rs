@@ -8,7 +8,9 @@ mod exchange;
 mod getent;
 mod ip;
 mod iptables_save;
+mod ipvsadm;
 mod nc;
+mod nft;
 mod nslookup;
 mod options;
 mod ping;
@@ -23,6 +25,8 @@ pub(super) async fn run(name: &str, call: &ProgramCall<'_>) -> CommandResult {
         "getent" => getent::run(call).await,
         "ip" => ip::run(call).await,
         "iptables-save" => iptables_save::run(call).await,
+        "ipvsadm" => ipvsadm::run(call).await,
+        "nft" => nft::run(call).await,
         "nc" => nc::run(call).await,
         "nslookup" => nslookup::run(call).await,
         "ping" => ping::run(call).await,
