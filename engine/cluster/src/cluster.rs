@@ -155,8 +155,8 @@ impl Cluster {
                     .install("the control plane's pods", async |client| {
                         control_plane::wait_for_pods(client, spec).await?;
                         control_plane::upload_config(client, spec).await?;
-                        if spec.network.is_some() {
-                            control_plane::install_kube_proxy(client).await
+                        if let Some(network) = &spec.network {
+                            control_plane::install_kube_proxy(client, network).await
                         } else {
                             Ok(())
                         }
@@ -173,6 +173,9 @@ impl Cluster {
             }
             if spec.network.as_ref().is_some_and(|network| network.dns) {
                 cluster.install("the DNS server", async |client| dns::install(client).await).await?;
+            }
+            if spec.network.as_ref().is_some_and(|network| network.load_balancers) {
+                cluster.start_load_balancers();
             }
             if spec.metrics_server.is_some() {
                 cluster

@@ -32,6 +32,17 @@ pub(crate) struct PodNetwork {
     pub cluster: Weak<Inner>,
 }
 
+impl Cluster {
+    /// Starts the controller that gives addresses to load balancers. It stands for a cloud, so faults cannot affect it.
+    pub(crate) fn start_load_balancers(&self) {
+        let component = self.inner.world.component("cloudControllerManager");
+        let groups = ["system:serviceaccounts", "system:serviceaccounts:kube-system"];
+        let user = UserInfo::new("system:serviceaccount:kube-system:service-controller", &groups);
+        let client = self.client_as(component.name(), user).with_user_agent("cloud-controller-manager");
+        component.spawn(labkit_network::run_service_controller(client));
+    }
+}
+
 impl PodNetwork {
     /// Runs `respond` on the machine of the pod with this address, and returns the result over the simulated link.
     /// `respond` returns `None` for a closed port. Errors have Go's text.

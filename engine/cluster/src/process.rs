@@ -7,6 +7,7 @@ use labkit_api::UserInfo;
 use labkit_apiserver::{AuditConfig, AuthorizationMode, EtcdClient, Flags, Server, ServerConfig};
 use labkit_controllers::ControllerManagerConfig;
 use labkit_etcd::grpc;
+use labkit_network::ProxyMode;
 use labkit_node::Machine;
 use labkit_scheduler::SchedulerConfig;
 use labkit_sim::{Component, ComponentState, World};
@@ -82,7 +83,12 @@ pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), Boot
             let machine = machine(cluster, node);
             let client = client.with_address(machine.config().internal_ip.into());
             let kernel = machine.kernel().clone();
-            component.spawn(labkit_network::run_kube_proxy(client, node.clone(), kernel));
+            let spec = cluster.inner.spec.network.as_ref().expect("targets are in the spec");
+            let flags = cluster.inner.control_plane.flags(target);
+            let mode =
+                flags.as_ref().map_or_else(|| ProxyMode::parse(&spec.proxy_mode), ProxyMode::from_flags);
+            let mode = mode.expect("the flags were checked");
+            component.spawn(labkit_network::run_kube_proxy(client, node.clone(), kernel, mode));
             Ok(())
         }
         Target::Node(node) => {

@@ -151,6 +151,11 @@ pub struct NetworkSpec {
     pub dns: bool,
     /// Whether the nodes enforce network policies. Some network plugins, such as Flannel, do not.
     pub policies: bool,
+    /// The mode of kube-proxy: `iptables`, `ipvs` or `nftables`.
+    pub proxy_mode: String,
+    /// Whether services of the type `LoadBalancer` get an address from 192.0.2.0/24, as in a cloud. Otherwise their
+    /// external IP stays `<pending>`.
+    pub load_balancers: bool,
 }
 
 /// `metricsServer: {}`
@@ -194,7 +199,7 @@ impl Default for SchedulerSpec {
 
 impl Default for NetworkSpec {
     fn default() -> NetworkSpec {
-        NetworkSpec { dns: true, policies: true }
+        NetworkSpec { dns: true, policies: true, proxy_mode: "iptables".to_owned(), load_balancers: false }
     }
 }
 
@@ -365,6 +370,11 @@ impl ClusterSpec {
                 "kube-proxy는 노드에서 실행됩니다: `nodes: {}`를 추가하세요",
             );
         }
+        if let Some(network) = &self.network
+            && let Err(message) = labkit_network::ProxyMode::parse(&network.proxy_mode)
+        {
+            report("/network/proxyMode", &message, &message);
+        }
         if self.nodes.is_some() && self.network.as_ref().is_some_and(|network| network.dns) {
             for (_, name) in missing.iter().filter(|(is_missing, _)| *is_missing) {
                 report(
@@ -511,6 +521,12 @@ mod tests {
         check(
             json!({"etcd": {"members": 1}, "apiServer": {}, "network": {"dns": false}}),
             &["/network: kube-proxy runs on nodes: add `nodes: {}`"],
+        );
+        check(
+            json!({"etcd": {}, "apiServer": {}, "nodes": {}, "network": {"dns": false, "proxyMode": "userspace"}}),
+            &[
+                "/network/proxyMode: KubeProxyConfiguration.Mode.ProxyMode: Invalid value: \"userspace\": must be iptables, ipvs, nftables or blank (blank means the best-available proxy [currently iptables])",
+            ],
         );
         check(
             json!({"etcd": {"members": 1}, "apiServer": {}, "scheduler": {}, "nodes": {}, "metricsServer": {}}),

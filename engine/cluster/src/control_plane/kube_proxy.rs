@@ -7,10 +7,15 @@ use serde_json::json;
 
 use super::manifests::{self, NAMESPACE};
 use crate::add_on;
+use crate::spec::NetworkSpec;
 
 const NAME: &str = "kube-proxy";
 
-pub(crate) async fn install(client: &Client) -> Result<(), Error> {
+pub(crate) async fn install(client: &Client, network: &NetworkSpec) -> Result<(), Error> {
+    let mut command = vec![NAME.to_owned(), "--hostname-override=$(NODE_NAME)".to_owned()];
+    if network.proxy_mode != NetworkSpec::default().proxy_mode {
+        command.push(format!("--proxy-mode={}", network.proxy_mode));
+    }
     let labels = json!({"k8s-app": NAME});
     let node_name = json!({"name": "NODE_NAME", "valueFrom": {"fieldRef": {"fieldPath": "spec.nodeName"}}});
     let daemon_set = json!({
@@ -23,7 +28,7 @@ pub(crate) async fn install(client: &Client) -> Result<(), Error> {
                 "spec": {
                     "containers": [{
                         "name": NAME, "image": manifests::image(SystemProgram::KubeProxy),
-                        "command": ["kube-proxy", "--hostname-override=$(NODE_NAME)"], "env": [node_name],
+                        "command": command, "env": [node_name],
                     }],
                     "hostNetwork": true, "priorityClassName": "system-node-critical",
                     "serviceAccountName": NAME, "tolerations": [{"operator": "Exists"}],

@@ -113,6 +113,7 @@ fn check(target: &Target, flags: &Flags) -> Result<(), String> {
         Target::ApiServer(_) => ApiServerFlags::parse(flags).map(drop),
         Target::ControllerManager(_) => ControllerManagerConfig::from_flags(flags).map(drop),
         Target::Scheduler(_) => SchedulerConfig::from_flags(flags).map(drop),
+        Target::KubeProxy(_) => labkit_network::ProxyMode::from_flags(flags).map(drop),
         _ => flags.keys().next().map_or(Ok(()), |name| Err(format!("labkit does not support --{name} here"))),
     }
 }
