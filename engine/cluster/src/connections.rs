@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
-use labkit_client::{Body, RemoteAddress};
+use labkit_client::{Body, Pipe, RemoteAddress};
 use labkit_network::route::End;
 use labkit_network::{
     Cidr, ConnectError, Kernel, Message, Packet, Place, Protocol, Reply, Sender, Topology, route,
@@ -58,7 +58,7 @@ impl PodMessage {
                 ("HTTP", json!({"method": request.method().as_str(), "target": target, "source": source}))
             }
             Message::Dns(question) => {
-                let record_type = format!("{:?}", question.record_type).to_uppercase();
+                let record_type = question.record_type.to_string();
                 ("DNS", json!({"name": question.name, "type": record_type, "source": source}))
             }
             Message::Ping => ("Ping", json!({"source": source, "destination": destination})),
@@ -148,6 +148,28 @@ impl Inner {
         }
     }
 
+    /// Opens a TCP connection for a real client. Returns `None` if it does not reach a process.
+    pub(crate) async fn open_connection(
+        self: Arc<Inner>,
+        sender: Sender,
+        address: Ipv4Addr,
+        port: u16,
+    ) -> Option<Pipe> {
+        let packet = Packet { protocol: Protocol::Tcp, source: sender.address, destination: address, port };
+        let way = route(&*self, &sender, packet, self.world.clock().now());
+        let node = match way.end {
+            End::Arrived(Place::Pod(node) | Place::Node(node)) => node,
+            End::Dropped | End::Lost => return lost(Protocol::Tcp).await.ok().and(None),
+            _ => return None,
+        };
+        let path: Vec<String> =
+            way.hops.iter().map(|hop| Target::Node(hop.node.clone()).component()).collect();
+        round_trip(&self.world, &path, Protocol::Tcp).await.ok()?;
+        let (machine, receiver) = (self.machines.get(&node)?.clone(), self.world.find(path.last()?)?);
+        let Packet { destination, port, .. } = way.packet;
+        run_in(&receiver, async move { machine.open_connection(destination, port) }).await?
+    }
+
     /// Delivers a message to the place where its packet arrives.
     pub(crate) async fn deliver(
         &self,
@@ -158,7 +180,11 @@ impl Inner {
         match place {
             Place::Pod(node) | Place::Node(node) => {
                 let machine = self.machines.get(node).ok_or(ConnectError::NoRoute)?;
-                machine.receive(packet, message).await
+                let is_for_node = matches!(place, Place::Node(_)) && packet.protocol == Protocol::Tcp;
+                match is_for_node.then(|| machine.kernel().health_check(packet.port)).flatten() {
+                    Some(check) => check.answer(&message),
+                    None => machine.receive(packet, message).await,
+                }
             }
             _ => self.call_api_server(packet, message).await,
         }

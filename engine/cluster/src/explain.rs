@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::Service;
 use labkit_client::Client;
+use labkit_network::kube_proxy::rejects_other_ports;
 use labkit_network::route::{End, Hop};
 use labkit_network::{Kernel, Message, Packet, Place, Protocol, Reply, Topology, route};
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,8 @@ pub enum PacketOutcome {
     PortClosed,
     /// A rule rejects the packet: the service has no endpoints.
     Rejected,
+    /// A rule rejects the packet: the service does not have this port.
+    PortRejected,
     /// A rule drops the packet.
     DroppedByRule,
     DroppedByPolicy,
@@ -90,9 +93,12 @@ impl Cluster {
             let now = self.inner.world.clock().now();
             let way = route(&Preview(&self.inner), &sender, sent, now);
             let is_denied = way.hops.iter().flat_map(|hop| &hop.policies).any(|step| !step.is_allowed);
+            let last = way.hops.last().and_then(|hop| hop.rules.last());
+            let is_other_port = last.is_some_and(|step| rejects_other_ports(&step.chain));
             let outcome = match &way.end {
                 End::Arrived(place) if self.is_open(place, &way.packet).await => PacketOutcome::Accepted,
                 End::Arrived(_) => PacketOutcome::PortClosed,
+                End::Refused if is_other_port => PacketOutcome::PortRejected,
                 End::Refused => PacketOutcome::Rejected,
                 End::Dropped if is_denied => PacketOutcome::DroppedByPolicy,
                 End::Dropped => PacketOutcome::DroppedByRule,

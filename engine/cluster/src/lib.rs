@@ -15,7 +15,7 @@
 //! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault.
 //! - `explain`: predicts the route of a packet.
 //! - [`slow_motion`]: delivers Raft messages one at a time.
-//! - [`serve`]: opens sockets for real clients, in wall pace.
+//! - [`serve`]: opens sockets for real clients, in wall pace. `node_ports`: those of services.
 //! - [`timeline`]: formats the trace as one line per message.
 //!
 //! Invariant: components interact only through the API. If a component needs a service of a higher layer, this crate
@@ -32,6 +32,7 @@ pub mod faults;
 mod kubelet_ports;
 mod layout;
 mod metrics_server;
+mod node_ports;
 mod pod_network;
 mod policy_agent;
 pub mod process;
@@ -45,6 +46,7 @@ pub use cluster::{BootError, Cluster, ComponentInfo};
 pub use control_plane::flag_files::names_a_file;
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};
+pub use node_ports::LocalNodePort;
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};
 pub use slow_motion::{RaftMember, RaftMessage, RaftStep, RaftView, SlowMotionError};
 pub use spec::{ClusterSpec, SpecProblem};

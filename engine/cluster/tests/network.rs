@@ -2,14 +2,17 @@
 
 use std::time::Duration;
 
+use k8s_openapi::api::core::v1::{ConfigMap, Event, Service};
 use labkit_api::{GroupVersionKind, Object, Resource, Scope};
-use labkit_client::Output;
+use labkit_client::{Api, DeleteOptions, Informer, ListParams, Output};
 use labkit_cluster::network::Protocol;
+use labkit_cluster::network::dns::KUBEADM_COREFILE;
 use labkit_cluster::spec::{ApiServerSpec, NetworkSpec};
 use labkit_cluster::{Cluster, ClusterSpec, ExplainError, Fault, PacketOutcome};
 use labkit_node::SessionOptions;
 use labkit_sim::{Pace, World, run};
 use serde_json::{Value, json};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 /// A cluster with a network, two nodes, and the pods `client1` and `client2`, one on each node.
 struct Network {
@@ -19,10 +22,14 @@ struct Network {
 
 impl Network {
     async fn boot(world: &World) -> Network {
+        Network::boot_with(world, NetworkSpec::default()).await
+    }
+
+    async fn boot_with(world: &World, network: NetworkSpec) -> Network {
         let flags = [("authorization-mode".to_owned(), "Node,RBAC".to_owned())].into();
         let spec = ClusterSpec {
             api_server: Some(ApiServerSpec { flags, ..ApiServerSpec::default() }),
-            network: Some(NetworkSpec::default()),
+            network: Some(network),
             ..ClusterSpec::whole(1, 2)
         };
         let cluster = Cluster::boot(world, &spec).await.unwrap();
@@ -89,6 +96,21 @@ impl Network {
             text.push_str(&String::from_utf8_lossy(&bytes));
         }
         text
+    }
+
+    /// Runs a script on a node. Returns what it prints.
+    async fn on_node(&self, node: &str, script: &str) -> String {
+        let options = SessionOptions::on_machine(vec![script.to_owned()], false);
+        let mut session = self.cluster.machine(node).unwrap().open_host_session(options).unwrap();
+        let mut text = String::new();
+        while let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = session.output.recv().await {
+            text.push_str(&String::from_utf8_lossy(&bytes));
+        }
+        text
+    }
+
+    fn services(&self) -> Api<Service> {
+        self.cluster.client("kubectl").unwrap().api()
     }
 
     #[track_caller]
@@ -306,5 +328,172 @@ fn the_way_of_a_packet_can_be_explained() {
         let report = explain("web", 80).await.unwrap();
         assert_eq!(report.outcome, PacketOutcome::DroppedByPolicy);
         assert_eq!(report.hops[0].policies[0].policies, ["default/deny"]);
+    });
+}
+
+fn in_mode(mode: &str) -> NetworkSpec {
+    NetworkSpec { proxy_mode: mode.to_owned(), load_balancers: true, ..NetworkSpec::default() }
+}
+
+#[test]
+fn ipvs_sends_connections_to_the_pods_in_turn() {
+    run(Pace::Virtual, 1, |world| async move {
+        let network = Network::boot_with(&world, in_mode("ipvs")).await;
+        network.web_servers().await;
+        network.service("web", json!({"clusterIP": "10.96.0.80"})).await;
+        for name in ["web1", "web2"] {
+            network.until_prints(name, &format!("echo {name} >/usr/share/nginx/html/index.html"), "").await;
+        }
+        tokio::time::sleep(Duration::from_secs(5)).await;
+        let pages = network.sh("client1", "for i in 1 2 3 4; do wget -qO- web; done").await;
+        assert_eq!(pages, "web1\nweb2\nweb1\nweb2\n");
+        let counts = "ipvsadm -Ln -t 10.96.0.80:80 | awk '/Masq/ {print $6}'; ip a | grep -c 10.96.0.80/32";
+        assert_eq!(network.on_node("worker1", counts).await, "2\n2\n1\n");
+        assert_eq!(
+            network.on_node("worker1", "iptables-save | grep -c KUBE-SVC; nft list tables").await,
+            "0\n"
+        );
+        let explain = |port| network.cluster.explain_packet("client1", "web", port, Protocol::Tcp);
+        assert_eq!(explain(80).await.unwrap().hops[0].rules.last().unwrap().chain, "TCP  10.96.0.80:80 rr");
+        assert_eq!(explain(81).await.unwrap().outcome, PacketOutcome::PortRejected);
+    });
+}
+
+#[test]
+fn nftables_looks_services_up_in_a_map() {
+    run(Pace::Virtual, 1, |world| async move {
+        let network = Network::boot_with(&world, in_mode("nftables")).await;
+        network.web_servers().await;
+        network.service("web", json!({"clusterIP": "10.96.0.80"})).await;
+        network.until_prints("client1", "wget -qO- web", PAGE).await;
+        let listed = network.on_node("worker1", "nft list map ip kube-proxy service-ips").await;
+        assert!(listed.contains("10.96.0.80 . tcp . 80 : goto service-"), "{listed}");
+        assert_eq!(network.on_node("worker1", "iptables-save | grep -c KUBE").await, "0\n");
+        let explain = async |host, port| {
+            network.cluster.explain_packet("client1", host, port, Protocol::Tcp).await.unwrap()
+        };
+        let report = explain("web", 80).await;
+        let chains: Vec<&str> = report.hops[0].rules.iter().map(|step| &step.chain[..8]).collect();
+        assert_eq!(chains, ["nat-prer", "services", "service-"]);
+        assert_eq!(explain("web", 81).await.outcome, PacketOutcome::PortRejected);
+        assert_eq!(explain("10.96.9.9", 80).await.outcome, PacketOutcome::DroppedByRule);
+    });
+}
+
+#[test]
+fn without_a_cloud_a_load_balancer_has_no_address() {
+    run(Pace::Virtual, 1, |world| async move {
+        let network = Network::boot(&world).await;
+        network.service("web", json!({"type": "LoadBalancer"})).await;
+        tokio::time::sleep(Duration::from_secs(60)).await;
+        let service = network.services().get("default", "web").await.unwrap();
+        assert_eq!(service.status.unwrap().load_balancer.unwrap().ingress, None);
+    });
+}
+
+#[test]
+fn a_load_balancer_has_an_address_a_firewall_and_a_health_check() {
+    for mode in ["iptables", "ipvs", "nftables"] {
+        run(Pace::Virtual, 1, |world| async move {
+            let network = Network::boot_with(&world, in_mode(mode)).await;
+            let container = json!({"name": "c", "image": "nginx"});
+            network
+                .pod(
+                    "web1",
+                    &json!({"app": "web"}),
+                    json!({"nodeName": "worker1", "containers": [container]}),
+                )
+                .await;
+            let spec = json!({
+                "type": "LoadBalancer", "externalTrafficPolicy": "Local", "healthCheckNodePort": 32000,
+                "loadBalancerSourceRanges": ["10.244.2.0/24"],
+            });
+            network.service("web", spec).await;
+            let get = "wget -qT 2 -O- 192.0.2.1";
+            network.until_prints("client2", get, PAGE).await;
+            assert_eq!(network.sh("client1", get).await, "wget: download timed out\n", "{mode}");
+            let codes =
+                "for node in 11 12; do curl -so /dev/null -w '%{http_code} ' 10.0.0.$node:32000; done";
+            assert_eq!(network.sh("client1", codes).await, "200 503 ", "{mode}");
+            let health = "curl -s localhost:32000/healthz | grep localEndpoints";
+            assert_eq!(network.on_node("worker1", health).await, "\t\"localEndpoints\": 1,\n");
+            let stopped = network.cluster.inject(&Fault::Kill("kubeProxy/worker1".to_owned())).await.unwrap();
+            assert_eq!(network.on_node("worker1", "curl -s localhost:32000; echo $?").await, "7\n");
+            stopped.heal().await.unwrap();
+
+            let finalizers = network.services().get("default", "web").await.unwrap().metadata.finalizers;
+            assert_eq!(finalizers.unwrap(), ["service.kubernetes.io/load-balancer-cleanup"]);
+            network.services().delete("default", "web", &DeleteOptions::default()).await.unwrap();
+            network.service("next", json!({"type": "LoadBalancer", "loadBalancerIP": "192.0.2.1"})).await;
+            network.until_prints("client2", "wget -qT 2 -O- web", "wget: bad address 'web'\n").await;
+            network.until_prints("client2", get, PAGE).await;
+            let events =
+                Informer::<Event>::start(&network.cluster.client("kubectl").unwrap(), ListParams::default());
+            events.synced().await;
+            let events = events.store().list();
+            let events = events.iter().filter(|event| event.involved_object.name.as_deref() == Some("web"));
+            let reasons: Vec<&str> = events.filter_map(|event| event.reason.as_deref()).collect();
+            let expected =
+                ["Ensuring", "Ensured", "Deleting", "Deleted"].map(|verb| format!("{verb}LoadBalancer"));
+            assert_eq!(reasons, expected);
+        });
+    }
+}
+
+#[test]
+fn coredns_follows_its_config_map() {
+    run(Pace::Virtual, 1, |world| async move {
+        let network = Network::boot(&world).await;
+        let maps = network.cluster.client("kubectl").unwrap().api::<ConfigMap>();
+        let edit = async |old: &str, new: &str| {
+            let patch = json!({"data": {"Corefile": KUBEADM_COREFILE.replace(old, new)}});
+            maps.patch("kube-system", "coredns", None, patch).await.unwrap();
+            tokio::time::sleep(Duration::from_secs(120)).await;
+        };
+        let log = async || {
+            let script = "crictl logs $(crictl ps -a | awk '/coredns/ {print $1; exit}')";
+            network.on_node("worker1", script).await + &network.on_node("worker2", script).await
+        };
+        assert!(log().await.contains(".:53\n[INFO] plugin/reload: Running configuration SHA512 = "));
+        let ask = "dig +short api.example.com";
+        edit("ready", "ready\nlog\nrewrite name api.example.com kubernetes.default.svc.cluster.local").await;
+        assert_eq!(network.sh("client1", ask).await, "10.96.0.1\n");
+        assert!(log().await.contains("\"A IN api.example.com. udp 33 false 512\" NOERROR"));
+        edit("ready", "redy").await;
+        let error =
+            "Restart failed: /etc/coredns/Corefile:6 - Error during parsing: Unknown directive 'redy'";
+        assert!(log().await.contains(error));
+        assert_eq!(network.sh("client1", ask).await, "10.96.0.1\n", "the old configuration stays");
+        edit("/etc/resolv.conf", "127.0.0.1").await;
+        assert!(log().await.contains("[FATAL] plugin/loop: Loop"));
+        assert!(network.sh("client1", ask).await.contains("no servers could be reached"));
+    });
+}
+
+#[test]
+fn a_node_port_opens_on_the_loopback_address_once_it_is_free() {
+    run(Pace::Wall, 1, |world| async move {
+        let bind =
+            |port| std::net::TcpListener::bind(("127.0.0.1", port)).ok().map(|listener| (port, listener));
+        let (port, taken) = (31_500..32_000_u16).find_map(bind).unwrap();
+        let network = Network::boot_with(&world, NetworkSpec { dns: false, ..NetworkSpec::default() }).await;
+        let mut ports = network.cluster.serve_node_ports();
+        network.web_servers().await;
+        network.service("web", json!({"type": "NodePort", "ports": [{"port": 80, "nodePort": port}]})).await;
+        network.until_prints("client1", &format!("wget -qO- 10.0.0.11:{port}"), PAGE).await;
+        assert!(ports.borrow()[0].error.as_ref().unwrap().contains("in use"));
+        drop(taken);
+        ports.wait_for(|ports| ports[0].error.is_none()).await.unwrap();
+
+        let mut stream = tokio::net::TcpStream::connect(("127.0.0.1", port)).await.unwrap();
+        stream.write_all(b"GET / HTTP/1.0\r\n\r\n").await.unwrap();
+        let mut response = String::new();
+        stream.read_to_string(&mut response).await.unwrap();
+        assert!(response.ends_with(PAGE), "{response}");
+
+        network.services().delete("default", "web", &DeleteOptions::default()).await.unwrap();
+        ports.wait_for(Vec::is_empty).await.unwrap();
+        tokio::time::sleep(Duration::from_millis(1)).await;
+        assert!(bind(port).is_some(), "the port is free again");
     });
 }

@@ -45,6 +45,15 @@ impl Machine {
         Ok(asked)
     }
 
+    /// Connects to a port of a pod. Returns `None` if it is closed. The caller's component serves the connection.
+    pub fn open_connection(&self, address: Ipv4Addr, port: u16) -> Option<Pipe> {
+        (self.dial(address, port) == Connection::Open).then(|| {
+            let (client, server) = Pipe::pair();
+            labkit_sim::spawn(serve(self.clone(), address, port, server));
+            client
+        })
+    }
+
     fn connect(&self, address: Ipv4Addr, port: u16, sandbox: &str) -> Result<Pipe, String> {
         if self.dial(address, port) == Connection::Refused {
             return Err(format!(
