@@ -61,6 +61,12 @@ pub struct UpArguments {
     /// Start kube-proxy, CoreDNS and network policies, so that services answer.
     #[arg(long)]
     pub network: bool,
+    /// The mode of kube-proxy: iptables, ipvs or nftables.
+    #[arg(long, value_name = "MODE", default_value = "iptables", requires = "network")]
+    pub proxy_mode: String,
+    /// Give an external IP to each service of the type LoadBalancer.
+    #[arg(long, requires = "network")]
+    pub load_balancers: bool,
     /// Install a metrics server, for `kubectl top`.
     #[arg(long)]
     pub metrics_server: bool,

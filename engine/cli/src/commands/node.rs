@@ -55,7 +55,7 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
 }
 
 /// Returns the folder with the control socket, either of a lab or of the cluster that `labkit up` runs.
-fn place(screen: &Screen, lab: Option<&str>) -> Result<LabState, Failure> {
+pub(super) fn place(screen: &Screen, lab: Option<&str>) -> Result<LabState, Failure> {
     match std::env::var_os(UP_FOLDER).map(PathBuf::from).filter(|folder| lab.is_none() && folder.exists()) {
         Some(dir) => Ok(LabState { name: "up".to_owned(), dir }),
         None => select_lab(screen, lab),

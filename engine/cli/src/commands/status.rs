@@ -1,5 +1,7 @@
 //! `labkit status`: shows the components, their addresses and the student's points.
 
+use labkit_cluster::LocalNodePort;
+
 use crate::arguments::LiveArguments;
 use crate::commands::live::{ask, format_duration};
 use crate::control::replies::{ComponentState, ComponentView, FaultView, Status};
@@ -60,6 +62,10 @@ pub fn run(screen: &Screen, arguments: LiveArguments) -> Outcome {
         screen.print("");
         print_faults(screen, &status.faults);
     }
+    if !status.node_ports.is_empty() {
+        screen.print("");
+        status.node_ports.iter().for_each(|port| screen.print_prose("", &node_port_line(screen, port)));
+    }
     screen.print("");
     print_env(screen, &status.env);
     for bug in &status.bugs {
@@ -68,6 +74,22 @@ pub fn run(screen: &Screen, arguments: LiveArguments) -> Outcome {
         );
     }
     Ok(if status.bugs.is_empty() { Exit::Passed } else { Exit::Bug })
+}
+
+pub fn node_port_line(screen: &Screen, node_port: &LocalNodePort) -> String {
+    let LocalNodePort { port, service, error } = node_port;
+    match error {
+        None => localized!(
+            screen.language,
+            "node port of {service}: http://127.0.0.1:{port}",
+            "{service}의 노드 포트: http://127.0.0.1:{port}"
+        ),
+        Some(error) => localized!(
+            screen.language,
+            "the node port {port} of {service} is not open on this computer: {error}. End the program that uses it, or choose another nodePort.",
+            "{service}의 노드 포트 {port}을(를) 이 컴퓨터에서 열지 못했습니다: {error}. 그 포트를 쓰는 프로그램을 끝내거나 다른 nodePort를 고르세요."
+        ),
+    }
 }
 
 /// Summarizes the best scores in the course.

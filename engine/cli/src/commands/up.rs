@@ -19,7 +19,7 @@ use serde_json::json;
 use tempfile::TempDir;
 
 use crate::arguments::UpArguments;
-use crate::commands::status::print_env;
+use crate::commands::status::{node_port_line, print_env};
 use crate::daemon::{ShutdownSignals, components, listen};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::kubeadm::{self, Kubeadm};
@@ -135,7 +135,11 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
         scheduler: Some(SchedulerSpec { flags: kubeadm.scheduler, ..SchedulerSpec::default() }),
         nodes,
         control_plane: arguments.control_plane.then(ControlPlaneSpec::default),
-        network: arguments.network.then(NetworkSpec::default),
+        network: arguments.network.then(|| NetworkSpec {
+            proxy_mode: arguments.proxy_mode.clone(),
+            load_balancers: arguments.load_balancers,
+            ..NetworkSpec::default()
+        }),
         metrics_server: arguments.metrics_server.then(MetricsServerSpec::default),
         images: BTreeMap::new(),
     };
@@ -211,8 +215,25 @@ async fn live(screen: &Screen, world: World, spec: ClusterSpec, options: ServeOp
         biased;
         () = shutdown.wait() => {}
         () = node_session::server::accept(&cluster, &listener, screen.language) => {}
+        () = report_node_ports(screen, &cluster) => {}
     }
     Ok(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug })
+}
+
+/// Opens the node ports, and prints a line whenever one opens or fails to. Never returns.
+async fn report_node_ports(screen: &Screen, cluster: &Cluster) {
+    let (mut changes, mut known) = (cluster.serve_node_ports(), Vec::new());
+    while changes.changed().await.is_ok() {
+        let ports = changes.borrow().clone();
+        for port in ports.iter().filter(|port| !known.contains(*port)) {
+            match port.error {
+                Some(_) => warn(screen, &node_port_line(screen, port)),
+                None => eprintln!("{}", node_port_line(screen, port)),
+            }
+        }
+        known = ports;
+    }
+    std::future::pending().await
 }
 
 /// Writes the kubeconfig and the certificates, and returns the variables that refer to them.

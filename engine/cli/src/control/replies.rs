@@ -30,6 +30,8 @@ pub struct Status {
     pub api_server_url: Option<String>,
     /// Member names and client URLs.
     pub etcd_endpoints: Vec<(String, String)>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub node_ports: Vec<labkit_cluster::LocalNodePort>,
     /// Environment variables for kubectl and etcdctl.
     pub env: Vec<(String, String)>,
     /// `None` while the lab cannot be checked, for example because its time has been paused since the start.

@@ -15,9 +15,9 @@ use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
+use labkit_cluster::{Cluster, ComponentInfo, LocalNodePort, ServedEndpoints};
 use labkit_lab::{LabFolder, Language, Query, Session, Snapshot, Text};
-use labkit_sim::{ComponentState, Pace, World};
+use labkit_sim::{ComponentState, Pace, World, watch};
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
@@ -107,6 +107,7 @@ struct LiveLab {
     cluster: Cluster,
     session: Session,
     served: ServedEndpoints,
+    node_ports: watch::Receiver<Vec<LocalNodePort>>,
     env: Vec<(String, String)>,
     stop: Notify,
     reset: Notify,
@@ -243,6 +244,7 @@ async fn live(
     let (stop, reset) = (Notify::new(), Notify::new());
     let journal_writer = JournalWriter::open(&options);
     let live = LiveLab {
+        node_ports: cluster.serve_node_ports(),
         options,
         world,
         cluster,

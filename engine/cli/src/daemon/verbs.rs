@@ -3,7 +3,6 @@
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
-use labkit_cluster::ExplainError;
 use labkit_lab::checks::Check;
 use labkit_lab::duration::SkippedTime;
 use labkit_lab::faults::FaultSpec;
@@ -18,6 +17,7 @@ use super::{LiveLab, submit, targets};
 use crate::control::replies::*;
 use crate::control::{Reply, Request};
 use crate::failure::Failure;
+use crate::node_session::server::packet_failure;
 use crate::progress::{self, BestScore};
 use crate::prose;
 use crate::screen::localized;
@@ -115,7 +115,11 @@ pub(super) async fn execute(
         }
         Request::ExplainPacket { from, host, port, protocol } => {
             let explained = live.session.cluster().explain_packet(&from, &host, port, protocol);
-            value(with_host_timeout(live, explained).await?.map_err(|error| explain_failure(live, error))?)
+            value(
+                with_host_timeout(live, explained)
+                    .await?
+                    .map_err(|error| packet_failure(live.options.language, error))?,
+            )
         }
         Request::ExplainApiCall { audit_id } => {
             let report = live.session.cluster().request_reports().find(&audit_id);
@@ -165,25 +169,6 @@ fn no_request(live: &LiveLab, audit_id: &str) -> Failure {
         "labkit explain request lists the newest requests; reads by components are not kept",
         "최근 요청 목록: labkit explain request. 컴포넌트가 읽기만 한 요청은 남기지 않습니다",
     ))
-}
-
-fn explain_failure(live: &LiveLab, error: ExplainError) -> Failure {
-    let language = live.options.language;
-    Failure::usage(match error {
-        ExplainError::NoPod(pod) => {
-            localized!(language, "no pod {pod} has an address", "주소가 있는 Pod {pod}이(가) 없습니다")
-        }
-        ExplainError::UnknownHost(host) => localized!(
-            language,
-            "{host} is no address, no service and no node",
-            "{host}은(는) 주소도, 서비스도, 노드도 아닙니다"
-        ),
-        ExplainError::NoClusterIp(service) => localized!(
-            language,
-            "the service {service} has no cluster IP: name the address of a pod",
-            "서비스 {service}에는 ClusterIP가 없습니다. Pod의 주소를 쓰세요"
-        ),
-    })
 }
 
 /// Whether the question belongs to a task that has not begun.
@@ -292,6 +277,7 @@ async fn status(live: &LiveLab) -> Status {
         faults: faults(live),
         api_server_url: live.served.api_server_url.clone(),
         etcd_endpoints: live.served.etcd_endpoints.clone(),
+        node_ports: live.node_ports.borrow().clone(),
         env: live.env.clone(),
         points,
         points_max: live.session.lab().points_max(),

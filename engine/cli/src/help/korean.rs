@@ -355,6 +355,8 @@ const ARGUMENTS: &[(&str, &str)] = &[
     ("packet_to", "목적지: 서비스, 노드 또는 주소와 포트."),
     ("udp", "TCP 대신 UDP로 보내기."),
     ("network", "Service를 쓸 수 있게 kube-proxy, CoreDNS, 네트워크 정책을 시작."),
+    ("proxy_mode", "kube-proxy의 모드: iptables, ipvs 또는 nftables."),
+    ("load_balancers", "LoadBalancer 타입의 Service마다 외부 IP를 할당."),
     ("probability", "메시지를 잃을 확률: 0.3."),
     ("heal id", "`labkit fault`에 나오는 ID [기본값: 모두]."),
     ("submit out", "제출물을 쓸 폴더 [기본값: 현재 폴더 아래 실습 이름의 폴더]."),

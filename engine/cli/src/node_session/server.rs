@@ -1,16 +1,17 @@
-//! The cluster's side of a session on a node.
+//! The cluster's side of a session on a node. Without a lab, it also explains packets.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use labkit_cluster::Cluster;
 use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::node::SessionOptions;
+use labkit_cluster::{Cluster, ExplainError};
 use labkit_lab::{Language, Session as LabSession};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
-use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
-use tokio::net::{UnixListener, UnixStream};
+use tokio::net::UnixListener;
+use tokio::net::unix::OwnedWriteHalf;
 
 use super::{NodeInput, NodeOutput, NodeRequest};
+use crate::control::{Reply, Request};
 use crate::failure::Failure;
 use crate::screen::localized;
 
@@ -19,23 +20,44 @@ pub async fn accept(cluster: &Cluster, listener: &UnixListener, language: Langua
     while let Ok((stream, _)) = listener.accept().await {
         let cluster = cluster.clone();
         labkit_sim::spawn(async move {
-            let Some((request, input, output)) = first_request(stream).await else { return };
-            serve(&cluster, None, language, request, input, output).await;
+            let (read, mut output) = stream.into_split();
+            let (mut input, mut line) = (BufReader::new(read), String::new());
+            let request =
+                input.read_line(&mut line).await.ok().and_then(|_| serde_json::from_str(&line).ok());
+            match request {
+                Some(Request::Node(request)) => serve(&cluster, None, language, request, input, output).await,
+                Some(Request::ExplainPacket { from, host, port, protocol }) => {
+                    let reply = match cluster.explain_packet(&from, &host, port, protocol).await {
+                        Ok(report) => Reply::Done(serde_json::json!(report)),
+                        Err(error) => packet_failure(language, error).into(),
+                    };
+                    let line = format!("{}\n", serde_json::json!(reply));
+                    let _the_client_may_be_gone = output.write_all(line.as_bytes()).await;
+                }
+                _ => {}
+            }
         });
     }
     std::future::pending().await
 }
 
-async fn first_request(
-    stream: UnixStream,
-) -> Option<(NodeRequest, BufReader<OwnedReadHalf>, OwnedWriteHalf)> {
-    let (read, output) = stream.into_split();
-    let (mut input, mut line) = (BufReader::new(read), String::new());
-    input.read_line(&mut line).await.ok()?;
-    let mut request: serde_json::Value = serde_json::from_str(&line).ok()?;
-    // The client sends the same request as to a lab, where `verb` selects the type of request. It is not needed here.
-    request.as_object_mut()?.remove("verb");
-    Some((serde_json::from_value(request).ok()?, input, output))
+/// Says why a packet cannot be explained.
+pub fn packet_failure(language: Language, error: ExplainError) -> Failure {
+    Failure::usage(match error {
+        ExplainError::NoPod(pod) => {
+            localized!(language, "no pod {pod} has an address", "주소가 있는 Pod {pod}이(가) 없습니다")
+        }
+        ExplainError::UnknownHost(host) => localized!(
+            language,
+            "{host} is no address, no service and no node",
+            "{host}은(는) 주소도, 서비스도, 노드도 아닙니다"
+        ),
+        ExplainError::NoClusterIp(service) => localized!(
+            language,
+            "the service {service} has no cluster IP: name the address of a pod",
+            "서비스 {service}에는 ClusterIP가 없습니다. Pod의 주소를 쓰세요"
+        ),
+    })
 }
 
 /// Runs a session until the command ends or the client disconnects. A lab records it.

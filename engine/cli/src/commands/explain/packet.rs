@@ -1,13 +1,13 @@
 //! `labkit explain packet`: shows the rules and policies that a packet meets.
 
-use labkit_cluster::network::iptables::RuleStep;
 use labkit_cluster::network::policy::PolicyStep;
-use labkit_cluster::network::{Packet, Protocol};
+use labkit_cluster::network::{Packet, Protocol, RuleStep, ipvs, nftables};
 use labkit_cluster::{PacketOutcome, PacketReport};
 
 use crate::arguments::ExplainPacketArguments;
 use crate::commands::live::ask;
-use crate::control::{Request, select_lab};
+use crate::commands::node::place;
+use crate::control::Request;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::screen::{Screen, Style, localized};
 
@@ -19,7 +19,7 @@ pub fn run(screen: &Screen, lab: Option<&str>, arguments: &ExplainPacketArgument
             localized!(screen.language, "{packet_to} names no port", "{packet_to}에 포트가 없습니다");
         return Err(Failure::usage(message).next("labkit explain packet client web:80"));
     };
-    let lab = select_lab(screen, lab)?;
+    let lab = place(screen, lab)?;
     let protocol = if *udp { Protocol::Udp } else { Protocol::Tcp };
     let request = Request::ExplainPacket { from: packet_from.clone(), host: host.to_owned(), port, protocol };
     let report: PacketReport = ask(screen, &lab, &request)?;
@@ -44,7 +44,15 @@ fn print(screen: &Screen, report: &PacketReport) {
             screen.print(&format!("  {}", screen.paint(Style::Dim, &none)));
         }
         for RuleStep { table, chain, rule } in &hop.rules {
-            screen.print(&format!("  {table:<6} -A {chain} {rule}"));
+            let line = match table.as_str() {
+                ipvs::TABLE => format!("{chain} {rule}"),
+                nftables::TABLE => format!("{chain}: {rule}"),
+                _ => format!("-A {chain} {rule}"),
+            };
+            screen.print(&format!("  {table:<6} {}", line.trim_end()));
+        }
+        if let Some(entry) = &hop.conntrack {
+            screen.print(&format!("  conntrack {entry}"));
         }
         for step in &hop.policies {
             screen.print_prose("  ", &policy(screen, step));
@@ -103,6 +111,11 @@ fn outcome(screen: &Screen, report: &PacketReport) -> String {
             language,
             "Connection refused: the service has no ready endpoints.",
             "연결 거부: 서비스에 준비된 엔드포인트가 없습니다."
+        ),
+        PacketOutcome::PortRejected => localized!(
+            language,
+            "Connection refused: the service at {address} has no port {port}.",
+            "연결 거부: 주소가 {address}인 서비스에는 포트 {port}이(가) 없습니다."
         ),
         PacketOutcome::DroppedByRule => {
             localized!(language, "No answer: a rule drops the packet.", "응답 없음: 규칙이 패킷을 버립니다.")

@@ -1,7 +1,10 @@
 //! Tests `labkit explain packet`, and services with the real kubectl.
 
-use crate::home::Home;
+use std::process::Command;
+
+use crate::home::{Home, wait_for};
 use crate::live::{client, has, start};
+use crate::up::up;
 
 const LAB: &str = "\
 apiVersion: labkit.dev/v1alpha1
@@ -62,4 +65,23 @@ fn a_service_answers_and_the_way_to_it_is_explained() {
     let refused = home.run(&["explain", "packet", "nobody", "web:80"]).exits_with(2);
     assert!(refused.err.contains("no pod nobody has an address"), "{}", refused.err);
     home.run(&["explain", "packet", "client", "web"]).exits_with(2);
+}
+
+#[test]
+fn up_explains_packets_in_the_terms_of_its_proxy_mode() {
+    let home = Home::new();
+    let refused = home.run(&["up", "--network", "--proxy-mode", "userspace"]).exits_with(2);
+    assert!(refused.err.contains("Invalid value: \"userspace\""), "{}", refused.err);
+    let (mut child, ready) = up(&home, &["--network", "--control-plane", "--proxy-mode", "ipvs"]);
+    let explain = || {
+        let mut command =
+            home.command(&["explain", "packet", "kube-system/etcd-master", "kubernetes.default:443"]);
+        let output = command.env("LABKIT_UP", ready["env"]["LABKIT_UP"].as_str().unwrap()).output().unwrap();
+        String::from_utf8(output.stdout).unwrap()
+    };
+    wait_for("IPVS selects the API server", || {
+        explain().contains("TCP  10.96.0.1:443 rr -> 10.0.0.1:6443 Masq")
+    });
+    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
+    assert!(child.wait().unwrap().success());
 }
