@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::dns::{Answer, Question};
+use crate::dns::message::{Answer, Question};
 use crate::packet::Protocol;
 
 /// The content of a connection.

@@ -10,7 +10,7 @@
 
 mod corefile;
 mod hosts;
-mod message;
+pub(crate) mod message;
 mod plugins;
 mod records;
 mod rewrite;
