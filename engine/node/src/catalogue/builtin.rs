@@ -27,6 +27,8 @@ pub(super) fn catalogue() -> Catalogue {
         ("registry.k8s.io/e2e-test-images/agnhost", with_usage(0, 6, server(57_000_000, &[]))),
         ("registry.k8s.io/e2e-test-images/kitten", update_test_image("kitten")),
         ("registry.k8s.io/e2e-test-images/nautilus", update_test_image("nautilus")),
+        // The image volume in Kubernetes' documentation.
+        ("quay.io/crio/artifact", shell(1_000)),
         ("busybox", with_usage(0, 1, shell(2_160_000))),
         ("alpine", with_usage(0, 1, shell(3_640_000))),
         ("debian", with_usage(0, 2, shell(48_000_000))),

@@ -12,6 +12,8 @@ pub struct Contents {
     pub user: i64,
     /// The image's own programs, besides the usual ones of Linux.
     pub programs: &'static [&'static str],
+    /// Paths and texts of the image's own files.
+    pub files: &'static [(&'static str, &'static str)],
     /// Directory whose files the image's web server delivers.
     pub document_root: Option<&'static str>,
     /// Major and minor number of the newest version, if the tags are versions.
@@ -25,6 +27,10 @@ const TAG_WORDS: [&str; 17] = [
 ];
 /// Number of versions after the newest known one that are accepted, because new versions keep being released.
 const LATER_VERSIONS: u32 = 5;
+
+const ALPINE: (&str, &str) = ("/etc/os-release", "NAME=\"Alpine Linux\"\nID=alpine\n");
+const DEBIAN: (&str, &str) = ("/etc/os-release", "NAME=\"Debian GNU/Linux\"\nID=debian\n");
+const UBUNTU: (&str, &str) = ("/etc/os-release", "NAME=\"Ubuntu\"\nID=ubuntu\nID_LIKE=debian\n");
 
 impl Contents {
     /// Whether the image can have this tag. It finds typing errors such as `1.277`, `v1.27` and `lastest`.
@@ -48,8 +54,14 @@ impl Contents {
 
 /// Returns the contents of a built-in image.
 pub(super) fn of(name: &str) -> Contents {
-    let contents =
-        |newest, programs| Contents { environment: &[], user: 0, programs, document_root: None, newest };
+    let contents = |newest, programs| Contents {
+        environment: &[],
+        user: 0,
+        programs,
+        files: &[],
+        document_root: None,
+        newest,
+    };
     match name {
         "nginx" => Contents {
             document_root: Some("/usr/share/nginx/html"),
@@ -67,9 +79,20 @@ pub(super) fn of(name: &str) -> Contents {
         },
         "mysql" => contents(Some((9, 7)), &["mysqld", "mysql", "mysqladmin", "docker-entrypoint.sh", "bash"]),
         "busybox" => contents(Some((1, 37)), &[]),
-        "alpine" => contents(Some((3, 23)), &[]),
-        "debian" => contents(Some((13, 5)), &["bash"]),
-        "ubuntu" => contents(Some((26, 10)), &["bash"]),
+        "alpine" => Contents { files: &[ALPINE], ..contents(Some((3, 23)), &[]) },
+        "debian" => Contents { files: &[DEBIAN], ..contents(Some((13, 5)), &["bash"]) },
+        "ubuntu" => Contents { files: &[UBUNTU], ..contents(Some((26, 10)), &["bash"]) },
+        "quay.io/crio/artifact" => {
+            Contents { files: &[("/dir/file", "1\n"), ("/file", "2\n")], ..contents(None, &[]) }
+        }
+        "registry.k8s.io/e2e-test-images/kitten" => Contents {
+            files: &[ALPINE, ("/data.json", "{\n  \"image\": \"kitten.jpg\"\n}\n")],
+            ..contents(None, &[])
+        },
+        "registry.k8s.io/e2e-test-images/nautilus" => Contents {
+            files: &[ALPINE, ("/data.json", "{\n  \"image\": \"nautilus.jpg\"\n}\n")],
+            ..contents(None, &[])
+        },
         "registry.k8s.io/pause" => contents(None, &["pause"]),
         "registry.k8s.io/coredns/coredns" => Contents { user: 65_532, ..contents(None, &["coredns"]) },
         "registry.k8s.io/etcd" => contents(None, &["etcd"]),

@@ -217,6 +217,18 @@ impl Default for Image {
     }
 }
 
+impl Image {
+    /// Returns the paths and texts of the image's own files, with the page of its web server.
+    pub(crate) fn files(&self) -> Vec<(String, &str)> {
+        let Some(contents) = self.contents else { return Vec::new() };
+        let page = contents.document_root.and_then(|root| {
+            let answer = self.serves.iter().find_map(|service| service.paths.get("/"))?;
+            Some((format!("{root}/index.html"), answer.body.as_str()))
+        });
+        contents.files.iter().map(|(path, text)| ((*path).to_owned(), *text)).chain(page).collect()
+    }
+}
+
 fn is_default(uses: &Uses) -> bool {
     *uses == Uses::default()
 }

@@ -14,6 +14,7 @@ use super::event_sink::ContainerRef;
 use super::plan::{Plan, as_container, last_run};
 use super::pod_status::Waiting;
 use super::pod_worker::{CONFIG_ERROR, PodWorker, RELIST};
+use super::volumes::{image_content, image_source};
 use crate::image_name::ImageName;
 use crate::machine::ContainerState;
 use crate::program::program;
@@ -49,15 +50,20 @@ impl PodWorker {
 
     async fn start(&mut self, container: &Container, list: &'static str) -> Result<(), RetryAt> {
         let own = ContainerRef { name: &container.name, list };
-        self.check_restart_backoff(own)?;
-        let image = self.ensure_image(container, own).await?;
+        let reference = container.image.as_deref().unwrap_or_default();
+        self.check_restart_backoff(own, reference)?;
+        self.set_up_image_volumes(container, own).await?;
+        let image = self.ensure_image(reference, container.image_pull_policy.as_deref(), own).await?;
         let machine = self.kubelet.machine.clone();
         let declared = machine.image(&image);
         let config = match self.container_config(container, &declared).await {
             Ok(config) => config,
-            Err(why) => return Err(self.refuse_config(own, why)),
+            Err(why) => return Err(self.refuse(own, CONFIG_ERROR, why)),
         };
         let ContainerConfig { settings, request } = config;
+        if let Some(why) = self.missing_image_path(&settings.mounts) {
+            return Err(self.refuse(own, "ImageVolumeMountFailed", why));
+        }
         let program = program(&declared, &request);
         let made = machine.create_container(&self.id, &container.name, &image, (program, settings)).await;
         let Some(id) = made else { return Err(RetryAt(Instant::now() + RELIST)) };
@@ -76,25 +82,43 @@ impl PodWorker {
         Ok(())
     }
 
-    /// Reports a container that cannot be created, because its configuration is incomplete. A change of a config map or
-    /// a secret wakes the worker.
-    fn refuse_config(&mut self, own: ContainerRef<'_>, why: String) -> RetryAt {
-        let waiting = Waiting { reason: CONFIG_ERROR, message: why.clone() };
+    /// Pulls the images that a container mounts as volumes. A pod pulls each of them once.
+    async fn set_up_image_volumes(
+        &mut self,
+        container: &Container,
+        own: ContainerRef<'_>,
+    ) -> Result<(), RetryAt> {
+        let (pod, machine) = (self.pod.clone(), self.kubelet.machine.clone());
+        for mount in container.volume_mounts.iter().flatten() {
+            let Some(source) = image_source(&pod, &mount.name) else { continue };
+            if !machine.has_volume(&self.id.uid, &mount.name) {
+                let reference = source.reference.as_deref().unwrap_or_default();
+                let image = self.ensure_image(reference, source.pull_policy.as_deref(), own).await?;
+                machine.set_up_volume(&self.id, &mount.name, image_content(&machine.image(&image)));
+            }
+        }
+        Ok(())
+    }
+
+    /// Reports a container that cannot be created. If its configuration is incomplete, a change of a config map or a
+    /// secret wakes the worker.
+    fn refuse(&mut self, own: ContainerRef<'_>, reason: &'static str, why: String) -> RetryAt {
+        let waiting = Waiting { reason, message: why.clone() };
         let until = self.kubelet.now().checked_add(CONFIG_RETRY).unwrap_or(Timestamp::MAX);
         self.set_waiting(own, waiting, until, |worker| {
             worker.record_event(own, Warning, "Failed", format!("Error: {why}"));
         })
     }
 
-    /// Fails while the restart back-off of an exited container lasts.
-    fn check_restart_backoff(&mut self, own: ContainerRef<'_>) -> Result<(), RetryAt> {
+    /// Fails while the restart back-off of an exited container lasts. Each image has its own back-off.
+    fn check_restart_backoff(&mut self, own: ContainerRef<'_>, image: &str) -> Result<(), RetryAt> {
         let view = self.kubelet.machine.pod(&self.id.uid);
         let Some(ContainerState::Exited { finished, .. }) = last_run(&view, own.name).map(|run| run.state)
         else {
             return Ok(());
         };
         let now = self.kubelet.now();
-        let backoff = self.restarts.entry(own.name.to_owned()).or_default();
+        let backoff = self.restarts.entry(format!("{}/{image}", own.name)).or_default();
         match backoff.since_event(finished).filter(|(_, until)| *until > now) {
             None => {
                 backoff.next(finished, now);
@@ -115,11 +139,11 @@ impl PodWorker {
 
     async fn ensure_image(
         &mut self,
-        container: &Container,
+        text: &str,
+        policy: Option<&str>,
         own: ContainerRef<'_>,
     ) -> Result<ImageName, RetryAt> {
-        let text = container.image.clone().unwrap_or_default();
-        let image = match ImageName::parse(&text) {
+        let image = match ImageName::parse(text) {
             Ok(image) => image,
             Err(error) => {
                 let message = format!(
@@ -134,7 +158,6 @@ impl PodWorker {
         };
         let machine = self.kubelet.machine.clone();
         let is_there = machine.images().contains_key(&image.to_string());
-        let policy = container.image_pull_policy.as_deref();
         let is_latest = image.to_string().ends_with(":latest");
         let policy = policy.unwrap_or(if is_latest { "Always" } else { "IfNotPresent" });
         match (policy, is_there) {
@@ -157,7 +180,7 @@ impl PodWorker {
                 );
                 Ok(image)
             }
-            _ => self.pull(own, &text, &image).await.map(|()| image),
+            _ => self.pull(own, text, &image).await.map(|()| image),
         }
     }
 

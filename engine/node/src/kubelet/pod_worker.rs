@@ -68,7 +68,7 @@ pub(crate) struct PodWorker {
     pub(super) start_time: Timestamp,
     reported: Option<PodStatus>,
     pub(super) waiting: BTreeMap<String, Waiting>,
-    /// Restart back-offs by container name, and pull back-offs with the last error by image.
+    /// Restart back-offs by container and image, and pull back-offs with the last error by image.
     pub(super) restarts: BTreeMap<String, Backoff>,
     pub(super) pulls: BTreeMap<String, (Backoff, String)>,
     /// The config maps and secrets that the pod refers to.

@@ -3,7 +3,9 @@
 
 use std::time::Duration;
 
-use k8s_openapi::api::core::v1::{DownwardAPIVolumeFile, KeyToPath, Volume, VolumeProjection};
+use k8s_openapi::api::core::v1::{
+    DownwardAPIVolumeFile, ImageVolumeSource, KeyToPath, Pod, Volume, VolumeProjection,
+};
 use labkit_api::{GroupVersionKind, Resource, Scope};
 use labkit_client::EventType::Warning;
 use tokio::time::Instant;
@@ -14,7 +16,8 @@ use super::node_status::allocatable;
 use super::pod_worker::PodWorker;
 use super::sources::{SourceKind, SourceName, SourceValues};
 use super::tokens::{self, Tokens};
-use crate::machine::VolumeContent;
+use crate::catalogue::Image;
+use crate::machine::{MountRequest, VolumeContent};
 use crate::userland::VolumeFiles;
 
 const MODE_DEFAULT: i32 = 0o644;
@@ -74,31 +77,61 @@ impl PodWorker {
             let facts = self.pod_facts(&allocatable);
             return files(&facts, volume, &values, &self.tokens).map(VolumeContent::Files).map(Some);
         }
-        if is_set_up {
+        // An image is pulled before the first container that mounts it.
+        if is_set_up || volume.image.is_some() {
             return Ok(None);
         }
         if let Some(host_path) = &volume.host_path {
             return Ok(Some(VolumeContent::Host(host_path.path.clone())));
         }
         if let Some(claim) = &volume.persistent_volume_claim {
-            return self.claimed_directory(&claim.claim_name).await.map(Some);
+            return self.claimed_directory(&claim.claim_name, false).await.map(Some);
+        }
+        if volume.ephemeral.is_some() {
+            let claim = format!("{}-{}", self.id.key.name, volume.name);
+            return self.claimed_directory(&claim, true).await.map(Some);
         }
         let medium = volume.empty_dir.as_ref().and_then(|own| own.medium.as_deref());
         Ok(Some(if medium == Some("Memory") { VolumeContent::Memory } else { VolumeContent::Empty }))
     }
 
-    /// Returns the directory with a claim's data, which lasts as long as the claim's object.
-    async fn claimed_directory(&self, claim: &str) -> Result<VolumeContent, String> {
+    /// Returns the directory with a claim's data, which lasts as long as the claim's object. The claim of an ephemeral
+    /// volume must belong to the pod.
+    async fn claimed_directory(&self, claim: &str, is_ephemeral: bool) -> Result<VolumeContent, String> {
         let claims = Resource {
             gvk: GroupVersionKind::new("", "v1", "PersistentVolumeClaim"),
             plural: "persistentvolumeclaims".to_owned(),
             scope: Scope::Namespaced,
         };
-        match self.kubelet.client.get(&claims, &self.id.key.namespace, claim).await {
-            Ok(found) => Ok(VolumeContent::Host(format!("{CLAIMS}/{}", found.metadata.uid))),
-            Err(error) => Err(error.to_string()),
+        let (pod, namespace) = (&self.id.key, &self.id.key.namespace);
+        let found =
+            self.kubelet.client.get(&claims, namespace, claim).await.map_err(|error| error.to_string())?;
+        if is_ephemeral && !found.metadata.owner_references.iter().any(|owner| owner.uid == self.id.uid) {
+            return Err(format!("PVC {namespace}/{claim} was not created for pod {pod} (pod is not owner)"));
         }
+        Ok(VolumeContent::Host(format!("{CLAIMS}/{}", found.metadata.uid)))
     }
+
+    /// Returns the error for a `subPath` that is not in its image. In other volumes, a missing one is created.
+    pub(super) fn missing_image_path(&self, mounts: &[MountRequest]) -> Option<String> {
+        let mut of_images = mounts.iter().filter(|mount| image_source(&self.pod, &mount.volume).is_some());
+        let MountRequest { volume, sub_path, .. } =
+            of_images.find(|mount| !self.kubelet.machine.has_sub_path(&self.id.uid, mount))?;
+        Some(format!("failed to mount image volume {volume:?}: sub path {sub_path:?} does not exist"))
+    }
+}
+
+/// Returns the image of the pod's volume with this name, if it is an image volume.
+pub(super) fn image_source<'a>(pod: &'a Pod, volume: &str) -> Option<&'a ImageVolumeSource> {
+    pod.spec.as_ref()?.volumes.as_ref()?.iter().find(|own| own.name == volume)?.image.as_ref()
+}
+
+/// Returns the files of an image as a volume, which containers can only read.
+pub(super) fn image_content(image: &Image) -> VolumeContent {
+    let file = |(path, text): (String, &str)| {
+        (path.trim_start_matches('/').to_owned(), (text.as_bytes().to_vec(), mode_bits(None)))
+    };
+    VolumeContent::Files(image.files().into_iter().map(file).collect())
 }
 
 /// Whether the kubelet writes and updates the volume's files.
@@ -236,7 +269,6 @@ mod tests {
 
     use super::super::sources::{SourceData, SourceError};
     use super::*;
-    use k8s_openapi::api::core::v1::Pod;
     use serde_json::{Value, json};
 
     #[track_caller]

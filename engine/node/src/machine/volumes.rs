@@ -69,6 +69,15 @@ impl Machine {
     pub(crate) fn has_volume(&self, uid: &str, name: &str) -> bool {
         self.locked().pods.get(uid).is_some_and(|pod| pod.volumes.contains_key(name))
     }
+
+    /// Whether the file or directory that a container mounts exists in its volume.
+    pub(crate) fn has_sub_path(&self, uid: &str, mount: &MountRequest) -> bool {
+        let state = self.locked();
+        let known = state.pods.get(uid).and_then(|pod| pod.volumes.get(&mount.volume));
+        known.is_some_and(|known| {
+            known.volume.is_directory(&absolute(&known.source, &mount.sub_path)).is_some()
+        })
+    }
 }
 
 impl Pod {

@@ -91,3 +91,20 @@ fn a_container_that_exceeds_its_memory_limit_is_killed() {
         assert_eq!((&last["reason"], &last["exitCode"]), (&json!("OOMKilled"), &json!(137)));
     });
 }
+
+#[test]
+fn a_new_image_ends_the_back_off() {
+    test_cluster::run(1, 1, |cluster| async move {
+        cluster.container("web", "busybox", json!({})).await;
+        let waits_long = async |cluster: &test_cluster::TestCluster| {
+            cluster.until_waiting("web", "CrashLoopBackOff").await.starts_with("back-off 1m20s")
+        };
+        cluster.until("the back-off is long", waits_long).await;
+        let began = cluster.world.clock().elapsed();
+        let patch = json!({"spec": {"containers": [{"name": "c", "image": "nginx"}]}});
+        let pods = cluster.client.api::<k8s_openapi::api::core::v1::Pod>();
+        pods.patch("default", "web", None, patch).await.unwrap();
+        cluster.until_ready("web").await;
+        assert!((cluster.world.clock().elapsed() - began).as_secs() < 5);
+    });
+}

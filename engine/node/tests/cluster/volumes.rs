@@ -126,3 +126,66 @@ fn a_container_gets_a_token_that_is_renewed() {
         assert_eq!(cluster.get("without").await["spec"]["volumes"], Value::Null);
     });
 }
+
+#[test]
+fn an_image_is_mounted_read_only() {
+    test_cluster::run(1, 1, |cluster| async move {
+        let volume = json!({"name": "v", "image": {"reference": "quay.io/crio/artifact:v2"}});
+        let mounts = json!([{"name": "v", "mountPath": "/all"}, {"name": "v", "mountPath": "/part", "subPath": "dir"}]);
+        cluster.pod("web", with_volume(volume, mounts)).await;
+        cluster.until_ready("web").await;
+        assert_eq!(
+            cluster.exec("web", &["cat", "/all/file", "/all/dir/file", "/part/file"]).await,
+            "2\n1\n1\n"
+        );
+        let refused = cluster.exec("web", &["touch", "/all/new"]).await;
+        assert!(refused.contains("Read-only file system"), "{refused}");
+        assert_eq!(cluster.records("PullImage").len(), 2, "the container's image and the volume's");
+    });
+}
+
+#[test]
+fn a_container_waits_for_an_image_volume_that_cannot_be_mounted() {
+    test_cluster::run(1, 1, |cluster| async move {
+        for (name, image, sub_path, reason) in [
+            ("typo", json!({"reference": "nginx:latst"}), "", "ImagePullBackOff"),
+            ("never", json!({"reference": "alpine", "pullPolicy": "Never"}), "", "ErrImageNeverPull"),
+            ("path", json!({"reference": "debian"}), "nowhere", "ImageVolumeMountFailed"),
+        ] {
+            let mounts = json!([{"name": "v", "mountPath": "/v", "subPath": sub_path}]);
+            cluster.pod(name, with_volume(json!({"name": "v", "image": image}), mounts)).await;
+            cluster.until_waiting(name, reason).await;
+        }
+        assert_eq!(cluster.records("CreateContainer").len(), 0);
+    });
+}
+
+#[test]
+fn an_ephemeral_volume_mounts_only_the_claim_of_its_pod() {
+    test_cluster::run(1, 1, |cluster| async move {
+        let claim = json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}});
+        let volume = json!({"name": "v", "ephemeral": {"volumeClaimTemplate": {"spec": claim}}});
+        let mut spec = with_volume(volume, json!([{"name": "v", "mountPath": "/v"}]));
+        spec["nodeName"] = json!("worker1");
+        cluster.pod("owner", spec.clone()).await;
+        cluster.pod("other", spec).await;
+        let uid = cluster.get("owner").await["metadata"]["uid"].clone();
+        let owners =
+            json!([{"apiVersion": "v1", "kind": "Pod", "name": "owner", "uid": uid, "controller": true}]);
+        let claims = cluster.client.api::<k8s_openapi::api::core::v1::PersistentVolumeClaim>();
+        for name in ["owner-v", "other-v"] {
+            let metadata = json!({"name": name, "namespace": "default", "ownerReferences": owners});
+            claims
+                .create(&serde_json::from_value(json!({"metadata": metadata, "spec": claim})).unwrap())
+                .await
+                .unwrap();
+        }
+        cluster.until_ready("owner").await;
+        cluster.exec("owner", &["sh", "-c", "echo kept > /v/file"]).await;
+        let uid = claims.get("default", "owner-v").await.unwrap().metadata.uid.unwrap();
+        let on_node = cluster.machine("worker1").read_file(&format!("/var/lib/kubelet/claims/{uid}/file"));
+        assert_eq!(on_node.unwrap(), "kept\n");
+        let events = cluster.events("other").await;
+        assert!(events.iter().any(|event| event.ends_with("(pod is not owner)")), "{events:#?}");
+    });
+}
