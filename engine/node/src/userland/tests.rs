@@ -216,11 +216,30 @@ fn invalid_scripts_are_rejected() {
 }
 
 #[test]
+fn dd_fills_and_copies_files() {
+    check(
+        "dd if=/dev/zero of=/tmp/a bs=1M count=2; wc -c < /tmp/a",
+        0,
+        "2+0 records in\n2+0 records out\n2097152\n",
+    );
+    check("echo hello | dd bs=2 count=2 status=none", 0, "hell");
+    check("dd if=/dev/urandom bs=1k count=3 status=none | wc -c", 0, "3072\n");
+    check(
+        "dd if=/dev/zero of=/tmp/a status=none",
+        1,
+        "dd: error writing '/tmp/a': No space left on device\n",
+    );
+    check("dd bs=0", 1, "dd: invalid number '0'\n");
+    check("dd seek=1", 1, "dd: unrecognized operand 'seek=1'\n");
+}
+
+#[test]
 fn no_script_blocks_the_simulation() {
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         for script in [
             "while true; do :; done",
             "yes > /dev/null",
+            "dd if=/dev/zero of=/dev/null",
             "while true; do echo x; done | cat > /dev/null",
             "f() { sleep 0; f & f & }; f; while true; do :; done",
             "f() { [ $1 -gt 0 ] && f $(($1 - 1)); [ $1 -gt 0 ] && f $(($1 - 1)); }; f 20",

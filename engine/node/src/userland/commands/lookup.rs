@@ -32,6 +32,7 @@ pub(super) const PROGRAMS: &[&str] = &[
     "curl",
     "cut",
     "date",
+    "dd",
     "dig",
     "dirname",
     "echo",

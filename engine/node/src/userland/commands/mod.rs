@@ -8,6 +8,7 @@ mod archive;
 mod awk;
 mod builtins;
 mod call;
+mod dd;
 mod expr;
 mod file_system;
 mod find;

@@ -2,7 +2,7 @@
 
 use super::call::{CommandResult, ProgramCall};
 use super::{
-    archive, awk, expr, file_system, grep, hexdump, lines, listing, network, sed, sysctl, test, text,
+    archive, awk, dd, expr, file_system, grep, hexdump, lines, listing, network, sed, sysctl, test, text,
 };
 
 pub(super) async fn run(name: &str, call: ProgramCall<'_>) -> CommandResult {
@@ -16,6 +16,7 @@ pub(super) async fn run(name: &str, call: ProgramCall<'_>) -> CommandResult {
             network::run(name, &call).await
         }
         "cut" | "head" | "sort" | "tail" | "uniq" | "wc" => lines::run(name, &call).await,
+        "dd" => dd::run(&call).await,
         "expr" => expr::run(&call).await,
         "grep" => grep::run(&call).await,
         "hexdump" => hexdump::run(&call).await,

@@ -74,7 +74,7 @@ async fn cat(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Opens a file, or stdin for `-`. The error is busybox's message.
-fn content_stream(call: &ProgramCall<'_>, name: &str) -> Result<Stdin, String> {
+pub(super) fn content_stream(call: &ProgramCall<'_>, name: &str) -> Result<Stdin, String> {
     match call.path(name).as_str() {
         _ if name == "-" => Ok(call.io.stdin.clone()),
         "/dev/stdin" => Ok(call.io.stdin.clone()),
