@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_api::Status;
-use labkit_client::{Body, PortRequest, Session};
+use labkit_client::{Body, PortRequest, Request, Response, Session};
 use tokio::sync::mpsc;
 
 /// Connects to kubelets by node name. The cluster crate implements it, so that this crate does not depend on the node
@@ -28,6 +28,9 @@ pub trait Kubelets: Send + Sync + Debug {
         namespace: &str,
         pod: &str,
     ) -> BoxFuture<'static, Result<mpsc::Sender<PortRequest>, KubeletError>>;
+
+    /// Sends a request to the kubelet's API, with the API server's credentials.
+    fn request(&self, node: &str, request: Request) -> BoxFuture<'static, Result<Response, KubeletError>>;
 }
 
 /// Options of `GET .../pods/NAME/log`. The container is always set.

@@ -74,6 +74,11 @@ impl Kubelets for NoNodes {
         let error = no_kubelet(node);
         Box::pin(async move { Err(error) })
     }
+
+    fn request(&self, node: &str, _: Request) -> BoxFuture<'static, Result<Response, KubeletError>> {
+        let error = no_kubelet(node);
+        Box::pin(async move { Err(error) })
+    }
 }
 
 impl Backends for NoNodes {

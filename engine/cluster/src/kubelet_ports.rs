@@ -8,8 +8,8 @@ use futures::StreamExt;
 use futures::future::BoxFuture;
 use labkit_api::Status;
 use labkit_apiserver::{KubeletError, Kubelets, LogRequest, SessionRequest};
-use labkit_client::{Body, Chunk, Pipe, PortRequest, ServerSession, Session};
-use labkit_node::{LogOptions, Machine, ResourceMetrics, SessionError, SessionOptions};
+use labkit_client::{Body, Chunk, Pipe, PortRequest, Request, Response, ServerSession, Session};
+use labkit_node::{KUBELET_PORT, LogOptions, Machine, ResourceMetrics, SessionError, SessionOptions};
 use labkit_sim::{Component, ComponentState, World};
 use tokio::sync::{mpsc, oneshot};
 
@@ -93,6 +93,17 @@ impl Kubelets for KubeletPorts {
             found.map(|ports| port.forward_ports(ports)).map_err(refused)
         })
     }
+
+    fn request(&self, node: &str, request: Request) -> BoxFuture<'static, Result<Response, KubeletError>> {
+        let port = self.port(node);
+        Box::pin(async move {
+            let port = port?;
+            let answer = port.call(move |machine| machine.kubelet_request(request, true)).await?;
+            answer
+                .await
+                .ok_or(KubeletError::Dial { address: port.address, why: "connect: connection refused" })
+        })
+    }
 }
 
 fn refused(error: SessionError) -> KubeletError {
@@ -115,7 +126,7 @@ impl KubeletPorts {
         let inner = self.cluster.upgrade().ok_or_else(unknown)?;
         let server = labkit_sim::current_component().ok_or_else(unknown)?;
         let machine = inner.machines.get(node).ok_or_else(unknown)?.clone();
-        let address = format!("{}:10250", machine.config().internal_ip);
+        let address = format!("{}:{KUBELET_PORT}", machine.config().internal_ip);
         let name = |target: Target| target.component();
         let is_killed = |component: &Component| component.state() == ComponentState::Killed;
         if inner.world.find(&name(Target::Node(node.to_owned()))).is_none_or(|machine| is_killed(&machine)) {

@@ -114,6 +114,42 @@ impl Network {
 const PAGE: &str = "<h1>Welcome to nginx!</h1>\n";
 
 #[test]
+fn a_kubelet_asks_for_a_token_and_a_permission() {
+    run(Pace::Virtual, 1, |world| async move {
+        let network = Network::boot(&world).await;
+        let curl = "curl -sk https://10.0.0.12:10250/healthz";
+        assert_eq!(network.sh("client1", curl).await, "Unauthorized");
+        assert_eq!(
+            network.sh("client1", &format!("{curl} -H 'Authorization: Bearer wrong'")).await,
+            "Unauthorized"
+        );
+        let container = json!({"name": "c", "image": "busybox", "command": ["sleep", "1d"]});
+        network.create("v1", "ServiceAccount", "reader", json!({})).await;
+        network
+            .pod("reader", &json!({}), json!({"serviceAccountName": "reader", "containers": [container]}))
+            .await;
+        let token = "$(cat /var/run/secrets/kubernetes.io/serviceaccount/token)";
+        let with_token = format!("{curl} -H \"Authorization: Bearer {token}\"");
+        let refused = "Forbidden (user=system:serviceaccount:default:reader, verb=get, resource=nodes, \
+                       subresource(s)=[healthz proxy])\n";
+        network.until_prints("reader", &with_token, refused).await;
+        let binding = json!({
+            "metadata": {"name": "reader"},
+            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "system:kubelet-api-admin"},
+            "subjects": [{"kind": "ServiceAccount", "name": "reader", "namespace": "default"}],
+        });
+        let (client, bindings) = (
+            network.cluster.client("kubectl").unwrap(),
+            "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+        );
+        assert_eq!(client.raw(http::Method::POST, bindings, Some(binding)).await.unwrap().0, 201);
+        network.until_prints("reader", &with_token, "ok").await;
+        network.cluster.stop("kubelet/worker2").await.unwrap();
+        assert_eq!(network.sh("client1", &format!("{curl}; echo $?")).await, "7\n");
+    });
+}
+
+#[test]
 fn a_service_leads_to_its_pods_on_all_nodes() {
     run(Pace::Virtual, 1, |world| async move {
         let network = Network::boot(&world).await;

@@ -11,17 +11,19 @@
 //! - `userland`: the shell, commands and files inside a container.
 //! - [`machine`]: [`Machine`], the containers, images and addresses. They survive a stop of the kubelet.
 //! - `kubelet`: [`run_kubelet`] registers the node, renews its lease, runs the node's pods and reports their status.
+//!   `kubelet_call`: calls to it.
 //!
 //! Invariants: the kubelet keeps no state that a restart must not lose. The machine does not use the Kubernetes API.
 //! Nothing polls: a pod worker sleeps until an event or until a time that it computed.
 //!
-//! Not implemented: eviction when the disk is full, image garbage collection. Volumes of other drivers are
+//! Not implemented: image garbage collection. Volumes of other drivers are
 //! empty directories.
 
 pub mod catalogue;
 pub mod config;
 pub mod image_name;
 mod kubelet;
+mod kubelet_call;
 pub mod machine;
 pub mod metrics_server;
 mod program;
@@ -35,6 +37,7 @@ mod webhooks;
 pub use catalogue::{Catalogue, Image};
 pub use config::NodeConfig;
 pub use kubelet::run_kubelet;
+pub use kubelet_call::KUBELET_PORT;
 pub use machine::{LogError, LogOptions, Machine, SessionError, SessionOptions};
 pub use metrics_server::ClusterAccess;
 pub use system_files::SystemFiles;

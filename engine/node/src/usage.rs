@@ -1,9 +1,10 @@
 //! Resource usage of containers, as their kubelet reports it. Counterpart: the kubelet's `/metrics/resource`.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use jiff::Timestamp;
-use labkit_api::Quantity;
+use labkit_api::{ObjectKey, Quantity};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -53,6 +54,33 @@ pub struct ContainerUsage {
     pub pod: String,
     pub container: String,
     pub usage: Usage,
+}
+
+/// Usage of a node's disk, in bytes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct DiskUsage {
+    pub capacity: i128,
+    pub available: i128,
+    pub images: i128,
+    /// The pods that have a sandbox.
+    pub pods: Vec<PodDiskUsage>,
+}
+
+/// The ephemeral storage that a pod uses, in bytes.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct PodDiskUsage {
+    pub uid: String,
+    pub key: ObjectKey,
+    /// Files and logs of each container.
+    pub containers: BTreeMap<String, (i128, i128)>,
+    /// Each `emptyDir` that is not in memory.
+    pub volumes: BTreeMap<String, i128>,
+}
+
+impl PodDiskUsage {
+    pub fn total(&self) -> i128 {
+        self.containers.values().map(|(files, logs)| files + logs).chain(self.volumes.values().copied()).sum()
+    }
 }
 
 impl Uses {

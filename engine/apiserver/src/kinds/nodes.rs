@@ -40,7 +40,7 @@ pub(crate) static KIND: Kind = Kind {
             "ContainerRuntime Version reported by the node through runtime remote API (e.g. containerd://1.4.2).",
         ),
     ],
-    subresources: &[Subresource::Status],
+    subresources: &[Subresource::Proxy, Subresource::Status],
     selectable_fields: &["spec.unschedulable"],
     is_eager: true,
     ..Kind::defaults_for::<Node>(&Nodes)

@@ -1,5 +1,5 @@
-//! `pods/proxy` and `services/proxy`: forwards an HTTP request to a pod.
-//! Counterpart: `ResourceLocation` of pods and services in `pkg/registry/core`, `k8s.io/apimachinery/pkg/util/proxy`.
+//! `pods/proxy`, `services/proxy` and `nodes/proxy`: forwards an HTTP request to a pod or a kubelet.
+//! Counterpart: `ResourceLocation` of these kinds in `pkg/registry/core`, `k8s.io/apimachinery/pkg/util/proxy`.
 
 use std::net::IpAddr;
 
@@ -14,7 +14,8 @@ use serde_json::{Value, json};
 
 use crate::admission::plugin::Operation;
 use crate::kind::Subresource;
-use crate::kinds::{endpoints, pods, services};
+use crate::kinds::{endpoints, nodes, pods, services};
+use crate::kubelets::KubeletError;
 use crate::pod_spec::{list, text};
 use crate::request_info::ForwardedRequest;
 use crate::resource_request::ResourceRequest;
@@ -49,21 +50,41 @@ pub(super) fn proxy(mut request: ResourceRequest) -> BoxFuture<'static, Result<R
         let mut options = Object::new(&gvk, &request.info.namespace, &request.info.name);
         options.rest.insert("path".to_owned(), json!(forwarded.path));
         request.admit_and_validate(Operation::Connect, &mut options).await?;
-        let is_pod = std::ptr::eq(request.info.kind, &pods::KIND);
-        let (address, port) = if is_pod { pod_port(&request).await? } else { service_port(&request).await? };
+        let destination = if std::ptr::eq(request.info.kind, &nodes::KIND) {
+            node_port(&request).await?
+        } else if std::ptr::eq(request.info.kind, &pods::KIND) {
+            Destination::Port(pod_port(&request).await?)
+        } else {
+            Destination::Port(service_port(&request).await?)
+        };
         if forwarded.path.is_empty() && matches!(forwarded.method, Method::GET | Method::HEAD) {
             return Ok(redirect_to_root(&request));
         }
         let path = request.uri.path();
         let prefix = path.strip_suffix(&forwarded.path).unwrap_or(path).to_owned();
-        let backends = request.backends.clone();
-        let answer = backends.request(address, port, forwarded_request(request, forwarded)?).await;
+        let (backends, kubelets) = (request.backends.clone(), request.kubelets.clone());
+        let sent = forwarded_request(request, forwarded)?;
+        let answer = match destination {
+            Destination::Port((address, port)) => backends.request(address, port, sent).await,
+            Destination::Kubelet(node) => match kubelets.request(&node, sent).await {
+                Err(KubeletError::Refused { code: 401, message }) => {
+                    return Err(Status::failure(401, "Unauthorized", message));
+                }
+                answer => answer.map_err(|error| error.to_string()),
+            },
+        };
         let response =
             answer.map_err(|error| unavailable(format!("error trying to reach service: {error}")))?;
         let mut response = html_links::rewrite(response, &prefix);
         response.extensions_mut().insert(Unchanged);
         Ok(response)
     })
+}
+
+enum Destination {
+    Port((IpAddr, u16)),
+    /// The kubelet of the node with this name.
+    Kubelet(String),
 }
 
 /// The parts of a name such as `web`, `web:80` or `https:web:80`. The scheme has no effect.
@@ -83,6 +104,23 @@ impl Target<'_> {
         };
         (!name.is_empty() && matches!(scheme, "" | "http" | "https")).then_some(Target { name, port })
     }
+}
+
+/// Returns the requested port of a node. The default is that of its kubelet.
+async fn node_port(request: &ResourceRequest) -> Result<Destination, Status> {
+    let id = &request.info.name;
+    let invalid = || Status::bad_request(format!("invalid node request {id:?}"));
+    let Target { name, port } = Target::parse(id).ok_or_else(invalid)?;
+    let node = request.registry.get(&nodes::KIND, "", name, -1).await?.object();
+    let of_kubelet = node.i64_at(&["status", "daemonEndpoints", "kubeletEndpoint", "Port"]);
+    if port.is_empty() || of_kubelet.is_some_and(|own| own.to_string() == port) {
+        return Ok(Destination::Kubelet(name.to_owned()));
+    }
+    let addresses = list(node.rest.get("status").unwrap_or(&Value::Null), "addresses");
+    let internal = addresses.iter().find(|address| text(address, "type") == "InternalIP");
+    let address = internal.and_then(|address| text(address, "address").parse().ok());
+    let address = address.ok_or_else(|| Status::bad_request("address not allowed"))?;
+    Ok(Destination::Port((address, port.parse().map_err(|_| invalid())?)))
 }
 
 /// Returns the requested port of a pod. The default is the first port that its containers declare, or 80.

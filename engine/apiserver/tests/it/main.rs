@@ -70,6 +70,15 @@ impl Kubelets for FakeNodes {
         async move { Ok(Body::Full(line.into())) }.boxed()
     }
 
+    fn request(
+        &self,
+        node: &str,
+        request: labkit_client::Request,
+    ) -> BoxFuture<'static, Result<labkit_client::Response, KubeletError>> {
+        let text = format!("{} on {node}", request.uri());
+        async move { Ok(http::Response::new(Body::Full(text.into()))) }.boxed()
+    }
+
     /// A fake process that writes its command and then echoes its input.
     fn open_session(
         &self,

@@ -3,19 +3,21 @@
 
 use std::collections::BTreeSet;
 
-use k8s_openapi::api::core::v1::{Container, Node, Pod, PodSpec, PodStatus};
+use k8s_openapi::api::core::v1::{Container, Node, Pod, PodSpec, PodStatus, Taint};
 use labkit_api::Quantity;
 use labkit_api::pod_resources::{Amounts as _, ResourceList, of_pod};
 use labkit_client::node_affinity::selects;
+use labkit_client::taints::tolerates;
 use labkit_client::{EventType, HostPort};
 use labkit_sim::current_cause;
 
-use super::conditions::whole_seconds;
 use super::deadline::Failure;
-use super::node_status;
+use super::eviction_policy::{EVICTED, is_critical};
+use super::node_status::{self, NodeHealth};
 use super::plan::is_sidecar;
 use super::pod_worker::PodWorker;
 use super::qos::qos_class;
+use super::times::whole_seconds;
 use crate::config::NodeConfig;
 
 /// Resources that can run out, each with the reason that a rejected pod gets. The order is upstream's.
@@ -113,15 +115,57 @@ fn affinity_refusal<'a>(
     (!selects(spec, node, label)).then(|| ("NodeAffinity", message.to_owned()))
 }
 
+fn is_tolerated(spec: &PodSpec, taint: &Taint) -> bool {
+    spec.tolerations.iter().flatten().any(|toleration| tolerates(toleration, taint))
+}
+
+/// Returns why a pod does not fit a node with these taints. Only those with the effect `NoExecute` count.
+fn taint_refusal(spec: &PodSpec, taints: &[Taint]) -> Option<Failure> {
+    let message = "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate";
+    let is_refused = taints.iter().any(|taint| taint.effect == "NoExecute" && !is_tolerated(spec, taint));
+    is_refused.then(|| ("TaintToleration", message.to_owned()))
+}
+
+/// Returns why a node with a problem takes no new pod. Under memory pressure alone, it refuses only `BestEffort` pods
+/// that do not tolerate the pressure.
+fn health_refusal(pod: &Pod, health: NodeHealth) -> Option<Failure> {
+    if health.is_shutting_down {
+        return Some(("NodeShutdown", "Pod was rejected as the node is shutting down.".to_owned()));
+    }
+    let conditions: Vec<&str> = health.problems().map(|problem| problem.0).collect();
+    let is_admitted = match conditions[..] {
+        [] => true,
+        ["MemoryPressure"] => {
+            let (key, effect) = ("node.kubernetes.io/memory-pressure".to_owned(), "NoSchedule".to_owned());
+            qos_class(pod) != "BestEffort"
+                || is_tolerated(pod.spec.as_ref()?, &Taint { key, effect, ..Taint::default() })
+        }
+        _ => false,
+    };
+    (!is_admitted && !is_critical(pod))
+        .then(|| (EVICTED, format!("The node had condition: [{}]. ", conditions.join(" "))))
+}
+
 impl PodWorker {
-    /// Checks the node selector and the node affinity of the pod. The node's live labels decide.
-    pub(super) async fn check_affinity(&self) -> Option<Failure> {
+    /// Checks the pod against the node's health, labels and taints. The kubelet does not watch its node: it reads the
+    /// node for a pod that no scheduler has checked, or that its own labels do not match.
+    pub(super) async fn check_node(&self) -> Option<Failure> {
         let (spec, node) = (self.pod.spec.as_ref()?, self.kubelet.node_name());
+        let (health, is_static) = (*self.kubelet.health.borrow(), self.id.is_static);
+        if let Some(refusal) = health_refusal(&self.pod, health).filter(|_| !is_static) {
+            return Some(refusal);
+        }
+        let mut conditions = self.pod.status.iter().flat_map(|status| status.conditions.iter().flatten());
+        let checks_taints = !is_static && !conditions.any(|condition| condition.type_ == "PodScheduled");
         let own = node_status::labels(self.kubelet.machine.config());
-        affinity_refusal(spec, node, |name| own.get(name).map(String::as_str))?;
+        if !checks_taints {
+            affinity_refusal(spec, node, |name| own.get(name).map(String::as_str))?;
+        }
         let live = self.kubelet.client.api::<Node>().get("", node).await.ok()?;
         let labels = live.metadata.labels.unwrap_or_default();
+        let taints = live.spec.and_then(|spec| spec.taints).filter(|_| checks_taints).unwrap_or_default();
         affinity_refusal(spec, node, |name| labels.get(name).map(String::as_str))
+            .or_else(|| taint_refusal(spec, &taints))
     }
 
     /// Reports a pod that does not fit the node as failed. None of its containers starts.

@@ -1,12 +1,12 @@
 //! The pod conditions that the kubelet owns. Pure. Counterpart: `pkg/kubelet/status/generate.go`.
 
-use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{ContainerStatus, PodCondition, PodReadinessGate, PodSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-use super::deadline::EVICTED;
+use super::eviction_policy::is_disruption;
 use super::plan::is_sidecar;
 use super::pod_status::{Facts, is_initialized};
+use super::times::whole_seconds;
 
 /// Condition types that the kubelet owns, in upstream's order.
 pub(crate) const OWNED: [&str; 7] = [
@@ -42,7 +42,7 @@ pub(super) fn conditions(
         ready("ContainersReady", spec, phase, init, main),
         ("PodScheduled", true, None),
     ];
-    if let Some((EVICTED, message)) = facts.failure {
+    if let Some((_, message)) = facts.failure.filter(|(reason, message)| is_disruption(reason, message)) {
         found.push(("DisruptionTarget", true, Some((TERMINATION_BY_KUBELET, message.clone()))));
     }
     if let Some((reason, message)) = &facts.resize.pending {
@@ -144,9 +144,4 @@ fn with_transition_time(facts: &Facts, (type_, holds, why): ConditionValue) -> P
 
 fn status_of(holds: bool) -> &'static str {
     if holds { "True" } else { "False" }
-}
-
-/// Truncates a time to whole seconds, the API's precision, so that a sent status equals the one that the API returns.
-pub(super) fn whole_seconds(at: Timestamp) -> Time {
-    Time(Timestamp::from_second(at.as_second()).unwrap_or(at))
 }

@@ -1,13 +1,14 @@
-//! Ends pods early: at their `activeDeadlineSeconds`, or to free memory. Counterparts: `active_deadline.go`,
+//! Ends pods early: at their `activeDeadlineSeconds`, or for an eviction. Counterparts: `active_deadline.go`,
 //! `killPodNow`.
 
 use std::time::Duration;
 
 use futures::future::join_all;
 use jiff::{SignedDuration, Timestamp};
-use labkit_client::EventType::{self, Normal, Warning};
+use labkit_client::EventType::{Normal, Warning};
 use tokio::time::Instant;
 
+use super::eviction_policy::{EVICTED, Eviction};
 use super::pod_worker::PodWorker;
 
 /// Reason and message of a pod that its kubelet ended.
@@ -15,11 +16,6 @@ pub(super) type Failure = (&'static str, String);
 
 const DEADLINE_EXCEEDED: (&str, &str) =
     ("DeadlineExceeded", "Pod was active on the node longer than the specified deadline");
-
-/// Reason of an evicted pod.
-pub(super) const EVICTED: &str = "Evicted";
-/// Grace period of an evicted pod. Counterpart: `immediateEvictionGracePeriodSeconds`.
-const EVICTION_GRACE: Duration = Duration::from_secs(1);
 
 impl PodWorker {
     fn deadline(&self) -> Option<Timestamp> {
@@ -39,17 +35,20 @@ impl PodWorker {
 
     pub(super) async fn end_at_deadline(&mut self) {
         let (reason, message) = DEADLINE_EXCEEDED;
-        self.end(Normal, (reason, message.to_owned()), self.grace_end()).await;
+        self.kubelet.events.pod(&self.pod, Normal, reason, message.to_owned());
+        self.end((reason, message.to_owned()), self.grace_end()).await;
     }
 
-    /// Ends a pod whose memory the node needs.
-    pub(super) async fn evict(&mut self, message: String) {
-        self.end(Warning, (EVICTED, message), Instant::now() + EVICTION_GRACE).await;
+    /// Ends a pod that has to leave the node.
+    pub(super) async fn evict(&mut self, Eviction { reason, message, grace_max }: Eviction) {
+        if reason == EVICTED {
+            self.kubelet.events.pod(&self.pod, Warning, reason, message.clone());
+        }
+        self.end((reason, message), self.grace_end().min(Instant::now() + grace_max)).await;
     }
 
     /// Stops the pod's containers and reports the pod as failed.
-    async fn end(&mut self, event_type: EventType, failure: Failure, until: Instant) {
-        self.kubelet.events.pod(&self.pod, event_type, failure.0, failure.1.clone());
+    async fn end(&mut self, failure: Failure, until: Instant) {
         self.stop_probing();
         let running = self.running_containers(false);
         self.record_killing_events(&running);

@@ -1,145 +1,117 @@
-//! Evicts pods from a node that runs out of memory. Counterpart: `pkg/kubelet/eviction`.
+//! Evicts pods from a node that runs out of memory or disk space, and pods that exceed their limits on ephemeral
+//! storage. Counterpart: `pkg/kubelet/eviction`.
 //!
-//! Upstream measures the memory every 10 s. Here the usage changes only when a container starts or ends. The check then
-//! runs at the next of upstream's 10-second ticks.
+//! Upstream measures the usage every 10 s. Here a measurement needs a trigger: a container starts or ends, something is
+//! written, or the last measurement found too little. It then runs at the next of upstream's 10-second ticks.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Pod;
-use labkit_api::{ObjectKey, Quantity};
+use labkit_api::ObjectKey;
 use labkit_client::Store;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use super::Kubelet;
-use super::mirror_pods::is_mirror;
-use super::node::next_tick;
+use super::eviction_policy::{self as policy, Eviction, MEMORY, PodUsage, STORAGE};
+use super::node_status::{DISK_RESERVED_PERCENT, MEMORY_RESERVED, TAINT_DELAY};
+use super::times::next_tick;
 use crate::machine::RuntimeEvent;
+use crate::usage::{PodDiskUsage, ResourceMetrics};
 
-/// Minimum available memory: the hard threshold `memory.available<100Mi`.
-const THRESHOLD: i128 = 100 << 20;
 const MONITORING_INTERVAL: Duration = Duration::from_secs(10);
-/// How long the node keeps reporting memory pressure after the pressure has ended. Counterpart:
+/// How long the node keeps reporting a pressure after the pressure has ended. Counterpart:
 /// `evictionPressureTransitionPeriod`.
 const TRANSITION_PERIOD: Duration = Duration::from_secs(300);
 
-/// The uid of a pod to evict, and the message for its status.
-pub(super) type Eviction = (String, String);
-
-/// Bytes of memory that each container of a pod uses, by its name.
-type PodUsage = BTreeMap<String, i128>;
-
-/// Watches the node's memory. Never returns.
+/// Watches the node's memory and disk. Sends each eviction with the uid of its pod. Never returns.
 pub(super) async fn run(
     kubelet: Kubelet,
     pods: Store<Pod>,
     mut runtime: mpsc::UnboundedReceiver<RuntimeEvent>,
-    evictions: mpsc::UnboundedSender<Eviction>,
+    evictions: mpsc::UnboundedSender<(String, Eviction)>,
 ) {
     let began = Instant::now();
-    let mut pressure_end = None;
+    let mut usage = kubelet.machine.usage_changes();
+    let mut check_at = Some(began + MONITORING_INTERVAL);
+    // When the conditions `MemoryPressure` and `DiskPressure` end.
+    let mut pressure_ends: [Option<Instant>; 2] = [None; 2];
     loop {
-        let (available, usage) = kubelet.memory();
-        if available < THRESHOLD {
-            tokio::time::sleep_until(next_tick(began, MONITORING_INTERVAL)).await;
-            pressure_end = Some(Instant::now() + TRANSITION_PERIOD);
-            kubelet.memory_pressure.send_if_modified(|has_pressure| !std::mem::replace(has_pressure, true));
-            kubelet.warn("EvictionThresholdMet", "Attempting to reclaim memory".to_owned());
-            let by_key = kubelet.machine.pods().into_iter().map(|(uid, pod)| (pod.key, uid));
-            let uids: BTreeMap<ObjectKey, String> = by_key.collect();
-            let candidates = usage.iter().filter_map(|(key, usage)| {
-                let pod = pods.get(key).filter(|pod| !is_mirror(pod))?;
-                Some((pod, usage, uids.get(key)?))
-            });
-            if let Some((pod, usage, uid)) = candidates.min_by_key(|(pod, usage, _)| rank(pod, usage)) {
-                let _the_kubelet_is_ending = evictions.send((uid.clone(), message(&pod, usage, available)));
-            }
-        }
-        while runtime.try_recv().is_ok() {}
+        let wake = pressure_ends.into_iter().flatten().chain(check_at).min();
         tokio::select! {
             biased;
-            Some(_) = runtime.recv() => {}
-            () = tokio::time::sleep_until(pressure_end.unwrap_or(began)), if pressure_end.is_some() => {
-                pressure_end = None;
-                kubelet.memory_pressure.send_replace(false);
+            () = tokio::time::sleep_until(wake.unwrap_or(began)), if wake.is_some() => {}
+            Some(_) = runtime.recv() => {
+                check_at = check_at.or_else(|| Some(next_tick(began, MONITORING_INTERVAL)));
+                continue;
             }
+            Ok(()) = usage.changed(), if check_at.is_none() => {
+                check_at = Some(next_tick(began, MONITORING_INTERVAL));
+                continue;
+            }
+        }
+        usage.mark_unchanged();
+        let (is_low, evicted) = kubelet.check_usage(&pods);
+        let now = Instant::now();
+        for (end, is_low) in pressure_ends.iter_mut().zip(is_low) {
+            *end = if is_low { Some(now + TRANSITION_PERIOD) } else { end.filter(|end| *end > now) };
+        }
+        check_at = is_low.contains(&true).then(|| next_tick(began, MONITORING_INTERVAL));
+        let pressure = pressure_ends.map(|end| end.is_some());
+        if kubelet
+            .health
+            .send_if_modified(|health| std::mem::replace(&mut health.pressure, pressure) != pressure)
+        {
+            tokio::time::sleep(TAINT_DELAY).await;
+        }
+        for (uid, message) in evicted {
+            let _the_kubelet_is_ending = evictions.send((uid, Eviction::immediate(message)));
         }
     }
 }
 
 impl Kubelet {
-    /// Returns the available memory, and the usage of each pod.
-    fn memory(&self) -> (i128, BTreeMap<ObjectKey, PodUsage>) {
-        let metrics = self.machine.resource_metrics();
-        let capacity = Quantity::parse(&self.machine.config().memory).unwrap_or_default().value();
-        let mut pods: BTreeMap<ObjectKey, PodUsage> = BTreeMap::new();
-        for own in metrics.containers {
-            let key = ObjectKey::new(&own.namespace, &own.pod);
-            pods.entry(key).or_default().insert(own.container, own.usage.memory_bytes);
+    /// Returns whether memory and disk space are low, and the uids of the pods to evict with their messages. These are
+    /// all pods that exceed a limit, or else one pod to reclaim the resource.
+    fn check_usage(&self, pods: &Store<Pod>) -> ([bool; 2], Vec<(String, String)>) {
+        let (metrics, disk) = (self.machine.resource_metrics(), self.machine.disk_usage());
+        let memory = (MEMORY, MEMORY_RESERVED, self.machine.available_memory(&metrics));
+        let storage = (STORAGE, disk.capacity * DISK_RESERVED_PERCENT / 100, disk.available);
+        let is_low = [memory, storage].map(|(_, threshold, available)| available < threshold);
+        let candidates = disk.pods.iter().filter_map(|usage| {
+            let pod = pods.get(&usage.key).filter(|pod| pod.metadata.uid.as_ref() == Some(&usage.uid))?;
+            (!policy::is_critical(&pod) && pod.metadata.deletion_timestamp.is_none()).then_some((pod, usage))
+        });
+        let candidates: Vec<(Arc<Pod>, &PodDiskUsage)> = candidates.collect();
+        let over_limit = candidates.iter().filter_map(|(pod, usage)| {
+            policy::exceeded_limit(pod, usage).map(|message| (usage.uid.clone(), message))
+        });
+        let over_limit: Vec<(String, String)> = over_limit.collect();
+        if !over_limit.is_empty() || !is_low.contains(&true) {
+            return (is_low, over_limit);
         }
-        (capacity - metrics.node.memory_bytes, pods)
+        let (resource, threshold, available) = if is_low[0] { memory } else { storage };
+        self.warn("EvictionThresholdMet", format!("Attempting to reclaim {resource}"));
+        let mut of_memory = memory_by_pod(metrics);
+        let usages = candidates.iter().filter_map(|(pod, own)| {
+            let usage = if is_low[0] { of_memory.remove(&own.key)? } else { PodUsage::of_disk(own) };
+            Some((pod, &own.uid, usage))
+        });
+        let first = usages.min_by_key(|(pod, _, usage)| policy::rank(pod, resource, usage));
+        let evicted = first.map(|(pod, uid, usage)| {
+            (uid.clone(), policy::message(pod, resource, &usage, threshold, available))
+        });
+        (is_low, evicted.into_iter().collect())
     }
 }
 
-fn request(pod: &Pod, container: &str) -> i128 {
-    let mut containers = pod.spec.iter().flat_map(|spec| &spec.containers);
-    let resources = containers.find(|own| own.name == container).and_then(|own| own.resources.as_ref());
-    let amount = resources.and_then(|resources| resources.requests.as_ref()?.get("memory"));
-    amount.and_then(|amount| Quantity::parse(&amount.0).ok()).unwrap_or_default().value()
-}
-
-/// The pod with the lowest rank is evicted first. Pods are ranked by whether they exceed their request, then by
-/// priority, then by how much they exceed their request.
-fn rank(pod: &Pod, usage: &PodUsage) -> (bool, i32, Reverse<i128>) {
-    let excess: i128 = usage.iter().map(|(container, used)| used - request(pod, container)).sum();
-    let priority = pod.spec.as_ref().and_then(|spec| spec.priority).unwrap_or_default();
-    (excess <= 0, priority, Reverse(excess))
-}
-
-fn message(pod: &Pod, usage: &PodUsage, available: i128) -> String {
-    let format =
-        |bytes: i128| Quantity::parse(&format!("{}Ki", bytes / 1024)).unwrap_or_default().to_string();
-    let mut message = format!(
-        "The node was low on resource: memory. Threshold quantity: {}, available: {}. ",
-        format(THRESHOLD),
-        format(available.max(0))
-    );
-    for (container, used) in usage {
-        let request = request(pod, container);
-        if *used > request {
-            message.push_str(&format!(
-                "Container {container} was using {}, request is {}, has larger consumption of memory. ",
-                format(*used),
-                format(request)
-            ));
-        }
+fn memory_by_pod(metrics: ResourceMetrics) -> BTreeMap<ObjectKey, PodUsage> {
+    let mut pods: BTreeMap<ObjectKey, PodUsage> = BTreeMap::new();
+    for own in metrics.containers {
+        let key = ObjectKey::new(&own.namespace, &own.pod);
+        pods.entry(key).or_default().containers.insert(own.container, own.usage.memory_bytes);
     }
-    message
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde_json::json;
-
-    #[test]
-    fn the_pod_that_exceeds_its_request_is_evicted_first() {
-        let pod = |request: &str, priority: i32| -> Pod {
-            let container = json!({"name": "c", "resources": {"requests": {"memory": request}}});
-            serde_json::from_value(json!({"spec": {"priority": priority, "containers": [container]}}))
-                .unwrap()
-        };
-        let usage = |mebibytes: i128| PodUsage::from([("c".to_owned(), mebibytes << 20)]);
-        let rank = |request: &str, priority: i32, used: i128| rank(&pod(request, priority), &usage(used));
-        assert!(rank("10Mi", 9, 20) < rank("100Mi", 0, 90));
-        assert!(rank("0", 0, 20) < rank("0", 1, 90));
-        assert!(rank("0", 0, 90) < rank("50Mi", 0, 90));
-        assert_eq!(
-            message(&pod("50Mi", 0), &usage(90), 52 << 20),
-            "The node was low on resource: memory. Threshold quantity: 100Mi, available: 52Mi. Container c was using \
-             90Mi, request is 50Mi, has larger consumption of memory. "
-        );
-    }
+    pods
 }

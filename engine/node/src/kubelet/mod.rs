@@ -12,9 +12,12 @@
 //! - `sources`: the config maps and secrets that pods refer to. `volumes`: sets up volumes. `tokens`:
 //!   requests the tokens of service accounts.
 //! - `admission`: refuses pods that do not fit the node. `resize`: changes the resources of running pods.
-//! - `eviction`: evicts pods when the node runs out of memory. `deadline`: ends pods early. `termination`: ends deleted
-//!   pods. `hooks`: runs lifecycle hooks and stops containers.
-//! - `event_sink`: writes events in the background. `backoff`: exponential back-off.
+//! - `eviction`: evicts pods when memory or disk space is low. `eviction_policy` chooses them (no I/O). `shutdown`: ends
+//!   all pods before the machine shuts down.
+//! - `server`: the kubelet's own API.
+//! - `deadline`: ends pods early. `termination`: ends deleted pods.
+//!   `hooks`: runs lifecycle hooks and stops containers.
+//! - `event_sink`: writes events in the background. `backoff`: exponential back-off. `times`: rounds times.
 
 mod admission;
 mod backoff;
@@ -26,6 +29,7 @@ mod downward;
 mod environment;
 mod event_sink;
 mod eviction;
+mod eviction_policy;
 mod hooks;
 mod hosts_file;
 mod http_get;
@@ -41,13 +45,16 @@ mod probe;
 mod qos;
 mod resize;
 mod resolv_conf;
+mod server;
 mod service_links;
+mod shutdown;
 mod sources;
 mod static_pods;
 mod status_manager;
 mod status_patch;
 mod sysctls;
 mod termination;
+mod times;
 mod tokens;
 mod volumes;
 
@@ -57,14 +64,18 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Pod, Service};
-use labkit_client::{Client, Informer, ListParams};
+use labkit_client::{Client, Informer, ListParams, Store};
 use labkit_sim::watch;
 use tokio::sync::mpsc;
 
 use self::event_sink::EventSink;
+use self::eviction_policy::Eviction;
+use self::node_status::NodeHealth;
 use self::pod_workers::PodWorkers;
+use self::server::Server;
 use self::sources::Sources;
 use self::status_manager::StatusManager;
+use crate::kubelet_call::KubeletCall;
 use crate::machine::{ContainerState, Machine, PodId};
 
 /// State that the parts of a kubelet share.
@@ -76,8 +87,7 @@ pub(crate) struct Kubelet {
     statuses: StatusManager,
     sources: Sources,
     services: Arc<OnceLock<Informer<Service>>>,
-    /// Whether the node runs out of memory.
-    memory_pressure: watch::Sender<bool>,
+    health: watch::Sender<NodeHealth>,
 }
 
 impl Kubelet {
@@ -100,7 +110,7 @@ pub fn run_kubelet(client: Client, machine: Machine) -> BoxFuture<'static, ()> {
             statuses: StatusManager::new(&client),
             sources: Sources::new(&client),
             services: Arc::default(),
-            memory_pressure: watch::Sender::new(false),
+            health: watch::Sender::default(),
             client,
             machine,
         };
@@ -110,6 +120,8 @@ pub fn run_kubelet(client: Client, machine: Machine) -> BoxFuture<'static, ()> {
         let field_selector = format!("spec.nodeName={}", kubelet.node_name());
         let pods =
             Informer::<Pod>::start(&kubelet.client, ListParams { field_selector, ..ListParams::default() });
+        let (evict, evictions) = mpsc::unbounded_channel();
+        labkit_sim::spawn(answer_calls(kubelet.clone(), pods.store(), evict.clone()));
         let mut workers = PodWorkers::new(kubelet.clone());
         workers.run_until_synced(&pods, &mut runtime).await;
         for (uid, pod) in kubelet.machine.pods() {
@@ -118,10 +130,33 @@ pub fn run_kubelet(client: Client, machine: Machine) -> BoxFuture<'static, ()> {
                 labkit_sim::spawn(remove_orphan(kubelet.machine.clone(), pod));
             }
         }
-        let (evict, evictions) = mpsc::unbounded_channel();
         labkit_sim::spawn(eviction::run(kubelet.clone(), pods.store(), kubelet.machine.subscribe(), evict));
         workers.run(pods.subscribe(), runtime, evictions).await;
     })
+}
+
+/// Answers each call from the machine in a task of its own. Never returns.
+async fn answer_calls(kubelet: Kubelet, pods: Store<Pod>, evict: mpsc::UnboundedSender<(String, Eviction)>) {
+    let mut calls = kubelet.machine.kubelet_calls();
+    while let Some(call) = calls.recv().await {
+        let (machine, pods) = (kubelet.machine.clone(), pods.list());
+        match *call {
+            KubeletCall::Http { request, is_trusted, answer } => {
+                let server = Server { client: kubelet.client.clone(), machine, pods };
+                labkit_sim::spawn(async move {
+                    let _the_client_may_be_gone = answer.send(server.respond(request, is_trusted).await);
+                });
+            }
+            KubeletCall::ShutDown { answer } => {
+                kubelet.health.send_modify(|health| health.is_shutting_down = true);
+                let evict = evict.clone();
+                labkit_sim::spawn(async move {
+                    shutdown::end_pods(&machine, &pods, &evict).await;
+                    let _the_machine_may_not_wait = answer.send(());
+                });
+            }
+        }
+    }
 }
 
 /// Stops the containers of a pod that is on the machine but not in the API, and removes the pod.

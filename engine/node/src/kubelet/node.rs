@@ -2,7 +2,8 @@
 //!
 //! Upstream checks every 10 s whether the node's status changed. Here a check needs a trigger: a pulled image, a late
 //! heartbeat (a controller may have marked the node as unreachable), or 5 minutes without a report. The check then runs
-//! at the next of upstream's 10-second ticks.
+//! at the next of upstream's 10-second ticks. A pressure or a shutdown is reported at once, so that the scheduler sends no
+//! pods that the node would reject.
 
 use std::time::Duration;
 
@@ -12,7 +13,8 @@ use labkit_sim::{log_error, log_info, watch};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use super::node_status::{CONDITIONS, Facts, MEMORY_PRESSURE, labels, node, status};
+use super::node_status::{CONDITIONS, Facts, PROBLEMS, labels, node, status};
+use super::times::next_tick;
 use super::{Kubelet, lease, status_patch};
 
 const REGISTER_FIRST: Duration = Duration::from_millis(100);
@@ -49,7 +51,7 @@ pub(super) async fn run(kubelet: Kubelet) {
 async fn run_status_updates(kubelet: Kubelet, mut renewed_late: watch::Receiver<()>, is_new: bool) {
     let config = kubelet.machine.config().clone();
     let mut images = kubelet.machine.images_changed();
-    let mut memory_pressure = kubelet.memory_pressure.subscribe();
+    let mut health = kubelet.health.subscribe();
     let began = Instant::now();
     let mut reported = Instant::now();
     let mut is_due = !is_new;
@@ -73,20 +75,18 @@ async fn run_status_updates(kubelet: Kubelet, mut renewed_late: watch::Receiver<
         let again = if is_due { Instant::now() } else { reported + config.node_status_report_frequency };
         tokio::select! {
             biased;
+            Ok(()) = health.changed() => {
+                is_due = true;
+                continue;
+            }
             Ok(()) = images.changed() => {}
             Ok(()) = renewed_late.changed() => {}
-            Ok(()) = memory_pressure.changed() => {}
             () = tokio::time::sleep_until(again) => {}
         }
         is_due = true;
-        tokio::time::sleep_until(next_tick(began, config.node_status_update_frequency)).await;
+        let tick = next_tick(began, config.node_status_update_frequency);
+        let _either_makes_it_due = tokio::time::timeout_at(tick, health.changed()).await;
     }
-}
-
-/// Returns the end of the current period.
-pub(super) fn next_tick(began: Instant, period: Duration) -> Instant {
-    let periods = began.elapsed().as_nanos() / period.as_nanos().max(1) + 1;
-    began + period * u32::try_from(periods).unwrap_or(u32::MAX)
 }
 
 impl Kubelet {
@@ -125,15 +125,14 @@ impl Kubelet {
         let Some(change) = status_patch::patch(&before, &merge_status(&before, &own)) else { return Ok(()) };
         let patch = json!({"status": change});
         client.patch(&nodes, "", self.node_name(), Some("status"), PatchKind::Strategic, patch).await?;
-        let had_pressure = holds(&known, "MemoryPressure");
-        let has_pressure = holds(&own, "MemoryPressure");
-        if has_pressure != had_pressure {
-            let event = if has_pressure { MEMORY_PRESSURE.3 } else { CONDITIONS[0].3 };
-            self.event(event, format!("Node {} status is now: {event}", self.node_name()));
-        }
-        let was_ready = holds(&known, "Ready");
-        if !was_ready {
-            self.event("NodeReady", format!("Node {} status is now: NodeReady", self.node_name()));
+        for (type_, _, _, problem) in PROBLEMS {
+            let is_true = holds(&own, type_);
+            if is_true != holds(&known, type_) {
+                let normal =
+                    CONDITIONS.iter().find(|normal| normal.0 == type_ && is_true == (type_ == "Ready"));
+                let event = normal.map_or(problem, |normal| normal.3);
+                self.event(event, format!("Node {} status is now: {event}", self.node_name()));
+            }
         }
         Ok(())
     }
@@ -144,15 +143,8 @@ impl Kubelet {
         machine_id: &'a str,
         images: &'a std::collections::BTreeMap<String, crate::machine::StoredImage>,
     ) -> Facts<'a> {
-        let has_memory_pressure = *self.memory_pressure.borrow();
-        Facts {
-            config: self.machine.config(),
-            boot_id,
-            machine_id,
-            images,
-            has_memory_pressure,
-            now: self.now(),
-        }
+        let health = *self.health.borrow();
+        Facts { config: self.machine.config(), boot_id, machine_id, images, health, now: self.now() }
     }
 
     fn event(&self, reason: &'static str, message: String) {
@@ -223,12 +215,5 @@ mod tests {
             "conditions": [{"type": "NetworkUnavailable", "status": "False"}, {"type": "Ready", "status": "True"}],
         });
         assert_eq!(merge_status(&live, &own), expected);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn the_next_tick_is_the_end_of_the_period() {
-        let began = Instant::now();
-        tokio::time::sleep(Duration::from_millis(12_300)).await;
-        assert_eq!(next_tick(began, Duration::from_secs(10)), began + Duration::from_secs(20));
     }
 }

@@ -1,6 +1,7 @@
 //! The node's object and status, as the kubelet reports them. Pure. Counterpart: `pkg/kubelet/nodestatus`.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{
@@ -11,14 +12,18 @@ use k8s_openapi::apimachinery::pkg::api::resource::Quantity as ApiQuantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::{KUBERNETES_VERSION, Quantity};
 
-use super::conditions::whole_seconds;
+use super::times::whole_seconds;
 use crate::config::NodeConfig;
+use crate::kubelet_call::KUBELET_PORT;
 use crate::machine::StoredImage;
 
 /// Memory reserved for the hard eviction threshold, which is not allocatable.
-const MEMORY_RESERVED: i128 = 100 * 1024 * 1024;
+pub(super) const MEMORY_RESERVED: i128 = 100 * 1024 * 1024;
 /// Share of the disk that is not allocatable, for the same reason.
-const DISK_RESERVED_PERCENT: i128 = 10;
+pub(super) const DISK_RESERVED_PERCENT: i128 = 10;
+/// Time between a new problem of the node and the first pod that is ended for it. The node is tainted meanwhile, so the
+/// pod's replacement goes to another node.
+pub(super) const TAINT_DELAY: Duration = Duration::from_secs(1);
 /// Maximum number of images in the status.
 const IMAGES_MAX: usize = 50;
 
@@ -29,7 +34,7 @@ pub(super) struct Facts<'a> {
     pub boot_id: &'a str,
     pub machine_id: &'a str,
     pub images: &'a BTreeMap<String, StoredImage>,
-    pub has_memory_pressure: bool,
+    pub health: NodeHealth,
     pub now: Timestamp,
 }
 
@@ -51,13 +56,33 @@ pub(super) const CONDITIONS: [(&str, &str, &str, &str); 4] = [
     ("Ready", "KubeletReady", "kubelet is posting ready status", "NodeReady"),
 ];
 
-/// The condition `MemoryPressure` of a node that runs out of memory, in the same form.
-pub(super) const MEMORY_PRESSURE: (&str, &str, &str, &str) = (
-    "MemoryPressure",
-    "KubeletHasInsufficientMemory",
-    "kubelet has insufficient memory available",
-    "NodeHasInsufficientMemory",
-);
+/// The same for the conditions of a node with a problem.
+pub(super) const PROBLEMS: [(&str, &str, &str, &str); 3] = [
+    (
+        "MemoryPressure",
+        "KubeletHasInsufficientMemory",
+        "kubelet has insufficient memory available",
+        "NodeHasInsufficientMemory",
+    ),
+    ("DiskPressure", "KubeletHasDiskPressure", "kubelet has disk pressure", "NodeHasDiskPressure"),
+    ("Ready", "KubeletNotReady", "node is shutting down", "NodeNotReady"),
+];
+
+/// The problems that a node has.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct NodeHealth {
+    /// Whether memory and disk space are low.
+    pub pressure: [bool; 2],
+    pub is_shutting_down: bool,
+}
+
+impl NodeHealth {
+    /// Returns the entries of [`PROBLEMS`] that apply.
+    pub fn problems(self) -> impl Iterator<Item = (&'static str, &'static str, &'static str, &'static str)> {
+        let has = [self.pressure[0], self.pressure[1], self.is_shutting_down];
+        PROBLEMS.into_iter().zip(has).filter_map(|(problem, has)| has.then_some(problem))
+    }
+}
 
 /// Returns the node's object for its registration.
 pub(super) fn node(facts: &Facts) -> Node {
@@ -94,7 +119,7 @@ pub(super) fn labels(config: &NodeConfig) -> BTreeMap<String, String> {
 /// Returns the status. Conditions that did not change keep their transition time from `before`.
 pub(super) fn status(facts: &Facts, before: Option<&NodeStatus>) -> NodeStatus {
     let (capacity, allocatable) = capacity_and_allocatable(facts.config);
-    let port = DaemonEndpoint { port: 10250 };
+    let port = DaemonEndpoint { port: KUBELET_PORT.into() };
     NodeStatus {
         addresses: Some(vec![
             address("InternalIP", &facts.config.internal_ip.to_string()),
@@ -133,9 +158,9 @@ fn condition(
     before: Option<&NodeStatus>,
     condition: &(&str, &str, &str, &str),
 ) -> NodeCondition {
-    let has_pressure = facts.has_memory_pressure && condition.0 == MEMORY_PRESSURE.0;
-    let (type_, reason, message, _) = if has_pressure { &MEMORY_PRESSURE } else { condition };
-    let status = if has_pressure || *type_ == "Ready" { "True" } else { "False" };
+    let problem = facts.health.problems().find(|problem| problem.0 == condition.0);
+    let (type_, reason, message, _) = &problem.unwrap_or(*condition);
+    let status = if problem.is_some() != (*type_ == "Ready") { "True" } else { "False" };
     let old = before.and_then(|before| before.conditions.as_ref()).into_iter().flatten();
     let old = old.into_iter().find(|old| old.type_ == *type_ && old.status == status);
     let now = whole_seconds(facts.now);
@@ -211,7 +236,7 @@ mod tests {
             boot_id: "b",
             machine_id: "m",
             images: &images,
-            has_memory_pressure: false,
+            health: NodeHealth::default(),
             now: Timestamp::from_second(second).unwrap(),
         };
         let first = status(&at(10), None);

@@ -14,6 +14,7 @@ use super::deadline::Failure;
 use super::plan::{as_container, is_sidecar, restarts};
 use super::qos::qos_class;
 use super::resize::Resize;
+use super::times::whole_seconds;
 use crate::machine::{ContainerState, ContainerView, PodView};
 
 /// Reason and message of a waiting container.
@@ -86,7 +87,7 @@ pub(crate) fn pod_status(facts: &Facts) -> PodStatus {
         host_ips: Some(vec![HostIP { ip: facts.host_ip.to_string() }]),
         pod_ips: pod_ip.clone().map(|ip| vec![PodIP { ip }]),
         pod_ip,
-        start_time: Some(conditions::whole_seconds(facts.start_time)),
+        start_time: Some(whole_seconds(facts.start_time)),
         init_container_statuses: (!init.is_empty()).then_some(init),
         container_statuses: Some(main),
         ephemeral_container_statuses: (!ephemeral.is_empty()).then_some(ephemeral),
@@ -195,7 +196,7 @@ fn state_of(run: &ContainerView, spec: &PodSpec) -> ApiState {
     match run.state {
         ContainerState::Created => waiting_state(&initial_waiting(spec)),
         ContainerState::Running { started } => {
-            let running = ContainerStateRunning { started_at: Some(conditions::whole_seconds(started)) };
+            let running = ContainerStateRunning { started_at: Some(whole_seconds(started)) };
             ApiState { running: Some(running), ..ApiState::default() }
         }
         ContainerState::Exited { .. } => terminated(run).unwrap_or_default(),
@@ -207,8 +208,8 @@ fn terminated(run: &ContainerView) -> Option<ApiState> {
     let terminated = ContainerStateTerminated {
         exit_code: code,
         reason: Some(reason.to_owned()),
-        started_at: Some(conditions::whole_seconds(started)),
-        finished_at: Some(conditions::whole_seconds(finished)),
+        started_at: Some(whole_seconds(started)),
+        finished_at: Some(whole_seconds(finished)),
         container_id: Some(container_id(run)),
         message: run.message.clone(),
         ..ContainerStateTerminated::default()

@@ -19,12 +19,13 @@ use super::Kubelet;
 use super::backoff::Backoff;
 use super::deadline::Failure;
 use super::event_sink::ContainerRef;
-use super::node::next_tick;
+use super::eviction_policy::Eviction;
 use super::plan::{is_sidecar, plan};
 use super::pod_status::{Facts, Health, Waiting, pod_status};
 use super::probe::{ProbeOutcome, ProbeWorker};
 use super::resize::Resize;
 use super::sources::PodSources;
+use super::times::next_tick;
 use super::tokens::Tokens;
 use super::volumes::is_written_by_kubelet;
 use crate::machine::{ContainerState, PodId, PodView};
@@ -48,8 +49,8 @@ pub(crate) enum WorkerEvent {
     ContainersChanged,
     /// A config map or a secret that the pod refers to has changed.
     SourceChanged,
-    /// The node needs the pod's memory. The message is for the pod's status.
-    Evicted(String),
+    /// The pod has to leave the node.
+    Evicted(Eviction),
     /// Why a resize is pending, or `None` if it is no longer pending.
     ResizePending(Option<Failure>),
 }
@@ -86,7 +87,7 @@ pub(crate) struct PodWorker {
     /// Why the new pod does not fit beside the other pods of the node.
     refusal: Option<Failure>,
     is_admitted: bool,
-    eviction: Option<String>,
+    eviction: Option<Eviction>,
     pub(super) is_rejected: bool,
     health: BTreeMap<String, Health>,
     pub(super) unhealthy: BTreeMap<String, String>,
@@ -205,8 +206,8 @@ impl PodWorker {
                 true
             }
             WorkerEvent::ContainersChanged => true,
-            WorkerEvent::Evicted(message) => {
-                self.eviction = Some(message);
+            WorkerEvent::Evicted(eviction) => {
+                self.eviction = Some(eviction);
                 true
             }
             WorkerEvent::ResizePending(pending) => {
@@ -246,7 +247,7 @@ impl PodWorker {
         let machine = self.kubelet.machine.clone();
         if !self.is_admitted && !machine.pod(&self.id.uid).had_sandbox {
             let failure = match self.refusal.take() {
-                None => self.check_affinity().await,
+                None => self.check_node().await,
                 refusal => refusal,
             };
             if let Some(failure) = failure {
@@ -255,8 +256,8 @@ impl PodWorker {
             }
         }
         self.is_admitted = true;
-        if let Some(message) = self.eviction.take() {
-            self.evict(message).await;
+        if let Some(eviction) = self.eviction.take() {
+            self.evict(eviction).await;
             return None;
         }
         let view = machine.pod(&self.id.uid);

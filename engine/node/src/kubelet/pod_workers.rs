@@ -13,7 +13,7 @@ use tokio::task::JoinHandle;
 use super::Kubelet;
 use super::admission::{self, Share};
 use super::deadline::Failure;
-use super::eviction::Eviction;
+use super::eviction_policy::Eviction;
 use super::mirror_pods::{MirrorPods, is_mirror};
 use super::pod_worker::{PodWorker, WorkerEvent};
 use super::resize::{self, Allocation};
@@ -74,7 +74,7 @@ impl PodWorkers {
         mut self,
         mut pods: Changes<Pod>,
         mut runtime: mpsc::UnboundedReceiver<RuntimeEvent>,
-        mut evictions: mpsc::UnboundedReceiver<Eviction>,
+        mut evictions: mpsc::UnboundedReceiver<(String, Eviction)>,
     ) {
         loop {
             tokio::select! {
@@ -83,7 +83,7 @@ impl PodWorkers {
                     let cause = change.cause;
                     caused_by(cause, async { self.pod_changed(change) }).await;
                 }
-                Some((uid, message)) = evictions.recv() => self.send(&uid, WorkerEvent::Evicted(message), None),
+                Some((uid, why)) = evictions.recv() => self.send(&uid, WorkerEvent::Evicted(why), None),
                 Some(event) = runtime.recv() => self.containers_changed(event),
                 () = self.manifests.changed() => self.read_manifests(),
             }

@@ -14,7 +14,7 @@ use labkit_sim::{log_error, watch};
 use serde_json::Value;
 use tokio::time::Instant;
 
-use super::node::next_tick;
+use super::times::next_tick;
 use crate::machine::{Machine, digest};
 
 /// Directory of the manifests, as kubeadm configures it (`staticPodPath`).

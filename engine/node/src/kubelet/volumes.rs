@@ -12,6 +12,7 @@ use tokio::time::Instant;
 
 use super::downward::{self, PodFacts};
 use super::environment::find;
+use super::eviction_policy::size_limit;
 use super::node_status::allocatable;
 use super::pod_worker::PodWorker;
 use super::sources::{SourceKind, SourceName, SourceValues};
@@ -91,8 +92,11 @@ impl PodWorker {
             let claim = format!("{}-{}", self.id.key.name, volume.name);
             return self.claimed_directory(&claim, true).await.map(Some);
         }
-        let medium = volume.empty_dir.as_ref().and_then(|own| own.medium.as_deref());
-        Ok(Some(if medium == Some("Memory") { VolumeContent::Memory } else { VolumeContent::Empty }))
+        if volume.empty_dir.as_ref().and_then(|own| own.medium.as_deref()) == Some("Memory") {
+            let limit = size_limit(volume).and_then(|limit| usize::try_from(limit.value()).ok());
+            return Ok(Some(VolumeContent::Memory { bytes_max: limit.unwrap_or(usize::MAX) }));
+        }
+        Ok(Some(VolumeContent::Empty))
     }
 
     /// Returns the directory with a claim's data, which lasts as long as the claim's object. The claim of an ephemeral

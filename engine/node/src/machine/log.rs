@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use bytes::Bytes;
 use jiff::{SignedDuration, Timestamp};
@@ -11,6 +12,7 @@ use labkit_sim::watch;
 use tokio::sync::mpsc;
 
 use super::Machine;
+use crate::userland::FileView;
 
 /// Maximum length of a line, as in containerd. A longer line becomes several lines.
 const LINE_MAX: usize = 16 << 10;
@@ -18,6 +20,8 @@ const LINE_MAX: usize = 16 << 10;
 const ATTACH_BUFFER_MAX: usize = 1024;
 /// Maximum number of lines in a log. Further lines replace the oldest ones, like log rotation.
 const LINES_MAX: usize = 10_000;
+/// Maximum size of a log's lines. Counterpart: `containerLogMaxSize`.
+const BYTES_MAX: usize = 10 << 20;
 
 /// Selects a part of a log. Counterpart: `PodLogOptions`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -47,10 +51,12 @@ pub enum LogError {
 }
 
 /// The log of one run of a container.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub(super) struct Log {
-    /// Each line with its newline, which the last one may lack.
-    lines: VecDeque<(Timestamp, String)>,
+    /// The log's file on the machine shares them.
+    lines: Arc<Mutex<Lines>>,
+    /// Signals that the log takes more space on the machine's disk.
+    usage_changed: Option<watch::Sender<()>>,
     /// Number of old lines that were dropped.
     dropped: usize,
     /// Signals each new line and the end of the container.
@@ -62,10 +68,30 @@ pub(super) struct Log {
     attached: Vec<mpsc::Sender<Bytes>>,
 }
 
+#[derive(Debug, Default)]
+struct Lines {
+    /// Each line with its newline, which the last one may lack.
+    kept: VecDeque<(Timestamp, String)>,
+    bytes: usize,
+}
+
+/// The CRI's format of log files. `P` marks a part of a line, `F` its end.
+impl FileView for Mutex<Lines> {
+    fn content(&self) -> Vec<u8> {
+        let mut text = String::new();
+        for (at, line) in &self.lock().expect("no panic happens under this lock").kept {
+            let (tag, line) = line.strip_suffix('\n').map_or(('P', line.as_str()), |line| ('F', line));
+            let _a_string_takes_everything = writeln!(text, "{at:.9} stdout {tag} {line}");
+        }
+        text.into_bytes()
+    }
+}
+
 impl Default for Log {
     fn default() -> Log {
         Log {
-            lines: VecDeque::new(),
+            lines: Arc::default(),
+            usage_changed: None,
             dropped: 0,
             changed: watch::Sender::new(()),
             ended: false,
@@ -76,6 +102,25 @@ impl Default for Log {
 }
 
 impl Log {
+    /// Creates the log of a container. It signals each line on `usage_changed`.
+    pub fn on_disk(usage_changed: &watch::Sender<()>) -> Log {
+        Log { usage_changed: Some(usage_changed.clone()), ..Log::default() }
+    }
+
+    /// Returns the log as a file, without copying it.
+    pub fn file(&self) -> Arc<dyn FileView> {
+        self.lines.clone()
+    }
+
+    /// Returns the size of the lines.
+    pub fn bytes(&self) -> usize {
+        self.lines().bytes
+    }
+
+    fn lines(&self) -> MutexGuard<'_, Lines> {
+        self.lines.lock().expect("no panic happens under this lock")
+    }
+
     /// Appends a whole line.
     pub fn push(&mut self, at: Timestamp, mut line: String) {
         line.push('\n');
@@ -111,11 +156,19 @@ impl Log {
     }
 
     fn append(&mut self, at: Timestamp, line: String) {
-        if self.lines.len() == LINES_MAX {
-            self.lines.pop_front();
+        let mut lines = self.lines.lock().expect("no panic happens under this lock");
+        lines.bytes += line.len();
+        while (lines.kept.len() == LINES_MAX || lines.bytes > BYTES_MAX)
+            && let Some((_, oldest)) = lines.kept.pop_front()
+        {
+            lines.bytes -= oldest.len();
             self.dropped += 1;
         }
-        self.lines.push_back((at, line));
+        lines.kept.push_back((at, line));
+        drop(lines);
+        if let Some(usage_changed) = &self.usage_changed {
+            usage_changed.send_replace(());
+        }
         self.changed.send_replace(());
     }
 
@@ -131,15 +184,15 @@ impl Log {
 
     /// Returns the last lines, at most `lines_max` and `bytes_max`.
     pub fn end_text(&self, lines_max: usize, bytes_max: usize) -> String {
-        let skipped = self.lines.len().saturating_sub(lines_max);
-        let text: String = self.lines.iter().skip(skipped).map(|(_, line)| line.as_str()).collect();
+        let skipped = self.lines().kept.len().saturating_sub(lines_max);
+        let text: String = self.lines().kept.iter().skip(skipped).map(|(_, line)| line.as_str()).collect();
         let start = text.ceil_char_boundary(text.len().saturating_sub(bytes_max));
         text[start..].to_owned()
     }
 
     /// Returns the last lines, or all, and the number of the next line.
     pub fn tail(&self, lines: Option<usize>) -> (String, usize) {
-        let skipped = lines.map_or(0, |lines| self.lines.len().saturating_sub(lines));
+        let skipped = lines.map_or(0, |lines| self.lines().kept.len().saturating_sub(lines));
         self.read(self.dropped + skipped, None, false)
     }
 
@@ -151,7 +204,7 @@ impl Log {
     /// Returns the lines from number `from` on that are not older than `oldest`, and the number of the next line.
     pub fn read(&self, from: usize, oldest: Option<Timestamp>, timestamps: bool) -> (String, usize) {
         let mut text = String::new();
-        for (at, line) in self.lines.iter().skip(from.saturating_sub(self.dropped)) {
+        for (at, line) in self.lines().kept.iter().skip(from.saturating_sub(self.dropped)) {
             if oldest.is_some_and(|oldest| *at < oldest) {
                 continue;
             }
@@ -160,7 +213,7 @@ impl Log {
             }
             text.push_str(line);
         }
-        (text, self.dropped + self.lines.len())
+        (text, self.dropped + self.lines().kept.len())
     }
 }
 
@@ -183,7 +236,7 @@ impl Machine {
         let (mut text, next) = self
             .with_log(&uid, &id, |log| {
                 let tail = options.tail_lines.and_then(|lines| usize::try_from(lines).ok());
-                let skipped = tail.map_or(0, |tail| log.lines.len().saturating_sub(tail));
+                let skipped = tail.map_or(0, |tail| log.lines().kept.len().saturating_sub(tail));
                 log.read(log.dropped + skipped, oldest, options.timestamps)
             })
             .ok_or_else(missing)?;
@@ -300,6 +353,15 @@ mod tests {
             log.push(Timestamp::UNIX_EPOCH, "new".to_owned());
         }
         assert_eq!(log.read(LINES_MAX + 2, None, false), ("new\n".to_owned(), LINES_MAX + 3));
+    }
+
+    #[test]
+    fn long_lines_are_dropped_at_the_maximum_size() {
+        let mut log = Log::default();
+        for _ in 0..1000 {
+            log.push(Timestamp::UNIX_EPOCH, "x".repeat(LINE_MAX - 1));
+        }
+        assert_eq!((log.bytes(), log.read(0, None, false).0.len()), (BYTES_MAX, BYTES_MAX));
     }
 
     #[test]

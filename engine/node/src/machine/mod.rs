@@ -11,6 +11,7 @@
 //! - `session`: `exec` and `attach`. `ports`: `port-forward`. `sockets`: connections between containers.
 //! - `system_process`: containers that run a component of Kubernetes. `etcdctl`: the program of this name.
 //! - `volumes`: the volumes of pods. `usage`: current resource usage.
+//! - `kubelet_port`: calls to the machine's kubelet. `log_files`: container logs as files of the machine.
 //! - `payload`: the machine's records in the trace.
 
 mod agnhost;
@@ -18,7 +19,9 @@ mod cgroup;
 mod etcdctl;
 mod first_process;
 mod host;
+mod kubelet_port;
 mod log;
+mod log_files;
 mod network;
 mod other_paths;
 mod own_server;
@@ -49,6 +52,7 @@ use tokio::sync::mpsc;
 
 use crate::catalogue::Catalogue;
 use crate::config::NodeConfig;
+use crate::kubelet_call::KubeletCall;
 use crate::metrics_server::ClusterAccess;
 use crate::userland::{Processes, Volume};
 pub use log::{LogError, LogOptions};
@@ -75,6 +79,8 @@ struct Inner {
     /// Processes of sessions on the machine.
     host_processes: Processes,
     images_changed: watch::Sender<()>,
+    /// Signals writes to the disk, and changes of `State::other_usage`.
+    usage_changed: watch::Sender<()>,
     cluster_access: OnceLock<Arc<dyn ClusterAccess>>,
 }
 
@@ -96,6 +102,12 @@ struct State {
     booted: Timestamp,
     /// CPU time in nanoseconds of the containers that ended since the boot.
     ended_cpu_nanoseconds: i128,
+    /// Bytes of memory and of the disk that programs outside of Kubernetes use.
+    other_usage: (i128, i128),
+    /// Whether `/var/log` contains the logs of containers.
+    shows_log_files: bool,
+    /// Calls to the last kubelet. The channel closes when the kubelet ends.
+    kubelet: Option<mpsc::UnboundedSender<Box<KubeletCall>>>,
 }
 
 /// The state of a container in the pod `uid` changed.
@@ -121,6 +133,9 @@ impl Machine {
             host_files: Volume::new(world.clock().now()),
             booted: world.clock().now(),
             ended_cpu_nanoseconds: 0,
+            other_usage: (0, 0),
+            shows_log_files: false,
+            kubelet: None,
         };
         let images_changed = watch::Sender::new(());
         let kernel = Kernel::new(world.seed(), &config.name, config.internal_ip);
@@ -134,6 +149,7 @@ impl Machine {
             usual_files: Once::new(),
             host_processes: Processes::default(),
             images_changed,
+            usage_changed: watch::Sender::new(()),
             cluster_access: OnceLock::new(),
         };
         Machine { inner: Arc::new(inner) }

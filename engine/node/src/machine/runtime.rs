@@ -280,7 +280,7 @@ impl Machine {
             attempt,
             state: ContainerState::Created,
             message: None,
-            log: log::Log::default(),
+            log: log::Log::on_disk(&self.inner.usage_changed),
             ended: watch::Sender::new(false),
             requested_exit: watch::Sender::new(None),
             is_stopping: false,
@@ -295,6 +295,7 @@ impl Machine {
             mounts,
             files: OnceLock::new(),
         });
+        state.update_log_files(now);
         Some(id)
     }
 
@@ -373,6 +374,7 @@ impl Machine {
         self.stop_pod_sandbox(uid);
         let Some(pod) = self.locked().pods.remove(uid) else { return };
         self.locked().reported.remove(uid);
+        self.locked().update_log_files(self.world().clock().now());
         if pod.sandbox.is_some() {
             self.record("RemovePodSandbox", &pod.id.key.to_string(), "", "");
         }

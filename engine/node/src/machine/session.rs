@@ -142,7 +142,9 @@ impl Machine {
         let now = self.world().clock().now();
         let mut state = self.locked();
         let container = state.container(uid, id)?;
-        Some(container.files.get_or_init(|| initial_files(container, now)).clone())
+        let files = container.files.get_or_init(|| initial_files(container, now));
+        files.root().signal_to(&self.inner.usage_changed);
+        Some(files.clone())
     }
 
     fn close_stdin(&self, uid: &str, id: &str) {

@@ -106,6 +106,9 @@ impl Machine {
         message: Message,
     ) -> BoxFuture<'a, Result<Reply, ConnectError>> {
         Box::pin(async move {
+            if self.is_for_kubelet(packet) {
+                return self.receive_at_kubelet(message).await;
+            }
             let Packet { source, destination: address, port, .. } = *packet;
             match message {
                 Message::Ping => Ok(Reply::Pong { ttl: TTL }),

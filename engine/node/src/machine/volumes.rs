@@ -14,6 +14,15 @@ pub(super) struct PodVolume {
     source: String,
     /// Whether the kubelet writes the files, so that containers can only read them.
     is_written_by_kubelet: bool,
+    /// Whether it is an `emptyDir` on the disk, which counts as ephemeral storage.
+    is_on_disk: bool,
+}
+
+impl PodVolume {
+    /// Returns the size of the files, if they count as ephemeral storage.
+    pub fn disk_bytes(&self) -> Option<usize> {
+        self.is_on_disk.then(|| self.volume.bytes())
+    }
 }
 
 /// The content of a volume.
@@ -21,8 +30,8 @@ pub(super) struct PodVolume {
 pub(crate) enum VolumeContent {
     /// A directory that is empty at first.
     Empty,
-    /// Such a directory in memory: a tmpfs.
-    Memory,
+    /// Such a directory in memory: a tmpfs of at most this size.
+    Memory { bytes_max: usize },
     /// Files that the kubelet writes and updates.
     Files(VolumeFiles),
     /// A directory of the machine, which outlives the pod.
@@ -44,6 +53,11 @@ impl Machine {
     pub(crate) fn set_up_volume(&self, pod: &PodId, name: &str, content: VolumeContent) {
         let now = self.world().clock().now();
         self.write_usual_files();
+        if let VolumeContent::Host(path) = &content
+            && ("/var/log".starts_with(&absolute("/", path)) || path.starts_with("/var/log"))
+        {
+            self.show_log_files();
+        }
         let mut state = self.locked();
         let host = state.host_files.clone();
         let volumes = &mut state.pods.entry(pod.uid.clone()).or_insert_with(|| Pod::new(pod)).volumes;
@@ -51,14 +65,26 @@ impl Machine {
             VolumeContent::Host(path) => {
                 let source = absolute("/", path);
                 let _a_file_can_also_be_mounted = host.make_directories(&source, now);
-                PodVolume { volume: host, source, is_written_by_kubelet: false }
+                PodVolume { volume: host, source, is_written_by_kubelet: false, is_on_disk: false }
             }
-            VolumeContent::Files(_) => {
-                PodVolume { volume: Volume::new(now), source: "/".to_owned(), is_written_by_kubelet: true }
-            }
-            VolumeContent::Empty | VolumeContent::Memory => {
-                let volume = Volume::new_empty_dir(now, content == VolumeContent::Memory);
-                PodVolume { volume, source: "/".to_owned(), is_written_by_kubelet: false }
+            VolumeContent::Files(_) => PodVolume {
+                volume: Volume::new(now),
+                source: "/".to_owned(),
+                is_written_by_kubelet: true,
+                is_on_disk: false,
+            },
+            VolumeContent::Empty | VolumeContent::Memory { .. } => {
+                let volume = Volume::new_empty_dir(now, content != VolumeContent::Empty);
+                match content {
+                    VolumeContent::Memory { bytes_max } => volume.limit_size(bytes_max),
+                    _ => volume.signal_to(&self.inner.usage_changed),
+                }
+                PodVolume {
+                    volume,
+                    source: "/".to_owned(),
+                    is_written_by_kubelet: false,
+                    is_on_disk: content == VolumeContent::Empty,
+                }
             }
         });
         if let VolumeContent::Files(files) = &content {

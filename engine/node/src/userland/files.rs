@@ -137,6 +137,11 @@ impl Files {
         Files { is_read_only, ..self }
     }
 
+    /// Returns the files that are in no volume.
+    pub fn root(&self) -> &Volume {
+        &self.root
+    }
+
     fn locate(&self, path: &str) -> Location<'_> {
         let mounted = self.mounts.iter().rev().find_map(|mount| Some((mount, mount.inner(path)?)));
         match mounted {

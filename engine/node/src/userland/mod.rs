@@ -37,7 +37,7 @@ pub(crate) use signals::Signal;
 pub(crate) use sockets::Sockets;
 pub(crate) use streams::{Io, Sink, Stdin, StreamError, for_terminal};
 pub(crate) use terminal::forward_input;
-pub(crate) use volume::{FileError, Volume, VolumeFiles};
+pub(crate) use volume::{FileError, FileView, Volume, VolumeFiles};
 
 use self::commands::Lookup;
 use self::shell::Shell;

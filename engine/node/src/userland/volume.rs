@@ -22,9 +22,17 @@ pub(crate) struct Volume(Arc<Mutex<Tree>>);
 struct Tree {
     nodes: BTreeMap<String, Node>,
     bytes: usize,
+    bytes_max: usize,
     is_in_memory: bool,
     /// Signals each change, once somebody watches the tree.
     changed: Option<watch::Sender<()>>,
+    /// Sources of the files whose content is kept elsewhere, by path. Their nodes are empty files.
+    views: BTreeMap<String, Arc<dyn FileView>>,
+}
+
+/// A read-only file whose content is computed when it is read, such as a container's log.
+pub(crate) trait FileView: std::fmt::Debug + Send + Sync {
+    fn content(&self) -> Vec<u8>;
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -103,7 +111,37 @@ impl Volume {
     }
 
     fn of_nodes(nodes: BTreeMap<String, Node>, bytes: usize) -> Volume {
-        Volume(Arc::new(Mutex::new(Tree { nodes, bytes, is_in_memory: false, changed: None })))
+        Volume(Arc::new(Mutex::new(Tree {
+            nodes,
+            bytes,
+            bytes_max: BYTES_MAX,
+            is_in_memory: false,
+            changed: None,
+            views: BTreeMap::new(),
+        })))
+    }
+
+    /// Makes writes fail once the files have this total size.
+    pub fn limit_size(&self, bytes: usize) {
+        self.locked().bytes_max = bytes.min(BYTES_MAX);
+    }
+
+    /// Returns the total size of the files.
+    pub fn bytes(&self) -> usize {
+        self.locked().bytes
+    }
+
+    /// Signals all further changes of files on this channel, which other trees may share.
+    pub fn signal_to(&self, changed: &watch::Sender<()>) {
+        self.locked().changed = Some(changed.clone());
+    }
+
+    /// Creates a file that shows the content of `view`, with its missing directories.
+    pub fn add_view(&self, path: &str, view: Arc<dyn FileView>, now: Timestamp) -> Result<(), FileError> {
+        self.make_directories(parent(path), now)?;
+        self.add(path, Node { content: Content::File(Vec::new()), mode: 0o640, modified: now })?;
+        self.locked().views.insert(path.to_owned(), view);
+        Ok(())
     }
 
     /// Signals all further changes of files. Counterpart: inotify.
@@ -146,7 +184,7 @@ impl Volume {
     }
 
     pub fn node(&self, path: &str) -> Option<Node> {
-        self.locked().nodes.get(path).cloned()
+        self.locked().node(path)
     }
 
     /// Returns the target of a symbolic link.
@@ -166,7 +204,9 @@ impl Volume {
         let tree = self.locked();
         let node = tree.find(path)?;
         match &node.content {
-            Content::File(bytes) => Ok(bytes.clone()),
+            Content::File(bytes) => {
+                Ok(tree.views.get(path).map_or_else(|| bytes.clone(), |view| view.content()))
+            }
             Content::Directory => Err(FileError::IsADirectory),
             Content::Link(_) => Err(FileError::NotFound),
         }
@@ -174,7 +214,8 @@ impl Volume {
 
     /// Returns the size of a file in bytes.
     pub fn size(&self, path: &str) -> Option<usize> {
-        self.locked().nodes.get(path).map(Node::size)
+        let tree = self.locked();
+        tree.views.get(path).map(|view| view.content().len()).or_else(|| tree.nodes.get(path).map(Node::size))
     }
 
     /// Replaces a file's content, or appends to it.
@@ -184,12 +225,13 @@ impl Volume {
         let had = match tree.nodes.get(path).map(|node| &node.content) {
             Some(Content::Directory) => return Err(FileError::IsADirectory),
             Some(Content::Link(_)) => return Err(FileError::NotFound),
+            Some(_) if tree.views.contains_key(path) => return Err(FileError::ReadOnly),
             Some(Content::File(content)) => content.len(),
             None if tree.nodes.len() >= NODES_MAX => return Err(FileError::NoSpace),
             None => 0,
         };
         let kept = if append { tree.bytes } else { tree.bytes - had };
-        if kept + bytes.len() > BYTES_MAX {
+        if kept + bytes.len() > tree.bytes_max {
             return Err(FileError::NoSpace);
         }
         tree.bytes = kept + bytes.len();
@@ -254,6 +296,7 @@ impl Volume {
             return Err(FileError::NotEmpty);
         }
         for path in below.iter().map(String::as_str).chain([path]) {
+            tree.views.remove(path);
             if let Some(Node { content: Content::File(bytes), .. }) = tree.nodes.remove(path) {
                 tree.bytes -= bytes.len();
             }
@@ -277,12 +320,9 @@ impl Volume {
     /// Returns a path and everything below it, sorted.
     pub fn tree(&self, path: &str) -> Result<Vec<(String, Node)>, FileError> {
         let tree = self.locked();
-        let first = (path.to_owned(), tree.find(path)?.clone());
-        let below = tree.below(path).into_iter().map(|path| {
-            let node = tree.nodes[&path].clone();
-            (path, node)
-        });
-        Ok([first].into_iter().chain(below).collect())
+        tree.find(path)?;
+        let paths = [path.to_owned()].into_iter().chain(tree.below(path));
+        Ok(paths.filter_map(|path| tree.node(&path).map(|node| (path, node))).collect())
     }
 
     fn locked(&self) -> std::sync::MutexGuard<'_, Tree> {
@@ -295,6 +335,15 @@ impl Tree {
         if let Some(changed) = &self.changed {
             changed.send_replace(());
         }
+    }
+
+    /// Returns a copy of a node, with the current content of a view.
+    fn node(&self, path: &str) -> Option<Node> {
+        let mut node = self.nodes.get(path)?.clone();
+        if let Some(view) = self.views.get(path) {
+            node.content = Content::File(view.content());
+        }
+        Some(node)
     }
 
     fn find(&self, path: &str) -> Result<&Node, FileError> {

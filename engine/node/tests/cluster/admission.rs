@@ -45,3 +45,17 @@ fn the_live_labels_of_the_node_decide_about_its_affinity() {
         cluster.until_ready("late").await;
     });
 }
+
+#[test]
+fn a_pod_must_tolerate_the_no_execute_taints_of_its_node() {
+    test_cluster::run(1, 1, |cluster| async move {
+        let taints = json!([{"key": "a", "effect": "NoExecute"}, {"key": "b", "effect": "NoSchedule"}]);
+        cluster.patch_node("worker1", json!({"spec": {"taints": taints}})).await;
+        let mut spec = bound("1", json!({}));
+        cluster.pod("plain", spec.clone()).await;
+        assert_eq!(cluster.until_phase("plain", "Failed").await["status"]["reason"], "TaintToleration");
+        spec["tolerations"] = json!([{"key": "a", "operator": "Exists"}]);
+        cluster.pod("tolerant", spec).await;
+        cluster.until_ready("tolerant").await;
+    });
+}

@@ -2,6 +2,7 @@
 
 mod admission;
 mod agnhost;
+mod bad_input;
 mod commands;
 mod deletion;
 mod determinism;
@@ -10,12 +11,14 @@ mod eviction;
 mod hooks;
 mod images;
 mod kubelet;
+mod log_files;
 mod node;
 mod pods;
 mod probes;
 mod resize;
 mod restarts;
 mod sessions;
+mod shutdown;
 mod static_pods;
 mod test_cluster;
 mod volumes;

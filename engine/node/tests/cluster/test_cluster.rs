@@ -9,7 +9,7 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::{Event, Pod};
 use labkit_api::{Object, ObjectKey, UserInfo};
 use labkit_apiserver::testing::{self, TestApiServer};
-use labkit_client::{Body, Client, DeleteOptions, Kind, ListParams, Output};
+use labkit_client::{Body, Client, DeleteOptions, Kind, ListParams, Output, Session};
 use labkit_node::{Catalogue, Image, LogOptions, Machine, NodeConfig, SessionOptions};
 use labkit_scheduler::{Decisions, SchedulerConfig};
 use labkit_sim::{Payload, Record, World};
@@ -213,7 +213,16 @@ impl TestCluster {
             stderr: true,
             ..SessionOptions::default()
         };
-        let mut session = self.machine("worker1").open_session("default", pod, "c", options).unwrap();
+        Self::output(self.machine("worker1").open_session("default", pod, "c", options).unwrap()).await
+    }
+
+    /// Runs a script on `worker1`. Returns its output.
+    pub async fn on_node(&self, script: &str) -> String {
+        let options = SessionOptions::on_machine(vec![script.to_owned()], false);
+        Self::output(self.machine("worker1").open_host_session(options).unwrap()).await
+    }
+
+    async fn output(mut session: Session) -> String {
         let mut text = String::new();
         while let Some(output) = session.output.recv().await {
             match output {

@@ -54,6 +54,7 @@ impl Machine {
         }
         let now = self.world().clock().now();
         self.write_usual_files();
+        self.show_log_files();
         let files = Files::of(self.locked().host_files.clone(), now);
         let environment = environment.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
         ProcessContext {

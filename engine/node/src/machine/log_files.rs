@@ -1,0 +1,65 @@
+//! The logs of containers as files of the machine: `/var/log/pods` and `/var/log/containers`. The files are views of the
+//! logs. They are created only on machines where somebody can read them.
+
+use jiff::Timestamp;
+
+use super::{Machine, State};
+use crate::userland::{Files, absolute};
+
+const PODS: &str = "/var/log/pods";
+const CONTAINERS: &str = "/var/log/containers";
+
+impl Machine {
+    /// Creates the log files, and keeps them up to date from now on.
+    pub(super) fn show_log_files(&self) {
+        let mut state = self.locked();
+        if !std::mem::replace(&mut state.shows_log_files, true) {
+            state.update_log_files(self.world().clock().now());
+        }
+    }
+
+    /// Returns a file below `/var/log`, or a directory's entries as HTML. Counterpart: the kubelet's `/logs/`.
+    pub(crate) fn log_page(&self, path: &str) -> Option<Vec<u8>> {
+        self.show_log_files();
+        let files = Files::of(self.locked().host_files.clone(), self.world().clock().now());
+        // Neither `..` nor a symbolic link leads out of the directory.
+        let path = files.resolve(&format!("/var/log{}", absolute("/", path)), true).ok()?;
+        if path != "/var/log" && !path.starts_with("/var/log/") {
+            return None;
+        }
+        let Ok(names) = files.list(&path) else { return files.read(&path).ok() };
+        let link = |name: &String| {
+            let slash = if files.is_directory(&absolute(&path, name)) == Some(true) { "/" } else { "" };
+            let name = name.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&#34;");
+            format!("<a href=\"{name}{slash}\">{name}{slash}</a>\n")
+        };
+        Some(
+            format!("<!doctype html>\n<pre>\n{}</pre>\n", names.iter().map(link).collect::<String>())
+                .into_bytes(),
+        )
+    }
+}
+
+impl State {
+    /// Replaces the log files by those of the current containers.
+    pub(super) fn update_log_files(&self, now: Timestamp) {
+        if !self.shows_log_files {
+            return;
+        }
+        let files = &self.host_files;
+        for directory in [PODS, CONTAINERS] {
+            let _it_may_not_exist = files.remove(directory, true);
+            let _a_full_disk_stays_without_it = files.make_directories(directory, now);
+        }
+        for (uid, pod) in &self.pods {
+            let (namespace, name) = (&pod.id.key.namespace, &pod.id.key.name);
+            for run in &pod.containers {
+                let path = format!("{PODS}/{namespace}_{name}_{uid}/{}/{}.log", run.name, run.attempt);
+                let link = format!("{CONTAINERS}/{name}_{namespace}_{}-{}.log", run.name, run.id);
+                let _a_full_disk_stays_without_it = files
+                    .add_view(&path, run.log.file(), now)
+                    .and_then(|()| files.make_link(&link, &path, now));
+            }
+        }
+    }
+}
