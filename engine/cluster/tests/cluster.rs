@@ -264,6 +264,77 @@ fn a_node_without_power_is_not_ready_until_it_returns() {
 }
 
 #[test]
+fn pods_leave_a_node_that_is_full_or_shuts_down() {
+    let node = || "node/worker2".to_owned();
+    for (fault, reason) in [
+        (Fault::FullDisk(node()), "Evicted"),
+        (Fault::FullMemory(node()), "Evicted"),
+        (Fault::ShutDown(node()), "Terminated"),
+    ] {
+        run(Pace::Virtual, 2, |world| async move {
+            let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 2)).await.unwrap();
+            let client = cluster.client("kubectl").unwrap();
+            client
+                .create(&resource("apps", "Deployment", "deployments"), &deployment("web", 2))
+                .await
+                .unwrap();
+            ready(&world, &cluster, "web", 2).await;
+            let injected = cluster.inject(&fault).await.unwrap();
+            assert!(!injected.is_over());
+            tokio::time::sleep(Duration::from_secs(40)).await;
+            let pods = client.list(&resource("", "Pod", "pods"), &ListParams::default()).await.unwrap();
+            let of = |pod: &Object, path: &[&str]| pod.str_at(path).unwrap_or_default().to_owned();
+            let row = |pod: &Object| of(pod, &["spec", "nodeName"]) + &of(pod, &["status", "reason"]);
+            let mut rows: Vec<String> = pods.items.iter().map(row).collect();
+            rows.sort();
+            assert_eq!(rows, ["worker1", "worker1", &format!("worker2{reason}")], "{fault:?}");
+            let is_on = raw(&cluster, "/api/v1/nodes/worker2/proxy/configz").await.is_ok();
+            assert_eq!(is_on, reason == "Evicted");
+            injected.heal().await.unwrap();
+            tokio::time::sleep(Duration::from_secs(330)).await;
+            let node = raw(&cluster, "/api/v1/nodes/worker2").await.unwrap();
+            assert!(node["spec"]["taints"].as_array().is_none_or(Vec::is_empty), "{node}");
+            assert_eq!(world.bugs(), Vec::<String>::new());
+        });
+    }
+}
+
+#[test]
+fn the_proxy_of_a_node_reaches_its_kubelet() {
+    run(Pace::Virtual, 1, |world| async move {
+        let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 1)).await.unwrap();
+        let client = cluster.client("kubectl").unwrap();
+        client.create(&resource("apps", "Deployment", "deployments"), &deployment("web", 2)).await.unwrap();
+        ready(&world, &cluster, "web", 2).await;
+        let get = async |path: &str| {
+            let (code, body) =
+                client.raw(http::Method::GET, &format!("/api/v1/nodes/{path}"), None).await.unwrap();
+            (code, String::from_utf8_lossy(&body).into_owned())
+        };
+        for (path, code, part) in [
+            ("worker1/proxy/healthz", 200, "ok"),
+            ("worker1:10250/proxy/pods", 200, "\"generateName\":\"web-"),
+            ("worker1/proxy/configz", 200, "\"maxPods\":110"),
+            ("worker1/proxy/metrics", 200, "kubelet_running_pods 2\n"),
+            ("worker1/proxy/metrics/resource", 200, "node_memory_working_set_bytes 379584512\n"),
+            ("worker1/proxy/metrics/cadvisor", 200, "container_memory_working_set_bytes{container=\"c\""),
+            ("worker1/proxy/logs/pods/", 200, ">default_web-"),
+            ("worker1/proxy/nothing", 404, "404 page not found"),
+            ("worker9/proxy/healthz", 404, "not found"),
+        ] {
+            let answer = get(path).await;
+            assert!(answer.0 == code && answer.1.contains(part), "{path}: {answer:?}");
+        }
+        let summary = raw(&cluster, "/api/v1/nodes/worker1/proxy/stats/summary").await.unwrap();
+        assert_eq!(summary["pods"][1]["containers"][0]["memory"]["workingSetBytes"], 6 << 20);
+        assert_eq!(summary["node"]["runtime"]["imageFs"]["usedBytes"], 72_000_000);
+        cluster.stop("kubelet/worker1").await.unwrap();
+        let (code, why) = get("worker1/proxy/healthz").await;
+        assert!(code == 503 && why.contains("10.0.0.11:10250: connect: connection refused"), "{why}");
+    });
+}
+
+#[test]
 fn the_same_seed_gives_the_same_timeline() {
     let play = |seed| {
         run(Pace::Virtual, seed, |world| async move {

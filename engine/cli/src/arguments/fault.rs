@@ -31,6 +31,11 @@ pub enum FaultVerb {
         /// A machine: node/worker1.
         target: String,
     },
+    /// Shut a machine down, after its kubelet has ended the pods.
+    ShutDown {
+        /// A machine: node/worker1.
+        target: String,
+    },
     /// Kill an etcd member and lose everything that it had not synced to its disk.
     PowerLoss {
         /// An etcd member: etcd/leader, etcd/etcd1.
@@ -62,9 +67,14 @@ pub enum FaultVerb {
         /// A duration: 200ms, 1s.
         by: String,
     },
-    /// Fill an etcd member's disk, so that its writes fail.
+    /// Fill an etcd member's disk, so that its writes fail, or a machine's, so that pods are evicted.
     FullDisk {
-        /// An etcd member: etcd/leader, etcd/etcd1.
+        /// An etcd member or a machine: etcd/leader, node/worker1.
+        target: String,
+    },
+    /// Fill a machine's memory, so that pods are evicted.
+    FullMemory {
+        /// A machine: node/worker1.
         target: String,
     },
     /// Flip a byte in an etcd member's log. The member notices it at its next start.

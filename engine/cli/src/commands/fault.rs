@@ -56,6 +56,7 @@ fn request(verb: &FaultVerb) -> Result<Request, Failure> {
         FaultVerb::Kill { target } => fault(json!({ "kill": target })),
         FaultVerb::Pause { target } => fault(json!({ "pause": target })),
         FaultVerb::PowerOff { target } => fault(json!({ "powerOff": target })),
+        FaultVerb::ShutDown { target } => fault(json!({ "shutDown": target })),
         FaultVerb::PowerLoss { target } => fault(json!({ "powerLoss": target })),
         FaultVerb::Partition { link } => fault(json!({ "partition": link })),
         FaultVerb::Delay { link, by: text } => fault(json!({ "delay": {"link": link, "by": by(text)?} })),
@@ -66,6 +67,7 @@ fn request(verb: &FaultVerb) -> Result<Request, Failure> {
             fault(json!({ "slowDisk": {"target": target, "by": by(text)?} }))
         }
         FaultVerb::FullDisk { target } => fault(json!({ "fullDisk": target })),
+        FaultVerb::FullMemory { target } => fault(json!({ "fullMemory": target })),
         FaultVerb::CorruptByte { target } => fault(json!({ "corruptByte": target })),
         FaultVerb::WipeDisk { target } => fault(json!({ "wipeDisk": target })),
         FaultVerb::ClockSkew { target, by: text } => {

@@ -1,5 +1,5 @@
 //! `slowDisk`, `fullDisk` and `corruptByte`: faults of an etcd member's disk. Healing restores the disk and keeps its
-//! content. `wipeDisk` deletes the content, and healing does not restore it.
+//! content. `wipeDisk` deletes the content, and healing does not restore it. `fullDisk` also takes a machine.
 
 use std::time::Duration;
 
@@ -8,6 +8,7 @@ use labkit_sim::ComponentState;
 use super::{FaultError, Remedy};
 use crate::cluster::Cluster;
 use crate::process;
+use crate::target::Target;
 
 pub(super) fn inject_slow(
     cluster: &Cluster,
@@ -21,10 +22,23 @@ pub(super) fn inject_slow(
 }
 
 pub(super) fn inject_full(cluster: &Cluster, target: &str) -> Result<(String, Remedy), FaultError> {
-    let (target, member) = cluster.member("fullDisk", target)?;
-    let disk = cluster.world().disk(&member);
-    disk.set_full(true);
-    Ok((target.to_string(), Remedy::FreeDisk(disk)))
+    let verb = "fullDisk";
+    match cluster.running(target)? {
+        Target::Etcd(member) => {
+            let disk = cluster.world().disk(&member);
+            disk.set_full(true);
+            Ok((Target::Etcd(member).to_string(), Remedy::FreeDisk(disk)))
+        }
+        Target::Node(_) => {
+            let (target, machine) = cluster.running_machine(verb, target)?;
+            machine.set_disk_full(true);
+            Ok((target.to_string(), Remedy::FreeMachineDisk(machine)))
+        }
+        target => {
+            let wants = "a member of the store (etcd/...) or a machine (node/...)";
+            Err(FaultError::WrongKind { verb, wants, target })
+        }
+    }
 }
 
 pub(super) fn inject_corrupt(cluster: &Cluster, target: &str) -> Result<(String, Remedy), FaultError> {

@@ -7,6 +7,7 @@ mod disk;
 mod kill;
 mod leader;
 mod link;
+mod memory;
 mod pause;
 mod power;
 
@@ -14,7 +15,9 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use jiff::SignedDuration;
+use labkit_node::Machine;
 use labkit_sim::{Disk, RuleId};
+use tokio::task::JoinHandle;
 
 use crate::cluster::{BootError, Cluster};
 use crate::control_plane::SavedFile;
@@ -30,6 +33,8 @@ pub enum Fault {
     Pause(String),
     /// Cuts the power of a machine, which ends its kubelet and all containers.
     PowerOff(String),
+    /// Shuts a machine down: its kubelet ends the pods, then the power goes off.
+    ShutDown(String),
     /// Kills an etcd member and discards all data that it has not synced to its disk.
     PowerLoss(String),
     /// Blocks all messages between the groups.
@@ -40,8 +45,10 @@ pub enum Fault {
     Drop { link: String, probability: f64 },
     /// Delays each sync of an etcd member's disk.
     SlowDisk { target: String, by: Duration },
-    /// Makes all writes to an etcd member's disk fail for lack of space.
+    /// Makes all writes to an etcd member's disk fail for lack of space, or fills a machine's disk to 95 %.
     FullDisk(String),
+    /// Takes all available memory of a machine but 50 MiB.
+    FullMemory(String),
     /// Flips a bit in the log on an etcd member's disk. The member detects it at its next start.
     CorruptByte(String),
     /// Stops an etcd member and deletes the content of its disk. Healing does not restore it.
@@ -97,14 +104,25 @@ pub struct InjectedFault {
 #[derive(Debug)]
 enum Remedy {
     Start(Target),
+    /// Starts a machine, once the task that shuts it down has finished.
+    StartAfter(Target, JoinHandle<()>),
     Resume(Target),
     RemoveRules(Vec<RuleId>),
     FastDisk(Disk),
     FreeDisk(Disk),
-    MendByte { disk: Disk, file: String, offset: usize },
+    FreeMachineDisk(Machine),
+    FreeMemory(Machine),
+    MendByte {
+        disk: Disk,
+        file: String,
+        offset: usize,
+    },
     Nothing,
     SetClock(String),
-    RestoreFiles { files: Vec<SavedFile>, readers: Vec<Target> },
+    RestoreFiles {
+        files: Vec<SavedFile>,
+        readers: Vec<Target>,
+    },
 }
 
 impl Cluster {
@@ -116,12 +134,14 @@ impl Cluster {
                 Fault::Kill(target) => kill::inject(self, target).await?,
                 Fault::Pause(target) => pause::inject(self, target)?,
                 Fault::PowerOff(target) => power::inject_off(self, target).await?,
+                Fault::ShutDown(target) => power::inject_shutdown(self, target)?,
                 Fault::PowerLoss(target) => power::inject_loss(self, target).await?,
                 Fault::Partition(link) => link::inject_partition(self, link)?,
                 Fault::Delay { link, by } => link::inject_delay(self, link, *by)?,
                 Fault::Drop { link, probability } => link::inject_drop(self, link, *probability)?,
                 Fault::SlowDisk { target, by } => disk::inject_slow(self, target, *by)?,
                 Fault::FullDisk(target) => disk::inject_full(self, target)?,
+                Fault::FullMemory(target) => memory::inject_full(self, target)?,
                 Fault::CorruptByte(target) => disk::inject_corrupt(self, target)?,
                 Fault::WipeDisk(target) => disk::inject_wipe(self, target).await?,
                 Fault::ClockSkew { target, by } => clock::inject(self, target, *by)?,
@@ -182,6 +202,17 @@ impl Cluster {
         if process::is_up(self, &target) { Ok(target) } else { Err(FaultError::NotRunning(target)) }
     }
 
+    /// Returns a running machine and its name.
+    fn running_machine(&self, verb: &'static str, text: &str) -> Result<(Target, Machine), FaultError> {
+        let target = self.running(text)?;
+        match &target {
+            Target::Node(node) => {
+                Ok((target.clone(), self.inner.machines.get(node).expect("targets are in the spec").clone()))
+            }
+            _ => Err(FaultError::WrongKind { verb, wants: "a machine (node/...)", target }),
+        }
+    }
+
     /// Returns a running etcd member and its name.
     fn member(&self, verb: &'static str, text: &str) -> Result<(Target, String), FaultError> {
         match self.running(text)? {
@@ -194,21 +225,30 @@ impl Cluster {
 impl InjectedFault {
     /// Whether the fault ended a component. Such a fault is over once the component runs again.
     pub fn ended_component(&self) -> bool {
-        matches!(self.remedy, Remedy::Start(_))
+        matches!(self.remedy, Remedy::Start(_) | Remedy::StartAfter(..))
     }
 
     /// Whether the component that the fault ended runs again.
     pub fn is_over(&self) -> bool {
-        matches!(&self.remedy, Remedy::Start(target) if process::is_up(&self.cluster, target))
+        match &self.remedy {
+            Remedy::Start(target) => process::is_up(&self.cluster, target),
+            Remedy::StartAfter(target, shutdown) => {
+                shutdown.is_finished() && process::is_up(&self.cluster, target)
+            }
+            _ => false,
+        }
     }
 
     /// Reverts the fault: restarts, resumes or reconnects the components. A component that is already running again
     /// stays as it is.
     pub fn heal(self) -> BoxFuture<'static, Result<(), FaultError>> {
         Box::pin(async move {
-            let InjectedFault { cluster, remedy, .. } = self;
+            let InjectedFault { cluster, mut remedy, .. } = self;
+            if let Remedy::StartAfter(_, shutdown) = &mut remedy {
+                let _a_cancelled_shutdown_is_over = shutdown.await;
+            }
             match remedy {
-                Remedy::Start(target) => {
+                Remedy::Start(target) | Remedy::StartAfter(target, _) => {
                     if process::is_up(&cluster, &target) {
                         return Ok(());
                     }
@@ -231,6 +271,8 @@ impl InjectedFault {
                 }
                 Remedy::FastDisk(disk) => disk.set_sync_delay(Duration::ZERO),
                 Remedy::FreeDisk(disk) => disk.set_full(false),
+                Remedy::FreeMachineDisk(machine) => machine.set_disk_full(false),
+                Remedy::FreeMemory(machine) => machine.set_memory_full(false),
                 Remedy::Nothing => {}
                 Remedy::RestoreFiles { files, readers } => {
                     certificate::heal(&cluster, &files, &readers).await

@@ -1,4 +1,4 @@
-//! `fullDisk`: makes all writes to a disk fail.
+//! `fullDisk`: fills the disk of an etcd member or of a machine.
 
 use labkit_cluster::Fault;
 

@@ -5,12 +5,14 @@ mod corrupt_byte;
 mod delay;
 mod drop;
 mod full_disk;
+mod full_memory;
 mod kill;
 mod partition;
 mod pause;
 mod power_loss;
 mod power_off;
 pub(crate) mod schedule;
+mod shut_down;
 mod slow_disk;
 mod swap_authority;
 mod wipe_disk;
@@ -48,6 +50,8 @@ verbs! {
         "pause" pause: pause::Pause,
         /// Cuts a machine's power, which stops its kubelet and all containers.
         "powerOff" power_off: power_off::PowerOff,
+        /// Shuts a machine down. Its kubelet first ends the pods, within 30 seconds. Healing switches it on again.
+        "shutDown" shut_down: shut_down::ShutDown,
         /// Kills an etcd member and discards the writes that it had not synced to disk.
         "powerLoss" power_loss: power_loss::PowerLoss,
         /// Drops all messages between the groups: etcd1 | etcd2, etcd3.
@@ -58,8 +62,10 @@ verbs! {
         "drop" drop: drop::Drop,
         /// Makes every disk sync of a member slower.
         "slowDisk" slow_disk: slow_disk::SlowDisk,
-        /// Makes a member's disk full.
+        /// Makes a member's disk full, or fills a machine's disk to 95 %, so that its kubelet evicts pods.
         "fullDisk" full_disk: full_disk::FullDisk,
+        /// Takes all available memory of a machine but 50 MiB, so that its kubelet evicts pods.
+        "fullMemory" full_memory: full_memory::FullMemory,
         /// Flips a byte in the middle of a member's log on disk. The member notices it when it next starts and refuses
         /// to start. Healing flips the byte back.
         "corruptByte" corrupt_byte: corrupt_byte::CorruptByte,
