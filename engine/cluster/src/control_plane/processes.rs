@@ -85,8 +85,7 @@ pub(crate) async fn send(
     if matches!(message, Message::Connect) && listens() {
         return Ok(Reply::Connected);
     }
-    let own = sender.address;
-    inner.carry(sender, own, port, message).await
+    inner.carry(sender, address, port, message).await
 }
 
 async fn start(

@@ -71,6 +71,7 @@ impl Machine {
     /// Returns the machine's files for a shell, with the files that only sessions need.
     pub(super) fn files_of_sessions(&self) -> Files {
         self.write_usual_files();
+        self.show_log_files();
         let now = self.world().clock().now();
         let files = Files::of(self.locked().host_files.clone(), now);
         if files.node(BASH).is_none() {

@@ -95,7 +95,7 @@ fn listeners(machine: &Machine) -> Vec<Socket> {
             Some(SystemProgram::Scheduler) => vec![(loopback, SCHEDULER_PORT)],
             _ => container.open_services(now).map(|(service, _)| (any, service.port)).collect(),
         };
-        ports.extend(container.own_server.iter().map(|server| (any, server.port())));
+        ports.extend(container.own_server.iter().flat_map(|server| server.ports()).map(|port| (any, port)));
         ports.into_iter().for_each(|end| add(true, end, name, container.host_id));
         if let Some(server) = container.program.image.udp.filter(|_| container.serves_since.is_some()) {
             add(false, (any, server.port), name, container.host_id);
