@@ -101,6 +101,11 @@ impl Dump {
         (out, None)
     }
 
+    /// Returns the values in the chunk that starts at change number `from` and ends before `next`.
+    pub fn values(&self, from: usize, next: Option<usize>) -> impl Iterator<Item = &Bytes> {
+        self.changes[from..next.unwrap_or(self.changes.len())].iter().map(|change| &change.kv.value)
+    }
+
     /// Number of key versions in the dump.
     pub fn len(&self) -> usize {
         self.changes.len()

@@ -31,6 +31,27 @@ impl Disk {
         }
     }
 
+    /// Finds the large `values` in `bytes` from the offset `from` on, for [`Disk::append`]. They must occur in this order.
+    pub fn shared_parts<'a>(
+        &self,
+        bytes: &[u8],
+        mut from: usize,
+        values: impl Iterator<Item = &'a Bytes>,
+    ) -> Vec<(usize, Bytes)> {
+        /// Minimum size of a value that a simulated disk shares instead of copying it.
+        const SHARED_BYTES_MIN: usize = 256;
+        let find = |value: &Bytes| {
+            let mut windows = bytes[from..].windows(value.len());
+            let at = from + windows.position(|window| window[0] == value[0] && window == *value)?;
+            from = at + value.len();
+            Some((at, value.clone()))
+        };
+        values
+            .filter(|value| self.is_simulated() && value.len() >= SHARED_BYTES_MIN)
+            .filter_map(find)
+            .collect()
+    }
+
     /// Whether the files exist only in memory.
     pub fn is_simulated(&self) -> bool {
         matches!(self, Disk::Simulated(_))

@@ -174,7 +174,11 @@ impl Snapshots {
             let (disk, name, source_copy) = (self.disk.clone(), file.to_owned(), source.clone());
             let written = self.work(&source, move || {
                 let (chunk, next) = source_copy.chunk(at);
-                disk.append(&name, &chunk, &[]).map(|()| next)
+                let shared = match &source_copy {
+                    Source::Store(dump) => disk.shared_parts(&chunk, 0, dump.values(at, next)),
+                    Source::Bytes(_) => Vec::new(),
+                };
+                disk.append(&name, &chunk, &shared).map(|()| next)
             });
             next = written.await?;
             self.disk.sync_in_background(file).await?;

@@ -18,9 +18,6 @@ use crate::proposal::Command;
 /// Size from which a segment gets no more entries (`SegmentSizeBytes`).
 pub(super) const SEGMENT_BYTES: usize = 64 * 1000 * 1000;
 
-/// Minimum size of a value that a simulated disk shares instead of copying it.
-const SHARED_BYTES_MIN: usize = 256;
-
 /// A member's log, open for appending.
 #[derive(Debug)]
 pub(crate) struct Wal {
@@ -130,16 +127,9 @@ impl Wal {
     }
 
     pub fn entry(&mut self, entry: &Entry) {
-        let mut from = self.unwritten.len();
+        let from = self.unwritten.len();
         self.record(Kind::Entry, entry);
-        if !self.disk.is_simulated() {
-            return;
-        }
-        for value in large_values(entry) {
-            let Some(at) = find(&self.unwritten[from..], value) else { continue };
-            self.shared_values.push((from + at, value.clone()));
-            from += at + value.len();
-        }
+        self.shared_values.extend(self.disk.shared_parts(&self.unwritten, from, values(entry)));
     }
 
     pub fn vote(&mut self, vote: Vote<u64>) {
@@ -209,8 +199,8 @@ impl Wal {
     }
 }
 
-/// Returns the values that an entry puts and that are large enough to share, in the order in which they are encoded.
-fn large_values(entry: &Entry) -> impl Iterator<Item = &Bytes> {
+/// Returns the values that an entry puts, in the order in which they are encoded.
+fn values(entry: &Entry) -> impl Iterator<Item = &Bytes> {
     let proposals = match &entry.payload {
         EntryPayload::Normal(proposals) => proposals.as_slice(),
         EntryPayload::Blank | EntryPayload::Membership(_) => &[],
@@ -221,17 +211,12 @@ fn large_values(entry: &Entry) -> impl Iterator<Item = &Bytes> {
             RequestOp::Range(_) | RequestOp::DeleteRange(_) | RequestOp::Txn(_) => None,
         }
     }
-    let values = proposals.iter().flat_map(move |proposal| {
+    proposals.iter().flat_map(move |proposal| {
         let (alone, among) = match &proposal.command {
             Command::Put(put) => (Some(&put.value), [].as_slice()),
             Command::Txn(txn) => (None, txn.success.as_slice()),
             _ => (None, [].as_slice()),
         };
         alone.into_iter().chain(among.iter().filter_map(put))
-    });
-    values.filter(|value| value.len() >= SHARED_BYTES_MIN)
-}
-
-fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
-    bytes.windows(part.len()).position(|window| window[0] == part[0] && window == part)
+    })
 }
