@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use http::Method;
@@ -11,12 +12,18 @@ use k8s_openapi::api::core::v1::{Event, EventSource, ObjectReference};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use labkit_api::ObjectKey;
 use serde_json::json;
+use tokio::time::Instant;
 
 use crate::client::{Client, PatchKind};
 use crate::typed::{Encode, Kind};
 
 /// Number of different events whose counts a recorder remembers, as in client-go.
 const COUNTS_MAX: usize = 4096;
+
+/// An event is written this many times. Then its count is updated only once in each [`REPEAT_PERIOD`]. These are the
+/// limits of client-go's spam filter, which applies them to all events about an object together.
+const REPEATS_BURST: i32 = 25;
+const REPEAT_PERIOD: Duration = Duration::from_secs(300);
 
 /// `Normal` or `Warning`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -48,26 +55,43 @@ type EventKey = (String, Option<String>, EventType, String, String);
 #[derive(Debug, Default)]
 struct EventCounts {
     sequence: u64,
-    /// The stored event and its count.
-    events: BTreeMap<EventKey, (ObjectKey, i32)>,
+    events: BTreeMap<EventKey, Stored>,
     /// The previous generation of `events`. An event that is repeated returns from here.
-    older: BTreeMap<EventKey, (ObjectKey, i32)>,
+    older: BTreeMap<EventKey, Stored>,
+}
+
+/// An event that exists in the API.
+#[derive(Debug)]
+struct Stored {
+    key: ObjectKey,
+    count: i32,
+    written: Instant,
+}
+
+/// What to do about an event.
+enum Write {
+    Create,
+    Count(ObjectKey, i32),
+    Nothing,
 }
 
 impl EventCounts {
-    /// Counts a repetition. Returns the stored event and its new count, or `None` for a new event.
-    fn repeat(&mut self, event: &EventKey) -> Option<(ObjectKey, i32)> {
+    fn count(&mut self, event: &EventKey) -> Write {
         self.events.extend(self.older.remove_entry(event));
-        let (key, count) = self.events.get_mut(event)?;
-        *count += 1;
-        Some((key.clone(), *count))
+        let Some(stored) = self.events.get_mut(event) else { return Write::Create };
+        stored.count += 1;
+        if stored.count > REPEATS_BURST && stored.written.elapsed() < REPEAT_PERIOD {
+            return Write::Nothing;
+        }
+        stored.written = Instant::now();
+        Write::Count(stored.key.clone(), stored.count)
     }
 
     fn remember(&mut self, event: EventKey, key: ObjectKey) {
         if self.events.len() >= COUNTS_MAX {
             self.older = std::mem::take(&mut self.events);
         }
-        self.events.insert(event, (key, 1));
+        self.events.insert(event, Stored { key, count: 1, written: Instant::now() });
     }
 }
 
@@ -102,8 +126,11 @@ impl EventRecorder {
             let about = object.uid.clone().or_else(|| object.name.clone()).unwrap_or_default();
             let part = object.field_path.clone();
             let event_key: EventKey = (about, part, event_type, reason.to_owned(), message.to_owned());
-            let known = self.counts.lock().expect("no panic happens under this lock").repeat(&event_key);
-            if let Some((key, count)) = known {
+            let write = self.counts.lock().expect("no panic happens under this lock").count(&event_key);
+            if matches!(write, Write::Nothing) {
+                return;
+            }
+            if let Write::Count(key, count) = write {
                 let patch = json!({"count": count, "lastTimestamp": labkit_api::Time(now)});
                 let patched = self
                     .client
