@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 struct Table {
     title: BTreeMap<String, String>,
-    nodes: u8,
+    nodes: u16,
     /// Whether to enable RBAC. Otherwise every request is allowed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     rbac: bool,

@@ -6,7 +6,7 @@ use k8s_openapi::api::certificates::v1::{
 };
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use labkit_api::{GroupVersionKind, Object, ObjectKey, Resource, Scope};
-use labkit_client::{Decode, Encode, Kind, Store, WorkQueue};
+use labkit_client::{Decode, Encode, Kind, Store};
 use serde_json::json;
 
 use crate::certificate_signers::{KUBELET_CLIENT, has_condition, is_issued, validate};

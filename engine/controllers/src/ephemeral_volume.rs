@@ -4,7 +4,7 @@
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, PersistentVolumeClaimTemplate, Pod};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::ObjectKey;
-use labkit_client::{EventType, WorkQueue, reference};
+use labkit_client::{EventType, reference};
 
 use crate::context::Context;
 use crate::objects::{is_being_deleted, key, name, uid};

@@ -7,7 +7,7 @@
 use k8s_openapi::api::core::v1::{PersistentVolume, PersistentVolumeClaim};
 use labkit_api::{ObjectKey, Quantity};
 use labkit_client::volume_matching::{is_bound_to, requested};
-use labkit_client::{EventType, WorkQueue, reference};
+use labkit_client::{EventType, reference};
 use serde_json::json;
 
 use crate::context::Context;

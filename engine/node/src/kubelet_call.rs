@@ -8,7 +8,6 @@ pub const KUBELET_PORT: u16 = 10250;
 
 /// A call to a running kubelet.
 #[derive(Debug)]
-#[expect(clippy::large_enum_variant, reason = "calls are sent in a box")]
 pub(crate) enum KubeletCall {
     /// A request to its API. A request that is not trusted needs a token and a permission.
     Http { request: Request, is_trusted: bool, answer: oneshot::Sender<Response> },

@@ -4,7 +4,6 @@
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 use labkit_api::ObjectKey;
-use labkit_client::WorkQueue;
 use labkit_pki::token::detached_signature;
 
 use super::{NAMESPACE, data, is_token, time_left};

@@ -30,9 +30,13 @@ pub(crate) struct Io {
 pub(crate) struct Stdin {
     reader: Arc<tokio::sync::Mutex<Reader>>,
     is_terminal: bool,
-    /// On a terminal, each interactive shell holds a clone of the inner `Arc`.
-    shells: Option<Arc<Arc<()>>>,
+    /// Present on a terminal.
+    shells: Option<Arc<Shells>>,
 }
+
+/// Counts the interactive shells on a terminal: each of them holds a clone of the field.
+#[derive(Default)]
+struct Shells(Arc<()>);
 
 struct Reader {
     pieces: mpsc::Receiver<Bytes>,
@@ -100,12 +104,12 @@ impl Stdin {
 
     /// Counts an interactive shell on the terminal until the result is dropped.
     pub fn enter_shell(&self) -> Option<Arc<()>> {
-        self.shells.as_deref().cloned()
+        self.shells.as_deref().map(|shells| shells.0.clone())
     }
 
     /// Returns the number of interactive shells on the terminal.
     pub fn interactive_shells(&self) -> usize {
-        self.shells.as_deref().map_or(0, |shells| Arc::strong_count(shells) - 1)
+        self.shells.as_deref().map_or(0, |shells| Arc::strong_count(&shells.0) - 1)
     }
 
     /// Waits for a Ctrl-C while the terminal has at most `shells` interactive shells. A further shell handles it itself.
