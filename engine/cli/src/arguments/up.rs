@@ -11,7 +11,7 @@ pub struct UpArguments {
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
     /// The number of worker nodes, from 0.
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(0..=100))]
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(0..=5000))]
     pub nodes: u16,
     /// The number of etcd members: 1, 3 or 5 [default: 1].
     #[arg(long, value_name = "N")]

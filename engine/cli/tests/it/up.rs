@@ -110,7 +110,7 @@ fn wrong_flags_exit_with_2() {
         (["--client-ca-file", "ca.crt"], "no certificate in PEM"),
         (["--enable-admission-plugins", "Nope"], "\"Nope\" is unknown here"),
         (["--controllers", "nope"], "is not in the list of known controllers"),
-        (["--nodes", "101"], "101 is not in 0..=100"),
+        (["--nodes", "5001"], "5001 is not in 0..=5000"),
         (["--etcd", "2"], "1, 3 or 5 members"),
     ] {
         let ran = home.run(&[&["up"], &words[..]].concat()).exits_with(2);
