@@ -46,7 +46,7 @@ book:
 dist:
     ./tests/dist
 
-# Measures the store beside a real etcd, the API server, the course and the parts, and writes the book's page on performance.
+# Measures the store beside a real etcd, the API server, clusters, the course and the parts, and writes the book's page on performance.
 bench *NAMES:
     ./tests/bench {{NAMES}}
 
