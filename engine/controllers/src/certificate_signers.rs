@@ -6,8 +6,7 @@ use labkit_pki::{NameType, SigningRequest};
 const CLIENT: &str = "kubernetes.io/kube-apiserver-client";
 pub(crate) const KUBELET_CLIENT: &str = "kubernetes.io/kube-apiserver-client-kubelet";
 const KUBELET_SERVING: &str = "kubernetes.io/kubelet-serving";
-pub(crate) const SIGNERS: [&str; 4] =
-    [CLIENT, KUBELET_CLIENT, KUBELET_SERVING, "kubernetes.io/legacy-unknown"];
+pub(crate) const SIGNERS: [&str; 3] = [CLIENT, KUBELET_CLIENT, KUBELET_SERVING];
 
 const CLIENT_USAGES: [&str; 3] = ["client auth", "digital signature", KEY_ENCIPHERMENT];
 const SERVER_USAGES: [&str; 3] = ["digital signature", KEY_ENCIPHERMENT, "server auth"];

@@ -1,5 +1,5 @@
-//! Certificate signing requests for external keys. Counterpart: `ParseCertificateRequest` of `crypto/x509`. Like
-//! upstream's signers, this module does not verify the request's own signature.
+//! Certificate signing requests for external keys. Counterpart: `ParseCertificateRequest` of `crypto/x509`. Unlike
+//! upstream, this module does not verify the request's own signature.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -70,7 +70,7 @@ impl SigningRequest {
             .map_err(|error| format!("the certificate request cannot be read: {error}"))?;
         let info = &request.certification_request_info;
         let subject = &info.subject;
-        let common_name = subject.iter_common_name().next().and_then(|name| name.as_str().ok());
+        let common_name = subject.iter_common_name().last().and_then(|name| name.as_str().ok());
         let organizations = subject.iter_organization().filter_map(|name| name.as_str().ok());
         let key = &info.subject_pki;
         let curve = key.algorithm.parameters.as_ref().and_then(|any| any.as_oid().ok());
@@ -109,7 +109,14 @@ fn attributes(subject: &X509Name<'_>) -> Vec<(&'static [u8], String)> {
     let mut attributes = Vec::new();
     for kind in &ATTRIBUTES {
         let values = subject.iter_attributes().filter(|own| own.attr_type().as_bytes() == kind);
-        attributes.extend(values.filter_map(|own| Some((kind.as_slice(), own.as_str().ok()?.to_owned()))));
+        // Go keeps only the last common name and serial number.
+        let mut values: Vec<_> = values.collect();
+        if matches!(kind, [85, 4, 3 | 5]) {
+            values = values.pop().into_iter().collect();
+        }
+        attributes.extend(
+            values.into_iter().filter_map(|own| Some((kind.as_slice(), own.as_str().ok()?.to_owned()))),
+        );
     }
     attributes
 }

@@ -90,6 +90,10 @@ impl Strategy for CertificateSigningRequests {
         }
         match text_of(spec, "signerName") {
             "" => errors.push(field::required("spec.signerName", "")),
+            name @ "kubernetes.io/legacy-unknown" => {
+                let why = "the legacy signerName is not allowed via this API version";
+                errors.push(field::invalid("spec.signerName", name, why));
+            }
             name if !name
                 .split_once('/')
                 .is_some_and(|(domain, path)| domain.contains('.') && !path.is_empty()) =>

@@ -50,9 +50,14 @@ impl Attachment {
 /// The attachments by name, each with the pods that need it.
 pub(super) type Desired = BTreeMap<String, (Attachment, Vec<Arc<Pod>>)>;
 
-pub(super) fn desired(informers: &Informers, drivers: &Store<Object>) -> Desired {
+/// An attachment that exists stays while a pod needs it, even if its CSIDriver is deleted.
+pub(super) fn desired(
+    informers: &Informers,
+    drivers: &Store<Object>,
+    attachments: &Store<Object>,
+) -> Desired {
     let mut desired = Desired::new();
-    if drivers.is_empty() {
+    if drivers.is_empty() && attachments.is_empty() {
         return desired;
     }
     let nodes = informers.nodes().store();
@@ -60,7 +65,8 @@ pub(super) fn desired(informers: &Informers, drivers: &Store<Object>) -> Desired
         for claim in claims(&pod) {
             let volume = bound_volume(informers, &ObjectKey::new(&key(&*pod).namespace, &claim));
             if let Some(attachment) = volume.and_then(|volume| Attachment::new(volume, node_name(&pod)))
-                && requires_attaching(drivers, &attachment.driver)
+                && (requires_attaching(drivers, &attachment.driver)
+                    || attachments.get(&ObjectKey::new("", &attachment.name)).is_some())
                 && nodes.get(&ObjectKey::new("", &attachment.node)).is_some_and(|node| is_managed(&node))
             {
                 let (_, pods) = desired.entry(attachment.name.clone()).or_insert((attachment, Vec::new()));

@@ -116,7 +116,7 @@ impl AttachDetach {
             nodes: informers.nodes().store(),
             forces_detach: !self.context.config.disable_force_detach_on_timeout,
         };
-        let plan = self.state().plan(&desired(informers, &self.drivers), &observed);
+        let plan = self.state().plan(&desired(informers, &self.drivers, &self.attachments), &observed);
         if let Some(delay) = plan.next_timeout {
             self.queue.add_after(ALL, delay);
         }

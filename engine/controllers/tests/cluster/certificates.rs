@@ -62,7 +62,16 @@ fn a_certificate_has_the_organizations_names_and_usages_of_its_request() {
     assert_eq!(jane.not_after.duration_since(jane.not_before).as_hours(), 365 * 24);
     let server = sign("kubelet-serving", KUBELET_SERVER, SERVER).unwrap();
     assert_eq!((server.names().join(" ").as_str(), server.usage), ("worker1 10.0.0.11", Usage::Server));
-    assert_eq!(sign("legacy-unknown", JANE, &["server auth", "client auth"]).unwrap().usage, Usage::Both);
+}
+
+/// This signer would sign any subject, also `system:masters`.
+#[test]
+fn the_legacy_signer_is_refused() {
+    run(1, |cluster| async move {
+        let refused =
+            cluster.client.api().create(&request("r", "legacy-unknown", JANE, CLIENT)).await.unwrap_err();
+        assert!(refused.to_string().ends_with("the legacy signerName is not allowed via this API version"));
+    });
 }
 
 #[track_caller]
