@@ -56,7 +56,7 @@ type EventKey = (String, Option<String>, EventType, String, String);
 struct EventCounts {
     sequence: u64,
     events: BTreeMap<EventKey, Stored>,
-    /// The previous generation of `events`. An event that is repeated returns from here.
+    /// The previous generation of `events`. A repeated event is moved back to `events`.
     older: BTreeMap<EventKey, Stored>,
 }
 

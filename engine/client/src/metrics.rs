@@ -127,7 +127,8 @@ impl Metrics {
                 MetricKind::Histogram { .. } => "histogram",
                 MetricKind::Gauge | MetricKind::TimersTotal | MetricKind::TimersMax => "gauge",
             };
-            let _a_string_takes_everything = writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}");
+            let _writing_to_a_string_cannot_fail =
+                writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}");
             series.iter().for_each(|series| series.write(metric, &mut text));
         }
         text
@@ -151,7 +152,7 @@ impl Series {
             let own = metric.labels.iter().zip(&self.labels).map(|(name, value)| format!("{name}={value:?}"));
             let labels: Vec<String> = own.chain(bound.map(|bound| format!("le={bound:?}"))).collect();
             let labels = if labels.is_empty() { String::new() } else { format!("{{{}}}", labels.join(",")) };
-            let _a_string_takes_everything =
+            let _writing_to_a_string_cannot_fail =
                 writeln!(text, "{}{suffix}{labels} {}", metric.name, number(value));
         };
         let ages = self.timers.iter().map(|started| started.elapsed());

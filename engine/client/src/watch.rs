@@ -80,7 +80,7 @@ fn split(line: &[u8]) -> Result<(&[u8], &[u8]), Error> {
         #[serde(borrow)]
         object: &'a RawValue,
     }
-    // The server's own layout is cut without reading the object.
+    // A line in the server's own format is split without parsing the object.
     let cut = || {
         let rest = line.strip_prefix(br#"{"type":""#)?.strip_suffix(b"}\n")?;
         let (kind, rest) = rest.split_at(rest.iter().position(|byte| *byte == b'"')?);

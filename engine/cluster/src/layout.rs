@@ -13,6 +13,9 @@ use crate::target::Target;
 /// Number of the first subnet of `10.244.0.0/16` that belongs to a control-plane node.
 const FIRST_MASTER_SUBNET: u8 = 200;
 
+/// The address of this computer, as nodes and pods see it.
+pub(crate) const OUTSIDE_ADDRESS: Ipv4Addr = Ipv4Addr::new(192, 168, 0, 100);
+
 const ROLE: &str = "node-role.kubernetes.io/control-plane";
 
 /// The programs of a control-plane node, in the order of their start.

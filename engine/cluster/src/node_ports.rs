@@ -18,10 +18,9 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 
 use crate::cluster::{Cluster, Inner};
+use crate::layout::OUTSIDE_ADDRESS;
 use crate::layout::control_plane_nodes;
 
-/// The address of this computer, as nodes and pods see it.
-const CLIENT: Ipv4Addr = Ipv4Addr::new(192, 168, 0, 100);
 /// Time until a port that did not open is tried again.
 const RETRY: Duration = Duration::from_secs(5);
 const BUFFER: usize = 16 << 10;
@@ -109,7 +108,7 @@ async fn connect(cluster: Weak<Inner>, stream: TcpStream, port: u16) -> Option<(
     let (node, _) = entrance(&inner)?;
     let address = inner.machines.get(&node)?.config().internal_ip;
     let pipe = inner
-        .open_connection(Sender { node, address: CLIENT, has_host_network: false }, address, port)
+        .open_connection(Sender { node, address: OUTSIDE_ADDRESS, has_host_network: false }, address, port)
         .await?;
     relay(stream, pipe).await;
     Some(())

@@ -7,6 +7,9 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::Taint;
 use labkit_api::duration::parse_duration;
 
+/// Linux's range of ports for clients: `ip_local_port_range`.
+pub(crate) const CLIENT_PORTS: std::ops::RangeInclusive<u16> = 32768..=60999;
+
 /// Size, addresses and periods of a node. The default is a machine with 4 CPUs and 8 GiB of memory, and the defaults of
 /// kubelet 1.36.
 #[derive(Debug, Clone, PartialEq)]

@@ -14,7 +14,7 @@
 //!   `kubelet_call`: calls to it.
 //!
 //! Invariants: the kubelet keeps no state that a restart must not lose. The machine does not use the Kubernetes API.
-//! Nothing polls: a pod worker sleeps until an event or until a time that it computed.
+//! A pod worker sleeps until an event or until a time that it computed. It polls only for the attachment of a volume.
 //!
 //! Not implemented: image garbage collection. Volumes of other drivers are
 //! empty directories.

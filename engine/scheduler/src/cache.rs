@@ -127,7 +127,7 @@ impl NodeInfo {
     }
 
     /// Returns the pods in the namespace of `pod`.
-    pub fn pods_beside<'a>(&'a self, pod: &'a PodInfo) -> impl Iterator<Item = &'a Arc<PodInfo>> {
+    pub fn pods_in_namespace_of<'a>(&'a self, pod: &'a PodInfo) -> impl Iterator<Item = &'a Arc<PodInfo>> {
         let first = &pod.namespace_start;
         self.pods.range(first..).take_while(|(key, _)| key.namespace == first.namespace).map(|(_, pod)| pod)
     }

@@ -126,7 +126,7 @@ impl Decisions {
         last.insert(decision.pod.clone(), decision.clone());
         all.push_back(decision);
         while *node_results > NODE_RESULTS_MAX {
-            let oldest = all.pop_front().expect("they have the results");
+            let oldest = all.pop_front().expect("the count is above zero, so a decision is stored");
             *node_results -= oldest.size();
             if last.get(&oldest.pod).is_some_and(|last| Arc::ptr_eq(&last.outcome, &oldest.outcome)) {
                 last.remove(&oldest.pod);

@@ -5,11 +5,10 @@ use std::net::Ipv4Addr;
 use labkit_node::SystemProgram;
 use labkit_node::system_program::ComponentLocation;
 
-use crate::layout::address;
+use crate::layout::{OUTSIDE_ADDRESS, address};
 
 /// The location of all clients outside of the cluster, such as `kubectl`.
-const OUTSIDE: ComponentLocation =
-    ComponentLocation { address: Ipv4Addr::new(192, 168, 0, 100), program: "" };
+const OUTSIDE: ComponentLocation = ComponentLocation { address: OUTSIDE_ADDRESS, program: "" };
 
 /// Returns where a component runs. `address_of` returns the address of a node.
 pub(crate) fn locate(component: &str, address_of: &dyn Fn(&str) -> Option<Ipv4Addr>) -> ComponentLocation {

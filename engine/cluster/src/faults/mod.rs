@@ -244,8 +244,13 @@ impl InjectedFault {
     pub fn heal(self) -> BoxFuture<'static, Result<(), FaultError>> {
         Box::pin(async move {
             let InjectedFault { cluster, mut remedy, .. } = self;
-            if let Remedy::StartAfter(_, shutdown) = &mut remedy {
-                let _a_cancelled_shutdown_is_over = shutdown.await;
+            // A machine that is still shutting down is reset. Waiting for it would never end while the clock is paused.
+            if let Remedy::StartAfter(target, shutdown) = &mut remedy
+                && !shutdown.is_finished()
+            {
+                shutdown.abort();
+                let _it_was_cancelled = shutdown.await;
+                process::end(&cluster, target).await;
             }
             match remedy {
                 Remedy::Start(target) | Remedy::StartAfter(target, _) => {

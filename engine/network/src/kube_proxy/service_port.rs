@@ -160,7 +160,7 @@ fn service_port(
     let separator = if port_name.is_empty() { "" } else { ":" };
     let addresses = |texts: &[String]| texts.iter().filter_map(|text| text.parse().ok()).collect();
     let ingress = service.status.as_ref().and_then(|status| status.load_balancer.as_ref()?.ingress.clone());
-    // In the mode `Proxy`, the load balancer wants to see all packets, so nodes must not take a short cut.
+    // In the mode `Proxy`, all packets must pass the load balancer, so nodes get no rule for its address.
     let ingress = ingress.into_iter().flatten().filter(|ingress| ingress.ip_mode.as_deref() != Some("Proxy"));
     let ingress: Vec<String> = ingress.filter_map(|ingress| ingress.ip).collect();
     let ranges = spec.load_balancer_source_ranges.iter().flatten();

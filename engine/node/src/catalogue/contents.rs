@@ -12,7 +12,7 @@ pub struct Contents {
     pub user: i64,
     /// The image's own programs, besides the usual ones of Linux.
     pub programs: &'static [&'static str],
-    /// Paths and texts of the image's own files.
+    /// Paths and texts of the files in a volume of this image. Its containers do not have them.
     pub files: &'static [(&'static str, &'static str)],
     /// Directory whose files the image's web server delivers.
     pub document_root: Option<&'static str>,

@@ -56,8 +56,6 @@ struct DesiredStatus {
     has_ended: bool,
     /// Resource version at which the manager last wrote or compared the status.
     written: u64,
-    /// Whether the status has changed since.
-    is_queued: bool,
 }
 
 /// The parts of a pod that the manager reads.
@@ -89,10 +87,7 @@ impl StatusManager {
             }
             let written = before.map_or(0, |before| before.written);
             let (uid, is_static) = (uid.clone(), *is_static);
-            all.insert(
-                key.clone(),
-                DesiredStatus { uid, is_static, status, has_ended, written, is_queued: true },
-            );
+            all.insert(key.clone(), DesiredStatus { uid, is_static, status, has_ended, written });
         }
         self.queue.add(key.clone(), cause);
     }
@@ -103,15 +98,14 @@ impl StatusManager {
     pub fn observe(&self, key: &ObjectKey, pod: &Pod, cause: Option<RecordId>) {
         let Some(desired) = self.locked().get(key).cloned() else { return };
         let version = pod.metadata.resource_version.as_deref().and_then(|version| version.parse().ok());
-        let version = version.unwrap_or(u64::MAX);
-        if version < desired.written {
+        if version.unwrap_or(u64::MAX) < desired.written {
             return;
         }
         let differs =
             || desired.patch(&pod.status.as_ref().map(Encode::to_value).unwrap_or_default()).is_some();
         if desired.has_ended && pod.metadata.deletion_timestamp.is_some() {
             self.queue.add(key.clone(), cause);
-        } else if version > desired.written && !desired.is_queued && differs() {
+        } else if differs() {
             self.queue.add_after(key.clone(), SYNC_PERIOD);
         }
     }
@@ -168,7 +162,6 @@ impl StatusManager {
         }
         if let Some(newest) = self.locked().get_mut(key).filter(|newest| newest.is_for(&metadata)) {
             newest.written = metadata.resource_version.parse().unwrap_or_default();
-            newest.is_queued = newest.status != desired.status;
         }
         if desired.has_ended && !desired.is_static && metadata.is_being_deleted() {
             let options = DeleteOptions {

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use super::runtime::Container;
 use super::{Machine, other_paths};
 use crate::catalogue::OtherPaths;
+use crate::config::CLIENT_PORTS;
 use crate::query::query_value;
 
 /// Maximum number of requests that one request to `/dial` can cause.
@@ -20,8 +21,8 @@ const TRIES_MAX: u32 = 100;
 const RESPONSE_MAX: Duration = Duration::from_secs(5);
 /// How often a replica of the guestbook tries to register, once a second.
 const REGISTER_TRIES: u32 = 15;
-/// Linux's range of ports for clients.
-const CLIENT_PORTS: std::ops::RangeInclusive<u16> = 32768..=60999;
+/// Maximum number of values and of replicas of a guestbook, and of sources of `nettest`.
+const ENTRIES_MAX: usize = 1000;
 
 /// Extension of a request that came over the pod network.
 #[derive(Debug, Clone, Copy)]
@@ -99,7 +100,7 @@ impl Machine {
             "/read" => answer["Received"] = container.server_state.clone(),
             "/write" => {
                 let body: Value = serde_json::from_slice(request.body()).unwrap_or_default();
-                if let Some(source) = body["Source"].as_str() {
+                if let Some(source) = body["Source"].as_str().filter(|_| !is_full(&container.server_state)) {
                     let count = &mut container.server_state[source];
                     *count = json!(count.as_u64().unwrap_or_default() + 1);
                 }
@@ -119,10 +120,15 @@ impl Machine {
         let query = uri.query().unwrap_or_default();
         let [command, key, value, host] =
             ["cmd", "key", "value", "host"].map(|name| query_value(query, name));
+        let others = query.split('&').filter(|pair| !pair.starts_with("cmd="));
+        let replicated = others.chain(["cmd=replicate"]).collect::<Vec<_>>().join("&");
         let (answer, requests) = {
             let mut state = self.locked();
             let own = &mut state.container(uid, id)?.server_state;
             match (uri.path(), command.as_str()) {
+                ("/set" | "/register", _) if is_full(&own["data"]) || is_full(&own["replicas"]) => {
+                    return Some((507, "the guestbook is full\n".to_owned()));
+                }
                 ("/guestbook", "get") => (Value::Null, vec![format!("agnhost-replica:{port}/get?{query}")]),
                 ("/guestbook", "set") | ("/set", _) if key.is_empty() => {
                     return Some((400, "cannot set with empty key.\n".to_owned()));
@@ -141,9 +147,11 @@ impl Machine {
                 ("/set", _) => {
                     own["data"][&key] = json!(value);
                     let replicas = own["replicas"].as_object().into_iter().flat_map(|all| all.keys());
+                    // A replicated write is not sent on, because servers may be replicas of each other.
+                    let replicas = replicas.filter(|_| command != "replicate");
                     (
                         json!({"message": "Updated"}),
-                        replicas.map(|host| format!("{host}:{port}/set?{query}")).collect(),
+                        replicas.map(|host| format!("{host}:{port}/set?{replicated}")).collect(),
                     )
                 }
                 _ => return None,
@@ -216,6 +224,10 @@ impl Container {
     pub(super) fn host_name(&self) -> &str {
         self.settings.environment.get("HOSTNAME").map_or("", String::as_str)
     }
+}
+
+fn is_full(entries: &Value) -> bool {
+    entries.as_object().is_some_and(|entries| entries.len() >= ENTRIES_MAX)
 }
 
 fn text(bytes: &[u8]) -> String {

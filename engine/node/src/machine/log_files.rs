@@ -42,24 +42,29 @@ impl Machine {
 
 impl State {
     /// Replaces the log files by those of the current containers.
-    pub(super) fn update_log_files(&self, now: Timestamp) {
+    pub(super) fn update_log_files(&mut self, now: Timestamp) {
         if !self.shows_log_files {
             return;
         }
         let files = &self.host_files;
+        for path in self.log_paths.drain(..) {
+            let _it_may_not_exist = files.remove(&path, true);
+        }
         for directory in [PODS, CONTAINERS] {
-            let _it_may_not_exist = files.remove(directory, true);
             let _a_full_disk_stays_without_it = files.make_directories(directory, now);
         }
         for (uid, pod) in &self.pods {
             let (namespace, name) = (&pod.id.key.namespace, &pod.id.key.name);
-            for run in &pod.containers {
-                let path = format!("{PODS}/{namespace}_{name}_{uid}/{}/{}.log", run.name, run.attempt);
+            let directory = format!("{PODS}/{namespace}_{name}_{uid}");
+            for run in pod.listed() {
+                let path = format!("{directory}/{}/{}.log", run.name, run.attempt);
                 let link = format!("{CONTAINERS}/{name}_{namespace}_{}-{}.log", run.name, run.id);
                 let _a_full_disk_stays_without_it = files
                     .add_view(&path, run.log.file(), now)
                     .and_then(|()| files.make_link(&link, &path, now));
+                self.log_paths.push(link);
             }
+            self.log_paths.push(directory);
         }
     }
 }

@@ -106,6 +106,8 @@ struct State {
     other_usage: (i128, i128),
     /// Whether `/var/log` contains the logs of containers.
     shows_log_files: bool,
+    /// The links and directories that were created for the logs.
+    log_paths: Vec<String>,
     /// Calls to the last kubelet. The channel closes when the kubelet ends.
     kubelet: Option<mpsc::UnboundedSender<Box<KubeletCall>>>,
 }
@@ -135,6 +137,7 @@ impl Machine {
             ended_cpu_nanoseconds: 0,
             other_usage: (0, 0),
             shows_log_files: false,
+            log_paths: Vec::new(),
             kubelet: None,
         };
         let images_changed = watch::Sender::new(());

@@ -81,6 +81,8 @@ pub(super) struct Container {
     pub requested_exit: watch::Sender<Option<Exits>>,
     /// Whether the kubelet stops the container.
     pub is_stopping: bool,
+    /// Whether `crictl rm` removed it. The kubelet still needs the run for the restart count and the last state.
+    pub is_removed: bool,
     /// Whether the container has to restart for its new resources.
     pub is_outdated: bool,
     /// Whether the container received SIGKILL.
@@ -292,6 +294,7 @@ impl Machine {
             requested_exit: watch::Sender::new(None),
             server_state: serde_json::Value::Null,
             is_stopping: false,
+            is_removed: false,
             is_outdated: false,
             killed: watch::Sender::new(false),
             processes: Processes::default(),
@@ -417,6 +420,11 @@ impl Machine {
 impl Pod {
     pub fn new(id: &PodId) -> Pod {
         Pod { id: id.clone(), sandbox: None, containers: Vec::new(), volumes: BTreeMap::new() }
+    }
+
+    /// Returns the runs that have not been removed.
+    pub fn listed(&self) -> impl Iterator<Item = &Container> {
+        self.containers.iter().filter(|container| !container.is_removed)
     }
 
     fn runs(&self, name: &str) -> impl Iterator<Item = &Container> {

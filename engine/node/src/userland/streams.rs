@@ -124,11 +124,18 @@ impl Stdin {
 
     /// Returns the next chunk, or `None` at the end of the input.
     pub async fn chunk(&self) -> Option<Bytes> {
+        self.chunk_at_most(usize::MAX).await
+    }
+
+    /// Like [`Stdin::chunk`]. The bytes after the first `length` stay in the input.
+    pub async fn chunk_at_most(&self, length: usize) -> Option<Bytes> {
         let mut reader = self.reader.lock().await;
-        if !reader.rest.is_empty() {
-            return Some(reader.rest.split().freeze());
-        }
-        reader.pieces.recv().await.filter(|piece| !piece.is_empty())
+        let mut chunk = match reader.rest.is_empty() {
+            true => reader.pieces.recv().await.filter(|piece| !piece.is_empty())?,
+            false => reader.rest.split().freeze(),
+        };
+        reader.rest.extend_from_slice(&chunk.split_off(length.min(chunk.len())));
+        Some(chunk)
     }
 
     /// Returns the next chunk of text, or `None` at the end of the input. A character is never split.

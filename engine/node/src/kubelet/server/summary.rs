@@ -9,7 +9,7 @@ use crate::usage::Usage;
 pub(super) fn summary(machine: &Machine) -> Value {
     let (metrics, disk) = (machine.resource_metrics(), machine.disk_usage());
     let (at, time) = (metrics.at, seconds(metrics.at));
-    let storage = |used: i128| json!({"time": time, "availableBytes": disk.available, "capacityBytes": disk.capacity, "usedBytes": used});
+    let storage = |used: i128| json!({"time": time, "availableBytes": unsigned(disk.available), "capacityBytes": unsigned(disk.capacity), "usedBytes": unsigned(used)});
     let mut pods = Vec::new();
     for pod in &disk.pods {
         let running = metrics
@@ -37,7 +37,7 @@ pub(super) fn summary(machine: &Machine) -> Value {
     }
     let mut node = cpu_and_memory(&[metrics.node], at);
     node["nodeName"] = json!(machine.config().name);
-    node["memory"]["availableBytes"] = json!(machine.available_memory(&metrics));
+    node["memory"]["availableBytes"] = json!(unsigned(machine.available_memory(&metrics)));
     node["fs"] = storage(disk.capacity - disk.available);
     node["runtime"] = json!({"imageFs": storage(disk.images)});
     json!({"node": node, "pods": pods})
@@ -45,7 +45,7 @@ pub(super) fn summary(machine: &Machine) -> Value {
 
 /// Returns the sum of usages. `usageNanoCores` is the average since the start.
 fn cpu_and_memory(usages: &[Usage], at: Timestamp) -> Value {
-    let sum = |of: &dyn Fn(&Usage) -> i128| usages.iter().map(of).sum::<i128>();
+    let sum = |of: &dyn Fn(&Usage) -> i128| unsigned(usages.iter().map(of).sum());
     let cores =
         sum(&|own| own.cpu_nanoseconds * 1_000_000_000 / at.duration_since(own.started).as_nanos().max(1));
     let (cpu, memory, time) = (sum(&|own| own.cpu_nanoseconds), sum(&|own| own.memory_bytes), seconds(at));
@@ -54,6 +54,11 @@ fn cpu_and_memory(usages: &[Usage], at: Timestamp) -> Value {
         "cpu": {"time": time, "usageNanoCores": cores, "usageCoreNanoSeconds": cpu},
         "memory": {"time": time, "usageBytes": memory, "workingSetBytes": memory},
     })
+}
+
+/// Limits a number to the range of the API's fields.
+fn unsigned(number: i128) -> u64 {
+    u64::try_from(number.max(0)).unwrap_or(u64::MAX)
 }
 
 fn seconds(at: Timestamp) -> String {

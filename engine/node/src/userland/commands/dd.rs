@@ -116,9 +116,7 @@ impl Source {
     /// Returns at most `left` bytes, or `None` at the end of the input.
     async fn read(&self, left: u64, copied: u64) -> Option<Bytes> {
         if let Source::Stream(stream) = self {
-            let mut chunk = stream.chunk().await?;
-            chunk.truncate(usize::try_from(left).unwrap_or(usize::MAX));
-            return Some(chunk);
+            return stream.chunk_at_most(usize::try_from(left).unwrap_or(usize::MAX)).await;
         }
         tokio::time::sleep(Duration::from_millis(if copied < FAST_BYTES_MAX { 1 } else { 1000 })).await;
         let mut chunk = vec![0; usize::try_from(left.min(CHUNK)).ok()?];

@@ -42,7 +42,7 @@ impl Constraint {
     }
 
     pub fn count(&self, node: &NodeInfo, pod: &PodInfo) -> i64 {
-        node.pods_beside(pod).filter(|other| self.counts(other, pod)).count() as i64
+        node.pods_in_namespace_of(pod).filter(|other| self.counts(other, pod)).count() as i64
     }
 }
 

@@ -9,11 +9,10 @@ use labkit_sim::Record;
 use labkit_sim::seed::fnv1a;
 use serde_json::Value;
 
+use crate::config::CLIENT_PORTS;
 use crate::machine::Machine;
 use crate::system_program::SystemProgram;
 
-/// Linux' range of ports for clients: `ip_local_port_range`.
-const CLIENT_PORTS: std::ops::RangeInclusive<u16> = 32768..=60999;
 pub(super) const API_SERVER_PORT: u16 = 6443;
 pub(super) const ETCD_PORT: u16 = 2379;
 pub(super) const ETCD_PEER_PORT: u16 = 2380;

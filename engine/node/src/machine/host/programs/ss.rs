@@ -7,6 +7,7 @@ use labkit_sim::ComponentState;
 
 use super::packets::{API_SERVER_PORT, ETCD_PEER_PORT, ETCD_PORT, packet, port_name};
 use super::{ProgramResult, failure};
+use crate::kubelet_call::KUBELET_PORT;
 use crate::machine::Machine;
 use crate::machine::system_process::system_program;
 use crate::system_program::{CONTROLLER_MANAGER_PORT, SCHEDULER_PORT, SystemProgram};
@@ -22,7 +23,6 @@ const OPTIONS: &[OptionSpec] = &[
     ("u", "udp", false),
     ("H", "no-header", false),
 ];
-const KUBELET_PORT: u16 = 10250;
 /// Linux keeps this many bytes of the name of a program.
 const NAME_MAX: usize = 15;
 

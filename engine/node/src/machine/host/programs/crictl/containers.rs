@@ -16,8 +16,7 @@ use crate::userland::{self, Io, Options, ProcessContext, Stdin};
 pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
     let (name, sandbox) = (pattern(options, "name")?, options.value("p").unwrap_or_default());
     let (now, state) = (machine.world().clock().now(), machine.locked());
-    let all =
-        state.pods.values().flat_map(|pod| pod.containers.iter().map(|container| (&pod.id.key, container)));
+    let all = state.pods.values().flat_map(|pod| pod.listed().map(|container| (&pod.id.key, container)));
     let mut found: Vec<_> = all.filter(|(_, container)| options.has("a") || is_running(container)).collect();
     found.retain(|(_, container)| name.is_match(&container.name) && container.sandbox.starts_with(sandbox));
     found.sort_by(|(_, left), (_, right)| (started(right), &left.id).cmp(&(started(left), &right.id)));
@@ -140,7 +139,7 @@ pub(super) async fn remove(machine: &Machine, options: &Options, io: &Io) -> Pro
     let mut ids = options.operands.clone();
     if options.has("a") {
         let state = machine.locked();
-        let all = state.pods.values().flat_map(|pod| &pod.containers);
+        let all = state.pods.values().flat_map(|pod| pod.listed());
         ids = all.filter(|one| options.has("f") || !is_running(one)).map(|one| one.id.clone()).collect();
     }
     for given in &ids {
@@ -154,9 +153,10 @@ pub(super) async fn remove(machine: &Machine, options: &Options, io: &Io) -> Pro
         let record = machine.record("RemoveContainer", &pod.key.to_string(), &name, "");
         {
             let mut state = machine.locked();
-            if let Some(known) = state.pods.get_mut(&pod.uid) {
-                known.containers.retain(|container| container.id != id);
+            if let Some(container) = state.container(&pod.uid, &id) {
+                container.is_removed = true;
             }
+            state.update_log_files(machine.world().clock().now());
             state.notify(&pod.uid, Some(record));
         }
         io.stdout.write(format!("{given}\n")).await?;
@@ -171,7 +171,7 @@ fn with_container<T>(
     read: impl FnOnce(&PodId, &Container) -> T,
 ) -> Result<T, ProgramError> {
     let state = machine.locked();
-    let all = state.pods.values().flat_map(|pod| pod.containers.iter().map(|container| (&pod.id, container)));
+    let all = state.pods.values().flat_map(|pod| pod.listed().map(|container| (&pod.id, container)));
     let mut found = all.filter(|(_, container)| container.id.starts_with(id));
     match (found.next(), found.next()) {
         _ if id.is_empty() => failure(1, "ID cannot be empty"),
