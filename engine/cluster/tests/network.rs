@@ -533,3 +533,24 @@ fn a_node_port_opens_on_the_loopback_address_once_it_is_free() {
         assert!(bind(port).is_some(), "the port is free again");
     });
 }
+
+#[test]
+fn the_guestbook_reads_from_its_replica_what_it_wrote_to_its_primary() {
+    run(Pace::Virtual, 1, |world| async move {
+        let network = Network::boot(&world).await;
+        let servers = [
+            ("agnhost-primary", json!(["guestbook", "--http-port=6379"])),
+            ("agnhost-replica", json!(["guestbook", "--http-port=6379", "--replicaof=agnhost-primary"])),
+            ("frontend", json!(["guestbook", "--http-port=6379"])),
+        ];
+        for (name, args) in servers {
+            let container =
+                json!({"name": "c", "image": "registry.k8s.io/e2e-test-images/agnhost", "args": args});
+            network.pod(name, &json!({"app": name}), json!({"containers": [container]})).await;
+            network.service(name, json!({"selector": {"app": name}, "ports": [{"port": 6379}]})).await;
+        }
+        let request = |query: &str| format!("curl -s 'frontend:6379/guestbook?key=note&{query}'");
+        network.until_prints("client1", &request("cmd=set&value=hi"), r#"{"message":"Updated"}"#).await;
+        network.until_prints("client1", &request("cmd=get"), r#"{"data":"hi"}"#).await;
+    });
+}

@@ -30,6 +30,17 @@ fn hooks_run_after_the_start_and_before_the_stop() {
 }
 
 #[test]
+fn an_http_hook_waits_for_a_server_that_sends_a_request_itself() {
+    test_cluster::run(1, 1, |cluster| async move {
+        let dial = json!({"httpGet": {"port": 8080, "path": "/dial?host=127.0.0.1&port=8080&request=echo%3Fmsg%3Dhi"}});
+        let container = json!({"args": ["netexec"], "lifecycle": {"postStart": dial}});
+        cluster.container("web", "registry.k8s.io/e2e-test-images/agnhost", container).await;
+        cluster.until_ready("web").await;
+        assert!(cluster.log("web").contains("GET /echo?msg=hi\n"), "{}", cluster.log("web"));
+    });
+}
+
+#[test]
 fn a_failed_post_start_hook_restarts_the_container() {
     test_cluster::run(1, 1, |cluster| async move {
         let hook = json!({"postStart": {"exec": {"command": ["sh", "-c", "echo no disk; exit 3"]}}});

@@ -1,6 +1,7 @@
 //! Changes of a running pod's resources.
 
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::{Encode, Informer, ListParams};
 use serde_json::{Value, json};
 
 use crate::test_cluster::{self, TestCluster, condition};
@@ -37,6 +38,31 @@ fn a_container_gets_more_cpu_without_a_restart() {
         assert_eq!(quota().await, "200000 100000\n");
         let events = cluster.events("web").await;
         assert!(events.iter().any(|event| event.starts_with("ResizeCompleted")), "{events:#?}");
+    });
+}
+
+#[test]
+fn a_resize_is_in_progress_until_the_status_has_the_new_resources() {
+    test_cluster::run(1, 1, |cluster| async move {
+        cluster.container("web", "nginx", json!({"resources": resources("1", "1Gi")})).await;
+        cluster.until_ready("web").await;
+        let pods = Informer::<Pod>::start(&cluster.client, ListParams::default());
+        pods.synced().await;
+        let mut changes = pods.subscribe();
+        resize(&cluster, "web", resources("2", "1Gi")).await;
+        until_cpu(&cluster, "web", "2").await;
+        cluster.world.settle().await;
+        let mut is_complete = false;
+        while let Ok(change) = changes.try_recv() {
+            let status = &change.new.unwrap().to_value()["status"];
+            is_complete =
+                status["observedGeneration"] == 2 && !status.to_string().contains("PodResizeInProgress");
+            assert!(
+                !is_complete || status["containerStatuses"][0]["resources"]["limits"]["cpu"] == "2",
+                "{status}"
+            );
+        }
+        assert!(is_complete);
     });
 }
 

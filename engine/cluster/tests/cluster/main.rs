@@ -1,5 +1,7 @@
 //! Tests of complete clusters in virtual pace: start, faults, healing, determinism.
 
+mod large;
+
 use std::time::Duration;
 
 use labkit_api::{GroupVersionKind, Object, Resource, Scope};
