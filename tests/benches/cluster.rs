@@ -10,8 +10,9 @@ use labkit_cluster::{Cluster, ClusterSpec, Target};
 use labkit_sim::{Pace, World, run};
 use serde_json::{Value, json};
 
-/// Each scenario runs in a process of its own, so that the memory is its own.
-const SCENARIOS: [&str; 4] = ["rollout", "scheduling", "running 100 1000", "running 5000 150000"];
+/// Each scenario runs in a process of its own, so that the memory is its own. The number is the memory that it needs, in GB.
+const SCENARIOS: [(&str, usize); 4] =
+    [("rollout", 1), ("scheduling", 1), ("running 100 1000", 1), ("running 5000 150000", 18)];
 
 /// Number of pods in each Deployment of a large cluster, and of Deployments in each namespace.
 const REPLICAS: usize = 100;
@@ -27,7 +28,11 @@ fn main() {
         ["scheduling"] => scheduling(),
         ["running", nodes, pods] => running(nodes.parse().unwrap(), pods.parse().unwrap()),
         _ => {
-            for scenario in SCENARIOS {
+            for (scenario, gigabytes) in SCENARIOS {
+                if gigabytes > 1 && kilobytes("/proc/meminfo", "MemAvailable:") >> 20 < gigabytes {
+                    println!("{scenario}: skipped, because it needs {gigabytes} GB of memory");
+                    continue;
+                }
                 let own = std::env::current_exe().expect("this program has a path");
                 assert!(Command::new(own).args(scenario.split(' ')).status().unwrap().success());
             }
@@ -84,13 +89,13 @@ fn running(nodes: u16, pods: usize) {
         row(
             &format!("{nodes} nodes ready"),
             &format!("{:.2} s", took.as_secs_f64()),
-            &each(booted - empty, nodes.into()),
+            &each(booted.saturating_sub(empty), nodes.into()),
         );
         idle("nodes").await;
         let booted = resident_kilobytes();
         let took = timed(deploy(&client.unwrap(), pods)).await;
         let filled = resident_kilobytes();
-        let more = format!("{}, {}", each(filled - booted, pods), rate(pods, took));
+        let more = format!("{}, {}", each(filled.saturating_sub(booted), pods), rate(pods, took));
         row(&format!("  {pods} pods ready on them"), &format!("{:.2} s", took.as_secs_f64()), &more);
         idle("pods").await;
         row("  memory", &format!("{} MB", resident_kilobytes() / 1024), "");
@@ -159,9 +164,13 @@ fn row(what: &str, figure: &str, more: &str) {
     println!("{}", format!("{what:<42}{figure:>10}   {more}").trim_end());
 }
 
-/// Returns the resident set size of this process. Works on Linux only.
 fn resident_kilobytes() -> usize {
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap_or_default();
+    kilobytes("/proc/self/status", "VmRSS:")
+}
+
+/// Reads an amount of memory from a file of Linux. It is 0 on other systems.
+fn kilobytes(file: &str, name: &str) -> usize {
+    let text = std::fs::read_to_string(file).unwrap_or_default();
+    let line = text.lines().find(|line| line.starts_with(name)).unwrap_or_default();
     line.split_whitespace().nth(1).and_then(|number| number.parse().ok()).unwrap_or_default()
 }
