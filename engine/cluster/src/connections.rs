@@ -18,6 +18,7 @@ use tokio::sync::oneshot;
 use tower::ServiceExt;
 
 use crate::cluster::Inner;
+use crate::layout::{node_range, pod_range};
 use crate::target::Target;
 
 /// Number of times that Linux sends the first packet of a TCP connection (`tcp_syn_retries` + 1). It doubles the wait
@@ -25,8 +26,6 @@ use crate::target::Target;
 const TCP_ATTEMPTS: u32 = 7;
 /// Time until Linux reports that an address on the local network is unreachable.
 const ARP_TIMEOUT: Duration = Duration::from_secs(3);
-/// Ranges of the nodes and the pods.
-const CLUSTER_RANGES: [&str; 2] = ["10.0.0.0/24", "10.244.0.0/16"];
 const API_SERVER_PORT: u16 = 6443;
 
 /// A message of a container in the trace.
@@ -83,7 +82,7 @@ impl Topology for Inner {
         let contains = |range: &&str| Cidr::parse(range).is_some_and(|range| range.contains(address));
         match self.api_server_at(address) {
             Some(_) => Place::ApiServer,
-            None if CLUSTER_RANGES.iter().any(contains) => Place::Unused,
+            None if [node_range(&self.spec), pod_range(&self.spec)].iter().any(contains) => Place::Unused,
             None => Place::Outside,
         }
     }

@@ -64,6 +64,11 @@ fn master_config(name: &str, index: u8) -> NodeConfig {
     }
 }
 
+/// Returns the range of the nodes' addresses.
+pub(crate) fn node_range(spec: &ClusterSpec) -> &'static str {
+    if spec.is_large() { "10.0.0.0/19" } else { "10.0.0.0/24" }
+}
+
 /// Returns the cluster's pod CIDR. Each node gets a subnet of it.
 pub(crate) fn pod_range(spec: &ClusterSpec) -> &'static str {
     if spec.is_large() { "10.224.0.0/11" } else { "10.244.0.0/16" }

@@ -286,7 +286,8 @@ mod tests {
             "[{plugins: {score: {disabled: [{name: NodeName}]}}}]",
             "there is no plugin \"NodeName\"",
         );
-        check_refused("[{percentageOfNodesToScore: 50}]", "unknown field `percentageOfNodesToScore`");
+        check_refused("[{plugins: {bind: {}}}]", "unknown field `bind`");
+        check_refused("[{percentageOfNodesToScore: 101}]", "not in valid range [0-100]");
         check_refused("[{schedulerName: a}, {schedulerName: a}]", "each profile needs its own schedulerName");
         check_refused(
             "[{pluginConfig: [{name: ImageLocality, args: {scoringStrategy: {type: MostAllocated}}}]}]",

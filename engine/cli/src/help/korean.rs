@@ -57,7 +57,7 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ("fault kill", "SIGKILL처럼 프로세스를 바로 죽입니다. 디스크는 남습니다.", ""),
     ("fault pause", "SIGSTOP처럼 프로세스를 멈춥니다.", ""),
     ("fault power-off", "머신의 전원을 끕니다: node/worker2.", ""),
-    ("fault shut-down", "kubelet이 파드를 끝낸 뒤 머신을 정상 종료합니다.", ""),
+    ("fault shut-down", "kubelet이 Pod를 끝낸 뒤 머신을 정상 종료합니다.", ""),
     ("fault power-loss", "etcd 멤버를 죽이고, 디스크에 동기화하지 않은 데이터를 버립니다.", ""),
     ("fault partition", "그룹 사이의 메시지를 모두 버립니다: \"etcd1 | etcd2, etcd3\".", ""),
     ("fault delay", "그룹 사이의 메시지를 지연시킵니다.", ""),
@@ -65,10 +65,10 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ("fault slow-disk", "etcd 멤버의 디스크 동기화를 매번 지연시킵니다.", ""),
     (
         "fault full-disk",
-        "etcd 멤버의 디스크를 가득 채워 쓰기가 실패하게 합니다. 머신이면 파드가 축출됩니다.",
+        "etcd 멤버의 디스크를 가득 채워 쓰기가 실패하게 합니다. 머신이면 Pod가 축출됩니다.",
         "",
     ),
-    ("fault full-memory", "머신의 메모리를 가득 채워 파드가 축출되게 합니다.", ""),
+    ("fault full-memory", "머신의 메모리를 가득 채워 Pod가 축출되게 합니다.", ""),
     (
         "fault corrupt-byte",
         "etcd 멤버의 로그에서 바이트 하나를 뒤집습니다. 멤버가 다음에 시작할 때 드러납니다.",

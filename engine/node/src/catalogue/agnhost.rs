@@ -281,7 +281,7 @@ mod tests {
         let refused = |arguments: &[&str], expected: &str| {
             assert_eq!(start(&[], arguments), (vec![], format!("agnhost: {expected}"), Some(1)));
         };
-        refused(&["guestbook"], "labkit does not simulate the subcommand \"guestbook\"");
+        refused(&["inclusterclient"], "labkit does not simulate the subcommand \"inclusterclient\"");
         refused(&["pause", "--fast"], "labkit does not simulate \"--fast\" of the subcommand \"pause\"");
         refused(&["serve-hostname", "--port=x"], "invalid argument \"x\" for \"--port\" flag");
         refused(&["logs-generator", "-t", "5"], "Invalid duration: 0s");
