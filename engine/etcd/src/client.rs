@@ -42,21 +42,25 @@ pub struct Client {
     handshake: Option<Arc<dyn Handshake>>,
 }
 
-/// Exponential back-off; holds the next wait.
+/// Exponential back-off.
 #[derive(Debug)]
-pub(crate) struct BackOff(Duration);
+pub(crate) struct BackOff {
+    next: Duration,
+    /// Number of endpoints that failed since the last wait.
+    failures: usize,
+}
 
 impl Default for BackOff {
     fn default() -> BackOff {
-        BackOff(BACK_OFF)
+        BackOff { next: BACK_OFF, failures: 0 }
     }
 }
 
 impl BackOff {
     /// Waits, then doubles the next wait.
     pub(crate) async fn wait(&mut self) {
-        tokio::time::sleep(self.0).await;
-        self.0 = (self.0 * 2).min(BACK_OFF_MAX);
+        tokio::time::sleep(self.next).await;
+        *self = BackOff { next: (self.next * 2).min(BACK_OFF_MAX), failures: 0 };
     }
 }
 
@@ -241,7 +245,9 @@ impl Client {
     /// endpoint the client waits for `back_off`.
     pub(crate) async fn next_endpoint(&self, switches: usize, back_off: &mut BackOff) {
         let _ = self.switches.compare_exchange(switches, switches + 1, Ordering::Relaxed, Ordering::Relaxed);
-        if (switches + 1).is_multiple_of(self.endpoints.len()) {
+        // While clones switch, too, a caller may never get to the last endpoint.
+        back_off.failures += 1;
+        if (switches + 1).is_multiple_of(self.endpoints.len()) || back_off.failures >= self.endpoints.len() {
             back_off.wait().await;
         }
     }
