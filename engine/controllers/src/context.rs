@@ -22,6 +22,7 @@ use labkit_api::{Object, Resource, UserInfo};
 use labkit_client::{Client, EventRecorder, EventType, Informer, ListParams, WorkQueue};
 
 use crate::config::ControllerManagerConfig;
+use crate::creation_pace::CreationPace;
 
 /// The context of a controller. Clones share the informers.
 #[derive(Debug, Clone)]
@@ -29,6 +30,7 @@ pub(crate) struct Context {
     pub client: Client,
     pub config: Arc<ControllerManagerConfig>,
     pub informers: Arc<Informers>,
+    pub creation_pace: Arc<CreationPace>,
     recorder: EventRecorder,
 }
 
@@ -36,7 +38,7 @@ impl Context {
     pub fn new(client: Client, config: Arc<ControllerManagerConfig>) -> Context {
         let recorder = EventRecorder::new(&client, client.user_agent(), None);
         let informers = Arc::new(Informers::new(client.clone()));
-        Context { client, config, informers, recorder }
+        Context { client, config, informers, creation_pace: Arc::default(), recorder }
     }
 
     /// Returns the context of the controller `name`. Its requests and events carry this name. With

@@ -21,6 +21,7 @@ mod certificate_signing;
 mod cluster_role_aggregation;
 pub mod config;
 mod context;
+mod creation_pace;
 mod cron_job;
 mod daemon_set;
 mod deployment;

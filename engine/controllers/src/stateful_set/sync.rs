@@ -12,7 +12,7 @@ use super::StatefulSets;
 use super::identity::{self, ordinal, spec};
 use super::plan::{Plan, State, Step, is_parallel};
 use super::status;
-use crate::objects::{is_being_deleted, name};
+use crate::objects::{is_being_deleted, name, uid};
 use crate::owners::{self, claim_all};
 use crate::pods::until_available;
 use crate::revisions;
@@ -103,6 +103,8 @@ impl StatefulSets {
         revisions: &Revisions,
         steps: &[Step],
     ) -> Result<(), ReconcileError> {
+        let creations = steps.iter().filter(|step| matches!(step, Step::Create(_))).count();
+        self.context.creation_pace.wait(uid(set), creations).await;
         if is_parallel(set) {
             let next = AtomicUsize::new(0);
             let run_next = || self.run_step(set, revisions, &steps[next.fetch_add(1, Ordering::Relaxed)]);

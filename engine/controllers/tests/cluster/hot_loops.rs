@@ -326,3 +326,26 @@ fn claims_that_are_refused_or_never_bound_cause_bounded_work() {
     first.check(140, 200);
     second.check(80, 80);
 }
+
+/// The test acts as a kubelet that rejects each pod.
+#[test]
+fn a_replica_set_whose_pods_are_rejected_creates_twenty_a_second() {
+    run(1, |cluster| async move {
+        cluster.manager();
+        let pods = labkit_client::Informer::<Pod>::start(&cluster.client, Default::default());
+        let mut changes = pods.subscribe();
+        create::<ReplicaSet>(&cluster, "web", workload("web", "nginx")).await;
+        let mut created = 0;
+        let reject = async {
+            while let Some(change) = changes.recv().await {
+                if change.old.is_none() {
+                    created += 1;
+                    let (api, failed) = (cluster.client.api::<Pod>(), json!({"status": {"phase": "Failed"}}));
+                    api.patch("default", &change.key.name, Some("status"), failed).await.unwrap();
+                }
+            }
+        };
+        tokio::time::timeout(Duration::from_secs(10), reject).await.unwrap_err();
+        assert!((150..300).contains(&created), "{created}");
+    });
+}
