@@ -57,10 +57,12 @@ impl Leaders {
     pub fn read(&mut self, trace: &Trace) {
         let records = trace.since(self.last_read);
         if records.first().is_some_and(|first| first.id != self.last_read + 1) {
-            let of_api = |record: &&Record| record.payload_as::<HttpResponse>().is_some();
-            let line = |record: &Record| format!("{:?} {} {}", record.at, record.to, record.payload.fields());
-            let responses: Vec<String> = records.iter().filter(of_api).take(20).map(line).collect();
-            self.report(format!("the trace overflowed in a hot loop: {}", responses.join("; ")));
+            let line = |record: &Record| {
+                let Record { at, from, to, payload, .. } = record;
+                format!("{at:?} {from} to {to}: {} {}", payload.kind(), payload.fields())
+            };
+            let samples: Vec<String> = records.iter().step_by(997).map(line).collect();
+            self.report(format!("the trace overflowed in a hot loop: {}", samples.join("; ")));
         }
         for record in records {
             self.last_read = record.id;
