@@ -2,7 +2,18 @@
 
 use labkit_api::{Object, Resource, Scope};
 use labkit_client::{Client, Error};
-use serde_json::Value;
+use serde_json::{Value, json};
+
+/// Returns the default storage class, whose volumes the controller manager creates.
+pub(crate) fn storage_class() -> Value {
+    json!({
+        "apiVersion": "storage.k8s.io/v1",
+        "kind": "StorageClass",
+        "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}},
+        "provisioner": "kubernetes.io/host-path",
+        "allowVolumeExpansion": true,
+    })
+}
 
 /// Creates the objects that do not exist yet.
 pub(crate) async fn create(client: &Client, manifests: Vec<Value>) -> Result<(), Error> {
@@ -10,7 +21,8 @@ pub(crate) async fn create(client: &Client, manifests: Vec<Value>) -> Result<(),
         let object = Object::from_value(manifest).expect("the manifests are constants");
         let gvk = object.gvk();
         let scope = if object.metadata.namespace.is_empty() { Scope::Cluster } else { Scope::Namespaced };
-        let resource = Resource { plural: format!("{}s", gvk.kind.to_lowercase()), gvk, scope };
+        let ending = if gvk.kind.ends_with('s') { "es" } else { "s" };
+        let resource = Resource { plural: gvk.kind.to_lowercase() + ending, gvk, scope };
         match client.create(&resource, &object).await {
             Err(error) if !error.is_already_exists() => return Err(error),
             _ => {}

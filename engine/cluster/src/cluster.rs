@@ -24,7 +24,7 @@ use crate::process;
 use crate::serve::{Serving, admin_certificate};
 use crate::spec::{ClusterSpec, SpecProblem};
 use crate::target::Target;
-use crate::{dns, metrics_server, policy_agent};
+use crate::{add_on, dns, metrics_server, policy_agent};
 
 /// Maximum duration of the start, in simulated time.
 const BOOT_MAX: Duration = Duration::from_secs(60);
@@ -184,6 +184,13 @@ impl Cluster {
             }
             Ok(cluster)
         })
+    }
+
+    /// Creates the default storage class. It needs the controller manager's flag `enable-hostpath-provisioner`.
+    pub fn install_storage_class(&self) -> BoxFuture<'_, Result<(), BootError>> {
+        Box::pin(self.install("the storage class", async |client| {
+            add_on::create(client, vec![add_on::storage_class()]).await
+        }))
     }
 
     /// Creates the objects of an add-on.

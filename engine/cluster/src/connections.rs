@@ -18,7 +18,7 @@ use tokio::sync::oneshot;
 use tower::ServiceExt;
 
 use crate::cluster::Inner;
-use crate::layout::{node_range, pod_range};
+use crate::layout::{OUTSIDE_ADDRESS, node_range, pod_range};
 use crate::target::Target;
 
 /// Number of times that Linux sends the first packet of a TCP connection (`tcp_syn_retries` + 1). It doubles the wait
@@ -150,15 +150,20 @@ impl Inner {
         }
     }
 
-    /// Opens a TCP connection for a real client. Returns `None` if it does not reach a process.
-    pub(crate) async fn open_connection(
-        self: Arc<Inner>,
-        sender: Sender,
-        address: Ipv4Addr,
-        port: u16,
-    ) -> Option<Pipe> {
-        let packet = Packet { protocol: Protocol::Tcp, source: sender.address, destination: address, port };
-        let way = route(&*self, &sender, packet, self.world.clock().now());
+    /// Opens a TCP connection from this computer to a port of the first of these nodes whose rules let it through. Returns
+    /// `None` if it does not reach a process.
+    pub(crate) async fn open_connection(self: Arc<Inner>, nodes: Vec<String>, port: u16) -> Option<Pipe> {
+        let mut way = None;
+        for node in nodes {
+            let destination = self.machines.get(&node)?.config().internal_ip;
+            let packet = Packet { protocol: Protocol::Tcp, source: OUTSIDE_ADDRESS, destination, port };
+            let sender = Sender { node, address: OUTSIDE_ADDRESS, has_host_network: false };
+            let tried = way.insert(route(&*self, &sender, packet, self.world.clock().now()));
+            if matches!(tried.end, End::Arrived(_)) {
+                break;
+            }
+        }
+        let way = way?;
         let node = match way.end {
             End::Arrived(Place::Pod(node) | Place::Node(node)) => node,
             End::Dropped | End::Lost => return lost(Protocol::Tcp).await.ok().and(None),
@@ -168,8 +173,8 @@ impl Inner {
             way.hops.iter().map(|hop| Target::Node(hop.node.clone()).component()).collect();
         round_trip(&self.world, &path, Protocol::Tcp).await.ok()?;
         let (machine, receiver) = (self.machines.get(&node)?.clone(), self.world.find(path.last()?)?);
-        let Packet { destination, port, .. } = way.packet;
-        run_in(&receiver, async move { machine.open_connection(destination, port) }).await?
+        let packet = way.packet;
+        run_in(&receiver, async move { machine.open_connection(packet) }).await?
     }
 
     /// Delivers a message to the place where its packet arrives.

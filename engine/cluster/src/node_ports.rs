@@ -1,5 +1,5 @@
 //! Opens the node ports of services on the loopback address of this computer, for real clients. A connection enters the
-//! cluster at the first worker whose rules serve node ports, as if it came from another machine.
+//! cluster at the first worker whose rules let it through, as if it came from another machine.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use labkit_client::Pipe;
-use labkit_network::Sender;
 use labkit_sim::watch;
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -18,7 +17,6 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 
 use crate::cluster::{Cluster, Inner};
-use crate::layout::OUTSIDE_ADDRESS;
 use crate::layout::control_plane_nodes;
 
 /// Time until a port that did not open is tried again.
@@ -57,7 +55,8 @@ impl Cluster {
 async fn follow(cluster: Weak<Inner>, changes: Arc<Notify>, state: watch::Sender<Vec<LocalNodePort>>) {
     let mut open: BTreeMap<u16, JoinHandle<()>> = BTreeMap::new();
     loop {
-        let wanted = cluster.upgrade().and_then(|inner| entrance(&inner)).unwrap_or_default().1;
+        let wanted = cluster.upgrade().map(|inner| node_ports(&inner)).unwrap_or_default();
+        let wanted: BTreeMap<u16, String> = wanted.into_iter().flat_map(|(_, ports)| ports).collect();
         for (_, task) in open.extract_if(.., |port, _| !wanted.contains_key(port)) {
             task.abort();
         }
@@ -84,12 +83,11 @@ async fn follow(cluster: Weak<Inner>, changes: Arc<Notify>, state: watch::Sender
     }
 }
 
-/// Returns the node that connections enter at, and its node ports.
-fn entrance(inner: &Inner) -> Option<(String, BTreeMap<u16, String>)> {
+/// Returns the workers with their node ports.
+fn node_ports(inner: &Inner) -> Vec<(String, BTreeMap<u16, String>)> {
     let masters = control_plane_nodes(&inner.spec);
     let workers = inner.machines.iter().filter(|(name, _)| !masters.contains(name));
-    let mut ports = workers.map(|(name, machine)| (name.clone(), machine.kernel().node_ports()));
-    ports.find(|(_, ports)| !ports.is_empty())
+    workers.map(|(name, machine)| (name.clone(), machine.kernel().node_ports())).collect()
 }
 
 async fn accept(cluster: Weak<Inner>, listener: TcpListener, port: u16) {
@@ -105,11 +103,8 @@ async fn accept(cluster: Weak<Inner>, listener: TcpListener, port: u16) {
 /// Serves a connection. If it does not reach a pod, it is closed.
 async fn connect(cluster: Weak<Inner>, stream: TcpStream, port: u16) -> Option<()> {
     let inner = cluster.upgrade()?;
-    let (node, _) = entrance(&inner)?;
-    let address = inner.machines.get(&node)?.config().internal_ip;
-    let pipe = inner
-        .open_connection(Sender { node, address: OUTSIDE_ADDRESS, has_host_network: false }, address, port)
-        .await?;
+    let serving = node_ports(&inner).into_iter().filter(|(_, ports)| ports.contains_key(&port));
+    let pipe = inner.open_connection(serving.map(|(node, _)| node).collect(), port).await?;
     relay(stream, pipe).await;
     Some(())
 }

@@ -554,3 +554,22 @@ fn the_guestbook_reads_from_its_replica_what_it_wrote_to_its_primary() {
         network.until_prints("client1", &request("cmd=get"), r#"{"data":"hi"}"#).await;
     });
 }
+
+#[test]
+fn the_servers_of_the_tutorials_answer() {
+    run(Pace::Virtual, 1, |world| async move {
+        let network = Network::boot(&world).await;
+        for (name, image, port) in [("echo", "echoserver:1.10", 8080), ("hostnames", "serve_hostname", 9376)]
+        {
+            let container = json!({"name": "c", "image": format!("registry.k8s.io/{image}")});
+            network.pod(name, &json!({"app": name}), json!({"containers": [container]})).await;
+            let ports = json!([{"port": 80, "targetPort": port}]);
+            network.service(name, json!({"selector": {"app": name}, "ports": ports})).await;
+        }
+        network.until_prints("client1", "wget -qO- hostnames", "hostnames").await;
+        let own = network.sh("client1", "hostname -i").await;
+        network
+            .until_prints("client1", "wget -qO- echo | grep client_", &format!("\tclient_address={own}"))
+            .await;
+    });
+}

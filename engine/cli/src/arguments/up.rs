@@ -67,6 +67,9 @@ pub struct UpArguments {
     /// Give an external IP to each service of the type LoadBalancer.
     #[arg(long, requires = "network")]
     pub load_balancers: bool,
+    /// Install a default storage class, so that each claim gets a volume.
+    #[arg(long)]
+    pub storage: bool,
     /// Install a metrics server, for `kubectl top`.
     #[arg(long)]
     pub metrics_server: bool,

@@ -49,7 +49,7 @@ pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
     open_files::raise_limit(screen);
     // Private keys are derived from the seed, so it must not be predictable.
     let seed = RandomState::new().hash_one(std::process::id());
-    labkit_sim::run(Pace::Wall, seed, |world| live(screen, world, spec, options))
+    labkit_sim::run(Pace::Wall, seed, |world| live(screen, world, spec, options, arguments.storage))
 }
 
 /// Reads a kubeadm file, and warns about unsupported fields.
@@ -115,6 +115,9 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     }
     let mut controllers = kubeadm.controller_manager;
     controllers.extend(given(("controllers", &arguments.controllers)));
+    if arguments.storage {
+        controllers.insert("enable-hostpath-provisioner".to_owned(), "true".to_owned());
+    }
     if kubeadm.etcd.external.is_some() && arguments.etcd.is_some_and(|members| members != 1) {
         return Err(Failure::usage(localized!(
             screen.language,
@@ -165,7 +168,13 @@ fn read(screen: &Screen, file: &Path) -> Result<String, Failure> {
 /// Number of trace records to keep. No lab needs them, so a few minutes of a busy cluster are enough.
 const RECORDS_KEPT: usize = 20_000;
 
-async fn live(screen: &Screen, world: World, spec: ClusterSpec, options: ServeOptions) -> Outcome {
+async fn live(
+    screen: &Screen,
+    world: World,
+    spec: ClusterSpec,
+    options: ServeOptions,
+    storage: bool,
+) -> Outcome {
     world.trace().keep(RECORDS_KEPT);
     let mut shutdown = ShutdownSignals::listen(true)?;
     let progress = Progress::spinning(screen);
@@ -190,6 +199,10 @@ async fn live(screen: &Screen, world: World, spec: ClusterSpec, options: ServeOp
                 })?
             }
         };
+        if storage {
+            let installed = cluster.install_storage_class().await;
+            installed.map_err(|error| Failure::failed(format!("--storage: {error}")))?;
+        }
         let served = cluster.serve(&options).await.map_err(|error| match error {
             ServeError::ClientCa(why) => Failure::usage(format!("--client-ca-file: {why}")),
             error => {

@@ -245,3 +245,43 @@ fn invalid_kubeadm_files_are_refused_and_unsupported_fields_are_warnings() {
 fn free_port() -> u16 {
     std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
 }
+
+#[test]
+fn a_pod_with_a_claim_answers_at_a_local_node_port() {
+    if !has("kubectl") || !has("curl") {
+        return;
+    }
+    let home = Home::new();
+    home.write(
+        "app.yaml",
+        "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
+          spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: echo, labels: {app: echo}},
+          spec: {nodeSelector: {kubernetes.io/hostname: worker2}, containers: [{name: c, image: registry.k8s.io/echoserver}],
+                 volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: echo},
+          spec: {type: NodePort, externalTrafficPolicy: Local, selector: {app: echo}, ports: [{port: 8080}]}}
+",
+    );
+    let (mut child, ready) = up(&home, &["--nodes", "2", "--storage", "--network", "--control-plane"]);
+    let run = |line: &str| {
+        let mut command = Command::new("sh");
+        command.args(["-c", line]).current_dir(home.path()).env("HOME", home.path());
+        String::from_utf8(
+            command.env("KUBECONFIG", ready["kubeconfig"].as_str().unwrap()).output().unwrap().stdout,
+        )
+        .unwrap()
+    };
+    run("kubectl apply -f app.yaml && kubectl wait --for=condition=Ready pod/echo");
+    let port = run("kubectl get service echo -o jsonpath={.spec.ports[0].nodePort}");
+    let request = format!("curl -s --noproxy '*' -m 2 127.0.0.1:{port}");
+    wait_for("the pod sees this computer's address", || {
+        run(&request).contains("client_address=192.168.0.100")
+    });
+    let log = run("kubectl logs -n kube-system daemonset/kube-proxy");
+    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
+    assert!(child.wait().unwrap().success());
+    assert!(log.contains("\"Using iptables Proxier\""), "{log}");
+}

@@ -73,8 +73,10 @@ impl ControlPlane {
     /// Prepares the components' logs, before the components start.
     pub fn new(world: &World, spec: &ClusterSpec) -> ControlPlane {
         let targets = control_plane_nodes(spec).into_iter().flat_map(|node| targets_on(spec, &node));
+        let has_proxy_pods = spec.control_plane.is_some() && spec.network.is_some();
+        let proxies = spec.node_names().into_iter().filter(|_| has_proxy_pods).map(Target::KubeProxy);
         let logs: BTreeMap<Target, ComponentLog> =
-            targets.map(|target| (target, ComponentLog::default())).collect();
+            targets.chain(proxies).map(|target| (target, ComponentLog::default())).collect();
         for (target, log) in &logs {
             log.connect(world, target, manifests::VERBOSITY);
         }

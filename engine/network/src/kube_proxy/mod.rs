@@ -44,6 +44,8 @@ pub fn run_kube_proxy(
     mode: ProxyMode,
 ) -> BoxFuture<'static, ()> {
     Box::pin(async move {
+        let name = format!("{mode:?}").to_lowercase();
+        labkit_sim::log_info(0, || format!("\"Using {name} Proxier\""));
         let services = Informer::<Service>::start(&client, ListParams::default());
         let slices = Informer::<EndpointSlice>::start(&client, ListParams::default());
         let (mut service_changes, mut slice_changes) = (services.subscribe(), slices.subscribe());
@@ -61,6 +63,7 @@ pub fn run_kube_proxy(
             let ranges = ranges.as_ref().map(service_ranges).unwrap_or_default();
             kernel.restore(rules(mode, &ports, kernel.address(), ranges));
             kernel.set_health_checks(health_checks(&ports));
+            labkit_sim::log_info(2, || format!("\"SyncProxyRules complete\" numServices={}", ports.len()));
             drop(ports);
             let next = Instant::now() + SYNC_PERIOD_MIN;
             tokio::select! {

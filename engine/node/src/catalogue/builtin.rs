@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Catalogue, Exits, HttpAnswer, HttpService, Image, OwnProgram, contents};
+use super::{Catalogue, Exits, HttpAnswer, HttpService, Image, OtherPaths, OwnProgram, contents};
 use crate::system_program::SystemProgram;
 use crate::usage::Uses;
 
@@ -29,6 +29,8 @@ pub(super) fn catalogue() -> Catalogue {
         ("registry.k8s.io/e2e-test-images/nautilus", update_test_image("nautilus")),
         // The image volume in Kubernetes' documentation.
         ("quay.io/crio/artifact", shell(1_000)),
+        ("registry.k8s.io/echoserver", tutorial_server(8080, OtherPaths::Echo)),
+        ("registry.k8s.io/serve_hostname", tutorial_server(9376, OtherPaths::HostName)),
         ("busybox", with_usage(0, 1, shell(2_160_000))),
         ("alpine", with_usage(0, 1, shell(3_640_000))),
         ("debian", with_usage(0, 2, shell(48_000_000))),
@@ -75,6 +77,12 @@ fn update_test_image(name: &str) -> Image {
     let paths = BTreeMap::from([("/data.json".to_owned(), HttpAnswer { body, ..HttpAnswer::default() })]);
     let service = HttpService { port: 80, paths, ..HttpService::default() };
     Image { serves: vec![service], ..with_usage(0, 6, server(57_000_000, &[])) }
+}
+
+/// A server from the tutorials of Kubernetes' documentation.
+fn tutorial_server(port: u16, other_paths: OtherPaths) -> Image {
+    let service = HttpService { port, other_paths, ..HttpService::default() };
+    Image { serves: vec![service], ..with_usage(0, 4, server(20_000_000, &[])) }
 }
 
 fn web_server(size_bytes: u64, welcome: &str, logs: &[&str]) -> Image {

@@ -170,6 +170,8 @@ pub enum OtherPaths {
     Netexec,
     /// Those of `agnhost porter`: a variable of the container. In JSON, they contain the request's method.
     Porter { in_json: bool },
+    /// Those of `echoserver`, which describe the request.
+    Echo,
     /// Those of `agnhost nettest`, which counts the requests that it receives.
     Nettest,
     /// Those of `agnhost guestbook`, whose other servers listen on this port.

@@ -9,6 +9,7 @@ use labkit_network::{Message, Packet, Reply};
 use rand::Rng;
 use serde_json::{Value, json};
 
+use super::network::target;
 use super::runtime::Container;
 use super::{Machine, other_paths};
 use crate::catalogue::OtherPaths;
@@ -29,7 +30,7 @@ const ENTRIES_MAX: usize = 1000;
 pub(super) struct ClientAddress(pub Ipv4Addr);
 
 impl Machine {
-    /// Answers the subcommands `porter`, `nettest` and `guestbook`, and `/dial` and `/clientip` of `netexec`. Returns
+    /// Answers `echoserver`, the subcommands `porter`, `nettest` and `guestbook`, and `/dial` and `/clientip` of `netexec`. Returns
     /// `None` for all other requests.
     pub(crate) async fn answer_client(
         &self,
@@ -44,6 +45,7 @@ impl Machine {
                 let porter = other_paths::Request { machine: self, uid, id, port, path: "", query: "" };
                 return Some((200, porter.porter(request.method().as_str(), in_json)));
             }
+            OtherPaths::Echo => return self.echo(&self.container_at(address, port)?, client?.0, request),
             OtherPaths::Nettest => return self.nettest(&self.container_at(address, port)?, request),
             OtherPaths::Guestbook { backend_port } => {
                 return Box::pin(self.guestbook(&self.container_at(address, port)?, uri, backend_port)).await;
@@ -89,6 +91,30 @@ impl Machine {
             }
         }
         Some((200, output.to_string()))
+    }
+
+    fn echo(
+        &self,
+        (uid, id): &(String, String),
+        client: Ipv4Addr,
+        request: &http::Request<Bytes>,
+    ) -> Option<(u16, String)> {
+        let host = self.locked().container(uid, id)?.host_name().to_owned();
+        let (method, path, query) =
+            (request.method(), target(request), request.uri().query().unwrap_or_default());
+        let header =
+            |(name, value): (_, &http::HeaderValue)| format!("\t{name}={}\n", text(value.as_bytes()));
+        let headers: String = request.headers().iter().map(header).collect();
+        let body = if request.body().is_empty() {
+            "\t-no body in request-".to_owned()
+        } else {
+            text(request.body())
+        };
+        let page = format!(
+            "\n\nHostname: {host}\n\nRequest Information:\n\tclient_address={client}\n\tmethod={method}\n\treal path={path}\n\
+             \tquery={query}\n\nRequest Headers:\n{headers}\nRequest Body:\n{body}\n\n"
+        );
+        Some((200, page))
     }
 
     /// `/write` counts a request by its source, and `/read` returns the counts. The server does not contact others.

@@ -41,7 +41,7 @@ impl Machine {
             | OtherPaths::Guestbook { .. }
             | OtherPaths::AdmissionWebhooks
             | OtherPaths::ConversionWebhook => not_found(),
-            OtherPaths::Succeed => (200, "ok\n".to_owned()),
+            OtherPaths::Succeed | OtherPaths::Echo => (200, "ok\n".to_owned()),
             OtherPaths::HostName => (200, request.host_name()),
             OtherPaths::Files => self.page_below("", &request.uid, &request.id, path, Directories::Listed),
             OtherPaths::Netexec => request.netexec(),

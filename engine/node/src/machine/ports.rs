@@ -9,9 +9,11 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
 use labkit_client::{Pipe, PortRequest};
+use labkit_network::Packet;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::mpsc;
 
+use super::agnhost::ClientAddress;
 use super::network::target;
 use super::session::SessionError;
 use super::{Connection, Machine};
@@ -46,10 +48,11 @@ impl Machine {
     }
 
     /// Connects to a port of a pod. Returns `None` if it is closed. The caller's component serves the connection.
-    pub fn open_connection(&self, address: Ipv4Addr, port: u16) -> Option<Pipe> {
+    pub fn open_connection(&self, packet: Packet) -> Option<Pipe> {
+        let Packet { source, destination: address, port, .. } = packet;
         (self.dial(address, port) == Connection::Open).then(|| {
             let (client, server) = Pipe::pair();
-            labkit_sim::spawn(serve(self.clone(), address, port, server));
+            labkit_sim::spawn(serve(self.clone(), source, address, port, server));
             client
         })
     }
@@ -65,13 +68,20 @@ impl Machine {
             ));
         }
         let (client, server) = Pipe::pair();
-        labkit_sim::spawn(serve(self.clone(), address, port, server));
+        labkit_sim::spawn(serve(self.clone(), Ipv4Addr::LOCALHOST, address, port, server));
         Ok(client)
     }
 
-    fn answer(&self, address: Ipv4Addr, port: u16, target: &str) -> http::Response<Full<Bytes>> {
+    async fn answer(
+        &self,
+        address: Ipv4Addr,
+        port: u16,
+        request: http::Request<Bytes>,
+    ) -> http::Response<Full<Bytes>> {
         let unavailable = || (503, "the server has ended\n".to_owned());
-        let (code, body) = self.http_get(address, port, target).unwrap_or_else(unavailable);
+        let answered = self.answer_client(address, port, &request).await;
+        let (code, body) =
+            answered.or_else(|| self.http_get(address, port, target(&request))).unwrap_or_else(unavailable);
         let kind = if body.trim_start().starts_with('<') { "text/html" } else { "text/plain" };
         let date = jiff::fmt::strtime::format("%a, %d %b %Y %H:%M:%S GMT", self.world().clock().now());
         let response = http::Response::builder()
@@ -88,13 +98,14 @@ impl Machine {
 }
 
 /// Serves one connection until both sides have closed it.
-async fn serve(machine: Machine, address: Ipv4Addr, port: u16, pipe: Pipe) {
+async fn serve(machine: Machine, client: Ipv4Addr, address: Ipv4Addr, port: u16, pipe: Pipe) {
     let (near, far) = tokio::io::duplex(BUFFER);
     let (mut from_server, mut to_server) = tokio::io::split(near);
     let Pipe { sender, mut receiver } = pipe;
     let service = service_fn(move |request: http::Request<hyper::body::Incoming>| {
-        let answer = machine.answer(address, port, target(&request));
-        async move { Ok::<_, Infallible>(answer) }
+        let (machine, mut request) = (machine.clone(), request.map(|_| Bytes::new()));
+        request.extensions_mut().insert(ClientAddress(client));
+        async move { Ok::<_, Infallible>(machine.answer(address, port, request).await) }
     });
     let mut server = http1::Builder::new();
     // The `Date` header would contain the host's time instead of the simulated time.

@@ -492,8 +492,10 @@ impl Pod {
 impl Container {
     /// Returns the command of the first process, as `ps` shows it.
     pub fn command_line(&self) -> String {
+        let own = self.image.repository.rsplit('/').next().unwrap_or_default();
         match self.program.command.as_slice() {
-            [] => self.image.repository.rsplit('/').next().unwrap_or_default().to_owned(),
+            [] => own.to_owned(),
+            flags if flags[0].starts_with('-') => format!("{own} {}", flags.join(" ")),
             words => words.join(" "),
         }
     }

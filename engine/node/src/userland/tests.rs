@@ -127,6 +127,14 @@ fn streams_are_redirected_and_piped() {
 }
 
 #[test]
+fn grep_prints_the_lines_around_a_match() {
+    check("seq 9 | grep -A1 -e 2 -e 4 -e 8", 0, "2\n3\n4\n5\n--\n8\n9\n");
+    check("seq 9 | grep -nB2 -e 2 -e 7", 0, "1-1\n2:2\n--\n5-5\n6-6\n7:7\n");
+    check("seq 9 | grep -C1 -m1 '[34]'", 0, "2\n3\n4\n");
+    check("seq 9 | grep -A x 1", 2, "grep: invalid number 'x'\n");
+}
+
+#[test]
 fn files_exist_until_they_are_removed() {
     check(
         "mkdir -p /a/b && touch /a/b/c.txt /a/b/d.log && ls /a/b && ls /a/b/*.txt",

@@ -1,5 +1,7 @@
 //! `grep`, with basic and extended regular expressions.
 
+use std::collections::VecDeque;
+
 use regex::bytes::Regex;
 
 use super::super::files::Content;
@@ -21,7 +23,14 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
         Ok(pattern) => pattern,
         Err(message) => return call.print_error(message).await.map(|_| 2),
     };
-    let mut search = Search { call, pattern, has_names: false, found: false };
+    let count = |option| call.options.value(option).or(call.options.value('C')).unwrap_or("0");
+    let (before, after) = (count('B'), count('A'));
+    let (Ok(before), Ok(after)) = (before.parse(), after.parse()) else {
+        let wrong = if before.parse::<usize>().is_ok() { after } else { before };
+        return call.print_error(format!("invalid number '{wrong}'")).await.map(|_| 2);
+    };
+    let (before, after) = if call.has('c') || call.has('o') { (0, 0) } else { (before, after) };
+    let mut search = Search { call, pattern, before, after, has_names: false, found: false };
     if names.is_empty() && !call.has('r') {
         search.lines(call.io.stdin.clone(), "(standard input)").await?;
         return Ok(i32::from(!search.found));
@@ -45,6 +54,9 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
 struct Search<'a, 'b> {
     call: &'a ProgramCall<'b>,
     pattern: Regex,
+    /// Number of lines to print before and after a match.
+    before: usize,
+    after: usize,
     /// Whether lines start with the name of their file.
     has_names: bool,
     found: bool,
@@ -77,16 +89,30 @@ impl Search<'_, '_> {
         Ok((files, has_failed))
     }
 
+    /// Formats a line near a match. It has hyphens in place of the colons.
+    fn context_line(&self, name: &str, number: usize, line: &str) -> String {
+        let name = if self.has_names { format!("{name}-") } else { String::new() };
+        if self.call.has('n') { format!("{name}{number}-{line}\n") } else { format!("{name}{line}\n") }
+    }
+
     async fn lines(&mut self, input: Stdin, name: &str) -> Result<(), StreamError> {
         let call = self.call;
         let max = call.options.value('m').and_then(|max| max.parse().ok()).unwrap_or(usize::MAX);
         let prefix = if self.has_names { format!("{name}:") } else { String::new() };
         let (mut number, mut count) = (0, 0);
-        while count < max
+        let (mut earlier, mut after_left, mut last_printed) = (VecDeque::new(), 0, 0);
+        while (count < max || after_left > 0)
             && let Some(line) = input.read_line().await
         {
             number += 1;
-            if self.pattern.is_match(line.as_bytes()) == call.has('v') {
+            if count == max || self.pattern.is_match(line.as_bytes()) == call.has('v') {
+                if after_left > 0 {
+                    call.print(self.context_line(name, number, &line)).await?;
+                    (after_left, last_printed) = (after_left - 1, number);
+                } else if self.before > 0 {
+                    earlier.push_back(self.context_line(name, number, &line));
+                    earlier.drain(..earlier.len().saturating_sub(self.before));
+                }
                 continue;
             }
             (count, self.found) = (count + 1, true);
@@ -95,6 +121,12 @@ impl Search<'_, '_> {
             }
             if call.has('c') {
                 continue;
+            }
+            if (self.before, self.after) != (0, 0) {
+                let has_gap = last_printed > 0 && last_printed + earlier.len() + 1 < number;
+                let gap = has_gap.then(|| "--\n".to_owned());
+                call.print(gap.into_iter().chain(earlier.drain(..)).collect::<String>()).await?;
+                (after_left, last_printed) = (self.after, number);
             }
             let start = if call.has('n') { format!("{prefix}{number}:") } else { prefix.clone() };
             if call.has('o') {

@@ -31,7 +31,7 @@ const COMMANDS: &[Syntax] = &[
     syntax("dirname", "", "FILENAME"),
     syntax("env", "+iu:", "[NAME=VALUE]... [PROG ARGS]"),
     syntax("export", "np", "[NAME[=VALUE]]..."),
-    syntax("grep", "EFce:hHilm:noqrsvwx", "PATTERN/-e PATTERN... [FILE]..."),
+    syntax("grep", "A:B:C:EFce:hHilm:noqrsvwx", "PATTERN/-e PATTERN... [FILE]..."),
     syntax("head", "c:n:", "[FILE]..."),
     syntax("hexdump", "C", "[FILE]..."),
     syntax("hostname", "fis", ""),
