@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
 
 use jiff::Timestamp;
 use k8s_openapi::api::apps::v1::{ControllerRevision, DaemonSet, Deployment, ReplicaSet, StatefulSet};
@@ -22,7 +23,10 @@ use labkit_api::{Object, Resource, UserInfo};
 use labkit_client::{Client, EventRecorder, EventType, Informer, ListParams, WorkQueue};
 
 use crate::config::ControllerManagerConfig;
-use crate::creation_pace::CreationPace;
+use crate::pace::{Pace, REQUEST_INTERVAL};
+
+/// A workload may create pods this many times in quick succession, and then once a second, without waiting.
+const CREATION_ROUNDS_MAX: u32 = 25;
 
 /// The context of a controller. Clones share the informers.
 #[derive(Debug, Clone)]
@@ -30,7 +34,8 @@ pub(crate) struct Context {
     pub client: Client,
     pub config: Arc<ControllerManagerConfig>,
     pub informers: Arc<Informers>,
-    pub creation_pace: Arc<CreationPace>,
+    /// By the uid of a workload.
+    creations: Arc<Mutex<Pace<String>>>,
     recorder: EventRecorder,
 }
 
@@ -38,7 +43,8 @@ impl Context {
     pub fn new(client: Client, config: Arc<ControllerManagerConfig>) -> Context {
         let recorder = EventRecorder::new(&client, client.user_agent(), None);
         let informers = Arc::new(Informers::new(client.clone()));
-        Context { client, config, informers, creation_pace: Arc::default(), recorder }
+        let creations = Arc::new(Mutex::new(Pace::new(CREATION_ROUNDS_MAX, Duration::from_secs(1))));
+        Context { client, config, informers, creations, recorder }
     }
 
     /// Returns the context of the controller `name`. Its requests and events carry this name. With
@@ -61,6 +67,15 @@ impl Context {
     /// Returns the same context with another component name in events. Some controllers use an older name there.
     pub fn with_event_source(self, component: &str) -> Context {
         Context { recorder: EventRecorder::new(&self.client, component, None), ..self }
+    }
+
+    /// Waits until the workload with this uid may create `count` pods.
+    pub async fn wait_to_create(&self, uid: &str, count: usize) {
+        let take_round =
+            || self.creations.lock().expect("no panic happens under this lock").take_round(uid.to_owned());
+        if count > 0 && !take_round() {
+            tokio::time::sleep(REQUEST_INTERVAL * u32::try_from(count).unwrap_or(u32::MAX)).await;
+        }
     }
 
     pub fn now(&self) -> Timestamp {

@@ -15,9 +15,14 @@ use labkit_client::{Change, Changes, WorkQueue};
 use labkit_sim::{caused_by, log_info_at};
 use tokio::time::Instant;
 
+use crate::pace::{Pace, REQUEST_INTERVAL};
+
 /// Delay between taking a key from the queue and its reconcile, about as long as in a real process. The watch event of
 /// the last write can arrive in the meantime, so that the reconcile does not use an outdated cache.
 const PICK_UP_DELAY: Duration = Duration::from_millis(1);
+
+/// A key may be reconciled this many times in quick succession. Then it waits [`REQUEST_INTERVAL`] each time.
+const ROUNDS_MAX: u32 = 200;
 
 /// The error of a reconcile. The key is retried after a back-off.
 #[derive(Debug, thiserror::Error)]
@@ -59,6 +64,7 @@ async fn run_boxed<'a, K: Ord + Clone + Debug + Send + Sync + 'static>(
     reconcile: &'a (dyn Fn(K) -> BoxFuture<'a, Result<(), ReconcileError>> + Send + Sync + 'a),
 ) -> Infallible {
     let mut running = FuturesUnordered::new();
+    let mut pace = Pace::new(ROUNDS_MAX, REQUEST_INTERVAL);
     loop {
         tokio::select! {
             biased;
@@ -70,8 +76,9 @@ async fn run_boxed<'a, K: Ord + Clone + Debug + Send + Sync + 'static>(
                 queue.done(&key);
             }
             (key, cause) = queue.next(), if running.len() < workers => {
+                let delay = if pace.take_round(K::clone(&key)) { PICK_UP_DELAY } else { REQUEST_INTERVAL };
                 running.push(async move {
-                    tokio::time::sleep(PICK_UP_DELAY).await;
+                    tokio::time::sleep(delay).await;
                     let began = Instant::now();
                     let outcome = caused_by(cause, reconcile(key.clone())).await;
                     log_outcome(controller, &key, began.elapsed(), &outcome);

@@ -109,7 +109,7 @@ impl DaemonSets {
         let Changes { create_on, delete } = changes;
         let (set, owner) = (state.set, key(state.set));
         let deletions = delete.iter().map(|pod| key(&**pod)).collect();
-        self.context.creation_pace.wait(uid(set), create_on.len()).await;
+        self.context.wait_to_create(uid(set), create_on.len()).await;
         self.expectations.expect(&owner, create_on.len(), deletions);
         let next = AtomicUsize::new(0);
         let create_next = || {

@@ -1,8 +1,7 @@
 //! Writes slices, and reads them back only when the cache contains the last writes. Counterpart:
 //! `k8s.io/endpointslice/util/endpointslice_tracker.go`.
 
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_api::ObjectKey;
@@ -13,6 +12,7 @@ use super::{MANAGED_BY, SERVICE_NAME};
 use crate::context::Context;
 use crate::objects::{is_being_deleted, key, resource_version};
 use crate::worker::{ReconcileError, is_namespace_terminating};
+use crate::written::Written;
 
 /// The slices of one controller.
 pub(crate) struct SliceWriter {
@@ -22,19 +22,19 @@ pub(crate) struct SliceWriter {
     slices: Store<EndpointSlice>,
     /// Written slices that the cache may not contain yet. The value is the written resource version, or `None` for a
     /// deletion.
-    written: Mutex<BTreeMap<ObjectKey, Option<u64>>>,
+    written: Written<Option<u64>>,
 }
 
 impl SliceWriter {
     pub fn new(context: &Context, manager: &'static str) -> SliceWriter {
         let slices = context.informers.endpoint_slices().store();
-        SliceWriter { context: context.clone(), manager, slices, written: Mutex::default() }
+        SliceWriter { context: context.clone(), manager, slices, written: Written::default() }
     }
 
     /// Returns the service of a changed slice, if this controller manages the slice.
     pub fn service_of(&self, change: &Change<EndpointSlice>) -> Option<ObjectKey> {
         if change.new.is_none() {
-            self.written().remove(&change.key);
+            self.written.forget(&change.key);
         }
         let slice = change.new.as_ref().or(change.old.as_ref()).filter(|slice| self.manages(slice))?;
         let service = slice.metadata.labels.as_ref()?.get(SERVICE_NAME)?;
@@ -49,18 +49,15 @@ impl SliceWriter {
     /// Returns the service's slices. Fails while the cache does not contain the controller's last writes.
     pub fn slices_of(&self, service: &ObjectKey) -> Result<Vec<EndpointSlice>, ReconcileError> {
         let namespace = &service.namespace;
-        let mut written = self.written();
-        let stale = written.iter().find(|(slice, version)| {
+        let is_missing = |slice: &ObjectKey, version: &Option<u64>| {
             let cached = self.slices.get(slice).map(|slice| resource_version(&*slice));
-            let is_stale = if version.is_some() { cached < **version } else { cached.is_some() };
-            slice.namespace == *namespace && is_stale
-        });
-        if let Some((slice, _)) = stale {
+            if version.is_some() { cached < *version } else { cached.is_some() }
+        };
+        if let Some(slice) = self.written.missing(|slice| slice.namespace == *namespace, is_missing) {
             return Err(ReconcileError::Message(format!(
                 "EndpointSlice informer cache is out of date at {slice}"
             )));
         }
-        written.retain(|slice, _| slice.namespace != *namespace);
         let own = |slice: &Arc<EndpointSlice>| {
             let named = slice.metadata.labels.as_ref().and_then(|labels| labels.get(SERVICE_NAME));
             self.manages(slice) && named == Some(&service.name) && !is_being_deleted(&**slice)
@@ -85,7 +82,7 @@ impl SliceWriter {
         for slice in changes.delete {
             let key = key(&slice);
             match api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await {
-                Ok(()) if self.slices.get(&key).is_some() => drop(self.written().insert(key, None)),
+                Ok(()) if self.slices.get(&key).is_some() => self.written.record(key, None),
                 Ok(()) => {}
                 Err(error) if error.is_not_found() => {}
                 Err(error) => return Err(error.into()),
@@ -95,10 +92,6 @@ impl SliceWriter {
     }
 
     fn record_write(&self, slice: &EndpointSlice) {
-        self.written().insert(key(slice), Some(resource_version(slice)));
-    }
-
-    fn written(&self) -> MutexGuard<'_, BTreeMap<ObjectKey, Option<u64>>> {
-        self.written.lock().expect("no panic happens under this lock")
+        self.written.record(key(slice), Some(resource_version(slice)));
     }
 }

@@ -8,7 +8,6 @@ mod subsets;
 mod trigger_time;
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use k8s_openapi::api::core::v1::{Endpoints, Pod, Service};
 use labkit_api::ObjectKey;
@@ -20,6 +19,7 @@ use crate::endpoint_slice::{selector, services_of_changed_pod};
 use crate::objects::{key, resource_version};
 use crate::owners;
 use crate::worker::{ReconcileError, for_each_change, is_namespace_terminating, run_workers};
+use crate::written::Written;
 
 const MANAGED_BY: &str = "endpoints.kubernetes.io/managed-by";
 const MANAGER: &str = "endpoint-controller";
@@ -38,7 +38,7 @@ pub(crate) async fn run(context: Context) {
         services: services.store(),
         pods: pods.store(),
         endpoints: endpoints.store(),
-        written: Mutex::default(),
+        written: Written::default(),
         trigger_times: TriggerTimes::default(),
         queue: context.queue("endpoint"),
         context,
@@ -65,7 +65,7 @@ struct EndpointsController {
     pods: Store<Pod>,
     endpoints: Store<Endpoints>,
     /// Resource versions of written Endpoints that the cache may not contain yet.
-    written: Mutex<BTreeMap<ObjectKey, u64>>,
+    written: Written<u64>,
     trigger_times: TriggerTimes,
     queue: WorkQueue<ObjectKey>,
 }
@@ -80,7 +80,7 @@ impl EndpointsController {
     /// Deleted Endpoints are created again.
     fn endpoints_changed(&self, change: &Change<Endpoints>) {
         if change.new.is_none() {
-            self.written().remove(&change.key);
+            self.written.forget(&change.key);
             self.queue.add(change.key.clone(), change.cause);
         }
     }
@@ -136,7 +136,7 @@ impl EndpointsController {
         let written = if is_new { api.create(&next).await } else { api.replace(&next).await };
         match written {
             Ok(written) => {
-                self.written().insert(key, resource_version(&written));
+                self.written.record(key, resource_version(&written));
                 Ok(())
             }
             Err(error) if is_new && is_namespace_terminating(&error) => Ok(()),
@@ -167,16 +167,8 @@ impl EndpointsController {
 
     /// Whether the cache does not contain the controller's last write yet.
     fn is_stale(&self, key: &ObjectKey, cached: Option<&Endpoints>) -> bool {
-        let mut written = self.written();
-        let is_stale = written.get(key).is_some_and(|version| cached.map_or(0, resource_version) < *version);
-        if !is_stale {
-            written.remove(key);
-        }
-        is_stale
-    }
-
-    fn written(&self) -> std::sync::MutexGuard<'_, BTreeMap<ObjectKey, u64>> {
-        self.written.lock().expect("no panic happens under this lock")
+        let cached = cached.map_or(0, resource_version);
+        self.written.missing(|own| own == key, |_, version| cached < *version).is_some()
     }
 }
 

@@ -42,7 +42,7 @@ impl Jobs {
         indexes: Vec<Option<i32>>,
     ) -> (usize, Result<(), ReconcileError>) {
         let (owner, count) = (key(state.job), indexes.len());
-        self.context.creation_pace.wait(uid(state.job), count).await;
+        self.context.wait_to_create(uid(state.job), count).await;
         self.expectations.expect(&owner, count, BTreeSet::new());
         let left = Mutex::new(indexes.into_iter());
         let create = || {

@@ -189,7 +189,7 @@ impl<K: ReplicaKind> ReplicaSets<K> {
         match self.plan(replica_set, pods) {
             Plan::Nothing => Ok(()),
             Plan::Create(count) => {
-                self.context.creation_pace.wait(uid(replica_set), count).await;
+                self.context.wait_to_create(uid(replica_set), count).await;
                 let owner = key(replica_set);
                 self.expectations.expect(&owner, count, BTreeSet::new());
                 let template = replica_set.template().cloned().unwrap_or_default();

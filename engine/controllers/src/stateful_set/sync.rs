@@ -104,7 +104,7 @@ impl StatefulSets {
         steps: &[Step],
     ) -> Result<(), ReconcileError> {
         let creations = steps.iter().filter(|step| matches!(step, Step::Create(_))).count();
-        self.context.creation_pace.wait(uid(set), creations).await;
+        self.context.wait_to_create(uid(set), creations).await;
         if is_parallel(set) {
             let next = AtomicUsize::new(0);
             let run_next = || self.run_step(set, revisions, &steps[next.fetch_add(1, Ordering::Relaxed)]);
