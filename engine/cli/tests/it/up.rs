@@ -254,7 +254,8 @@ fn a_pod_with_a_claim_answers_at_a_local_node_port() {
     let home = Home::new();
     home.write(
         "app.yaml",
-        "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
+        "---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
           spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: echo, labels: {app: echo}},
