@@ -5,8 +5,8 @@
 //! - [`process`]: [`run`], the process: leader election, then all enabled controllers.
 //! - `list`: the list of controllers. Each controller is a module, which separates decisions from writes.
 //! - `context`: the API client, events and shared informers of a controller.
-//! - `run_workers`: the workers that reconcile queued keys. `expectations`, `nodes`, `objects`, `owners`, `pods`,
-//!   `pod_control`, `revisions`, `slow_start`, `taints`, `write_status` and `discovery`: functions that several
+//! - `run_workers`: the workers that reconcile queued keys. `expectations`, `nodes`, `objects`, `owners`, `pace`, `pods`,
+//!   `pod_control`, `revisions`, `slow_start`, `taints`, `write_status`, `written` and `discovery`: functions that several
 //!   controllers use.
 //!
 //! Invariants: controllers interact only through the API and never call each other. Each reconcile is level-based: it

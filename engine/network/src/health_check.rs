@@ -1,4 +1,4 @@
-//! The answer on a service's `healthCheckNodePort`, which tells a load balancer whether the node has endpoints.
+//! The answer on a service's `healthCheckNodePort`, which reports to a load balancer whether the node has endpoints.
 //! Counterpart: `pkg/proxy/healthcheck`.
 
 use bytes::Bytes;

@@ -281,8 +281,10 @@ fn a_pod_with_a_claim_answers_at_a_local_node_port() {
     wait_for("the pod sees this computer's address", || {
         run(&request).contains("client_address=192.168.0.100")
     });
+    let posted = run(&format!("{request} -d hello"));
     let log = run("kubectl logs -n kube-system daemonset/kube-proxy");
     assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
     assert!(child.wait().unwrap().success());
+    assert!(posted.contains("Request Body:\nhello"), "{posted}");
     assert!(log.contains("\"Using iptables Proxier\""), "{log}");
 }

@@ -166,7 +166,7 @@ impl Known {
             .is_some_and(|object| object.at(&["status", "attached"]) == Some(&Value::Bool(true)))
     }
 
-    /// Creates an attachment that pods need, and tells them each new outcome.
+    /// Creates an attachment that pods need, and reports each new outcome in their events.
     fn keep(&mut self, pods: &[Arc<Pod>], plan: &mut Plan) {
         self.unused_since = None;
         if self.object.is_none() {

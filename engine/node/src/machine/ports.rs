@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::net::Ipv4Addr;
 
 use bytes::Bytes;
-use http_body_util::Full;
+use http_body_util::{BodyExt, Full, Limited};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
@@ -20,6 +20,8 @@ use super::{Connection, Machine};
 
 /// Size of a connection's buffer in each direction.
 const BUFFER: usize = 64 << 10;
+/// Maximum size of a request's body. The server gets a note in place of a larger one.
+const BODY_MAX: usize = 1 << 20;
 
 impl Machine {
     /// Returns a channel that accepts requests for connections to a pod's ports.
@@ -103,9 +105,16 @@ async fn serve(machine: Machine, client: Ipv4Addr, address: Ipv4Addr, port: u16,
     let (mut from_server, mut to_server) = tokio::io::split(near);
     let Pipe { sender, mut receiver } = pipe;
     let service = service_fn(move |request: http::Request<hyper::body::Incoming>| {
-        let (machine, mut request) = (machine.clone(), request.map(|_| Bytes::new()));
-        request.extensions_mut().insert(ClientAddress(client));
-        async move { Ok::<_, Infallible>(machine.answer(address, port, request).await) }
+        let machine = machine.clone();
+        async move {
+            let (mut parts, body) = request.into_parts();
+            parts.extensions.insert(ClientAddress(client));
+            let body = match Limited::new(body, BODY_MAX).collect().await {
+                Ok(body) => body.to_bytes(),
+                Err(why) => Bytes::from(format!("labkit did not read the body: {why}")),
+            };
+            Ok::<_, Infallible>(machine.answer(address, port, http::Request::from_parts(parts, body)).await)
+        }
     });
     let mut server = http1::Builder::new();
     // The `Date` header would contain the host's time instead of the simulated time.
