@@ -10,7 +10,7 @@ use labkit_client::ApiServers;
 use labkit_pki::{Authority, ClientAuth, Leaf, LeafSpec, kubeconfig, server_config, server_config_for};
 use labkit_sim::{Pace, SignedDuration, World};
 use rustls::ServerConfig as TlsConfig;
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpSocket};
 
 use crate::cluster::{BootError, Cluster};
 use crate::control_plane::server_tls;
@@ -76,6 +76,8 @@ pub(crate) struct Serving {
     etcd_ports: BTreeMap<String, u16>,
     api_tls: Arc<TlsConfig>,
     api_ports: BTreeMap<u8, u16>,
+    /// Sockets that keep the ports of stopped API servers.
+    reservations: Vec<TcpSocket>,
     /// Additional CAs of clients, as PEM.
     client_ca_pem: String,
 }
@@ -133,6 +135,7 @@ impl Cluster {
                 )
                 .map_err(ServeError::ClientCa)?,
                 api_ports: BTreeMap::new(),
+                reservations: Vec::new(),
                 client_ca_pem: options.client_ca_pem.clone(),
             };
             *self.serving() = Some(serving);
@@ -149,7 +152,7 @@ impl Cluster {
                     }
                     Target::ApiServer(index) => {
                         let wanted = options.secure_port.filter(|_| replicas == 1).unwrap_or(0);
-                        self.open_api_server(*index, wanted).await?;
+                        self.open_api_server(*index, self.reserve(wanted)).await?;
                     }
                     Target::ControllerManager(_)
                     | Target::Scheduler(_)
@@ -240,6 +243,17 @@ impl Cluster {
         tls.map_err(BootError::Certificates)
     }
 
+    /// Reserves a port for an API server and returns it. The server's listener closes when the server stops. Without a
+    /// reservation, the system could then give the port to another process, and the server could not start again.
+    fn reserve(&self, port: u16) -> u16 {
+        let mut serving = self.serving();
+        let serving = serving.as_mut().expect("ports are opened while serving");
+        // If the port is taken, the listener reports it.
+        let Some((socket, port)) = bind_without_listening(serving.address, port) else { return port };
+        serving.reservations.push(socket);
+        port
+    }
+
     async fn open_api_server(&self, index: u8, port: u16) -> Result<(), BootError> {
         let tls = self.api_server_tls(index)?;
         let address = self.serving().as_ref().expect("ports are opened while serving").address;
@@ -268,6 +282,18 @@ pub(crate) fn admin_certificate(authority: &Authority, world: &World) -> Leaf {
         validity: Some((now - SignedDuration::from_mins(5), now + SignedDuration::from_hours(3650 * 24))),
         ..LeafSpec::new("kubernetes-admin")
     })
+}
+
+/// Returns a socket that refuses connections, and its port. Only Linux lets a listener share this port.
+fn bind_without_listening(address: IpAddr, port: u16) -> Option<(TcpSocket, u16)> {
+    if !cfg!(target_os = "linux") {
+        return None;
+    }
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }.ok()?;
+    socket.set_reuseaddr(true).ok()?;
+    socket.bind(SocketAddr::new(address, port)).ok()?;
+    let port = socket.local_addr().ok()?.port();
+    Some((socket, port))
 }
 
 async fn listen(address: IpAddr, port: u16) -> Result<(TcpListener, u16), BootError> {

@@ -1,6 +1,8 @@
 //! Tests of complete clusters in virtual pace: start, faults, healing, determinism.
 
 mod large;
+#[cfg(target_os = "linux")]
+mod ports;
 
 use std::time::Duration;
 
