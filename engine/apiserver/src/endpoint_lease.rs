@@ -64,14 +64,17 @@ impl EndpointLease {
         if self.lease != 0 && etcd.lease_keep_alive(self.lease).await.map_err(error::status)?.ttl > 0 {
             return Ok(());
         }
-        self.lease = etcd.lease_grant(TTL.as_secs().cast_signed()).await.map_err(error::status)?.id;
+        let lease = etcd.lease_grant(TTL.as_secs().cast_signed()).await.map_err(error::status)?.id;
         let value = json!({
             "kind": "Endpoints", "apiVersion": "v1", "metadata": {},
             "subsets": [{"addresses": [{"ip": self.address}]}],
         });
         let key = format!("{PREFIX}{}", self.address);
-        let put = PutRequest { lease: self.lease, ..PutRequest::new(key, value.to_string()) };
-        etcd.put(put).await.map_err(error::status).map(drop)
+        let put = PutRequest { lease, ..PutRequest::new(key, value.to_string()) };
+        etcd.put(put).await.map_err(error::status)?;
+        // Only now: a lease without the key must not be renewed.
+        self.lease = lease;
+        Ok(())
     }
 
     async fn live_addresses(&self) -> Result<BTreeSet<IpAddr>, Status> {
