@@ -50,10 +50,8 @@ pub(crate) enum OtherProgram {
 }
 
 /// Usual programs that the simulated shell does not have: those that end, and those that run until they are stopped.
-const TOOLS: &[&str] = &[
-    "apk", "apt", "apt-get", "df", "diff", "du", "free", "gzip", "md5sum", "netstat", "sync", "unzip", "vi",
-    "xargs",
-];
+const TOOLS: &[&str] =
+    &["apk", "apt", "apt-get", "diff", "free", "gzip", "md5sum", "netstat", "sync", "unzip", "vi"];
 const SERVERS: &[&str] = &["crond", "httpd", "ncat", "telnetd", "top", "watch"];
 /// A program that runs until it is stopped: 100 years.
 pub(crate) const FOREVER: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
@@ -197,7 +195,7 @@ mod tests {
         assert_eq!(find("nginx", "/usr/sbin/nginx"), Some(OtherProgram::OfImage));
         assert_eq!(find("nginx", "slep"), None);
         assert_eq!(find("busybox", "httpd"), Some(OtherProgram::Tool(FOREVER)));
-        assert_eq!(find("busybox", "df"), Some(OtherProgram::Tool(Duration::ZERO)));
+        assert_eq!(find("busybox", "free"), Some(OtherProgram::Tool(Duration::ZERO)));
         assert_eq!(find("registry.example/shop:1", "./shop"), Some(OtherProgram::OfImage));
     }
 }

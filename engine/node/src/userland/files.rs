@@ -34,6 +34,18 @@ pub(crate) struct Mount {
     pub is_read_only: bool,
 }
 
+/// A mounted file system, as `df` and `mount` show it.
+#[derive(Debug)]
+pub(super) struct FileSystem {
+    pub device: &'static str,
+    pub kind: &'static str,
+    pub path: String,
+    pub is_read_only: bool,
+    /// In bytes, as is `used`.
+    pub capacity: usize,
+    pub used: usize,
+}
+
 /// A path's volume, the path within it, and whether the volume is read-only.
 type Location<'a> = (&'a Volume, String, bool);
 
@@ -193,6 +205,30 @@ impl Files {
         let path = self.resolve(path, false).ok()?;
         let (volume, inner, _) = self.locate(&path);
         volume.node(&inner)
+    }
+
+    /// Returns the root file system, followed by the mounts.
+    pub(super) fn file_systems(&self) -> Vec<FileSystem> {
+        [None].into_iter().chain(self.mounts.iter().map(Some)).map(|mount| self.file_system(mount)).collect()
+    }
+
+    /// Returns the file system of a path that exists.
+    pub(super) fn file_system_of(&self, path: &str) -> Option<FileSystem> {
+        self.node(path)?;
+        let path = self.resolve(path, true).ok()?;
+        Some(self.file_system(self.mounts.iter().rev().find(|mount| mount.inner(&path).is_some())))
+    }
+
+    fn file_system(&self, mount: Option<&Mount>) -> FileSystem {
+        let (path, volume, is_read_only) = mount
+            .map_or(("/", &self.root, self.is_read_only), |own| (&own.path, &own.volume, own.is_read_only));
+        let (device, kind) = match mount {
+            None => ("overlay", "overlay"),
+            Some(_) if volume.is_in_memory() => ("tmpfs", "tmpfs"),
+            Some(_) => ("/dev/sda1", "ext4"),
+        };
+        let (capacity, used) = (volume.bytes_max(), volume.bytes());
+        FileSystem { device, kind, path: path.to_owned(), is_read_only, capacity, used }
     }
 
     /// Whether the path is in a tmpfs.

@@ -1,6 +1,7 @@
 //! Tests of the shell: the output and exit codes of scripts.
 
 mod awk;
+mod disks;
 mod network;
 
 use std::time::Duration;
@@ -62,6 +63,16 @@ fn words_are_expanded_and_split() {
     check("echo ~ ~/x 'it'\"'\"'s' # a comment", 0, "/root /root/x it's\n");
     check("sh -c 'echo $0 $1 $# \"$@\"' me 'x y' z", 0, "me x y 2 x y z\n");
     check("sh -c 'for x in \"$@\"; do echo \"<$x>\"; done' me 'x y' z", 0, "<x y>\n<z>\n");
+}
+
+#[test]
+fn xargs_runs_a_program_with_the_words_of_its_input() {
+    check("xargs", 0, "from stdin\n");
+    check("echo \"a 'b c' d\" | xargs -n 2 printf '<%s>%s\\n'", 0, "<a>b c\n<d>\n");
+    check("xargs -I {} echo '{}: {}'", 0, "from: from\nstdin: stdin\n");
+    check("true | xargs -r echo never; true | xargs echo once", 0, "once\n");
+    check("xargs false", 123, "");
+    check("echo \"'a\" | xargs", 1, "xargs: unmatched single quote\n");
 }
 
 #[test]

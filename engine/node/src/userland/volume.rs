@@ -131,6 +131,11 @@ impl Volume {
         self.locked().bytes_max = bytes.min(BYTES_MAX);
     }
 
+    /// Returns the total size at which writes fail.
+    pub fn bytes_max(&self) -> usize {
+        self.locked().bytes_max
+    }
+
     /// Returns the total size of the files.
     pub fn bytes(&self) -> usize {
         self.locked().bytes

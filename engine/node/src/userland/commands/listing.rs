@@ -106,7 +106,7 @@ fn line(call: &ProgramCall<'_>, (name, node): &Entry) -> String {
 }
 
 /// Formats a size with one decimal: `1.5K`.
-fn short_size(bytes: usize) -> String {
+pub(super) fn short_size(bytes: usize) -> String {
     match bytes {
         0..1024 => bytes.to_string(),
         1024..0x10_0000 => format!("{:.1}K", bytes as f64 / 1024.0),

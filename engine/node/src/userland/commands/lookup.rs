@@ -33,8 +33,10 @@ pub(super) const PROGRAMS: &[&str] = &[
     "cut",
     "date",
     "dd",
+    "df",
     "dig",
     "dirname",
+    "du",
     "echo",
     "env",
     "expr",
@@ -89,6 +91,7 @@ pub(super) const PROGRAMS: &[&str] = &[
     "wget",
     "which",
     "whoami",
+    "xargs",
     "yes",
 ];
 

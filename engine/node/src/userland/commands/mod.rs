@@ -2,13 +2,14 @@
 //!
 //! - `lookup`: the names of all commands. `options`: the options of each.
 //! - `call`: the arguments and streams of a command.
-//! - `builtins`, `variables`, `process`, `system`, `find`: commands that use the shell. `programs` runs the others.
+//! - `builtins`, `variables`, `process`, `system`, `find`, `xargs`: commands that use the shell. `programs` runs the others.
 
 mod archive;
 mod awk;
 mod builtins;
 mod call;
 mod dd;
+mod disk_usage;
 mod expr;
 mod file_system;
 mod find;
@@ -30,6 +31,7 @@ mod test;
 mod text;
 mod translate;
 mod variables;
+mod xargs;
 
 use std::ops::Deref;
 
@@ -85,6 +87,7 @@ fn start<'a>(name: &'static str, call: &'a mut Invocation<'_>) -> BoxFuture<'a, 
         "export" | "local" | "read" | "set" | "shift" | "unset" => variables::run(name, call).map(Ok).boxed(),
         "sh" | "ash" => builtins::shell(call).map(|code| Ok(Flow::Next(code))).boxed(),
         "find" => find::run(call).map_ok(Flow::Next).boxed(),
+        "xargs" => xargs::run(call).map_ok(Flow::Next).boxed(),
         "kill" | "ps" | "sleep" | "timeout" | "trap" | "wait" => {
             process::run(name, call).map_ok(Flow::Next).boxed()
         }

@@ -28,7 +28,9 @@ const COMMANDS: &[Syntax] = &[
     syntax("cp", "afprRv", "SOURCE... DEST"),
     syntax("cut", "c:d:f:s", "[FILE]..."),
     syntax("date", "uI", "[+FMT]"),
+    syntax("df", "Thkm", "[FILESYSTEM]..."),
     syntax("dirname", "", "FILENAME"),
+    syntax("du", "acd:hkms", "[FILE]..."),
     syntax("env", "+iu:", "[NAME=VALUE]... [PROG ARGS]"),
     syntax("export", "np", "[NAME[=VALUE]]..."),
     syntax("grep", "A:B:C:EFce:hHilm:noqrsvwx", "PATTERN/-e PATTERN... [FILE]..."),
@@ -68,6 +70,7 @@ const COMMANDS: &[Syntax] = &[
     syntax("wc", "clw", "[FILE]..."),
     syntax("which", "a", "COMMAND..."),
     syntax("whoami", "", ""),
+    syntax("xargs", "+0I:n:rt", "[PROG ARGS]"),
 ];
 
 /// The parsed arguments of a command.

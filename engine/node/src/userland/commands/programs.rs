@@ -2,7 +2,8 @@
 
 use super::call::{CommandResult, ProgramCall};
 use super::{
-    archive, awk, dd, expr, file_system, grep, hexdump, lines, listing, network, sed, sysctl, test, text,
+    archive, awk, dd, disk_usage, expr, file_system, grep, hexdump, lines, listing, network, sed, sysctl,
+    test, text,
 };
 
 pub(super) async fn run(name: &str, call: ProgramCall<'_>) -> CommandResult {
@@ -16,6 +17,8 @@ pub(super) async fn run(name: &str, call: ProgramCall<'_>) -> CommandResult {
         | "ping" | "wget" => network::run(name, &call).await,
         "cut" | "head" | "sort" | "tail" | "uniq" | "wc" => lines::run(name, &call).await,
         "dd" => dd::run(&call).await,
+        "df" => disk_usage::df(&call).await,
+        "du" => disk_usage::du(&call).await,
         "expr" => expr::run(&call).await,
         "grep" => grep::run(&call).await,
         "hexdump" => hexdump::run(&call).await,

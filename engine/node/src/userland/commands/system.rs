@@ -1,5 +1,7 @@
 //! Commands that report the container's environment: host name, date, user, variables.
 
+use std::fmt::Write as _;
+
 use super::Invocation;
 use super::builtins::location;
 use super::call::CommandResult;
@@ -29,20 +31,23 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> CommandResult 
     Ok(0)
 }
 
-/// Lists the file systems that every container has. Volumes are not listed.
+/// Lists the root, the file systems of the kernel, and the volumes.
 async fn mounts(call: &Invocation<'_>) -> CommandResult {
-    const MOUNTS: [(&str, &str, &str); 3] = [
-        ("overlay", "/", "overlay (rw,relatime)"),
-        ("proc", "/proc", "proc (rw,nosuid,nodev,noexec,relatime)"),
-        ("cgroup", "/sys/fs/cgroup", "cgroup2 (ro,nosuid,nodev,noexec,relatime)"),
-    ];
+    let of_files = call.shell.context.files.file_systems();
+    let mut all: Vec<_> = of_files
+        .iter()
+        .map(|own| (own.device, own.path.as_str(), own.kind, if own.is_read_only { "ro" } else { "rw" }))
+        .collect();
+    all.insert(1, ("proc", "/proc", "proc", "rw,nosuid,nodev,noexec"));
+    all.insert(2, ("cgroup", "/sys/fs/cgroup", "cgroup2", "ro,nosuid,nodev,noexec"));
     let wanted = call.options.values('t').last();
-    let is_wanted = |kind: &str| wanted.is_none_or(|wanted| kind.split(' ').next() == Some(wanted));
-    let shown = MOUNTS.iter().filter(|(_, _, kind)| is_wanted(kind));
-    call.print(
-        shown.map(|(device, path, kind)| format!("{device} on {path} type {kind}\n")).collect::<String>(),
-    )
-    .await?;
+    let mut text = String::new();
+    for (device, path, kind, options) in all {
+        if wanted.is_none_or(|wanted| wanted == kind) {
+            let _ = writeln!(text, "{device} on {path} type {kind} ({options},relatime)");
+        }
+    }
+    call.print(text).await?;
     Ok(0)
 }
 
