@@ -37,8 +37,9 @@ use self::user::User;
 const ROUND_MINUTES: u64 = 10;
 /// The longest back-off, that of a work queue, is 1,000 s.
 const HEALING_MAX: Duration = Duration::from_secs(20 * 60);
-/// The trace is read every second, so it needs few records.
-const TRACE_RECORDS_MAX: usize = 20_000;
+/// The trace is read every second. The busiest second is that in which an old and a new leader undo each other's writes:
+/// each key has 200 quick rounds of some 15 records, before the controllers slow it down.
+const TRACE_RECORDS_MAX: usize = 100_000;
 
 /// The result of one seed.
 #[derive(Debug, Default, PartialEq)]
