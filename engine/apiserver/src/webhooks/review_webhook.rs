@@ -9,7 +9,7 @@ use labkit_pki::kubeconfig::current_context;
 use serde_json::Value;
 
 use super::outgoing_request::{Credentials, OutgoingRequest};
-use super::response;
+use super::{WebhookResponse, response};
 use crate::registry::Registry;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -35,6 +35,8 @@ pub struct ReviewWebhook {
     url: String,
     ca_bundle: Vec<u8>,
     credentials: Credentials,
+    /// How long one attempt may take.
+    pub(crate) timeout: Duration,
 }
 
 impl ReviewWebhook {
@@ -68,22 +70,28 @@ impl ReviewWebhook {
                 token: user["token"].as_str().unwrap_or_default().to_owned(),
                 certificate: Some(certificate).filter(|(certificate, _)| !certificate.is_empty()),
             },
+            timeout: TIMEOUT,
         })
+    }
+
+    /// Sends a document once.
+    pub(crate) async fn post(&self, registry: &Registry, body: &Value) -> Result<WebhookResponse, String> {
+        let request = OutgoingRequest {
+            url: &self.url,
+            service: None,
+            ca_bundle: &self.ca_bundle,
+            credentials: &self.credentials,
+            body: Some(body),
+            timeout: self.timeout,
+        };
+        request.send(registry).await
     }
 
     /// Sends a review and returns the webhook's answer.
     pub(crate) async fn review(&self, registry: &Registry, review: &Value) -> Result<Value, String> {
         let mut pause = FIRST_PAUSE;
         for attempt in 1.. {
-            let request = OutgoingRequest {
-                url: &self.url,
-                service: None,
-                ca_bundle: &self.ca_bundle,
-                credentials: &self.credentials,
-                body: Some(review),
-                timeout: TIMEOUT,
-            };
-            let response = request.send(registry).await?;
+            let response = self.post(registry, review).await?;
             if attempt == ATTEMPTS || !matches!(response.code, 429 | 500 | 504) {
                 return response::parse(&response);
             }
