@@ -16,7 +16,7 @@ use futures::future::join_all;
 use labkit_apiserver::testing::NoNodes;
 use labkit_apiserver::{AccessOptions, AuditConfig, Server, ServerConfig, edge};
 use labkit_etcd::{Etcd, EtcdConfig};
-use labkit_pki::{Authority, ClientAuth, LeafSpec, kubeconfig, server_config};
+use labkit_pki::{Authority, LeafSpec, kubeconfig};
 use labkit_sim::{Pace, run};
 use tempfile::TempDir;
 use tokio::net::TcpListener;
@@ -131,7 +131,7 @@ fn serve(file: &str) {
         });
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("loopback has a free port");
         let url = format!("https://{}", listener.local_addr().expect("it is bound"));
-        let tls = server_config(&authority, &leaf, ClientAuth::Optional, &["h2", "http/1.1"]);
+        let tls = edge::ServerTls::new(&leaf, authority.cert_pem()).expect("the authority is valid");
         component.spawn(edge::serve(world.clone(), server.transport(), listener, tls));
         let admin = kubeconfig("labkit", &url, authority.cert_pem(), "kubernetes-admin", &admin);
         std::fs::write(file, admin).expect("the file is ours");

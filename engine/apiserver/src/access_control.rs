@@ -15,6 +15,7 @@ use crate::authn::token_webhook::TokenCache;
 use crate::authn::{self, service_account};
 use crate::authz::webhook::DecisionCache;
 use crate::authz::{self, Attributes, Decision};
+use crate::configuration_file::aggregate;
 use crate::counters::{Count, Counters};
 use crate::registry::Registry;
 
@@ -29,6 +30,7 @@ fn permission(attributes: &Attributes, decision: Decision) -> Result<(), Status>
     match decision {
         Decision::Allow(_) => Ok(()),
         Decision::NoOpinion(reason) | Decision::Deny(reason) => Err(attributes.forbidden(&reason)),
+        Decision::Error { message, .. } => Err(Status::internal(message)),
     }
 }
 
@@ -42,7 +44,8 @@ pub(crate) struct AccessControl {
     /// Keys of the issuers in `options.authentication.jwt`, in the same order.
     pub issuer_keys: Vec<IssuerKeys>,
     pub token_cache: TokenCache,
-    decision_cache: DecisionCache,
+    /// The caches of `options.authorization.webhooks`, in the same order.
+    decision_caches: Vec<DecisionCache>,
     pub counters: Arc<Counters>,
 }
 
@@ -50,12 +53,17 @@ impl AccessControl {
     pub fn new(options: AccessOptions, registry: Arc<Registry>, counters: Arc<Counters>) -> AccessControl {
         AccessControl {
             issuer_keys: options.authentication.jwt.iter().map(|_| IssuerKeys::default()).collect(),
+            decision_caches: options
+                .authorization
+                .webhooks
+                .iter()
+                .map(|_| DecisionCache::default())
+                .collect(),
             options,
             registry,
             signing_key: OnceLock::new(),
             node_rules: OnceLock::new(),
             token_cache: TokenCache::default(),
-            decision_cache: DecisionCache::default(),
             counters,
         }
     }
@@ -69,7 +77,7 @@ impl AccessControl {
         self.options.authorization_modes.contains(&AuthorizationMode::Rbac)
     }
 
-    pub async fn authenticate(&self, request: &Request) -> Result<UserInfo, Status> {
+    pub async fn authenticate(&self, request: &mut Request) -> Result<UserInfo, Status> {
         let user = authn::authenticate(self, request).await;
         self.counters.add(match &user {
             Ok(_) => Count::Authenticated,
@@ -81,12 +89,13 @@ impl AccessControl {
         user
     }
 
-    /// Asks the authorizers in order. Returns the first Allow or Deny, or else NoOpinion with all their reasons.
+    /// Asks the authorizers in order. Returns the first that allows or denies, or else all their errors or reasons.
     pub async fn decide(&self, attributes: &Attributes) -> Decision {
         if is_master(&attributes.user) {
             return Decision::Allow(String::new());
         }
-        let (mut reasons, files) = (Vec::new(), &self.options.authorization);
+        let (mut reasons, mut errors, files) = (Vec::new(), Vec::new(), &self.options.authorization);
+        let mut webhooks = files.webhooks.iter().zip(&self.decision_caches);
         for mode in &self.options.authorization_modes {
             let decision = match mode {
                 AuthorizationMode::AlwaysAllow => return Decision::Allow(String::new()),
@@ -100,14 +109,21 @@ impl AccessControl {
                     Some(policies) => policies.authorize(attributes),
                     None => Decision::NoOpinion(String::new()),
                 },
-                AuthorizationMode::Webhook => {
-                    files.webhook.authorize(&self.registry, &self.decision_cache, attributes).await
-                }
+                AuthorizationMode::Webhook => match webhooks.next() {
+                    Some((webhook, cache)) => webhook.authorize(&self.registry, cache, attributes).await,
+                    None => Decision::NoOpinion(String::new()),
+                },
             };
             match decision {
-                Decision::Allow(_) | Decision::Deny(_) => return decision,
+                Decision::Allow(_) | Decision::Deny(_) | Decision::Error { is_denial: true, .. } => {
+                    return decision;
+                }
                 Decision::NoOpinion(reason) => reasons.push(reason),
+                Decision::Error { message, .. } => errors.push(message),
             }
+        }
+        if !errors.is_empty() {
+            return Decision::Error { message: aggregate(&errors), is_denial: false };
         }
         reasons.retain(|reason| !reason.is_empty());
         Decision::NoOpinion(reasons.join("\n"))
@@ -168,6 +184,7 @@ impl AccessControl {
             Decision::Allow(_) => Count::Allowed,
             Decision::Deny(_) => Count::Denied,
             Decision::NoOpinion(_) => Count::NoOpinion,
+            Decision::Error { .. } => Count::AuthorizationError,
         });
         permission(&attributes, decision)
     }

@@ -19,17 +19,20 @@ pub enum AuthorizationMode {
 /// Settings for authentication, authorization and admission.
 #[derive(Debug, Clone)]
 pub struct AccessOptions {
-    /// `--authorization-mode`.
+    /// `--authorization-mode`, or the types in `--authorization-config`. Only that file can repeat `Webhook`.
     pub authorization_modes: Vec<AuthorizationMode>,
     /// `--anonymous-auth`: whether requests without credentials are served as the user `system:anonymous`.
     pub anonymous_auth: bool,
     /// `--token-auth-file`.
     pub static_tokens: StaticTokens,
-    /// Other tokens.
+    /// `--client-ca-file`, as it is published for aggregated servers. `edge::ServerTls` has the copy that clients are
+    /// checked with.
+    pub client_ca_pem: String,
+    /// Other tokens, and front proxies.
     pub authentication: AuthenticationOptions,
     /// Files of the modes ABAC and Webhook.
     pub authorization: AuthorizationOptions,
-    /// `--enable-admission-plugins` and `--disable-admission-plugins`
+    /// Which admission plugins run, and their configuration.
     pub plugins: PluginSettings,
 }
 
@@ -55,6 +58,7 @@ impl Default for AccessOptions {
             authorization_modes: vec![AuthorizationMode::AlwaysAllow],
             anonymous_auth: true,
             static_tokens: StaticTokens::default(),
+            client_ca_pem: String::new(),
             authentication: AuthenticationOptions::default(),
             authorization: AuthorizationOptions::default(),
             plugins: PluginSettings::default(),

@@ -8,17 +8,22 @@ use std::net::IpAddr;
 use labkit_api::{Object, Status, Time};
 use serde_json::{Value, json};
 
+use crate::access_options::AccessOptions;
 use crate::address_range::AddressRange;
 use crate::authz::{bootstrap, escalation};
 use crate::cluster_ips;
 use crate::endpoint_lease;
 use crate::kind::Kind;
-use crate::kinds::{cluster_role_bindings, cluster_roles, namespaces, role_bindings, roles, services};
+use crate::kinds::{
+    cluster_role_bindings, cluster_roles, config_maps, namespaces, role_bindings, roles, services,
+};
+use crate::pod_spec::list;
 use crate::registry::Registry;
 use crate::registry::update::UpdateOptions;
 use crate::registry::write::NoValidation;
+use crate::storage::Entry;
 
-/// Annotation: whether the server adds missing default rules to the role.
+/// Annotation: whether the server restores the defaults of a role or a binding.
 const AUTO_UPDATE: &str = "rbac.authorization.kubernetes.io/autoupdate";
 
 const NAMESPACES: &[&str] = &["default", "kube-node-lease", "kube-public", "kube-system"];
@@ -67,8 +72,10 @@ pub(crate) async fn create_default_roles(registry: &Registry) -> Result<(), Stat
             let metadata = &object["metadata"];
             let part = |field: &str| metadata[field].as_str().unwrap_or_default();
             last = crate::storage::relative_key(kind, part("namespace"), part("name"));
-            reconcile_role(registry, kind, &last, &object).await?;
-            create_if_absent(registry, kind, object).await?;
+            match registry.cache(kind).get(&last) {
+                Some(present) => reconcile(registry, kind, &last, &present, object).await?,
+                None => create(registry, kind, object).await?,
+            }
         }
         if let Some(entry) = registry.get_latest(kind, &last).await? {
             registry.cache(kind).wait_for_revision(entry.revision).await?;
@@ -77,33 +84,70 @@ pub(crate) async fn create_default_roles(registry: &Registry) -> Result<(), Stat
     Ok(())
 }
 
-/// Adds missing default rules to a role from an earlier release, unless its annotation disables that.
-/// Counterpart: `pkg/registry/rbac/reconciliation`.
-async fn reconcile_role(
+/// Adds missing default rules to a role and missing subjects to a binding, unless its annotation disables that. A
+/// binding to another role is replaced. Counterpart: `k8s.io/component-helpers/auth/rbac/reconciliation`.
+async fn reconcile(
     registry: &Registry,
     kind: &'static Kind,
     key: &str,
-    default: &Value,
+    entry: &Entry,
+    default: Value,
 ) -> Result<(), Status> {
-    let Some(present) = registry.cache(kind).get(key).map(|entry| entry.object()) else { return Ok(()) };
-    let rules = |role: &Object| role.at(&["rules"]).and_then(Value::as_array).cloned().unwrap_or_default();
-    let held = rules(&present);
-    let is_lacking =
-        |rule: &&Value| !escalation::uncovered_permissions(std::slice::from_ref(*rule), &held).is_empty();
-    let lacking: Vec<Value> =
-        default["rules"].as_array().into_iter().flatten().filter(is_lacking).cloned().collect();
-    let is_kept_up = present.metadata.annotations.get(AUTO_UPDATE).is_some_and(|value| value == "true");
-    if lacking.is_empty() || !is_kept_up {
+    let present = entry.object();
+    if present.metadata.annotations.get(AUTO_UPDATE).is_some_and(|value| value == "false") {
         return Ok(());
     }
+    if present.at(&["roleRef"]) != default.get("roleRef") {
+        registry.remove(kind, key, entry).await?;
+        return create(registry, kind, default).await;
+    }
+    let field = if default.get("roleRef").is_some() { "subjects" } else { "rules" };
+    let items = |object: &Object| object.at(&[field]).and_then(Value::as_array).cloned().unwrap_or_default();
+    let held = items(&present);
+    let is_lacking = |item: &&Value| match field {
+        "rules" => !escalation::uncovered_permissions(std::slice::from_ref(*item), &held).is_empty(),
+        _ => !held.iter().any(|own| ["kind", "name", "namespace"].iter().all(|part| own[part] == item[part])),
+    };
+    let lacking: Vec<Value> = list(&default, field).iter().filter(is_lacking).cloned().collect();
+    if lacking.is_empty() {
+        return Ok(());
+    }
+    let change = |live: &Object| Value::Array(items(live).into_iter().chain(lacking.clone()).collect());
+    set_field(registry, kind, &present, field, &change).await
+}
+
+/// Publishes the settings for front proxies, if the server has any. Without them nothing is written.
+pub(crate) async fn publish_front_proxy(registry: &Registry, access: &AccessOptions) -> Result<(), Status> {
+    let Some(data) = access.authentication.front_proxy.published_settings(&access.client_ca_pem) else {
+        return Ok(());
+    };
+    let (kind, namespace, name) = (&config_maps::KIND, "kube-system", "extension-apiserver-authentication");
+    let key = crate::storage::relative_key(kind, namespace, name);
+    match registry.get_latest(kind, &key).await?.map(|entry| entry.object()) {
+        Some(present) if present.at(&["data"]) == Some(&data) => Ok(()),
+        Some(present) => set_field(registry, kind, &present, "data", &|_| data.clone()).await,
+        None => {
+            create(registry, kind, json!({"metadata": {"name": name, "namespace": namespace}, "data": data}))
+                .await
+        }
+    }
+}
+
+/// Updates a top-level field. `value` gets the stored object.
+async fn set_field(
+    registry: &Registry,
+    kind: &'static Kind,
+    object: &Object,
+    field: &str,
+    value: &(dyn Fn(&Object) -> Value + Sync),
+) -> Result<(), Status> {
     let options = UpdateOptions { subresource: None, dry_run: false };
     let change = |live: &Object| {
-        let mut live = live.clone();
-        let all = rules(&live).into_iter().chain(lacking.clone()).collect();
-        live.rest.insert("rules".to_owned(), Value::Array(all));
-        Ok(live)
+        let mut changed = live.clone();
+        changed.rest.insert(field.to_owned(), value(live));
+        Ok(changed)
     };
-    let meta = &present.metadata;
+    let meta = &object.metadata;
     registry.update(kind, &meta.namespace, &meta.name, options, change).await.map(drop)
 }
 
@@ -120,13 +164,19 @@ pub(crate) async fn create_if_absent(
     kind: &'static Kind,
     value: Value,
 ) -> Result<(), Status> {
-    let mut object = Object::from_value(value).expect("written just above");
-    object.api_version = kind.api_version();
-    object.kind = kind.kind.to_owned();
-    let key = crate::storage::relative_key(kind, &object.metadata.namespace, &object.metadata.name);
+    let part = |field: &str| value["metadata"][field].as_str().unwrap_or_default();
+    let key = crate::storage::relative_key(kind, part("namespace"), part("name"));
     if registry.cache(kind).get(&key).is_some() {
         return Ok(());
     }
+    create(registry, kind, value).await
+}
+
+/// Creates an object. It is no error if another server has just created it.
+async fn create(registry: &Registry, kind: &'static Kind, value: Value) -> Result<(), Status> {
+    let mut object = Object::from_value(value).expect("written just above");
+    object.api_version = kind.api_version();
+    object.kind = kind.kind.to_owned();
     kind.strategy.set_defaults(&mut object);
     let now = Time::new(registry.world.clock().now());
     object.metadata.managed_fields = crate::verbs::field_manager::server_managed_fields(kind, &object, now);

@@ -38,33 +38,41 @@ pub(crate) enum Count {
     Allowed,
     Denied,
     NoOpinion,
+    AuthorizationError,
     LevelNone,
     LevelMetadata,
     LevelRequest,
     LevelRequestResponse,
     AuditEvent,
     AuditError,
+    AuditWebhookError,
+    AuditBufferError,
+    AuditRejection,
 }
 
 /// The series of each [`Count`], in its order.
-static SERIES: [(&Metric, &[&str]); 12] = [
+static SERIES: [(&Metric, &[&str]); 16] = [
     (&AUTHENTICATIONS, &["success"]),
     (&AUTHENTICATIONS, &["failure"]),
     (&AUTHENTICATIONS, &["error"]),
     (&AUTHORIZATIONS, &["allowed"]),
     (&AUTHORIZATIONS, &["denied"]),
     (&AUTHORIZATIONS, &["no-opinion"]),
+    (&AUTHORIZATIONS, &["error"]),
     (&AUDIT_LEVELS, &["None"]),
     (&AUDIT_LEVELS, &["Metadata"]),
     (&AUDIT_LEVELS, &["Request"]),
     (&AUDIT_LEVELS, &["RequestResponse"]),
     (&AUDIT_EVENTS, &[]),
     (&AUDIT_ERRORS, &["log"]),
+    (&AUDIT_ERRORS, &["webhook"]),
+    (&AUDIT_ERRORS, &["buffered"]),
+    (&AUDIT_REJECTIONS, &[]),
 ];
 
 /// The counters of one server. Every request passes them, so they need no lock and no search.
 #[derive(Debug, Default)]
-pub(crate) struct Counters([AtomicU64; 12]);
+pub(crate) struct Counters([AtomicU64; 16]);
 
 impl Counters {
     pub fn add(&self, count: Count) {
@@ -74,8 +82,6 @@ impl Counters {
     /// Returns the counters in Prometheus' text format. A series with labels appears with its first count.
     pub fn text(&self) -> String {
         let metrics = Metrics::enabled();
-        // Only the audit mode `blocking-strict` rejects requests, and the server does not have it.
-        metrics.set(&AUDIT_REJECTIONS, &[], 0.0);
         for ((metric, labels), count) in SERIES.iter().zip(&self.0) {
             let count = count.load(Ordering::Relaxed);
             if count > 0 || labels.is_empty() {

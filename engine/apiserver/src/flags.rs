@@ -9,9 +9,9 @@ use labkit_api::duration::parse_duration;
 
 use crate::access_options::{AccessOptions, AuthorizationMode};
 use crate::address_range::AddressRange;
-use crate::admission::plugin_names;
-use crate::admission::settings::PluginSettings;
+use crate::admission::parse_settings;
 use crate::audit::AuditOptions;
+use crate::authn::NO_PASSWORDS;
 
 /// Settings of a server from its flags.
 #[derive(Debug, Clone)]
@@ -45,9 +45,13 @@ impl Flags {
     /// the value is the text of the file.
     pub fn parse(flags: &BTreeMap<String, String>) -> Result<Flags, String> {
         let mut parsed = Flags::default();
-        let mut plugins = (String::new(), String::new());
+        let mut plugins = (String::new(), String::new(), String::new());
         for (name, value) in flags {
-            let invalid = |why: String| format!("invalid argument {value:?} for \"--{name}\" flag: {why}");
+            let invalid = |why: String| match name.ends_with("-file") || name.ends_with("-config") {
+                // The text of a file may have keys and tokens.
+                true => format!("invalid argument for \"--{name}\" flag: {why}"),
+                false => format!("invalid argument {value:?} for \"--{name}\" flag: {why}"),
+            };
             match name.as_str() {
                 "service-cluster-ip-range" => {
                     AddressRange::parse(value)
@@ -67,6 +71,8 @@ impl Flags {
                 }
                 "enable-admission-plugins" => plugins.0.clone_from(value),
                 "disable-admission-plugins" => plugins.1.clone_from(value),
+                "admission-control-config-file" => plugins.2.clone_from(value),
+                "basic-auth-file" => return Err(format!("unknown flag: --{name}: {NO_PASSWORDS}")),
                 audit if AuditOptions::has_flag(audit) => parsed.audit.set(audit, value)?,
                 access => {
                     let AccessOptions { authentication, authorization, .. } = &mut parsed.access;
@@ -76,8 +82,8 @@ impl Flags {
             }
         }
         parsed.access.authentication.complete()?;
-        parsed.access.authorization.check(&parsed.access.authorization_modes)?;
-        parsed.access.plugins = PluginSettings::parse(&plugins.0, &plugins.1, &plugin_names())?;
+        parsed.access.authorization.complete(&mut parsed.access.authorization_modes, flags)?;
+        parsed.access.plugins = parse_settings(&plugins.0, &plugins.1, &plugins.2)?;
         // With AlwaysAllow, anonymous users could do everything. As in upstream, they are rejected even with
         // `--anonymous-auth=true`.
         if parsed.access.authorization_modes.contains(&AuthorizationMode::AlwaysAllow) {
@@ -151,6 +157,16 @@ mod tests {
         check_error("audit-log-maxsize", "-1", "--audit-log-maxsize -1 can't be a negative number");
         check_error("audit-log-format", "xml", "invalid audit log format xml");
         check_error("audit-policy-file", "rules: []", "loading audit policy file: failed decoding: ");
-        check_error("audit-webhook-config-file", "x", "unknown flag: --audit-webhook-config-file");
+        check_error("audit-webhook-config-file", "x", "initializing audit webhook: missing context");
+        check_error("audit-webhook-mode", "fast", "invalid audit webhook mode fast, allowed modes are");
+        check_error("audit-webhook-batch-max-size", "0", "max batch size 0, must be a positive number");
+        check_error(
+            "audit-webhook-truncate-enabled",
+            "true",
+            "unknown flag: --audit-webhook-truncate-enabled",
+        );
+        check_error("requestheader-client-ca-file", "x", "data does not contain any valid RSA or ECDSA");
+        check_error("requestheader-group-headers", "a,,b", "empty value in \"requestheader-group-headers\"");
+        check_error("requestheader-uid-headers", "X-Uid", "without specifying the standard X-Remote-Uid");
     }
 }

@@ -2,14 +2,14 @@
 //!
 //! - [`server`]: [`Server`], which handles a request from authentication to the response.
 //! - `request_info`, `query`, `negotiate`, `decode`, `strict_json`, `go_json`: parsing of requests.
-//! - `access_control`, `authn`, `authz`, `flags`: access control and its flags.
+//! - `access_control`, `authn`, `authz`, `flags`, `configuration_file`: access control and its settings.
 //! - `kind`: the interface of a kind: names, columns and [`Strategy`](kind::Strategy).
 //! - `kinds`: the list of built-in kinds, with a file for each. `reviews`: answers of kinds that are not stored.
 //! - `custom`: kinds of CustomResourceDefinitions. `aggregation`, `backends`: groups that other servers serve.
 //! - `webhooks`: calls to programs that take part in admission and conversion.
 //! - `pod_spec`, `metadata`, `field`, `ip_validation`: defaults and validation that kinds share.
 //! - `admission`: the admission plugins, in upstream's order.
-//! - `audit`: the audit log, and reports about single requests.
+//! - `audit`: the audit log, and reports about single requests. `token_bucket`: rate limits.
 //! - `resource_request`, `verbs`: a request for a resource, and the handlers of the API verbs.
 //! - `registry`: create, read, update and delete for objects of any kind.
 //! - `endpoint_lease`: the endpoints of `default/kubernetes` in a cluster with several API servers.
@@ -37,6 +37,7 @@ mod bootstrap;
 mod cluster_ips;
 mod compaction;
 mod conditions;
+mod configuration_file;
 mod counters;
 mod custom;
 mod decode;
@@ -80,6 +81,7 @@ mod strict_errors;
 mod strict_json;
 mod table;
 pub mod testing;
+mod token_bucket;
 mod user_info;
 mod verbs;
 mod webhooks;

@@ -109,6 +109,7 @@ impl Server {
             let allocator = ServiceAllocator::new(range.clone());
             let (backends, allocators) = (config.backends.clone(), vec![Box::new(allocator) as _]);
             let registry = Arc::new(Registry::new(world, component, store, backends, allocators, leases));
+            auditor.start_webhook(&registry);
             registry.start_eager_caches().await;
             if config.public_address.is_some() || registry.cache(&namespaces::KIND).revision() > 1 {
                 // Start these caches now if webhooks or policies may already exist, or if another server may create
@@ -121,6 +122,7 @@ impl Server {
             let (_, port) = config.public_address.unwrap_or(SINGLE_SERVER_ADDRESS);
             let made = async {
                 bootstrap::create_default_objects(&registry, &range, port).await?;
+                bootstrap::publish_front_proxy(&registry, &config.access).await?;
                 let Some(address) = config.public_address else {
                     return bootstrap::create_endpoints(&registry, SINGLE_SERVER_ADDRESS).await;
                 };
@@ -169,9 +171,9 @@ impl Server {
             let options = ResponseOptions::from_request(&request);
             let accepted = request.headers().get(http::header::ACCEPT).cloned();
             let logged = LoggedRequest::start(&request);
-            let user = self.access_control.authenticate(&request).await;
+            let user = self.access_control.authenticate(&mut request).await;
             let audit = self.auditor.begin(&mut request, &user);
-            let answer = match user {
+            let answer = match audit.wait_for_first_event().await.and(user) {
                 Ok(user) => self.run_handler_chain(request, user, &audit).await,
                 Err(status) => Err(status),
             };
@@ -180,7 +182,7 @@ impl Server {
                 let headers = accepted.map(|accepted| (http::header::ACCEPT, accepted)).into_iter().collect();
                 respond::status(negotiate::status_encoding(&headers), &status)
             });
-            let response = options.apply(audit.end(response));
+            let response = options.apply(audit.end(response).await);
             if let Some(logged) = logged {
                 logged.end(response.status().as_u16());
             }
@@ -190,11 +192,11 @@ impl Server {
 
     async fn run_handler_chain(
         &self,
-        request: Request,
+        mut request: Request,
         user: UserInfo,
         audit: &Audit,
     ) -> Result<Response, Status> {
-        let user = impersonate(&self.access_control, request.headers(), user, audit).await?;
+        let user = impersonate(&self.access_control, request.headers_mut(), user, audit).await?;
         let query = Query::parse(request.uri().query());
         let served = self.extensions.served_kinds(request.uri().path()).await;
         if let Some(api) = served.aggregated_api_at(request.uri().path()) {

@@ -17,6 +17,7 @@ pub use crate::kind::Kind;
 pub use crate::kinds::{KINDS, group_versions};
 
 use crate::admission::settings::PluginSettings;
+use crate::authn::client_certificate::{ClientAuthorities, ClientCertificate};
 use crate::custom::ServedKinds;
 use crate::query::Query;
 use crate::request_info::{self, RequestTarget};
@@ -44,6 +45,13 @@ impl ApiServers for SingleServer {
 /// Whether the server watches the keys of a kind in etcd.
 pub fn has_watch(server: &Server, kind: &'static Kind) -> bool {
     server.registry.cache(kind).is_running()
+}
+
+/// Gives a request the client certificate that it would have after a TLS handshake. Both certificates are PEM.
+pub fn present_certificate(world: &World, request: &mut Request, certificate: &str, client_ca: &str) {
+    let (chain, now) = (crate::webhooks::certificates::parse(certificate.as_bytes()), world.clock().now());
+    let authorities = ClientAuthorities::parse(client_ca).expect("the test has a valid authority");
+    ClientCertificate::new(&chain, &authorities, now).expect("the text is PEM").attach(request, now);
 }
 
 /// Stands in for kubelets and pods where a test needs none. Every request to them fails.

@@ -6,8 +6,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_apiserver::edge::ServerTls;
 use labkit_client::ApiServers;
-use labkit_pki::{Authority, ClientAuth, Leaf, LeafSpec, kubeconfig, server_config, server_config_for};
+use labkit_pki::{Authority, Certificate, ClientAuth, Leaf, LeafSpec, kubeconfig, server_config};
 use labkit_sim::{Pace, SignedDuration, World};
 use rustls::ServerConfig as TlsConfig;
 use tokio::net::{TcpListener, TcpSocket};
@@ -74,7 +75,7 @@ pub(crate) struct Serving {
     address: IpAddr,
     etcd_tls: Arc<TlsConfig>,
     etcd_ports: BTreeMap<String, u16>,
-    api_tls: Arc<TlsConfig>,
+    api_tls: ServerTls,
     api_ports: BTreeMap<u8, u16>,
     /// Sockets that keep the ports of stopped API servers.
     reservations: Vec<TcpSocket>,
@@ -122,18 +123,15 @@ impl Cluster {
                 ..LeafSpec::default()
             });
             let admin = admin_certificate(ca, world);
+            if !options.client_ca_pem.is_empty() && Certificate::parse(&options.client_ca_pem).is_err() {
+                return Err(ServeError::ClientCa("there is no certificate in PEM".to_owned()));
+            }
             let serving = Serving {
                 address: options.address,
                 etcd_tls: server_config(&etcd_ca, &etcd_leaf, ClientAuth::Required, &["h2"]),
                 etcd_ports: BTreeMap::new(),
-                api_tls: server_config_for(
-                    ca,
-                    &options.client_ca_pem,
-                    &leaf,
-                    ClientAuth::Optional,
-                    &["h2", "http/1.1"],
-                )
-                .map_err(ServeError::ClientCa)?,
+                api_tls: ServerTls::new(&leaf, &format!("{}\n{}", ca.cert_pem(), options.client_ca_pem))
+                    .map_err(ServeError::ClientCa)?,
                 api_ports: BTreeMap::new(),
                 reservations: Vec::new(),
                 client_ca_pem: options.client_ca_pem.clone(),
@@ -233,7 +231,7 @@ impl Cluster {
     }
 
     /// Returns the TLS configuration of an API server.
-    fn api_server_tls(&self, index: u8) -> Result<Arc<TlsConfig>, BootError> {
+    fn api_server_tls(&self, index: u8) -> Result<ServerTls, BootError> {
         let serving = self.serving();
         let serving = serving.as_ref().expect("ports are opened while serving");
         if self.spec().control_plane.is_none() {

@@ -1,6 +1,7 @@
 //! The contract of an admission plugin, and the chain of plugins that a request passes.
 
 use labkit_api::{Object, Status};
+use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
 
 use super::reinvocation::Reinvocation;
@@ -104,6 +105,14 @@ pub(crate) trait Plugin: std::fmt::Debug + Send + Sync {
         true
     }
 
+    /// Reads the plugin's entry of `--admission-control-config-file`. It is called once, before the first request.
+    fn configure(&mut self, configuration: Option<&Value>) -> Result<(), String> {
+        match configuration {
+            Some(_) => Err("its configuration is not served".to_owned()),
+            None => Ok(()),
+        }
+    }
+
     /// Whether the plugin handles this kind of request.
     fn handles(&self, attributes: &Attributes<'_>) -> bool;
 
@@ -130,10 +139,26 @@ pub(crate) struct Admission {
 }
 
 impl Admission {
-    /// `all` is in the order in which plugins run.
-    pub fn new(all: impl Iterator<Item = Box<dyn Plugin>>, settings: &PluginSettings) -> Admission {
-        let plugins = all.filter(|plugin| settings.enables(plugin.name(), plugin.is_on_by_default()));
-        Admission { plugins: plugins.collect() }
+    /// `all` is in the order in which plugins run. Fails if a configuration is invalid, even that of a disabled plugin.
+    pub fn new(
+        all: impl Iterator<Item = Box<dyn Plugin>>,
+        settings: &PluginSettings,
+    ) -> Result<Admission, String> {
+        let mut plugins = Vec::new();
+        for mut plugin in all {
+            let name = plugin.name();
+            let (is_enabled, configuration) =
+                (settings.enables(name, plugin.is_on_by_default()), settings.configuration_of(name));
+            if is_enabled || configuration.is_some() {
+                plugin
+                    .configure(configuration)
+                    .map_err(|why| format!("couldn't init admission plugin {name:?}: {why}"))?;
+            }
+            if is_enabled {
+                plugins.push(plugin);
+            }
+        }
+        Ok(Admission { plugins })
     }
 
     /// Runs the first phase of every plugin, until one refuses the request. If a webhook or a mutating policy changes the

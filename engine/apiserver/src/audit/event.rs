@@ -86,6 +86,13 @@ impl Event {
         serde_json::to_string(self).expect("events are plain data")
     }
 
+    /// Returns the event as an item of an `EventList`, which has no kind.
+    pub fn to_list_item(&self) -> Value {
+        let Value::Object(mut item) = json!(self) else { unreachable!("an event is a struct") };
+        item.retain(|name, _| name != "kind" && name != "apiVersion");
+        Value::Object(item)
+    }
+
     /// Returns the event as a line of text: `--audit-log-format=legacy`.
     pub fn to_legacy_line(&self) -> String {
         let or = |text: &str, other: &str| if text.is_empty() { other.to_owned() } else { text.to_owned() };

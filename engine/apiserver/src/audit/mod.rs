@@ -3,6 +3,7 @@
 //! - `policy`: [`AuditPolicy`] selects requests and the level of detail. `target`: what a request refers to.
 //! - `recorder`: [`Audit`], the handle through which the parts of the server describe a request.
 //! - `event`: the events of the log, with upstream's fields. `log_file`: writes them, and rotates the file.
+//! - `webhook`: sends the events to another program.
 //! - `report`: [`RequestReport`], what the server decided about a request, for `labkit explain request`.
 //! - `id`: audit IDs. `origin`: addresses and user agents. `options`: the flags.
 //!
@@ -17,6 +18,7 @@ mod policy;
 mod recorder;
 mod report;
 mod target;
+mod webhook;
 
 pub use log_file::LogFiles;
 pub use options::{AuditOptions, LogOptions};

@@ -1,8 +1,13 @@
-//! The flags `--audit-policy-file` and `--audit-log-*`. Counterpart: `k8s.io/apiserver/pkg/server/options/audit.go`.
+//! The flags `--audit-policy-file`, `--audit-log-*` and `--audit-webhook-*`. Counterpart:
+//! `k8s.io/apiserver/pkg/server/options/audit.go`.
 
 use std::sync::Arc;
 
+use labkit_api::duration::parse_duration;
+
 use super::policy::AuditPolicy;
+use super::webhook::{Mode, WebhookOptions};
+use crate::webhooks::review_webhook::ReviewWebhook;
 
 /// Settings from the flags.
 #[derive(Debug, Clone, Default)]
@@ -10,6 +15,7 @@ pub struct AuditOptions {
     /// `--audit-policy-file`. Without it, no request is recorded.
     pub policy: Option<Arc<AuditPolicy>>,
     pub log: LogOptions,
+    pub(super) webhook: WebhookOptions,
 }
 
 /// `--audit-log-*`.
@@ -42,11 +48,16 @@ impl AuditOptions {
     /// Whether this is the name of an audit flag.
     pub(crate) fn has_flag(name: &str) -> bool {
         let log = ["path", "maxage", "maxbackup", "maxsize", "format"];
-        name == "audit-policy-file" || name.strip_prefix("audit-log-").is_some_and(|name| log.contains(&name))
+        name == "audit-policy-file"
+            || name.strip_prefix("audit-log-").is_some_and(|name| log.contains(&name))
+            || name.starts_with("audit-webhook-")
     }
 
     /// Sets a flag. The value of `audit-policy-file` is the text of the policy.
     pub(crate) fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
+        if name.starts_with("audit-webhook-") {
+            return self.webhook.set(name, value);
+        }
         let number = || {
             let number: i64 = value.parse().map_err(|_| {
                 let why = format!("strconv.ParseInt: parsing {value:?}: invalid syntax");
@@ -79,6 +90,51 @@ impl AuditOptions {
                     }
                 }
             }
+        }
+        Ok(())
+    }
+}
+
+impl WebhookOptions {
+    fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
+        let invalid = |why: String| format!("invalid argument {value:?} for \"--{name}\" flag: {why}");
+        let not_positive =
+            |what: &str| format!("invalid audit batch webhook {what} {value}, must be a positive number");
+        let count = |what: &str| {
+            value.parse().ok().filter(|count: &u32| *count > 0).ok_or_else(|| not_positive(what))
+        };
+        match name.trim_start_matches("audit-webhook-") {
+            "config-file" if value.is_empty() => self.webhook = None,
+            "config-file" => {
+                let parsed = ReviewWebhook::parse(value);
+                self.webhook = Some(parsed.map_err(|why| format!("initializing audit webhook: {why}"))?);
+            }
+            "mode" => {
+                self.mode = match value {
+                    "batch" => Mode::Batch,
+                    "blocking" => Mode::Blocking,
+                    "blocking-strict" => Mode::BlockingStrict,
+                    _ => {
+                        let why = "allowed modes are \"batch,blocking,blocking-strict\"";
+                        return Err(format!("invalid audit webhook mode {value}, {why}"));
+                    }
+                }
+            }
+            "version" if value == "audit.k8s.io/v1" => {}
+            "version" => return Err(invalid("the only version is \"audit.k8s.io/v1\"".to_owned())),
+            "initial-backoff" => self.initial_backoff = parse_duration(value).map_err(invalid)?,
+            "batch-buffer-size" => self.buffer_size = count("buffer size")?,
+            "batch-max-size" => self.batch_size_max = count("max batch size")?,
+            "batch-max-wait" => self.batch_wait_max = parse_duration(value).map_err(invalid)?,
+            "batch-throttle-enable" => {
+                self.is_throttled = value.parse().map_err(|_| invalid("must be true or false".to_owned()))?;
+            }
+            "batch-throttle-qps" => {
+                let qps = value.parse().ok().filter(|qps: &f64| *qps > 0.0);
+                self.throttle_qps = qps.ok_or_else(|| not_positive("throttle QPS"))?;
+            }
+            "batch-throttle-burst" => self.throttle_burst = count("throttle burst")?,
+            _ => return Err(format!("unknown flag: --{name}")),
         }
         Ok(())
     }

@@ -2,7 +2,7 @@
 //! `pkg/endpoints/filters/audit.go`.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use futures::StreamExt;
 use http::HeaderMap;
@@ -16,11 +16,13 @@ use super::log_file::LogFile;
 use super::policy::{AuditPolicy, Level, Rule, Stage};
 use super::report::{self, Authorization, CommittedWrite, Phase, RequestReport, RequestReports};
 use super::target::Target;
+use super::webhook::{Mode, Receipts, WebhookBackend, WebhookOptions};
 use super::{AuditConfig, id, origin};
 use crate::authz::Decision;
 use crate::counters::{Count, Counters};
 use crate::decode;
 use crate::query::Query;
+use crate::registry::Registry;
 use crate::registry::write::Committed;
 use crate::storage::prefix;
 
@@ -31,6 +33,8 @@ pub(crate) struct Auditor {
     component: Component,
     policy: Option<Arc<AuditPolicy>>,
     log: Option<LogFile>,
+    webhook_options: WebhookOptions,
+    webhook: OnceLock<WebhookBackend>,
     reports: RequestReports,
     pub counters: Arc<Counters>,
 }
@@ -47,6 +51,7 @@ struct Recorder {
     is_authenticated: bool,
     is_long_running: bool,
     keeps_report: bool,
+    receipts: Receipts,
     state: Mutex<State>,
 }
 
@@ -86,9 +91,19 @@ impl Auditor {
             component,
             policy: options.policy,
             log,
+            webhook_options: options.webhook,
+            webhook: OnceLock::new(),
             reports,
             counters: Arc::default(),
         }))
+    }
+
+    /// Starts sending events to the webhook, if the server has one and a policy.
+    pub fn start_webhook(&self, registry: &Arc<Registry>) {
+        let start = |_| WebhookBackend::start(&self.webhook_options, registry, &self.counters);
+        if let Some(backend) = self.policy.as_ref().and_then(start) {
+            self.webhook.set(backend).expect("a server starts once");
+        }
     }
 
     /// Begins the record of a request, whose audit ID is added if it is missing. Each request of a student has a report,
@@ -148,7 +163,9 @@ impl Auditor {
         };
         let state = Mutex::new(State { event, report, has_response: false });
         let (auditor, is_authenticated) = (self.clone(), user.is_ok());
-        let recorder = Recorder { auditor, rule, is_authenticated, is_long_running, keeps_report, state };
+        let receipts = Receipts::default();
+        let recorder =
+            Recorder { auditor, rule, is_authenticated, is_long_running, keeps_report, receipts, state };
         // As upstream, a request without a valid user has one event, when its response starts.
         if is_authenticated {
             recorder.write(Stage::RequestReceived);
@@ -158,6 +175,18 @@ impl Auditor {
 }
 
 impl Audit {
+    /// Waits until a blocking webhook has the first event. Fails if it is lost in the mode `blocking-strict`.
+    pub async fn wait_for_first_event(&self) -> Result<(), Status> {
+        let Some(recorder) = &self.0 else { return Ok(()) };
+        let auditor = &recorder.auditor;
+        let is_strict = auditor.webhook.get().is_some_and(|webhook| webhook.mode == Mode::BlockingStrict);
+        if !recorder.receipts.wait().await && is_strict {
+            auditor.counters.add(Count::AuditRejection);
+            return Err(Status::internal("failed to store audit event"));
+        }
+        Ok(())
+    }
+
     /// Adds an annotation to the event, unless it has one with this key. `value` is called only if the request is
     /// recorded. Admission plugins use it for what they found.
     pub fn add_annotation(&self, key: &str, value: impl FnOnce() -> String) {
@@ -182,10 +211,15 @@ impl Audit {
         let (allowed, reason) = match decision {
             Decision::Allow(reason) => (true, reason),
             Decision::NoOpinion(reason) | Decision::Deny(reason) => (false, reason),
+            Decision::Error { message, .. } => (false, message),
         };
         let word = if allowed { "allow" } else { "forbid" };
-        self.add_annotation("authorization.k8s.io/decision", || word.to_owned());
-        self.add_annotation("authorization.k8s.io/reason", || reason.clone());
+        if matches!(decision, Decision::Error { .. }) {
+            self.add_annotation("authorization.k8s.io/reason", || "internal error".to_owned());
+        } else {
+            self.add_annotation("authorization.k8s.io/decision", || word.to_owned());
+            self.add_annotation("authorization.k8s.io/reason", || reason.clone());
+        }
         self.change(|state| {
             state.report.authorization = Some(Authorization { allowed, reason: reason.clone() });
         });
@@ -263,8 +297,17 @@ impl Audit {
         });
     }
 
-    /// Records the response. A stream keeps the record open.
-    pub fn end(self, response: Response) -> Response {
+    /// Records the response, and waits until a blocking webhook has the events. A stream keeps the record open.
+    pub async fn end(self, response: Response) -> Response {
+        let Some(receipts) = self.0.as_ref().map(|recorder| recorder.receipts.clone()) else {
+            return response;
+        };
+        let response = self.record_response(response);
+        receipts.wait().await;
+        response
+    }
+
+    fn record_response(self, response: Response) -> Response {
         let Some(recorder) = self.0.clone() else { return response };
         let code = response.status().as_u16();
         let response = recorder.set_response(response);
@@ -351,16 +394,24 @@ impl Recorder {
         if self.rule.omitted_stages.contains(&stage) {
             return;
         }
-        let Some(log) = &self.auditor.log else { return };
+        let (log, webhook) = (self.auditor.log.as_ref(), self.auditor.webhook.get());
+        if log.is_none() && webhook.is_none() {
+            return;
+        }
         let now = self.auditor.world.clock().now();
         let mut state = self.locked();
-        state.event.stage = stage;
-        state.event.stage_timestamp = now;
-        let line = if log.is_legacy() { state.event.to_legacy_line() } else { state.event.to_json_line() };
+        let event = &mut state.event;
+        event.stage = stage;
+        event.stage_timestamp = now;
+        let line = log.map(|log| if log.is_legacy() { event.to_legacy_line() } else { event.to_json_line() });
+        let item = webhook.map(|_| event.to_list_item());
         drop(state);
         self.auditor.counters.add(Count::AuditEvent);
-        if !log.write(&line, now) {
+        if log.zip(line).is_some_and(|(log, line)| !log.write(&line, now)) {
             self.auditor.counters.add(Count::AuditError);
+        }
+        if let Some((webhook, item)) = webhook.zip(item) {
+            webhook.add(item, &self.receipts);
         }
     }
 }

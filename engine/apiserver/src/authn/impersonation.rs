@@ -7,33 +7,35 @@ use labkit_api::{Status, UserInfo};
 use crate::access_control::AccessControl;
 use crate::audit::Audit;
 use crate::authn::service_account::{groups, split_user_name};
-use crate::authn::{ANONYMOUS, AUTHENTICATED};
+use crate::authn::{ANONYMOUS, AUTHENTICATED, decode_extra_key, header_values, remove_headers};
 use crate::authz::Attributes;
 
+const PREFIX: &str = "impersonate-";
 const EXTRA: &str = "impersonate-extra-";
 
 /// Returns the impersonated user after checking that `user` may impersonate it. Without headers, returns `user`.
+/// Removes the headers, so that an aggregated server does not apply them again.
 pub(crate) async fn impersonate(
     access: &AccessControl,
-    headers: &HeaderMap,
+    headers: &mut HeaderMap,
     user: UserInfo,
     audit: &Audit,
 ) -> Result<UserInfo, Status> {
-    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let name = text("impersonate-user");
-    let asked_groups: Vec<String> = headers
-        .get_all("impersonate-group")
-        .iter()
-        .filter_map(|value| value.to_str().ok())
-        .map(str::to_owned)
-        .collect();
+    if !headers.keys().any(|header| header.as_str().starts_with(PREFIX)) {
+        return Ok(user);
+    }
+    let first = |name: &str| header_values(headers, name).into_iter().next().unwrap_or_default();
+    let (name, uid) = (first("impersonate-user"), first("impersonate-uid"));
+    let (name, uid) = (name.as_str(), uid.as_str());
+    let asked_groups = header_values(headers, "impersonate-group");
     let extras: Vec<(String, String)> = headers
         .iter()
-        .filter_map(|(header, value)| Some((header.as_str().strip_prefix(EXTRA)?, value.to_str().ok()?)))
-        .map(|(key, value)| (decode_extra_key(key), value.to_owned()))
+        .filter_map(|(header, value)| Some((header.as_str().strip_prefix(EXTRA)?, value.as_bytes())))
+        .map(|(key, value)| (decode_extra_key(key), String::from_utf8_lossy(value).into_owned()))
         .collect();
+    remove_headers(headers, &|header| header.starts_with(PREFIX));
     if name.is_empty() {
-        return match asked_groups.is_empty() && extras.is_empty() && text("impersonate-uid").is_empty() {
+        return match asked_groups.is_empty() && extras.is_empty() && uid.is_empty() {
             true => Ok(user),
             false => {
                 Err(Status::internal(format!("requested {asked_groups:?} without impersonating a user")))
@@ -61,7 +63,6 @@ pub(crate) async fn impersonate(
     }];
     asked.extend(asked_groups.iter().map(|group| ask("", "groups", "", group)));
     asked.extend(extras.iter().map(|(key, value)| ask(GROUP, &format!("userextras/{key}"), "", value)));
-    let uid = text("impersonate-uid");
     if !uid.is_empty() {
         asked.push(ask(GROUP, "uids", "", uid));
     }
@@ -81,8 +82,4 @@ pub(crate) async fn impersonate(
     }
     audit.set_impersonated_user(&acting);
     Ok(acting)
-}
-
-fn decode_extra_key(key: &str) -> String {
-    percent_encoding::percent_decode_str(key).decode_utf8_lossy().into_owned()
 }

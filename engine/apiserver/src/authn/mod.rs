@@ -1,10 +1,12 @@
-//! Authentication: by client certificate or bearer token. Clients in this process pass their user directly. Counterpart:
-//! `pkg/kubeapiserver/authenticator`.
+//! Authentication: by `front_proxy`, `client_certificate` or bearer token, in this order. Clients in this process pass
+//! their user directly. Counterpart: `pkg/kubeapiserver/authenticator`.
 //!
 //! Tokens are tried in upstream's order: `static_tokens`, `service_account` with `secret_token`, `bootstrap_token`,
 //! `jwt` for OpenID Connect, `token_webhook`.
 
 mod bootstrap_token;
+pub(crate) mod client_certificate;
+mod front_proxy;
 pub(crate) mod impersonation;
 pub(crate) mod jwt;
 pub(crate) mod options;
@@ -15,11 +17,15 @@ pub(crate) mod token_webhook;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use http::HeaderMap;
+use http::header::AUTHORIZATION;
+use http::{HeaderMap, HeaderName};
 use labkit_api::{Status, UserInfo};
 use labkit_client::{Caller, Request};
+use labkit_sim::log_error;
 
 use crate::access_control::AccessControl;
+use crate::configuration_file::aggregate;
+use client_certificate::ClientCertificate;
 
 pub use static_tokens::StaticTokens;
 
@@ -28,24 +34,59 @@ pub(crate) const CREDENTIAL_ID: &str = "authentication.kubernetes.io/credential-
 pub(crate) const ANONYMOUS: &str = "system:anonymous";
 const AUTHENTICATED: &str = "system:authenticated";
 
+/// Why passwords are refused. Upstream ignores them, and the client does not learn why it is anonymous.
+pub(crate) const NO_PASSWORDS: &str =
+    "Kubernetes 1.19 removed basic authentication; use a client certificate or a token";
+
 /// The user of a token and the audiences that the token is valid for, or `None` if the authenticator does not know the
 /// token.
 type TokenResult = Result<Option<(UserInfo, Vec<String>)>, String>;
 
-/// Returns the user of a request.
-pub(crate) async fn authenticate(access: &AccessControl, request: &Request) -> Result<UserInfo, Status> {
-    let user = match (request.extensions().get::<UserInfo>(), bearer_token(request.headers())) {
-        (Some(user), _) => user.clone(),
-        (None, Some(token)) => authenticate_token(access, token, &[]).await.map_err(|_| unauthorized())?.0,
-        (None, None) if access.options.allows_anonymous(request.uri().path()) => {
-            UserInfo::new(ANONYMOUS, &["system:unauthenticated"])
-        }
-        (None, None) => return Err(unauthorized()),
-    };
+/// Returns the user of a request, and removes the headers with credentials and with claims about the user. Other
+/// servers must not get them.
+pub(crate) async fn authenticate(access: &AccessControl, request: &mut Request) -> Result<UserInfo, Status> {
+    let user = find_user(access, request).await?;
     if let Some(caller) = request.extensions().get::<Caller>() {
         caller.set_user(&user.name);
     }
+    let front_proxy = &access.options.authentication.front_proxy;
+    remove_headers(request.headers_mut(), &|name| name == "authorization" || front_proxy.has_header(name));
     Ok(add_authenticated_group(user))
+}
+
+/// The first valid credential counts. A request with only invalid ones is not anonymous.
+async fn find_user(access: &AccessControl, request: &Request) -> Result<UserInfo, Status> {
+    let mut errors = Vec::new();
+    if let Some(certificate) = request.extensions().get::<ClientCertificate>() {
+        let now = access.registry.world.clock().now();
+        match access.options.authentication.front_proxy.authenticate(certificate, request.headers(), now) {
+            Ok(Some(user)) => return Ok(user),
+            Ok(None) => {}
+            Err(error) => errors.push(error),
+        }
+        errors.extend(certificate.user(now).err());
+        errors.dedup();
+    }
+    if let Some(user) = request.extensions().get::<UserInfo>() {
+        return Ok(user.clone());
+    }
+    if let Some(token) = credential(request.headers(), "bearer") {
+        match authenticate_token(access, &token, &[]).await {
+            Ok((user, _)) => return Ok(user),
+            // The error of a webhook may repeat the token.
+            Err(error) if error.contains(&token) => errors.push("invalid bearer token".to_owned()),
+            Err(error) => errors.push(error),
+        }
+    }
+    if credential(request.headers(), "basic").is_some() {
+        return Err(Status::failure(401, "Unauthorized", format!("Unauthorized: {NO_PASSWORDS}")));
+    }
+    if !errors.is_empty() {
+        log_error(|| format!("\"Unable to authenticate the request\" err={:?}", aggregate(&errors)));
+    } else if access.options.allows_anonymous(request.uri().path()) {
+        return Ok(UserInfo::new(ANONYMOUS, &["system:unauthenticated"]));
+    }
+    Err(Status::failure(401, "Unauthorized", "Unauthorized"))
 }
 
 /// Returns the user of a token and the audiences that the token is valid for. Errors have upstream's text.
@@ -80,8 +121,7 @@ pub(crate) fn authenticate_token<'a>(
         }
         Err(match errors.as_slice() {
             [] => "invalid bearer token".to_owned(),
-            [one] => one.clone(),
-            all => format!("[{}]", all.join(", ")),
+            all => aggregate(all),
         })
     })
 }
@@ -94,12 +134,26 @@ fn add_authenticated_group(mut user: UserInfo) -> UserInfo {
     user
 }
 
-fn bearer_token(headers: &HeaderMap) -> Option<&str> {
-    let header = headers.get(http::header::AUTHORIZATION)?.to_str().ok()?;
-    let (scheme, token) = header.trim().split_once(' ')?;
-    (scheme.eq_ignore_ascii_case("bearer") && !token.trim().is_empty()).then(|| token.trim())
+/// Returns what follows the scheme in the header `Authorization`.
+fn credential(headers: &HeaderMap, scheme: &str) -> Option<String> {
+    let header = String::from_utf8_lossy(headers.get(AUTHORIZATION)?.as_bytes());
+    let (given, rest) = header.trim().split_once(' ')?;
+    given.eq_ignore_ascii_case(scheme).then(|| rest.trim().to_owned())
 }
 
-fn unauthorized() -> Status {
-    Status::failure(401, "Unauthorized", "Unauthorized")
+/// Returns the values of a header. Names of users and groups need not be ASCII.
+fn header_values(headers: &HeaderMap, name: &str) -> Vec<String> {
+    headers.get_all(name).iter().map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned()).collect()
+}
+
+fn remove_headers(headers: &mut HeaderMap, is_removed: &dyn Fn(&str) -> bool) {
+    let names: Vec<HeaderName> = headers.keys().filter(|name| is_removed(name.as_str())).cloned().collect();
+    for name in names {
+        headers.remove(name);
+    }
+}
+
+/// Decodes the key of an extra field, which is the end of a header's name.
+fn decode_extra_key(key: &str) -> String {
+    percent_encoding::percent_decode_str(key).decode_utf8_lossy().into_owned()
 }

@@ -1,16 +1,18 @@
-//! The flags for tokens. Counterpart: `pkg/kubeapiserver/options/authentication.go`.
+//! The flags for tokens and front proxies. Counterpart: `pkg/kubeapiserver/options/authentication.go`.
 
 use labkit_api::duration::parse_duration;
 
+use super::front_proxy::FrontProxy;
 use super::jwt::configuration::{
     AnonymousAuthentication, AuthenticationConfiguration, JwtAuthenticator, OidcFlags,
 };
 use super::token_webhook::TokenWebhook;
 use crate::webhooks::review_webhook::ReviewWebhook;
 
-/// Which tokens the server accepts, apart from static tokens and those of service accounts.
+/// Which credentials the server accepts, apart from certificates, static tokens and tokens of service accounts.
 #[derive(Debug, Clone, Default)]
 pub struct AuthenticationOptions {
+    pub(crate) front_proxy: FrontProxy,
     /// `--enable-bootstrap-token-auth`
     pub(crate) bootstrap_tokens: bool,
     /// `--authentication-config`, or the `--oidc-*` flags.
@@ -27,6 +29,9 @@ impl AuthenticationOptions {
     pub(crate) fn set(&mut self, name: &str, value: &str) -> Option<Result<(), String>> {
         if let Some(oidc) = name.strip_prefix("oidc-") {
             return self.oidc.set(oidc, value);
+        }
+        if let Some(name) = name.strip_prefix("requestheader-") {
+            return self.front_proxy.set(name, value);
         }
         let set = match name {
             "enable-bootstrap-token-auth" => match value.parse() {

@@ -2,6 +2,7 @@
 
 pub(crate) mod abac;
 pub(crate) mod bootstrap;
+mod configuration;
 pub(crate) mod escalation;
 pub(crate) mod node;
 pub(crate) mod options;
@@ -40,6 +41,9 @@ pub(crate) enum Decision {
     NoOpinion(String),
     /// Denies the request, with a reason. Later authorizers are not asked. Only webhooks deny.
     Deny(String),
+    /// A webhook gave no answer. With `is_denial`, later authorizers are not asked. Unless one of them allows or denies
+    /// the request, it fails with 500.
+    Error { message: String, is_denial: bool },
 }
 
 /// Returns the requirements of a field selector that name one value: `a=b` and `a==b`.

@@ -1,8 +1,11 @@
-//! The flags of the modes ABAC and Webhook. Counterpart: `pkg/kubeapiserver/options/authorization.go`.
+//! The flags of the modes ABAC and Webhook, and `--authorization-config`. Counterpart: `pkg/kubeapiserver/options/authorization.go`.
+
+use std::collections::BTreeMap;
 
 use labkit_api::duration::parse_duration;
 
 use super::abac::AbacPolicies;
+use super::configuration;
 use super::webhook::AuthorizationWebhook;
 use crate::access_options::AuthorizationMode;
 use crate::webhooks::review_webhook::ReviewWebhook;
@@ -12,14 +15,23 @@ use crate::webhooks::review_webhook::ReviewWebhook;
 pub struct AuthorizationOptions {
     /// `--authorization-policy-file`
     pub(crate) abac: Option<AbacPolicies>,
-    pub(crate) webhook: AuthorizationWebhook,
+    /// The settings of each mode `Webhook`, in their order.
+    pub(crate) webhooks: Vec<AuthorizationWebhook>,
+    /// `--authorization-webhook-*`
+    webhook_flags: AuthorizationWebhook,
+    /// The modes of `--authorization-config`.
+    configured_modes: Option<Vec<AuthorizationMode>>,
 }
 
 impl AuthorizationOptions {
     /// Sets a flag. The values of flags for files are the texts of the files. Returns `None` for an unknown flag.
     pub(crate) fn set(&mut self, name: &str, value: &str) -> Option<Result<(), String>> {
-        let webhook = &mut self.webhook;
+        let webhook = &mut self.webhook_flags;
         let set = match name {
+            "authorization-config" => configuration::parse(value).map(|(modes, webhooks)| {
+                self.configured_modes = Some(modes);
+                self.webhooks = webhooks;
+            }),
             "authorization-policy-file" => {
                 AbacPolicies::parse(value).map(|policies| self.abac = Some(policies))
             }
@@ -46,8 +58,26 @@ impl AuthorizationOptions {
         Some(set)
     }
 
-    /// Checks that each mode has its file, and each file its mode.
-    pub(crate) fn check(&self, modes: &[AuthorizationMode]) -> Result<(), String> {
+    /// Takes the modes from the configuration file, if there is one. Checks that each mode has its file, and each file
+    /// its mode. `flags` has all flags of the server.
+    pub(crate) fn complete(
+        &mut self,
+        modes: &mut Vec<AuthorizationMode>,
+        flags: &BTreeMap<String, String>,
+    ) -> Result<(), String> {
+        if let Some(configured) = self.configured_modes.take() {
+            if flags
+                .keys()
+                .any(|name| name == "authorization-mode" || name.starts_with("authorization-webhook-"))
+            {
+                let why = "--authorization-config can not be specified when --authorization-mode or \
+                           --authorization-webhook-* flags are defined";
+                return Err(why.to_owned());
+            }
+            *modes = configured;
+        } else if self.webhook_flags.webhook.is_some() {
+            self.webhooks = vec![self.webhook_flags.clone()];
+        }
         let files = [
             (AuthorizationMode::Abac, "ABAC", "policy", "authorization-policy-file", self.abac.is_some()),
             (
@@ -55,7 +85,7 @@ impl AuthorizationOptions {
                 "Webhook",
                 "config",
                 "authorization-webhook-config-file",
-                self.webhook.webhook.is_some(),
+                !self.webhooks.is_empty(),
             ),
         ];
         for (mode, name, what, flag, has_file) in files {

@@ -4,9 +4,12 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_expr::{Binding, Expression};
+use labkit_sim::log_error;
 use serde_json::{Value, json};
 
 use super::{Attributes, Decision};
+use crate::configuration_file::aggregate;
 use crate::pod_spec::text;
 use crate::registry::Registry;
 use crate::user_info;
@@ -16,7 +19,7 @@ use crate::webhooks::review_webhook::ReviewWebhook;
 /// Longer requests are not cached, because their sender could fill the memory.
 const CACHED_BYTES_MAX: usize = 10_000;
 
-/// Settings from the flags.
+/// Settings from the flags, or from an entry of `--authorization-config`.
 #[derive(Debug, Clone)]
 pub struct AuthorizationWebhook {
     /// `--authorization-webhook-config-file`
@@ -26,6 +29,10 @@ pub struct AuthorizationWebhook {
     /// `--authorization-webhook-cache-authorized-ttl` and `--authorization-webhook-cache-unauthorized-ttl`
     pub(crate) authorized_ttl: Duration,
     pub(crate) unauthorized_ttl: Duration,
+    /// `failurePolicy: Deny`. Otherwise the next authorizer is asked after a failure.
+    pub(crate) denies_on_failure: bool,
+    /// The webhook is asked only if all of them are true.
+    pub(crate) match_conditions: Vec<Expression>,
 }
 
 impl Default for AuthorizationWebhook {
@@ -35,6 +42,8 @@ impl Default for AuthorizationWebhook {
             version: "v1beta1".to_owned(),
             authorized_ttl: Duration::from_secs(300),
             unauthorized_ttl: Duration::from_secs(30),
+            denies_on_failure: false,
+            match_conditions: Vec::new(),
         }
     }
 }
@@ -43,7 +52,6 @@ impl Default for AuthorizationWebhook {
 pub(crate) type DecisionCache = ExpiringCache<Decision>;
 
 impl AuthorizationWebhook {
-    /// If the webhook cannot be reached, the next authorizer decides.
     pub(crate) fn authorize<'a>(
         &'a self,
         registry: &'a Registry,
@@ -52,13 +60,23 @@ impl AuthorizationWebhook {
     ) -> BoxFuture<'a, Decision> {
         Box::pin(async move {
             let Some(webhook) = &self.webhook else { return Decision::NoOpinion(String::new()) };
+            let failed = |message: String| Decision::Error { message, is_denial: self.denies_on_failure };
+            match self.matches(attributes) {
+                Ok(true) => {}
+                Ok(false) => return Decision::NoOpinion(String::new()),
+                Err(error) => return failed(error),
+            }
             let review = self.review(attributes);
             let (clock, key) = (registry.world.clock(), review["spec"].to_string());
             if let Some(decision) = cache.get(&key, clock.elapsed()) {
                 return decision;
             }
-            let Ok(answer) = webhook.review(registry, &review).await else {
-                return Decision::NoOpinion(String::new());
+            let answer = match webhook.review(registry, &review).await {
+                Ok(answer) => answer,
+                Err(error) => {
+                    log_error(|| format!("Failed to make webhook authorizer request: {error}"));
+                    return failed(error);
+                }
             };
             let decision = decision(&answer["status"]);
             let (now, is_allowed) = (clock.elapsed(), matches!(decision, Decision::Allow(_)));
@@ -68,6 +86,24 @@ impl AuthorizationWebhook {
             }
             decision
         })
+    }
+
+    /// Evaluates the match conditions. An error counts only if no condition is false.
+    fn matches(&self, attributes: &Attributes) -> Result<bool, String> {
+        if self.match_conditions.is_empty() {
+            return Ok(true);
+        }
+        let (request, mut errors) = (request_variable(attributes), Vec::new());
+        for condition in &self.match_conditions {
+            let why = match condition.eval_rule(&[("request", Binding::Value(&request))]) {
+                Ok(Value::Bool(true)) => continue,
+                Ok(Value::Bool(false)) => return Ok(false),
+                Ok(other) => format!("eval result type should be bool but got {other}"),
+                Err(error) => format!("resulted in error: {error}"),
+            };
+            errors.push(format!("cel evaluation error: expression '{}' {why}", condition.source()));
+        }
+        if errors.is_empty() { Ok(true) } else { Err(aggregate(&errors)) }
     }
 
     fn review(&self, attributes: &Attributes) -> Value {
@@ -82,7 +118,11 @@ impl AuthorizationWebhook {
         }
         match &attributes.path {
             Some(path) => spec["nonResourceAttributes"] = json!({"path": path, "verb": attributes.verb}),
-            None => spec["resourceAttributes"] = resource_attributes(attributes),
+            None => {
+                let mut resource = resource_attributes(attributes);
+                resource.as_object_mut().expect("it is an object").retain(|_, value| *value != "");
+                spec["resourceAttributes"] = resource;
+            }
         }
         json!({
             "kind": "SubjectAccessReview",
@@ -94,21 +134,23 @@ impl AuthorizationWebhook {
     }
 }
 
+/// The variable `request` of match conditions: the `spec` of a review, with its empty fields.
+fn request_variable(attributes: &Attributes) -> Value {
+    let user = &attributes.user;
+    let mut request = json!({"user": user.name, "groups": user.groups, "uid": user.uid, "extra": user.extra});
+    match &attributes.path {
+        Some(path) => request["nonResourceAttributes"] = json!({"path": path, "verb": attributes.verb}),
+        None => request["resourceAttributes"] = resource_attributes(attributes),
+    }
+    request
+}
+
 fn resource_attributes(attributes: &Attributes) -> Value {
     let Attributes { verb, group, version, resource, subresource, namespace, name, .. } = attributes;
-    let mut shown = json!({});
-    let fields = [
-        ("namespace", namespace),
-        ("verb", verb),
-        ("group", group),
-        ("version", version),
-        ("resource", resource),
-        ("subresource", subresource),
-        ("name", name),
-    ];
-    for (field, value) in fields.into_iter().filter(|(_, value)| !value.is_empty()) {
-        shown[field] = json!(value);
-    }
+    let mut shown = json!({
+        "namespace": namespace, "verb": verb, "group": group, "version": version, "resource": resource,
+        "subresource": subresource, "name": name,
+    });
     let requirement =
         |(key, value): &(String, String)| json!({"key": key, "operator": "In", "values": [value]});
     let requirements: Vec<Value> = attributes.field_requirements.iter().map(requirement).collect();
@@ -121,7 +163,11 @@ fn resource_attributes(attributes: &Attributes) -> Value {
 fn decision(status: &Value) -> Decision {
     let reason = text(status, "reason").to_owned();
     match (status["denied"] == true, status["allowed"] == true) {
-        (true, _) => Decision::Deny(reason),
+        (true, true) => {
+            let message = "webhook subject access review returned both allow and deny response".to_owned();
+            Decision::Error { message, is_denial: true }
+        }
+        (true, false) => Decision::Deny(reason),
         (false, true) => Decision::Allow(reason),
         (false, false) => Decision::NoOpinion(reason),
     }

@@ -13,7 +13,7 @@ use http::header::CACHE_CONTROL;
 use http::{HeaderMap, HeaderValue, Method};
 use hyper::body::Incoming;
 use hyper::upgrade::OnUpgrade;
-use labkit_api::{Status, UserInfo};
+use labkit_api::Status;
 use labkit_client::link::{HttpRequest, WatchEventRecord};
 use labkit_client::{Body, Caller, Chunk, ReadInServer, RemoteAddress, Request, Response, Transport};
 use labkit_sim::{RecordId, World, caused_by};
@@ -23,6 +23,7 @@ use warp::filters::path::FullPath;
 use warp::{Filter, Reply};
 
 use crate::audit;
+use crate::authn::client_certificate::ClientCertificate;
 use crate::decode::BODY_BYTES_MAX;
 use crate::edge::websocket::UpgradeRequest;
 
@@ -42,7 +43,7 @@ struct HttpsServer {
 
 /// Data that the connection attaches to each request.
 struct Connection {
-    user: Option<UserInfo>,
+    certificate: Option<ClientCertificate>,
     address: Option<RemoteAddress>,
     /// The connection itself, if the client requests an upgrade.
     upgrade: Option<OnUpgrade>,
@@ -52,10 +53,11 @@ struct Connection {
 pub(super) fn service(world: World, server: Arc<str>, transport: Transport) -> Service {
     let edge = HttpsServer { world, server, transport };
     let query = warp::query::raw().or(warp::any().map(String::new)).unify();
-    let user = warp::ext::optional::<UserInfo>();
+    let certificate = warp::ext::optional::<ClientCertificate>();
     let address = warp::ext::optional::<RemoteAddress>();
-    let connection = user.and(address).and(warp::ext::optional::<OnUpgrade>());
-    let connection = connection.map(|user, address, upgrade| Connection { user, address, upgrade });
+    let connection = certificate.and(address).and(warp::ext::optional::<OnUpgrade>());
+    let connection =
+        connection.map(|certificate, address, upgrade| Connection { certificate, address, upgrade });
     let filter =
         warp::method()
             .and(warp::path::full())
@@ -82,7 +84,7 @@ impl HttpsServer {
         body: impl Stream<Item = Result<impl Buf, warp::Error>> + Send,
         connection: Connection,
     ) -> warp::reply::Response {
-        let Connection { user, address, upgrade } = connection;
+        let Connection { certificate, address, upgrade } = connection;
         let offer = UpgradeRequest::from_request(&headers, upgrade);
         // The body usually arrives with the headers. Only slow requests need the timeout, which is boxed to keep this
         // future small.
@@ -112,11 +114,10 @@ impl HttpsServer {
         let audit_id = audit::id::ensure(&self.world, &mut request);
         request.extensions_mut().insert(ReadInServer);
         request.extensions_mut().insert(address.unwrap_or_default());
-        let name = user.as_ref().map_or("system:anonymous", |user| &user.name).to_owned();
-        match user {
-            Some(user) => drop(request.extensions_mut().insert(user)),
-            None => drop(request.extensions_mut().insert(Caller::default())),
-        }
+        let user =
+            certificate.and_then(|certificate| certificate.attach(&mut request, self.world.clock().now()));
+        let name = user.unwrap_or_else(|| "system:anonymous".to_owned());
+        request.extensions_mut().insert(Caller::default());
         let mut response = self.handle_with_trace(request, &name, offer).await;
         drop(in_flight);
         let headers = response.headers_mut();

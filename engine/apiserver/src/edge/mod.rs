@@ -3,7 +3,9 @@
 
 mod http;
 pub(crate) mod outgoing;
+mod server_tls;
 mod tls;
 mod websocket;
 
+pub use server_tls::ServerTls;
 pub use tls::{load_balance, serve};

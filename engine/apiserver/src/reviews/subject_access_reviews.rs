@@ -56,6 +56,13 @@ pub(crate) async fn authorize_review(
         Decision::Allow(reason) => (json!({"allowed": true}), reason),
         Decision::NoOpinion(reason) => (json!({"allowed": false}), reason),
         Decision::Deny(reason) => (json!({"allowed": false, "denied": true}), reason),
+        Decision::Error { message, is_denial } => {
+            let mut status = json!({"allowed": false, "evaluationError": message});
+            if is_denial {
+                status["denied"] = json!(true);
+            }
+            (status, String::new())
+        }
     };
     if !reason.is_empty() {
         status["reason"] = json!(reason);

@@ -46,6 +46,7 @@ async fn ensure_may_create(request: &ResourceRequest) -> Result<(), Status> {
     let asked = Attributes { verb: Verb::Create.as_str().to_owned(), ..asked };
     match request.access_control.decide(&asked).await {
         Decision::Allow(_) => Ok(()),
+        Decision::Error { message, .. } => Err(Status::internal(message)),
         Decision::NoOpinion(reason) | Decision::Deny(reason) => {
             Err(Status::forbidden(&pods::KIND.resource(), &request.info.name, &reason))
         }

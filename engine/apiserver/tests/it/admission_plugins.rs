@@ -115,6 +115,22 @@ fn a_pod_names_an_existing_runtime_class() {
 }
 
 #[test]
+fn a_quota_holds_against_32_writers() {
+    run_test(|cluster| async move {
+        let quota = json!({"metadata": {"name": "q"}, "spec": {"hard": {"pods": "10"}}});
+        cluster.post("/api/v1/namespaces/default/resourcequotas", quota).await;
+        tokio::time::sleep(Duration::from_millis(100)).await;
+        let writers = (0..32).map(|number| cluster.json("POST", PODS, pod(&format!("p{number}"))));
+        let answers = futures::future::join_all(writers).await;
+        let exceeded = "exceeded quota: q, requested: pods=1, used: pods=10, limited: pods=10";
+        let is_refusal =
+            |status: &Value| status["message"].as_str().is_some_and(|text| text.ends_with(exceeded));
+        assert_eq!(answers.iter().filter(|(code, status)| *code == 403 && is_refusal(status)).count(), 22);
+        assert_eq!(cluster.get(PODS).await["items"].as_array().unwrap().len(), 10);
+    });
+}
+
+#[test]
 fn some_plugins_are_off_by_default() {
     let flags = [("enable-admission-plugins", "AlwaysPullImages,DenyServiceExternalIPs")];
     run_access_test_with_flags(&flags, |test| async move {
@@ -128,6 +144,7 @@ fn some_plugins_are_off_by_default() {
     });
     let flags = [("enable-admission-plugins".to_owned(), "EventRateLimit".to_owned())];
     let error = Flags::parse(&flags.into_iter().collect()).unwrap_err().to_string();
-    let expected = "enable-admission-plugins plugin \"EventRateLimit\" needs a configuration file, which is not supported here";
+    let expected =
+        "couldn't init admission plugin \"EventRateLimit\": limits: Invalid value: null: must not be empty";
     assert!(error.contains(expected), "{error}");
 }

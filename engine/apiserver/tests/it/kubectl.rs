@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 use std::process::Command;
 
-use labkit_pki::{Authority, ClientAuth, LeafSpec, kubeconfig, server_config};
+use labkit_apiserver::edge::ServerTls;
+use labkit_pki::{Authority, LeafSpec, kubeconfig};
 
 use super::*;
 
@@ -32,7 +33,7 @@ impl LiveServer {
         });
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("https://{}", listener.local_addr().unwrap());
-        let tls = server_config(&authority, &leaf, ClientAuth::Optional, &["h2", "http/1.1"]);
+        let tls = ServerTls::new(&leaf, authority.cert_pem()).unwrap();
         component.spawn(labkit_apiserver::edge::serve(world.clone(), server.transport(), listener, tls));
         let home = tempfile::tempdir().unwrap();
         let config = home.path().join("admin.conf");
@@ -300,5 +301,34 @@ fn responses_have_an_audit_id_and_forbid_caching() {
     run_live(|live| async move {
         let parts = ["Audit-Id: ", "Cache-Control: no-cache, private", "Content-Type: application/json"];
         live.shows("get namespaces -v=8", "", &parts).await;
+    });
+}
+
+#[test]
+fn kubectl_logs_in_with_a_certificate_a_token_and_a_plugin() {
+    run_live(|live| async move {
+        live.shows("auth whoami", "", &["kubernetes-admin", "[system:masters system:authenticated]"]).await;
+        live.kubectl("create serviceaccount robot", "").await;
+        let token = live.kubectl("create token robot", "").await;
+        let admin: Value = serde_yaml::from_str(&std::fs::read_to_string(&live.config).unwrap()).unwrap();
+        let log_in = async |user: Value, command: &str, expected: &str| {
+            let mut config = admin.clone();
+            config["users"][0]["user"] = user;
+            live.shows(&format!("--kubeconfig INPUT {command}"), &config.to_string(), &[expected]).await;
+        };
+        let (robot, version) = ("system:serviceaccount:default:robot", "client.authentication.k8s.io/v1");
+        log_in(json!({"token": token.trim()}), "auth whoami", robot).await;
+        let credential =
+            json!({"apiVersion": version, "kind": "ExecCredential", "status": {"token": token.trim()}});
+        let plugin = json!({"apiVersion": version, "command": "echo", "args": [credential.to_string()], "interactiveMode": "Never"});
+        log_in(json!({"exec": plugin}), "auth whoami", robot).await;
+
+        let refused = "You must be logged in to the server (Unauthorized";
+        let stranger =
+            Authority::new(&live.cluster.world, "elsewhere").issue(&LeafSpec::new("kubernetes-admin"));
+        let stranger: Value = serde_yaml::from_str(&kubeconfig("", "", "", "", &stranger)).unwrap();
+        log_in(stranger["users"][0]["user"].clone(), "get --raw /api", refused).await;
+        let why = format!("{refused}: Kubernetes 1.19 removed basic authentication");
+        log_in(json!({"username": "ana", "password": "secret"}), "get --raw /api", &why).await;
     });
 }

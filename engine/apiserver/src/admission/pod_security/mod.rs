@@ -2,11 +2,11 @@
 //! pods. Counterparts: `plugin/pkg/admission/security/podsecurity`, `k8s.io/pod-security-admission`.
 //!
 //! - `policy`: the labels of a namespace. `checks`: the checks of each level. `baseline`, `restricted`: their functions.
-//!
-//! Namespaces without labels are privileged. Nothing is exempt, because the server reads no configuration file.
+//! - `configuration`: the policy of namespaces without labels, which is `privileged` by default, and exemptions.
 
 mod baseline;
 mod checks;
+mod configuration;
 mod policy;
 mod restricted;
 
@@ -21,18 +21,29 @@ use crate::kind::{Kind, Subresource};
 use crate::kinds::{namespaces, pods};
 use crate::pod_spec::{string_map, text};
 use checks::{Pod, details, plural, reasons, violations};
-use policy::{Level, LevelVersion, Policy};
+use configuration::Exemptions;
+use policy::{LABEL_PREFIX, Level, LevelVersion, Policy};
 
 /// The number of existing pods that a new level is checked against.
 const EXISTING_PODS_MAX: usize = 3000;
 
-#[derive(Debug)]
-pub(super) struct PodSecurity;
+#[derive(Debug, Default)]
+pub(super) struct PodSecurity {
+    defaults: Policy,
+    exemptions: Exemptions,
+}
 
 #[async_trait::async_trait]
 impl Plugin for PodSecurity {
     fn name(&self) -> &'static str {
         "PodSecurity"
+    }
+
+    fn configure(&mut self, document: Option<&Value>) -> Result<(), String> {
+        if let Some(document) = document {
+            (self.defaults, self.exemptions) = configuration::parse(document)?;
+        }
+        Ok(())
     }
 
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
@@ -56,25 +67,98 @@ impl Plugin for PodSecurity {
     ) -> Result<(), Status> {
         let Some(object) = object else { return Ok(()) };
         if attributes.is_of(&namespaces::KIND) {
-            return validate_namespace(attributes, object).await;
+            return self.validate_namespace(attributes, object).await;
+        }
+        let path = template_path(attributes.kind);
+        let template = path.and_then(|path| object.at(path));
+        let annotations = string_map(template.and_then(|template| template.pointer("/metadata/annotations")));
+        let pod = match template {
+            Some(template) => Pod { annotations: &annotations, spec: &template["spec"] },
+            None if path.is_some() => return Ok(()),
+            None => view(object),
+        };
+        if let Some(reason) = self.exemption(attributes, pod) {
+            annotate(attributes, "exempt", &|| reason.to_owned());
+            return Ok(());
         }
         let name = attributes.namespace();
-        let namespace = attributes.request.registry.get(&namespaces::KIND, "", name, 0).await;
-        let policy = namespace.map(|namespace| Policy::of_labels(&namespace.object().metadata.labels).0);
-        match template_path(attributes.kind) {
-            None => {
-                let failed = |_| Status::internal(format!("failed to lookup namespace {name:?}"));
-                validate_pod(attributes, object, policy.map_err(failed)?)
-            }
-            Some(path) => {
-                if let (Ok(policy), Some(template)) = (policy, object.at(path)) {
-                    let annotations = string_map(template.pointer("/metadata/annotations"));
-                    let spec = template.get("spec").unwrap_or(&Value::Null);
-                    warn(attributes, policy.warn, Pod { annotations: &annotations, spec });
-                }
-                Ok(())
+        let policy = match attributes.request.registry.get(&namespaces::KIND, "", name, 0).await {
+            Ok(namespace) => Policy::of_labels(&namespace.object().metadata.labels, self.defaults).0,
+            Err(_) if template.is_some() => return Ok(()),
+            Err(_) => return Err(Status::internal(format!("failed to lookup namespace {name:?}"))),
+        };
+        if template.is_none() && attributes.old.is_some_and(|old| !changes_containers(object, old)) {
+            return Ok(());
+        }
+        if let Some(violation) = violation(policy.audit, pod) {
+            annotate(attributes, "audit-violations", &|| format!("would violate {violation}"));
+        }
+        if template.is_none() {
+            annotate(attributes, "enforce-policy", &|| policy.enforce.to_string());
+            if let Some(violation) = violation(policy.enforce, pod) {
+                return Err(attributes.forbidden(Some(object), &format!("violates {violation}")));
             }
         }
+        if let Some(violation) = violation(policy.warn, pod) {
+            attributes.request.warnings.add(&format!("would violate {violation}"));
+        }
+        Ok(())
+    }
+}
+
+impl PodSecurity {
+    /// Returns why a pod or a template is not checked.
+    fn exemption(&self, attributes: &Attributes<'_>, pod: Pod<'_>) -> Option<&'static str> {
+        let Exemptions { usernames, namespaces, runtime_classes } = &self.exemptions;
+        let reasons = [
+            ("namespace", namespaces, attributes.namespace()),
+            ("user", usernames, attributes.request.user.name.as_str()),
+            ("runtimeClass", runtime_classes, text(pod.spec, "runtimeClassName")),
+        ];
+        let found = reasons.into_iter().find(|(_, exempt, own)| exempt.iter().any(|name| name == own));
+        found.map(|(reason, ..)| reason)
+    }
+
+    /// Refuses invalid labels. Warns if existing pods violate a new level, or if the labels have no effect.
+    async fn validate_namespace(
+        &self,
+        attributes: &Attributes<'_>,
+        namespace: &Object,
+    ) -> Result<(), Status> {
+        let (name, labels) = (&namespace.metadata.name, &namespace.metadata.labels);
+        let (new, errors) = Policy::of_labels(labels, self.defaults);
+        let old = attributes.old.map(|old| Policy::of_labels(&old.metadata.labels, self.defaults));
+        // Errors that were there before do not block other changes.
+        if !errors.is_empty() && old.as_ref().is_none_or(|(_, known)| errors != *known) {
+            return Err(Status::invalid(&namespaces::KIND.gvk(), attributes.name(Some(namespace)), errors));
+        }
+        let is_relaxed = |(old, _): &(Policy, _)| {
+            new.enforce.level == Level::Privileged
+                || new.enforce.version == old.enforce.version && new.enforce.level <= old.enforce.level
+        };
+        if old.as_ref().is_some_and(is_relaxed) {
+            return Ok(());
+        }
+        let warnings = &attributes.request.warnings;
+        if self.exemptions.namespaces.contains(name) {
+            let ignored = new.describe_labels(labels);
+            if !ignored.is_empty() && new != self.defaults {
+                warnings.add(&format!(
+                    "namespace {name:?} is exempt from Pod Security, and the policy ({ignored}) will be ignored"
+                ));
+            }
+        } else if old.is_some() {
+            let entries = attributes.request.registry.list_cached(&pods::KIND, name).await.entries;
+            let classes = &self.exemptions.runtime_classes;
+            let is_checked = |pod: &Arc<Object>| {
+                !classes.iter().any(|class| pod.str_at(&["spec", "runtimeClassName"]) == Some(class.as_str()))
+            };
+            let pods = entries.iter().map(|entry| entry.object()).filter(is_checked).collect();
+            for warning in warnings_about_pods(name, new.enforce, pods) {
+                warnings.add(&warning);
+            }
+        }
+        Ok(())
     }
 }
 
@@ -90,32 +174,18 @@ fn template_path(kind: &Kind) -> Option<&'static [&'static str]> {
     }
 }
 
-fn validate_pod(attributes: &Attributes<'_>, object: &Object, policy: Policy) -> Result<(), Status> {
-    if attributes.old.is_some_and(|old| !changes_containers(object, old)) {
-        return Ok(());
-    }
-    let pod = view(object);
-    let enforced = violations(policy.enforce, pod);
-    if !enforced.is_empty() {
-        let level = policy.enforce.to_string();
-        let why = format!("violates PodSecurity {level:?}: {}", details(&enforced));
-        return Err(attributes.forbidden(Some(object), &why));
-    }
-    warn(attributes, policy.warn, pod);
-    Ok(())
-}
-
 fn view(pod: &Object) -> Pod<'_> {
     Pod { annotations: &pod.metadata.annotations, spec: pod.rest.get("spec").unwrap_or(&Value::Null) }
 }
 
-fn warn(attributes: &Attributes<'_>, policy: LevelVersion, pod: Pod<'_>) {
+/// Describes how a pod violates a level: `PodSecurity "baseline:latest": host namespaces (hostPID=true)`.
+fn violation(policy: LevelVersion, pod: Pod<'_>) -> Option<String> {
     let found = violations(policy, pod);
-    if !found.is_empty() {
-        let level = policy.to_string();
-        let warning = format!("would violate PodSecurity {level:?}: {}", details(&found));
-        attributes.request.warnings.add(&warning);
-    }
+    (!found.is_empty()).then(|| format!("PodSecurity \"{policy}\": {}", details(&found)))
+}
+
+fn annotate(attributes: &Attributes<'_>, name: &str, value: &dyn Fn() -> String) {
+    attributes.add_audit_annotation(&format!("{LABEL_PREFIX}{name}"), value);
 }
 
 /// Whether an update adds a container or changes an image. All other fields that the checks read are immutable.
@@ -125,28 +195,6 @@ fn changes_containers(pod: &Object, old: &Object) -> bool {
         containers.map(|container| (text(container, "name"), text(container, "image"))).collect::<Vec<_>>()
     };
     images(pod) != images(old)
-}
-
-/// Refuses invalid labels, and warns if existing pods violate a new level.
-async fn validate_namespace(attributes: &Attributes<'_>, namespace: &Object) -> Result<(), Status> {
-    let (new, errors) = Policy::of_labels(&namespace.metadata.labels);
-    let old = attributes.old.map(|old| Policy::of_labels(&old.metadata.labels));
-    // Errors that were there before do not block other changes.
-    if !errors.is_empty() && old.as_ref().is_none_or(|(_, known)| errors != *known) {
-        return Err(Status::invalid(&namespaces::KIND.gvk(), attributes.name(Some(namespace)), errors));
-    }
-    let Some((old, _)) = old else { return Ok(()) };
-    let is_relaxed = new.enforce.version == old.enforce.version && new.enforce.level <= old.enforce.level;
-    if new.enforce.level == Level::Privileged || is_relaxed {
-        return Ok(());
-    }
-    let name = &namespace.metadata.name;
-    let entries = attributes.request.registry.list_cached(&pods::KIND, name).await.entries;
-    let pods = entries.iter().map(|entry| entry.object()).collect();
-    for warning in warnings_about_pods(name, new.enforce, pods) {
-        attributes.request.warnings.add(&warning);
-    }
-    Ok(())
 }
 
 /// Returns the warnings about existing pods. Pods with the same violations share a line.

@@ -1,5 +1,4 @@
-//! The policy of a namespace, read from its labels. Counterpart: `k8s.io/pod-security-admission/api`. The label `audit`
-//! is only validated, because there is no audit log.
+//! The policy of a namespace, read from its labels. Counterpart: `k8s.io/pod-security-admission/api`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -8,34 +7,42 @@ use labkit_api::StatusCause;
 
 use crate::field;
 
-const LABEL_PREFIX: &str = "pod-security.kubernetes.io/";
+pub(super) const LABEL_PREFIX: &str = "pod-security.kubernetes.io/";
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+/// The names of the settings for each mode: its level and its version.
+const MODES: [(&str, &str); 3] =
+    [("enforce", "enforce-version"), ("audit", "audit-version"), ("warn", "warn-version")];
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Level {
+    #[default]
     Privileged,
     Baseline,
     Restricted,
 }
 
 /// The release of Kubernetes whose checks apply.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Version {
     /// `v1.MINOR`
     Minor(u64),
+    #[default]
     Latest,
 }
 
 /// Shown as `restricted:latest`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct LevelVersion {
     pub level: Level,
     pub version: Version,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Policy {
     /// Pods that violate it are refused.
     pub enforce: LevelVersion,
+    /// Pods and workloads that violate it get an annotation in the audit log.
+    pub audit: LevelVersion,
     /// Pods and workloads that violate it cause a warning.
     pub warn: LevelVersion,
 }
@@ -78,49 +85,64 @@ impl fmt::Display for LevelVersion {
 
 impl Policy {
     /// Reads the six labels. An invalid `enforce` counts as `restricted`, so that a typo does not disable enforcement.
-    /// Without the label `warn`, warnings follow `enforce`.
-    pub fn of_labels(labels: &BTreeMap<String, String>) -> (Policy, Vec<StatusCause>) {
-        let mut labels = Labels { labels, errors: Vec::new() };
-        let enforce_level = labels.parse("enforce", Level::parse, Level::Restricted);
-        let is_enforce_valid = labels.errors.is_empty();
-        let enforce_version = labels.parse("enforce-version", Version::parse, Version::Latest);
-        labels.parse("audit", Level::parse, Level::Privileged);
-        labels.parse("audit-version", Version::parse, Version::Latest);
-        let warn_level = labels.parse("warn", Level::parse, Level::Privileged);
-        let warn_version = labels.parse("warn-version", Version::parse, Version::Latest);
-
-        let enforce = LevelVersion {
-            level: enforce_level.unwrap_or(Level::Privileged),
-            version: enforce_version.unwrap_or(Version::Latest),
-        };
-        let inherited = LevelVersion {
-            level: if is_enforce_valid { enforce.level } else { Level::Privileged },
-            version: warn_version.unwrap_or(enforce.version),
-        };
-        let own = |level| LevelVersion { level, version: warn_version.unwrap_or(Version::Latest) };
-        (Policy { enforce, warn: warn_level.map_or(inherited, own) }, labels.errors)
+    /// Without the label `warn`, warnings follow a stricter label `enforce`.
+    pub fn of_labels(labels: &BTreeMap<String, String>, defaults: Policy) -> (Policy, Vec<StatusCause>) {
+        let label = |name: &str| labels.get(&format!("{LABEL_PREFIX}{name}"));
+        let path = |name: &str| format!("metadata.labels[{LABEL_PREFIX}{name}]");
+        let (mut policy, errors) = defaults.with_settings(&label, &path);
+        let has_level = label("enforce").is_some_and(|level| Level::parse(level).is_ok());
+        if has_level && label("warn").is_none() && policy.enforce.level > policy.warn.level {
+            policy.warn.level = policy.enforce.level;
+            if label("warn-version").is_none() {
+                policy.warn.version = policy.enforce.version;
+            }
+        }
+        (policy, errors)
     }
-}
 
-struct Labels<'a> {
-    labels: &'a BTreeMap<String, String>,
-    errors: Vec<StatusCause>,
-}
+    /// Reads the field `defaults` of the configuration, which has the labels without their prefix.
+    pub fn of_defaults(defaults: &BTreeMap<String, String>) -> (Policy, Vec<StatusCause>) {
+        let path = |name: &str| format!("defaults.{name}");
+        let (policy, mut errors) = Policy::default().with_settings(&|name| defaults.get(name), &path);
+        let is_known = |name: &str| MODES.iter().any(|(mode, version)| name == *mode || name == *version);
+        let unknown = defaults.keys().filter(|name| !is_known(name));
+        errors.extend(unknown.map(|name| field::forbidden(path(name), "unknown field")));
+        (policy, errors)
+    }
 
-impl Labels<'_> {
-    /// Parses a label if it exists. For an invalid value, records an error and returns `if_invalid`.
-    fn parse<T>(
-        &mut self,
-        name: &str,
-        parse: fn(&str) -> Result<T, &'static str>,
-        if_invalid: T,
-    ) -> Option<T> {
-        let label = format!("{LABEL_PREFIX}{name}");
-        let text = self.labels.get(&label)?;
-        Some(parse(text).unwrap_or_else(|why| {
-            self.errors.push(field::invalid(format!("metadata.labels[{label}]"), text, why));
-            if_invalid
-        }))
+    /// Describes the modes that the labels set and that restrict pods, such as `enforce=baseline:latest`.
+    pub fn describe_labels(&self, labels: &BTreeMap<String, String>) -> String {
+        let has = |name: &str| labels.contains_key(&format!("{LABEL_PREFIX}{name}"));
+        let modes = MODES.iter().zip([self.enforce, self.audit, self.warn]);
+        let modes = modes
+            .filter(|((mode, version), of)| of.level != Level::Privileged && (has(mode) || has(version)));
+        modes.map(|((mode, _), of)| format!("{mode}={of}")).collect::<Vec<_>>().join(", ")
+    }
+
+    /// Replaces the levels and versions that `get` has a value for. `path` names a setting in errors.
+    fn with_settings<'a>(
+        mut self,
+        get: &dyn Fn(&str) -> Option<&'a String>,
+        path: &dyn Fn(&str) -> String,
+    ) -> (Policy, Vec<StatusCause>) {
+        let mut errors = Vec::new();
+        for ((mode, version), of) in
+            MODES.into_iter().zip([&mut self.enforce, &mut self.audit, &mut self.warn])
+        {
+            if let Some(text) = get(mode) {
+                of.level = Level::parse(text).unwrap_or_else(|why| {
+                    errors.push(field::invalid(path(mode), text, why));
+                    if mode == "enforce" { Level::Restricted } else { Level::Privileged }
+                });
+            }
+            if let Some(text) = get(version) {
+                of.version = Version::parse(text).unwrap_or_else(|why| {
+                    errors.push(field::invalid(path(version), text, why));
+                    Version::Latest
+                });
+            }
+        }
+        (self, errors)
     }
 }
 
@@ -135,7 +157,7 @@ mod tests {
             let (name, value) = label.split_once('=').unwrap();
             (format!("{LABEL_PREFIX}{name}"), value.to_owned())
         };
-        let (policy, found) = Policy::of_labels(&labels.iter().map(split).collect());
+        let (policy, found) = Policy::of_labels(&labels.iter().map(split).collect(), Policy::default());
         assert_eq!(
             (policy.enforce.to_string(), policy.warn.to_string()),
             (enforce.to_owned(), warn.to_owned())

@@ -6,9 +6,9 @@
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
 
-use labkit_pki::{Authority, Certificate, ClientAuth, Key, Leaf, LeafSpec, server_config_with};
+use labkit_apiserver::edge::ServerTls;
+use labkit_pki::{Authority, Certificate, Key, Leaf, LeafSpec};
 use labkit_sim::{Clock, SignedDuration};
-use rustls::ServerConfig;
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 
@@ -61,7 +61,7 @@ pub(crate) fn server_tls(
     index: u8,
     address: IpAddr,
     more_client_authorities: &str,
-) -> Result<Arc<ServerConfig>, String> {
+) -> Result<ServerTls, String> {
     let node = node_of(&inner.spec, &Target::ApiServer(index)).ok_or("the server has no node")?;
     let read = |name: &str| inner.machines[&node].read_file(&format!("{PKI}/{name}"));
     let (authority, leaf) = (read("ca.crt")?, Leaf::load(&read("apiserver.crt")?, &read("apiserver.key")?)?);
@@ -90,5 +90,5 @@ pub(crate) fn server_tls(
         }
     };
     let clients = format!("{authority}\n{more_client_authorities}");
-    server_config_with(&clients, resolver, ClientAuth::Optional, &["h2", "http/1.1"])
+    ServerTls::with_resolver(resolver, &clients)
 }

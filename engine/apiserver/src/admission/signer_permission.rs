@@ -1,0 +1,65 @@
+//! CertificateApproval and CertificateSigning: a user who decides about a certificate signing request needs the verb
+//! `approve` or `sign` on its signer. Counterpart: `plugin/pkg/admission/certificates/{approval,signing}`.
+
+use labkit_api::{Object, Status};
+
+use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
+use crate::authz;
+use crate::kind::Subresource;
+use crate::kinds::certificate_signing_requests::KIND;
+
+#[derive(Debug)]
+pub(super) struct SignerPermission {
+    name: &'static str,
+    subresource: Subresource,
+    verb: &'static str,
+}
+
+pub(super) const APPROVAL: SignerPermission =
+    SignerPermission { name: "CertificateApproval", subresource: Subresource::Approval, verb: "approve" };
+pub(super) const SIGNING: SignerPermission =
+    SignerPermission { name: "CertificateSigning", subresource: Subresource::Status, verb: "sign" };
+
+#[async_trait::async_trait]
+impl Plugin for SignerPermission {
+    fn name(&self) -> &'static str {
+        self.name
+    }
+
+    fn handles(&self, attributes: &Attributes<'_>) -> bool {
+        attributes.operation == Operation::Update
+            && attributes.is_of(&KIND)
+            && attributes.subresource == Some(self.subresource)
+    }
+
+    async fn validate(
+        &self,
+        attributes: &Attributes<'_>,
+        object: Option<&Object>,
+        _locks: &mut Locks,
+    ) -> Result<(), Status> {
+        let (Some(new), Some(old)) = (object, attributes.old) else { return Ok(()) };
+        let keeps = |field: &str| new.at(&["status", field]) == old.at(&["status", field]);
+        if self.subresource == Subresource::Status && keeps("certificate") && keeps("conditions") {
+            return Ok(());
+        }
+        let signer = old.str_at(&["spec", "signerName"]).unwrap_or_default();
+        let all_of_domain = format!("{}/*", signer.split('/').next().unwrap_or_default());
+        for name in [signer.to_owned(), all_of_domain] {
+            let asked = || authz::Attributes {
+                user: attributes.request.user.clone(),
+                verb: self.verb.to_owned(),
+                group: KIND.group.to_owned(),
+                version: "*".to_owned(),
+                resource: "signers".to_owned(),
+                name,
+                ..authz::Attributes::default()
+            };
+            if attributes.request.access_control.authorize(asked).await.is_ok() {
+                return Ok(());
+            }
+        }
+        let why = format!("user not permitted to {} requests with signerName {signer:?}", self.verb);
+        Err(attributes.forbidden(object, &why))
+    }
+}

@@ -1,0 +1,89 @@
+//! The TLS settings of a server. Counterpart: `RequestClientCert` in `k8s.io/apiserver/pkg/server/secure_serving.go`.
+
+use std::sync::Arc;
+
+use labkit_pki::Leaf;
+use rustls::client::danger::HandshakeSignatureValid;
+use rustls::pki_types::{CertificateDer, UnixTime};
+use rustls::server::ResolvesServerCert;
+use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
+use rustls::sign::SingleCertAndKey;
+use rustls::{DigitallySignedStruct, DistinguishedName, Error, ServerConfig, SignatureScheme};
+
+use crate::authn::client_certificate::ClientAuthorities;
+
+/// A server's certificate, and the authorities of its clients.
+#[derive(Debug, Clone)]
+pub struct ServerTls {
+    pub(super) config: Arc<ServerConfig>,
+    pub(super) clients: ClientAuthorities,
+}
+
+impl ServerTls {
+    /// `client_ca_pem` is the text of `--client-ca-file`.
+    pub fn new(certificate: &Leaf, client_ca_pem: &str) -> Result<ServerTls, String> {
+        ServerTls::with_resolver(Arc::new(SingleCertAndKey::from(certificate.certified_key())), client_ca_pem)
+    }
+
+    /// Like [`ServerTls::new`], with a certificate that is selected for each connection.
+    pub fn with_resolver(
+        certificate: Arc<dyn ResolvesServerCert>,
+        client_ca_pem: &str,
+    ) -> Result<ServerTls, String> {
+        let clients = ClientAuthorities::parse(client_ca_pem)?;
+        let mut config =
+            ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+                .with_safe_default_protocol_versions()
+                .expect("ring speaks the default versions")
+                .with_client_cert_verifier(Arc::new(KeyVerifier(clients.0.clone())))
+                .with_cert_resolver(certificate);
+        config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+        Ok(ServerTls { config: Arc::new(config), clients })
+    }
+}
+
+/// Checks only that the client has the key of its certificate. Authentication checks who has signed the certificate.
+#[derive(Debug)]
+struct KeyVerifier(Arc<dyn ClientCertVerifier>);
+
+impl ClientCertVerifier for KeyVerifier {
+    fn client_auth_mandatory(&self) -> bool {
+        false
+    }
+
+    /// No authority is named, because a front proxy has another one than users.
+    fn root_hint_subjects(&self) -> &[DistinguishedName] {
+        &[]
+    }
+
+    fn verify_client_cert(
+        &self,
+        _: &CertificateDer<'_>,
+        _: &[CertificateDer<'_>],
+        _: UnixTime,
+    ) -> Result<ClientCertVerified, Error> {
+        Ok(ClientCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        self.0.verify_tls12_signature(message, certificate, signature)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        self.0.verify_tls13_signature(message, certificate, signature)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.0.supported_verify_schemes()
+    }
+}
