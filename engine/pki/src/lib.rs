@@ -27,4 +27,4 @@ pub use certificate::{Certificate, Usage, VerifyError};
 pub use key::Key;
 pub use kubeconfig::{Kubeconfig, kubeconfig};
 pub use request::{NameType, SigningRequest};
-pub use tls::{ClientAuth, server_config, server_config_for, server_config_with};
+pub use tls::{ClientAuth, server_config};
