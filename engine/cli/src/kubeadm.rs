@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use labkit_cluster::spec::{ApiServerSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, SchedulerSpec};
-use labkit_cluster::{ClusterSpec, KUBERNETES_VERSION, names_a_file};
+use labkit_cluster::{ClusterSpec, KUBERNETES_VERSION, names_a_file, with_referenced_files};
 use labkit_lab::Language;
 use serde::Deserialize;
 use serde_yaml::{Mapping, Value};
@@ -189,14 +189,18 @@ impl Reader {
         ] {
             for (name, value) in self.arguments(&format!("{component}.extraArgs")) {
                 let value = match name.as_str() {
-                    file if component == "apiServer" && names_a_file(file) => match read(Path::new(&value)) {
-                        Ok(text) => text,
-                        Err(error) => {
-                            let problem = format!("{component}.extraArgs: {name}: {value}: {error}");
-                            self.problems.push(problem);
-                            continue;
+                    file if component == "apiServer" && names_a_file(file) => {
+                        let read = |path: &Path| read(path).map_err(|error| error.to_string());
+                        let path = Path::new(&value);
+                        match read(path).and_then(|text| with_referenced_files(file, path, text, &read)) {
+                            Ok(text) => text,
+                            Err(error) => {
+                                self.problems
+                                    .push(format!("{component}.extraArgs: {name}: {value}: {error}"));
+                                continue;
+                            }
                         }
-                    },
+                    }
                     _ => value,
                 };
                 self.flag(component, name, value, flags);
@@ -363,6 +367,10 @@ impl Reader {
             None => drop(flags.insert(name, value)),
             Some(message) if message.contains("unknown flag") => {
                 self.not_served(&format!("{component}.extraArgs: {name}"));
+            }
+            // Some flags need others, as ABAC needs its file. `labkit up` checks them together later.
+            Some(message) if component == "apiServer" && !message.starts_with("invalid argument") => {
+                flags.insert(name, value);
             }
             Some(message) => self.problems.push(format!("{component}: {message}")),
         }

@@ -43,7 +43,7 @@ pub mod target;
 pub mod timeline;
 
 pub use cluster::{BootError, Cluster, ComponentInfo};
-pub use control_plane::flag_files::names_a_file;
+pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};
 pub use node_ports::LocalNodePort;

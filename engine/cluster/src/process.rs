@@ -151,6 +151,7 @@ async fn start_api_server(cluster: &Cluster, index: u8) -> Result<(), BootError>
     }
     let mut flags = Flags::parse(&flags).expect("the flags were checked");
     flags.access.static_tokens = spec.static_tokens.clone();
+    inner.authority.cert_pem().clone_into(&mut flags.access.client_ca_pem);
     let config = ServerConfig {
         etcd: etcd_client(inner, &component, index),
         kubelets: Arc::new(KubeletPorts { cluster: Arc::downgrade(&cluster.inner) }),

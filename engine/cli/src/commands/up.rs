@@ -12,6 +12,7 @@ use labkit_cluster::spec::{
 };
 use labkit_cluster::{
     Cluster, ClusterSpec, ServeError, ServeOptions, ServedEndpoints, StaticTokens, names_a_file,
+    with_referenced_files,
 };
 use labkit_lab::Language;
 use labkit_sim::{Pace, World};
@@ -110,7 +111,11 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
                 "--api-server-flag {flag}: NAME=VALUE 형식으로 쓰세요"
             ))
         })?;
-        let value = if names_a_file(name) { read(screen, Path::new(value))? } else { value.to_owned() };
+        let value = if names_a_file(name) {
+            read_flag_file(screen, name, Path::new(value))?
+        } else {
+            value.to_owned()
+        };
         flags.insert(name.to_owned(), value);
     }
     let mut controllers = kubeadm.controller_manager;
@@ -157,6 +162,12 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
             Err(Failure::usage(messages.join("; ")).next("labkit up --help"))
         }
     }
+}
+
+/// Reads the file that a flag of the API server names, with the files that it refers to.
+fn read_flag_file(screen: &Screen, flag: &str, file: &Path) -> Result<String, Failure> {
+    let read_other = |other: &Path| fs::read_to_string(other).map_err(|error| error.to_string());
+    with_referenced_files(flag, file, read(screen, file)?, &read_other).map_err(Failure::usage)
 }
 
 fn read(screen: &Screen, file: &Path) -> Result<String, Failure> {

@@ -82,11 +82,11 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> C
                 fixed.push(("etcd-certfile", file("apiserver-etcd-client.crt")));
                 fixed.push(("etcd-keyfile", file("apiserver-etcd-client.key")));
             }
-            let defaults = vec![
-                ("authorization-mode", "AlwaysAllow".to_owned()),
-                ("service-cluster-ip-range", "10.96.0.0/12".to_owned()),
-            ];
+            let mut defaults = vec![("service-cluster-ip-range", "10.96.0.0/12".to_owned())];
             let own = spec.api_server.as_ref().map(|spec| &spec.flags);
+            if !own.is_some_and(|flags| flags.contains_key("authorization-config")) {
+                defaults.push(("authorization-mode", "AlwaysAllow".to_owned()));
+            }
             ComponentFlags { fixed: set(fixed), own: with_defaults(defaults, own) }
         }
         SystemProgram::ControllerManager => {

@@ -170,7 +170,8 @@ impl<'a> Validator<'a> {
 fn authorizes(cluster: &ClusterSpec) -> bool {
     let flags = cluster.api_server.as_ref().map(|spec| &spec.flags);
     let modes = flags.and_then(|flags| flags.get("authorization-mode"));
-    modes.is_some_and(|modes| !modes.split(',').any(|mode| mode == "AlwaysAllow"))
+    let file = flags.and_then(|flags| flags.get("authorization-config"));
+    modes.or(file).is_some_and(|text| !text.contains("AlwaysAllow"))
 }
 
 fn writers(cluster: &ClusterSpec) -> Vec<String> {
