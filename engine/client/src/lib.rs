@@ -43,7 +43,7 @@ pub use host_ports::HostPort;
 pub use informer::{Change, Changes, Informer, Store};
 pub use leader_election::{Elector, LeaderElection};
 pub use link::{ApiServers, CONNECTION_REFUSED, Caller, FullRequest, HttpRequest, HttpResponse};
-pub use metrics::{Metric, MetricKind, Metrics};
+pub use metrics::{Metric, MetricKind, Metrics, Observations};
 pub use queue::WorkQueue;
 pub use service::{Body, Chunk, ReadInServer, RemoteAddress, Request, Response, Transport, WatchEventInfo};
 pub use session::{Input, Output, Pipe, PortRequest, ServerSession, Session};

@@ -26,6 +26,8 @@ pub enum MetricKind {
         factor: f64,
         buckets: usize,
     },
+    /// A histogram with these upper bounds.
+    HistogramWithBounds(&'static [f64]),
     /// A gauge: the seconds of all running timers together.
     TimersTotal,
     /// A gauge: the seconds of the oldest running timer.
@@ -55,6 +57,29 @@ struct Series {
     timers: Vec<Instant>,
 }
 
+/// The observations of one series of a histogram, for code that is too busy to look up labels each time.
+#[derive(Debug, Clone, Default)]
+pub struct Observations {
+    sum: f64,
+    /// Not cumulative. Ends with the last bucket that is not empty.
+    buckets: Vec<u64>,
+}
+
+impl Observations {
+    pub fn add(&mut self, metric: &Metric, value: f64) {
+        let bucket = metric.bounds().take_while(|bound| *bound < value).count();
+        if self.buckets.len() <= bucket {
+            self.buckets.resize(bucket + 1, 0);
+        }
+        self.buckets[bucket] += 1;
+        self.sum += value;
+    }
+
+    pub fn count(&self) -> u64 {
+        self.buckets.iter().sum()
+    }
+}
+
 impl Metrics {
     /// Returns empty metrics that count.
     pub fn enabled() -> Metrics {
@@ -81,6 +106,16 @@ impl Metrics {
             series.value += value;
             series.buckets[metric.bounds().take_while(|bound| *bound < value).count()] += 1;
         });
+    }
+
+    /// Adds observations that were made for this metric. Without any, the series does not appear.
+    pub fn add_observations(&self, metric: &'static Metric, labels: &[&str], observations: &Observations) {
+        if !observations.buckets.is_empty() {
+            self.change(metric, labels, &mut |series| {
+                series.value += observations.sum;
+                series.buckets.iter_mut().zip(&observations.buckets).for_each(|(sum, own)| *sum += own);
+            });
+        }
     }
 
     /// Adds the seconds since a time from [`Metrics::now`] to a histogram.
@@ -124,7 +159,7 @@ impl Metrics {
             let Metric { name, help, kind, .. } = metric;
             let kind = match kind {
                 MetricKind::Counter => "counter",
-                MetricKind::Histogram { .. } => "histogram",
+                MetricKind::Histogram { .. } | MetricKind::HistogramWithBounds(_) => "histogram",
                 MetricKind::Gauge | MetricKind::TimersTotal | MetricKind::TimersMax => "gauge",
             };
             let _writing_to_a_string_cannot_fail =
@@ -138,11 +173,13 @@ impl Metrics {
 impl Metric {
     /// Returns the upper bounds of a histogram's buckets.
     fn bounds(&self) -> impl Iterator<Item = f64> {
-        let (first, factor, buckets) = match self.kind {
-            MetricKind::Histogram { first, factor, buckets } => (first, factor, buckets),
-            _ => (0.0, 0.0, 0),
+        let (listed, first, factor, buckets) = match self.kind {
+            MetricKind::Histogram { first, factor, buckets } => (&[][..], first, factor, buckets),
+            MetricKind::HistogramWithBounds(listed) => (listed, 0.0, 0.0, 0),
+            _ => (&[][..], 0.0, 0.0, 0),
         };
-        std::iter::successors(Some(first), move |bound| Some(bound * factor)).take(buckets)
+        let computed = std::iter::successors(Some(first), move |bound| Some(bound * factor));
+        listed.iter().copied().chain(computed.take(buckets))
     }
 }
 
@@ -160,9 +197,10 @@ impl Series {
             MetricKind::Counter | MetricKind::Gauge => line("", None, self.value),
             MetricKind::TimersTotal => line("", None, ages.sum::<std::time::Duration>().as_secs_f64()),
             MetricKind::TimersMax => line("", None, ages.max().unwrap_or_default().as_secs_f64()),
-            MetricKind::Histogram { .. } => {
+            MetricKind::Histogram { .. } | MetricKind::HistogramWithBounds(_) => {
                 let mut count = 0;
-                for (bound, own) in metric.bounds().map(number).chain(["+Inf".to_owned()]).zip(&self.buckets)
+                for (bound, own) in
+                    metric.bounds().map(bound_label).chain(["+Inf".to_owned()]).zip(&self.buckets)
                 {
                     count += own;
                     line("_bucket", Some(bound), count as f64);
@@ -179,6 +217,14 @@ fn number(value: f64) -> String {
     match format!("{value:e}").split_once("e-") {
         Some((digits, exponent)) if value.abs() < 1e-4 => format!("{digits}e-{exponent:0>2}"),
         _ => value.to_string(),
+    }
+}
+
+/// Formats the label `le`. Queries compare it as text, so large bounds have Go's exponent, too.
+fn bound_label(bound: f64) -> String {
+    match format!("{bound:e}").split_once('e') {
+        Some((digits, exponent)) if bound >= 1e6 => format!("{digits}e+{exponent:0>2}"),
+        _ => number(bound),
     }
 }
 
@@ -206,5 +252,6 @@ mod tests {
     #[test]
     fn small_numbers_have_an_exponent() {
         assert_eq!([0.0, 1e-8, 0.0001, 16.384].map(number), ["0", "1e-08", "0.0001", "16.384"]);
+        assert_eq!([0.005, 1e5, 1e6].map(bound_label), ["0.005", "100000", "1e+06"]);
     }
 }
