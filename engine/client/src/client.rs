@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::StreamExt;
+use futures::future::BoxFuture;
 use http::{HeaderValue, Method};
 use labkit_api::{Object, ObjectList, Resource, Status, UserInfo};
 use labkit_sim::World;
@@ -226,7 +227,7 @@ impl Client {
         let extra =
             [("watch", "true"), ("allowWatchBookmarks", "true"), ("resourceVersion", resource_version)];
         let path = format!("{}{}", resource.path(&params.namespace, None), params.query(&extra));
-        let response = self.link.send(self.request(Method::GET, &path, None, "")).await?;
+        let response = self.send(Method::GET, &path, None, "").await?;
         if !response.status().is_success() {
             return Err(failure(response).await);
         }
@@ -355,7 +356,7 @@ impl Client {
         content_type: &str,
     ) -> Result<(u16, Bytes), Error> {
         let body = body.map(|body| encoded(&body));
-        let response = self.link.send(self.request(method, target, body, content_type)).await?;
+        let response = self.send(method, target, body, content_type).await?;
         let code = response.status().as_u16();
         Ok((code, read_to_end(response.into_body()).await))
     }
@@ -397,11 +398,34 @@ impl Client {
         body: Option<Bytes>,
         content_type: &str,
     ) -> Result<Bytes, Error> {
-        let response = self.link.send(self.request(method, path, body, content_type)).await?;
+        let response = self.send(method, path, body, content_type).await?;
         if !response.status().is_success() {
             return Err(failure(response).await);
         }
         Ok(read_to_end(response.into_body()).await)
+    }
+
+    /// Sends a request, and repeats it while the server is overloaded. The pauses together stay below the timeout.
+    fn send<'a>(
+        &'a self,
+        method: Method,
+        path: &'a str,
+        body: Option<Bytes>,
+        content_type: &'a str,
+    ) -> BoxFuture<'a, Result<Response, Error>> {
+        Box::pin(async move {
+            let send = || self.link.send(self.request(method.clone(), path, body.clone(), content_type));
+            let mut left = self.link.timeout;
+            for _ in 0..RETRIES_MAX {
+                let response = send().await?;
+                let Some(pause) = retry_after(&response).filter(|pause| *pause < left) else {
+                    return Ok(response);
+                };
+                left -= pause;
+                tokio::time::sleep(pause).await;
+            }
+            send().await
+        })
     }
 
     fn request(&self, method: Method, path: &str, body: Option<Bytes>, content_type: &str) -> crate::Request {
@@ -421,6 +445,21 @@ impl Client {
 }
 
 const JSON: &str = "application/json";
+
+/// How often client-go repeats a request that the server asks it to try again.
+const RETRIES_MAX: usize = 10;
+
+/// Returns the pause that an overloaded server asks for. A 429 with a Status is a refused eviction, whose caller decides
+/// when to try again.
+fn retry_after(response: &Response) -> Option<Duration> {
+    let headers = response.headers();
+    if response.status() != http::StatusCode::TOO_MANY_REQUESTS
+        || headers.get(http::header::CONTENT_TYPE).is_some_and(|name| name == JSON)
+    {
+        return None;
+    }
+    headers.get(http::header::RETRY_AFTER)?.to_str().ok()?.parse().ok().map(Duration::from_secs)
+}
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
