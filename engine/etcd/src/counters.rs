@@ -93,6 +93,32 @@ impl RoundTrips {
     }
 }
 
+/// Durations of writing snapshots, with the same bounds as syncs.
+#[derive(Debug)]
+pub(crate) struct SnapshotSaves(pub Histogram);
+
+impl Default for SnapshotSaves {
+    fn default() -> SnapshotSaves {
+        SnapshotSaves(sync_histogram())
+    }
+}
+
+/// A counter for each peer.
+#[derive(Debug, Default)]
+pub(crate) struct PeerCounters(Mutex<BTreeMap<u64, usize>>);
+
+impl PeerCounters {
+    pub fn add(&self, peer: u64, amount: usize) {
+        if amount > 0 {
+            *self.locked().entry(peer).or_default() += amount;
+        }
+    }
+
+    pub fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<u64, usize>> {
+        self.0.lock().expect("no panic happens under this lock")
+    }
+}
+
 /// Counters since the member started.
 #[derive(Debug, Default)]
 pub(crate) struct Counters {
@@ -105,6 +131,16 @@ pub(crate) struct Counters {
     pub puts: Counter,
     pub deletes: Counter,
     pub txns: Counter,
+    pub leases_granted: Counter,
+    pub leases_revoked: Counter,
+    pub late_heartbeats: Counter,
+    pub slow_applies: Counter,
+    pub slow_reads: Counter,
+    pub failed_reads: Counter,
+    pub snapshot_saves: SnapshotSaves,
+    pub bytes_sent: PeerCounters,
+    pub bytes_received: PeerCounters,
+    pub send_failures: PeerCounters,
     /// Calls that clients made over gRPC.
     #[cfg(feature = "grpc")]
     pub calls: Arc<crate::grpc::calls::Calls>,

@@ -25,6 +25,7 @@ pub(crate) async fn run(cluster: Arc<Cluster>, member: Arc<Member>) {
     let phase = member.component.random(|rng| rng.gen_range(0.0..1.0));
     tokio::time::sleep(heartbeat.mul_f64(phase)).await;
     let mut last = cluster.world.clock().elapsed();
+    let mut ticked = last;
     loop {
         let tick = if member.leads_alone() { cluster.config.election_timeout } else { heartbeat };
         last += tick;
@@ -35,6 +36,10 @@ pub(crate) async fn run(cluster: Arc<Cluster>, member: Arc<Member>) {
         }
         let wait = last.saturating_sub(now);
         tokio::time::sleep(wait).await;
+        let before = std::mem::replace(&mut ticked, cluster.world.clock().elapsed());
+        if ticked - before > tick * 2 && member.is_elected() && !member.is_alone() {
+            member.counters.late_heartbeats.add();
+        }
         if member.tick().await {
             labkit_sim::spawn(campaign(cluster.clone(), member.clone()));
         }

@@ -7,7 +7,7 @@
 //! - `generated/`: the types of the messages in `proto/`, written by `just protos`.
 //! - [`session`]: common parts of locks and elections.
 //! - [`observe`]: `/health`, `/version` and `/metrics` on the same port.
-//! - `calls`: counters of calls for `/metrics`.
+//! - `metrics`: the body of `/metrics`. `calls`: counters of calls for `/metrics`.
 //! - [`wire`]: conversion between protobuf messages and [`crate::api`] on the server.
 //! - [`authority`]: support for old clients.
 //! - [`fuzz`]: entry point for the fuzz target.
@@ -27,6 +27,7 @@ mod lease;
 mod lock;
 mod maintenance;
 mod methods;
+mod metrics;
 mod observe;
 mod session;
 mod watch;

@@ -24,7 +24,7 @@ use tokio::sync::{mpsc, oneshot};
 pub(crate) use leadership::{Leader, timed_out};
 pub(crate) use tokens::Tokens;
 
-use crate::api::{Answer, MemberInfo, Response, ResponseHeader, WatchRequest};
+use crate::api::{Answer, EventKind, MemberInfo, Response, ResponseHeader, WatchRequest};
 use crate::config::{EtcdConfig, lease_ttl_min};
 use crate::counters::Counters;
 use crate::entry::{Applied, LogId, Membership, Node, Raft};
@@ -33,6 +33,9 @@ use crate::mvcc::{Listener, Store, WatchId, Watchers};
 use crate::proposal::Proposal;
 use crate::raft::log::LogStatus;
 use exit::{Exit, ExitReason};
+
+/// A proposal that takes longer to apply counts as slow (`--warning-apply-duration`).
+const SLOW_APPLY: Duration = Duration::from_millis(100);
 use queues::BatchQueues;
 use timer::Timer;
 
@@ -319,14 +322,26 @@ impl Member {
     pub fn apply(&self, proposal: &Proposal) {
         let mut guard = self.locked();
         let state = &mut *guard;
-        let before = state.store.revision();
+        let (before, began) = (state.store.revision(), self.now());
         let answer = state
             .check_allowed(proposal)
-            .and_then(|()| state.execute(proposal.command.clone(), proposal.cause, self.now()));
+            .and_then(|()| state.execute(proposal.command.clone(), proposal.cause, began));
         let after = state.store.revision();
         let header = self.header_at(after);
         if after > before {
             state.watchers.notify(&state.store, after, header);
+            state.store.changes_since(after).for_each(|change| match change.kind {
+                EventKind::Put => self.counters.puts.add(),
+                EventKind::Delete => self.counters.deletes.add(),
+            });
+        }
+        match answer {
+            Ok(Response::LeaseGrant(_)) => self.counters.leases_granted.add(),
+            Ok(Response::LeaseRevoke(_)) => self.counters.leases_revoked.add(),
+            _ => {}
+        }
+        if self.now().saturating_sub(began) > SLOW_APPLY {
+            self.counters.slow_applies.add();
         }
         if let Some(waiting) = state.waiting.remove(&proposal.id) {
             // The client may have stopped waiting.

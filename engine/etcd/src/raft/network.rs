@@ -104,6 +104,7 @@ impl RaftNetwork<TypeConfig> for Link {
             let response = self.append_remote(rpc).await;
             return self.handle_append_response(response, commit, last, began).await;
         }
+        self.member.counters.bytes_sent.add(self.target, rpc.entries.iter().map(size_of).sum());
         let append = |peer: Arc<Member>| async move { handle_append_entries(&peer, leader, rpc).await };
         let answer = |response: &AppendEntriesResponse<u64>| match response {
             AppendEntriesResponse::HigherVote(vote) => {
@@ -178,6 +179,7 @@ impl Link {
         });
         let fits = fits.count();
         rpc.entries.truncate(fits);
+        self.member.counters.bytes_sent.add(self.target, rpc.entries.iter().map(size_of).sum());
         let last = rpc.entries.last().map(|entry| entry.log_id);
         match self.cluster.ask(&self.member, self.target, Call::AppendEntries(rpc)).await {
             Some(Reply::AppendEntries(AppendEntriesResponse::Success)) if fits < count => {
@@ -233,7 +235,10 @@ impl Link {
                     self.member.wait_durable(last.index).await;
                 }
             }
-            Err(_) => self.back_off().await,
+            Err(_) => {
+                self.member.counters.send_failures.add(self.target, 1);
+                self.back_off().await;
+            }
         }
         response
     }
@@ -249,6 +254,7 @@ pub(crate) async fn handle_append_entries(
     leader: u64,
     rpc: AppendEntriesRequest<TypeConfig>,
 ) -> Result<AppendEntriesResponse<u64>, RaftError<u64>> {
+    member.counters.bytes_received.add(leader, rpc.entries.iter().map(size_of).sum());
     let response = member.raft().append_entries(rpc).await?;
     if !matches!(response, AppendEntriesResponse::HigherVote(_)) {
         member.record_leader_message(leader);

@@ -69,7 +69,9 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
             last_log_id: applied.log_id,
             last_membership: applied.membership,
         };
+        let began = self.member.now();
         let stored = self.snapshots.store(&meta, Source::Store(Arc::new(dump))).await;
+        self.member.counters.snapshot_saves.0.observe(self.member.now().saturating_sub(began));
         stored.map_err(|error| {
             StorageIOError::write_snapshot(Some(meta.signature()), AnyError::error(&error))
         })?;

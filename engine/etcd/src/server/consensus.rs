@@ -128,7 +128,8 @@ impl Server {
 
     /// Waits until this member has applied everything that the cluster had committed when this was called.
     pub(super) async fn linearize(&self) -> Result<(), EtcdError> {
-        self.with_request_timeout(async {
+        let began = self.member.now();
+        let result = self.with_request_timeout(async {
             let index = match self.member.queues.get() {
                 None => self.read_index().await?,
                 Some(queues) => tokio::select! {
@@ -142,7 +143,11 @@ impl Server {
             self.member.wait_applied(index).await;
             Ok(())
         })
-        .await
+        .await;
+        if self.member.now().saturating_sub(began) > READ_INDEX_RETRY {
+            self.member.counters.slow_reads.add();
+        }
+        result.inspect_err(|_| self.member.counters.failed_reads.add())
     }
 
     /// Asks the leader for its commit index.

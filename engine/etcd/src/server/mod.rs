@@ -192,8 +192,6 @@ impl Server {
         let counters = &self.member.counters;
         match request {
             Request::Range(_) => counters.ranges.add(),
-            Request::Put(_) => counters.puts.add(),
-            Request::DeleteRange(_) => counters.deletes.add(),
             Request::Txn(_) => counters.txns.add(),
             _ => {}
         }
