@@ -17,7 +17,7 @@ const CHECK_PERIOD: Duration = Duration::from_secs(2);
 const FAILURES: u8 = 3;
 const SUCCESSES: u8 = 2;
 /// The health check excludes etcd. When etcd has lost its quorum, no other API server would work better.
-const CHECK_PATH: &str = "/readyz?exclude=etcd";
+const CHECK_PATH: &str = "/readyz?exclude=etcd&exclude=etcd-readiness";
 
 /// The running API servers by index. Clones share the state.
 #[derive(Debug, Clone, Default)]
