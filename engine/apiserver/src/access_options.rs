@@ -4,6 +4,7 @@ use crate::admission::settings::PluginSettings;
 use crate::authn::StaticTokens;
 use crate::authn::options::AuthenticationOptions;
 use crate::authz::options::AuthorizationOptions;
+use crate::flow_control::options::FlowControlOptions;
 
 /// Authorization modes, tried in order. The first mode that allows a request decides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,6 +24,8 @@ pub struct AccessOptions {
     pub authorization_modes: Vec<AuthorizationMode>,
     /// `--anonymous-auth`: whether requests without credentials are served as the user `system:anonymous`.
     pub anonymous_auth: bool,
+    /// Limits for requests in flight.
+    pub flow_control: FlowControlOptions,
     /// `--token-auth-file`.
     pub static_tokens: StaticTokens,
     /// `--client-ca-file`, as it is published for aggregated servers. `edge::ServerTls` has the copy that clients are
@@ -57,6 +60,7 @@ impl Default for AccessOptions {
         AccessOptions {
             authorization_modes: vec![AuthorizationMode::AlwaysAllow],
             anonymous_auth: true,
+            flow_control: FlowControlOptions::default(),
             static_tokens: StaticTokens::default(),
             client_ca_pem: String::new(),
             authentication: AuthenticationOptions::default(),

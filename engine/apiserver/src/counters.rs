@@ -3,11 +3,9 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use labkit_client::{Metric, MetricKind, Metrics};
+use labkit_client::{Metric, Metrics};
 
-const fn counter(name: &'static str, labels: &'static [&'static str], help: &'static str) -> Metric {
-    Metric { name, help, kind: MetricKind::Counter, labels }
-}
+use crate::metrics::counter;
 
 static AUTHENTICATIONS: Metric =
     counter("authentication_attempts", &["result"], "Requests by the result of their authentication.");

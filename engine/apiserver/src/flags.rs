@@ -12,6 +12,7 @@ use crate::address_range::AddressRange;
 use crate::admission::parse_settings;
 use crate::audit::AuditOptions;
 use crate::authn::NO_PASSWORDS;
+use crate::flow_control::options::FlowControlOptions;
 
 /// Settings of a server from its flags.
 #[derive(Debug, Clone)]
@@ -62,6 +63,9 @@ impl Flags {
                 "etcd-compaction-interval" => {
                     parsed.etcd_compaction_interval = parse_duration(value).map_err(invalid)?;
                 }
+                limit if FlowControlOptions::has_flag(limit) => {
+                    parsed.access.flow_control.set(limit, value).map_err(invalid)?;
+                }
                 "anonymous-auth" => {
                     parsed.access.anonymous_auth =
                         value.parse().map_err(|_| invalid("must be true or false".to_owned()))?;
@@ -81,6 +85,7 @@ impl Flags {
                 }
             }
         }
+        parsed.access.flow_control.check()?;
         parsed.access.authentication.complete()?;
         parsed.access.authorization.complete(&mut parsed.access.authorization_modes, flags)?;
         parsed.access.plugins = parse_settings(&plugins.0, &plugins.1, &plugins.2)?;
@@ -151,6 +156,8 @@ mod tests {
         check_error("oidc-issuer-url", "https://a", "must be specified together");
         check_error("authorization-mode", "RBAC,RBAC", "more than once");
         check_error("service-cluster-ip-range", "ten", "want an IPv4 range");
+        check_error("max-requests-inflight", "-1", "must be a whole number that is not negative");
+        check_error("enable-priority-and-fairness", "no", "must be true or false");
         check_error("event-ttl", "1", "time: missing unit");
         check_error("enable-admission-plugins", "Nope", "unknown");
         check_error("etcd-servers", "x", "unknown flag: --etcd-servers");

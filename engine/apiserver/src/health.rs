@@ -1,4 +1,6 @@
 //! Health endpoints: `ok`, or a line per check. Counterpart: `k8s.io/apiserver/pkg/server/healthz`.
+//!
+//! `/livez` and the older `/healthz` say whether the server needs a restart, `/readyz` whether it can take requests.
 
 use std::time::Duration;
 
@@ -6,50 +8,108 @@ use http::StatusCode;
 use labkit_client::Response;
 use labkit_etcd::RangeRequest;
 
+use crate::access_control::AccessControl;
+use crate::kinds::KINDS;
 use crate::query::Query;
 use crate::registry::Registry;
 use crate::respond;
 
-/// `--etcd-healthcheck-timeout`.
+/// `--etcd-healthcheck-timeout` and `--etcd-readycheck-timeout`.
 const ETCD_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Serves `/readyz`, `/readyz/etcd` and the like, with the options `?verbose` and `?exclude=etcd`.
-pub(crate) async fn serve(registry: &Registry, endpoint: &str, rest: &[&str], query: &Query) -> Response {
-    let mut checks = vec!["ping", "log", "etcd"];
-    if endpoint == "readyz" {
-        checks.push("informer-sync");
+pub(crate) const ENDPOINTS: [&str; 3] = ["healthz", "livez", "readyz"];
+
+/// Returns the checks of an endpoint. The hooks are the steps of `Server::start` that upstream has, too. They pass,
+/// because a server takes no request before they are complete.
+pub(crate) fn checks(access: &AccessControl, endpoint: &str) -> Vec<&'static str> {
+    let is_readiness = endpoint == "readyz";
+    let has_fairness = access.options.flow_control.has_priority_and_fairness;
+    let all = [
+        ("ping", true),
+        ("log", true),
+        ("etcd", true),
+        ("etcd-readiness", is_readiness),
+        ("informer-sync", is_readiness),
+        ("poststarthook/generic-apiserver-start-informers", true),
+        ("poststarthook/priority-and-fairness-config-consumer", has_fairness),
+        ("poststarthook/priority-and-fairness-filter", has_fairness),
+        ("poststarthook/max-in-flight-filter", !has_fairness),
+        ("poststarthook/start-system-namespaces-controller", true),
+        ("poststarthook/rbac/bootstrap-roles", access.has_rbac()),
+        ("poststarthook/bootstrap-controller", true),
+        ("poststarthook/start-kubernetes-service-cidr-controller", true),
+    ];
+    all.into_iter().filter_map(|(name, is_present)| is_present.then_some(name)).collect()
+}
+
+/// Serves `/readyz` with the options `?verbose` and `?exclude=etcd`, a single check such as `/readyz/etcd`, and the like.
+pub(crate) async fn serve(access: &AccessControl, endpoint: &str, rest: &[&str], query: &Query) -> Response {
+    let (mut checks, single) = (checks(access, endpoint), rest.join("/"));
+    let mut excluded = if single.is_empty() { query.all("exclude") } else { Vec::new() };
+    checks.retain(|check| single.is_empty() || *check == single);
+    let is_excluded = |check: &str| excluded.iter().any(|excluded| excluded == check);
+    // Both checks of etcd share one read.
+    let needs_etcd = checks.iter().any(|check| check.starts_with("etcd") && !is_excluded(check));
+    let etcd = if needs_etcd { probe_etcd(&access.registry).await } else { Ok(()) };
+    let run = |check: &str| match check {
+        "etcd" | "etcd-readiness" => etcd.clone(),
+        "informer-sync" => check_caches(&access.registry),
+        _ => Ok(()),
+    };
+    if !single.is_empty() {
+        return match checks.first().map(|check| run(check)) {
+            None => respond::page_not_found(),
+            Some(Ok(())) => respond::text(StatusCode::OK, "ok"),
+            Some(Err(why)) => {
+                respond::text(StatusCode::INTERNAL_SERVER_ERROR, &format!("internal server error: {why}\n"))
+            }
+        };
     }
-    match rest {
-        [] => {}
-        [check] if checks.contains(check) => checks = vec![check],
-        _ => return respond::page_not_found(),
+    let (mut lines, mut is_healthy) = (String::new(), true);
+    for check in &checks {
+        let (sign, result) = match is_excluded(check) {
+            true => ("[+]", " excluded: ok\n"),
+            false if run(check).is_ok() => ("[+]", " ok\n"),
+            false => ("[-]", " failed: reason withheld\n"),
+        };
+        is_healthy &= sign == "[+]";
+        lines.extend([sign, check, result]);
     }
-    let excluded = query.get("exclude");
-    let mut lines = String::new();
-    let mut is_healthy = true;
-    for check in checks {
-        if check == excluded {
-            lines.push_str(&format!("[+]{check} excluded: ok\n"));
-        } else if check != "etcd" || etcd_answers(registry).await {
-            lines.push_str(&format!("[+]{check} ok\n"));
-        } else {
-            is_healthy = false;
-            lines.push_str(&format!("[-]{check} failed: reason withheld\n"));
+    excluded.retain(|name| !checks.contains(&name.as_str()));
+    excluded.sort();
+    excluded.dedup();
+    if !excluded.is_empty() {
+        let names: Vec<String> = excluded.iter().map(|name| crate::field::quoted(name)).collect();
+        lines +=
+            &format!("warn: some health checks cannot be excluded: no matches for {}\n", names.join(","));
+    }
+    match is_healthy {
+        false => {
+            respond::text(StatusCode::INTERNAL_SERVER_ERROR, &format!("{lines}{endpoint} check failed\n"))
         }
+        true if query.has("verbose") => {
+            respond::text(StatusCode::OK, &format!("{lines}{endpoint} check passed\n"))
+        }
+        true => respond::text(StatusCode::OK, "ok"),
     }
-    let content_type = "text/plain; charset=utf-8";
-    if !is_healthy {
-        lines.push_str(&format!("{endpoint} check failed\n"));
-        return respond::full_response(StatusCode::INTERNAL_SERVER_ERROR, content_type, lines.into());
-    }
-    if !query.has("verbose") {
-        return respond::full_response(StatusCode::OK, content_type, "ok".into());
-    }
-    lines.push_str(&format!("{endpoint} check passed\n"));
-    respond::full_response(StatusCode::OK, content_type, lines.into())
+}
+
+/// Checks that the caches which every request may need have their first list.
+fn check_caches(registry: &Registry) -> Result<(), String> {
+    let waiting = KINDS.iter().filter(|kind| kind.is_eager && registry.cache(kind).revision() == 0).count();
+    if waiting == 0 { Ok(()) } else { Err(format!("{waiting} informers not started yet")) }
+}
+
+async fn probe_etcd(registry: &Registry) -> Result<(), String> {
+    let probe = registry.store.range(RangeRequest::key("/registry/health"));
+    let why = match tokio::time::timeout(ETCD_TIMEOUT, probe).await {
+        Ok(Ok(_)) => return Ok(()),
+        Ok(Err(error)) => error.to_string(),
+        Err(_elapsed) => "context deadline exceeded".to_owned(),
+    };
+    Err(format!("error getting data from etcd: {why}"))
 }
 
 pub(crate) async fn etcd_answers(registry: &Registry) -> bool {
-    let probe = registry.store.range(RangeRequest::key("/registry/health"));
-    matches!(tokio::time::timeout(ETCD_TIMEOUT, probe).await, Ok(Ok(_)))
+    probe_etcd(registry).await.is_ok()
 }

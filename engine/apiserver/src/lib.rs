@@ -3,6 +3,7 @@
 //! - [`server`]: [`Server`], which handles a request from authentication to the response.
 //! - `request_info`, `query`, `negotiate`, `decode`, `strict_json`, `go_json`: parsing of requests.
 //! - `access_control`, `authn`, `authz`, `flags`, `configuration_file`: access control and its settings.
+//! - `flow_control`: priority and fairness. `bootstrap`, `deferred_defaults`: the default objects.
 //! - `kind`: the interface of a kind: names, columns and [`Strategy`](kind::Strategy).
 //! - `kinds`: the list of built-in kinds, with a file for each. `reviews`: answers of kinds that are not stored.
 //! - `custom`: kinds of CustomResourceDefinitions. `aggregation`, `backends`: groups that other servers serve.
@@ -41,6 +42,7 @@ mod configuration_file;
 mod counters;
 mod custom;
 mod decode;
+mod deferred_defaults;
 mod devices;
 mod discovery;
 #[cfg(feature = "edge")]
@@ -49,6 +51,7 @@ mod endpoint_lease;
 mod extensions;
 mod field;
 mod flags;
+mod flow_control;
 mod go_json;
 mod health;
 mod ip_validation;
@@ -89,12 +92,13 @@ mod yaml_duplicates;
 
 pub use access_options::{AccessOptions, AuthorizationMode};
 pub use audit::{
-    AuditConfig, AuditOptions, AuditPolicy, Authorization, CommittedWrite, LogFiles, LogOptions,
-    PluginResult, RequestReport, RequestReports,
+    AuditConfig, AuditOptions, AuditPolicy, Authorization, Classification, CommittedWrite, LogFiles,
+    LogOptions, PluginResult, RequestReport, RequestReports,
 };
 pub use authn::StaticTokens;
 pub use backends::Backends;
 pub use flags::Flags;
+pub use flow_control::options::FlowControlOptions;
 pub use kubelets::{KubeletError, Kubelets, LogRequest, SessionRequest};
 pub use server::{Server, ServerConfig, StartError, resources};
 pub use storage::EtcdClient;

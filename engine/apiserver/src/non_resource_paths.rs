@@ -4,19 +4,29 @@ use futures::future::BoxFuture;
 use http::StatusCode;
 use http::request::Parts;
 use labkit_api::{KUBERNETES_MINOR, KUBERNETES_VERSION, Status};
-use labkit_client::Response;
+use labkit_client::{Metrics, Response};
 use serde_json::json;
 
 use crate::access_control::AccessControl;
 use crate::authn::service_account;
 use crate::custom::ServedKinds;
-use crate::metrics::Metrics;
+use crate::flow_control::filter::FlowControl;
+use crate::metrics::admission::AdmissionMetrics;
+use crate::metrics::requests::RequestMetrics;
 use crate::query::Query;
-use crate::{discovery, health, openapi, openapi_v2, respond};
+use crate::{discovery, flow_control, health, metrics, openapi, openapi_v2, respond};
+
+/// The parts of a server that count its requests.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Observed<'a> {
+    pub requests: &'a RequestMetrics,
+    pub admission: &'a AdmissionMetrics,
+    pub flow_control: &'a FlowControl,
+}
 
 pub(crate) fn serve<'a>(
     access: &'a AccessControl,
-    metrics: &'a Metrics,
+    observed: Observed<'a>,
     served: &'a ServedKinds,
     parts: &'a Parts,
     path: &'a [String],
@@ -25,18 +35,25 @@ pub(crate) fn serve<'a>(
     Box::pin(async move {
         let segments: Vec<&str> = path.iter().map(String::as_str).collect();
         match segments.as_slice() {
-            [] => Ok(respond::indented(&json!({"paths": all_paths(served)}))),
+            [] => Ok(respond::indented(&json!({"paths": all_paths(access, served)}))),
             ["version"] => Ok(respond::indented(&version())),
             [endpoint @ ("healthz" | "livez" | "readyz"), rest @ ..] => {
-                Ok(health::serve(&access.registry, endpoint, rest, query).await)
+                Ok(health::serve(access, endpoint, rest, query).await)
             }
             ["metrics"] => {
-                let text = access.counters.text() + &metrics.text(&access.registry);
+                let all = Metrics::enabled();
+                metrics::storage::write(&all, &access.registry, served).await;
+                observed.requests.write(&all);
+                observed.flow_control.write_metrics(&all);
+                let text = access.counters.text() + &observed.admission.text() + &all.text();
                 Ok(respond::full_response(
                     StatusCode::OK,
                     "text/plain; version=0.0.4; charset=utf-8",
                     text.into(),
                 ))
+            }
+            ["debug", "api_priority_and_fairness", table] => {
+                Ok(flow_control::debug::serve(observed.flow_control, table, query))
             }
             [".well-known", "openid-configuration"] => {
                 Ok(respond::value(StatusCode::OK, &openid_configuration()))
@@ -50,7 +67,7 @@ pub(crate) fn serve<'a>(
     })
 }
 
-fn all_paths(served: &ServedKinds) -> Vec<String> {
+fn all_paths(access: &AccessControl, served: &ServedKinds) -> Vec<String> {
     let mut paths = vec!["/api".to_owned(), "/api/v1".to_owned(), "/apis".to_owned()];
     for (group, version) in served.group_versions() {
         if !group.is_empty() {
@@ -70,6 +87,9 @@ fn all_paths(served: &ServedKinds) -> Vec<String> {
         "/version",
     ] {
         paths.push(path.to_owned());
+    }
+    for endpoint in health::ENDPOINTS {
+        paths.extend(health::checks(access, endpoint).iter().map(|check| format!("/{endpoint}/{check}")));
     }
     paths.sort();
     paths.dedup();

@@ -19,6 +19,7 @@ use crate::decode::{self, FieldValidation};
 use crate::devices;
 use crate::kind::{Source, Subresource};
 use crate::kubelets::Kubelets;
+use crate::metrics::admission::WebhookTime;
 use crate::negotiate::{self, Encoding, SupportedEncodings, View};
 use crate::query::Query;
 use crate::registry::Registry;
@@ -65,6 +66,7 @@ pub(crate) struct ResourceRequest {
     /// All kinds that are served, with their versions.
     pub served: Arc<ServedKinds>,
     pub warnings: Warnings,
+    pub webhook_time: WebhookTime,
     pub audit: Audit,
     /// Whether the client reads the response in the server's own component; see [`labkit_client::ReadInServer`].
     pub is_read_in_server: bool,

@@ -204,6 +204,14 @@ pub(crate) fn full_response(code: StatusCode, content_type: &str, body: Bytes) -
     response.body(Body::Full(body)).expect("the header is valid")
 }
 
+/// Returns a response with plain text.
+pub(crate) fn text(code: StatusCode, text: &str) -> Response {
+    let mut response =
+        full_response(code, "text/plain; charset=utf-8", Bytes::copy_from_slice(text.as_bytes()));
+    response.headers_mut().insert(http::header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    response
+}
+
 pub(crate) fn entry(format: &ObjectFormat, code: StatusCode, entry: &Entry) -> Response {
     encoded(format.encoding, code, format.object(entry))
 }

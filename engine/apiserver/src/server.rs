@@ -16,18 +16,25 @@ use crate::address_range::AddressRange;
 use crate::admission;
 use crate::admission::plugin::Admission;
 use crate::aggregation;
-use crate::audit::{Audit, AuditConfig, Auditor};
+use crate::audit::{Audit, AuditConfig, Auditor, Target};
 use crate::authn::impersonation::impersonate;
 use crate::authz::Attributes;
 use crate::backends::Backends;
+use crate::deferred_defaults::DeferredDefaults;
 use crate::endpoint_lease::EndpointLease;
 use crate::extensions::Extensions;
+use crate::flow_control::controller::Controller;
+use crate::flow_control::digest;
+use crate::flow_control::filter::UidHeaders;
+use crate::flow_control::schema::RequestDigest;
 use crate::kinds::{
     KINDS, mutating_admission_policy_bindings, mutating_webhook_configurations, namespaces,
     validating_admission_policy_bindings, validating_webhook_configurations,
 };
 use crate::kubelets::Kubelets;
-use crate::metrics::{Metrics, RequestLabels};
+use crate::metrics::admission::WebhookTime;
+use crate::metrics::requests::{FailedHandshake, RequestLabels, RequestMetrics};
+use crate::non_resource_paths::Observed;
 use crate::query::Query;
 use crate::registry::Registry;
 use crate::request_info::{self, RequestTarget};
@@ -89,7 +96,8 @@ pub struct Server {
     auditor: Arc<Auditor>,
     kubelets: Arc<dyn Kubelets>,
     extensions: Arc<Extensions>,
-    metrics: Arc<Metrics>,
+    metrics: Arc<RequestMetrics>,
+    defaults: Arc<DeferredDefaults>,
     service_range: AddressRange,
     /// Starts [`cluster_ips::run_repairs`] at the first request to a resource.
     repairs_started: Arc<Once>,
@@ -111,6 +119,7 @@ impl Server {
             let registry = Arc::new(Registry::new(world, component, store, backends, allocators, leases));
             auditor.start_webhook(&registry);
             registry.start_eager_caches().await;
+            let flow_controller = Controller::new(registry.clone(), config.access.flow_control);
             if config.public_address.is_some() || registry.cache(&namespaces::KIND).revision() > 1 {
                 // Start these caches now if webhooks or policies may already exist, or if another server may create
                 // them. Otherwise each cache starts when the first object of its kind is created.
@@ -118,6 +127,7 @@ impl Server {
                 registry.start_cache(&mutating_webhook_configurations::KIND);
                 registry.start_cache(&validating_webhook_configurations::KIND);
                 registry.start_cache(&validating_admission_policy_bindings::KIND);
+                registry.component.spawn(flow_controller.clone().start_when_stored());
             }
             let (_, port) = config.public_address.unwrap_or(SINGLE_SERVER_ADDRESS);
             let made = async {
@@ -149,7 +159,8 @@ impl Server {
                 admission,
                 auditor,
                 kubelets: config.kubelets,
-                metrics: Arc::default(),
+                metrics: Arc::new(RequestMetrics::new(world.clock().now())),
+                defaults: Arc::new(DeferredDefaults::new(flow_controller)),
                 service_range: range,
                 repairs_started: Arc::new(Once::new()),
             })
@@ -168,13 +179,18 @@ impl Server {
     /// Handles a request. Errors become responses with a Status.
     pub fn handle(&self, mut request: Request) -> BoxFuture<'_, Response> {
         Box::pin(async move {
+            if request.extensions().get::<FailedHandshake>().is_some() {
+                self.metrics.record_failed_handshake();
+                return respond::page_not_found();
+            }
             let options = ResponseOptions::from_request(&request);
             let accepted = request.headers().get(http::header::ACCEPT).cloned();
             let logged = LoggedRequest::start(&request);
             let user = self.access_control.authenticate(&mut request).await;
             let audit = self.auditor.begin(&mut request, &user);
+            let mut uids = UidHeaders::default();
             let answer = match audit.wait_for_first_event().await.and(user) {
-                Ok(user) => self.run_handler_chain(request, user, &audit).await,
+                Ok(user) => self.run_handler_chain(request, user, &audit, &mut uids).await,
                 Err(status) => Err(status),
             };
             let response = answer.unwrap_or_else(|status| {
@@ -182,7 +198,7 @@ impl Server {
                 let headers = accepted.map(|accepted| (http::header::ACCEPT, accepted)).into_iter().collect();
                 respond::status(negotiate::status_encoding(&headers), &status)
             });
-            let response = options.apply(audit.end(response).await);
+            let response = options.apply(audit.end(uids.add_to(response)).await);
             if let Some(logged) = logged {
                 logged.end(response.status().as_u16());
             }
@@ -195,11 +211,26 @@ impl Server {
         mut request: Request,
         user: UserInfo,
         audit: &Audit,
+        uids: &mut UidHeaders,
     ) -> Result<Response, Status> {
+        self.metrics.record_user(&user.name);
+        let flow_control = &self.defaults.controller.flow_control;
+        let reject = |series, response| {
+            self.metrics.record_rejection(series);
+            Ok(response)
+        };
         let user = impersonate(&self.access_control, request.headers_mut(), user, audit).await?;
         let query = Query::parse(request.uri().query());
         let served = self.extensions.served_kinds(request.uri().path()).await;
         if let Some(api) = served.aggregated_api_at(request.uri().path()) {
+            let target = Target::of(request.method(), request.uri().path(), &query);
+            let _seat = match flow_control
+                .admit(&digest::of_target(&user, &target), &query, audit, uids)
+                .await
+            {
+                Ok(seat) => seat,
+                Err(busy) => return reject(RequestLabels::from_method(request.method()), busy.response()),
+            };
             let (access, request) = (&self.access_control, (request, user));
             return aggregation::proxy::forward(access, &self.extensions, api, request, &query, audit).await;
         }
@@ -207,9 +238,18 @@ impl Server {
         let (parts, body) = request.into_parts();
         match target {
             RequestTarget::Path(path) => {
+                let verb = parts.method.as_str().to_lowercase();
+                let digest =
+                    RequestDigest { user: &user, verb: &verb, path: parts.uri.path(), resource: None };
+                let _seat = match flow_control.admit(&digest, &query, audit, uids).await {
+                    Ok(seat) => seat,
+                    Err(busy) => return reject(RequestLabels::from_method(&parts.method), busy.response()),
+                };
                 let attributes = || Attributes::of_path(&user, &parts.method, parts.uri.path());
                 self.access_control.authorize_request(audit, attributes).await?;
-                non_resource_paths::serve(&self.access_control, &self.metrics, &served, &parts, &path, &query)
+                let observed =
+                    Observed { requests: &self.metrics, admission: &self.admission.metrics, flow_control };
+                non_resource_paths::serve(&self.access_control, observed, &served, &parts, &path, &query)
                     .await
             }
             RequestTarget::Resource(info) => {
@@ -217,12 +257,25 @@ impl Server {
                 if info.verb == Verb::Watch && !info.name.is_empty() {
                     query.add_name_selector(&info.name);
                 }
+                let clock = self.registry.world.clock();
+                let (series, began) =
+                    (RequestLabels::from_request(&info, &parts.headers, &query), clock.elapsed());
+                let digest = digest::of_resource(&user, &info, parts.uri.path());
+                let _seat = match flow_control.admit(&digest, &query, audit, uids).await {
+                    Ok(seat) => seat,
+                    Err(busy) => return reject(series, busy.response()),
+                };
+                let queued = clock.elapsed().saturating_sub(began);
                 let attributes = || Attributes::of_resource(&user, &info, &query);
                 self.access_control.authorize_request(audit, attributes).await?;
                 if info.verb == Verb::Create && served.is_terminating(info.kind) {
                     let why = "create not allowed while custom resource definition is terminating";
                     return Err(Status::failure(405, "MethodNotAllowed", why));
                 }
+                if DeferredDefaults::are_needed_by(&info, &user) {
+                    self.defaults.store(&self.registry, &info).await?;
+                }
+                let webhook_time = WebhookTime::default();
                 let warning = info.kind.deprecation.map(str::to_owned);
                 let (registry, kubelets) = (self.registry.clone(), self.kubelets.clone());
                 let request = ResourceRequest {
@@ -239,13 +292,10 @@ impl Server {
                     user,
                     served,
                     warnings: Warnings::default(),
+                    webhook_time: webhook_time.clone(),
                     audit: audit.clone(),
                     is_read_in_server: parts.extensions.get::<ReadInServer>().is_some(),
                 };
-                let (series, began) = (
-                    RequestLabels::from_request(&request.info, &request.headers, &request.query),
-                    self.registry.world.clock().elapsed(),
-                );
                 let under_way = self.metrics.track_in_flight(request.info.verb);
                 self.repairs_started.call_once(|| {
                     let run = cluster_ips::run_repairs(self.registry.clone(), self.service_range.clone());
@@ -254,21 +304,13 @@ impl Server {
                 let (warnings, encoding) = (request.warnings.clone(), request.encoding());
                 let answer = verbs::dispatch(request).await;
                 drop(under_way);
-                let code =
-                    answer.as_ref().map_or_else(|status| status.code, |answer| answer.status().as_u16());
-                let took = self.registry.world.clock().elapsed().saturating_sub(began);
-                self.metrics.record(series, code, took);
                 let warnings: Vec<String> = warning.into_iter().chain(warnings.take()).collect();
-                match answer {
-                    Err(status) if warnings.is_empty() => Err(status),
-                    answer => {
-                        let answer = answer.unwrap_or_else(|status| {
-                            audit.set_response_status(&status);
-                            respond::status(encoding, &status)
-                        });
-                        Ok(respond::add_warnings(answer, &warnings))
-                    }
-                }
+                let response = answer.unwrap_or_else(|status| {
+                    audit.set_response_status(&status);
+                    respond::status(encoding, &status)
+                });
+                let (took, waited) = (clock.elapsed().saturating_sub(began), queued + webhook_time.get());
+                Ok(respond::add_warnings(self.metrics.record(series, response, took, waited), &warnings))
             }
         }
     }

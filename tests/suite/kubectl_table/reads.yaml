@@ -174,7 +174,7 @@ rows:
   out: |
     web-<hash>-<id>  <age>
     web-<hash>-<id>  <age>
-- run: kubectl get csr,flowschemas,csidrivers,validatingwebhookconfigurations
+- run: kubectl get csr,csidrivers,validatingwebhookconfigurations
   err: |
     No resources found
 - run: kubectl get deployment web --subresource=scale

@@ -8,6 +8,7 @@ use super::reinvocation::Reinvocation;
 use super::settings::PluginSettings;
 use crate::audit::Phase;
 use crate::kind::{Kind, Subresource};
+use crate::metrics::admission::{AdmissionMetrics, PhaseTimer};
 use crate::resource_request::ResourceRequest;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -136,6 +137,7 @@ pub(crate) trait Plugin: std::fmt::Debug + Send + Sync {
 #[derive(Debug)]
 pub(crate) struct Admission {
     plugins: Vec<Box<dyn Plugin>>,
+    pub metrics: AdmissionMetrics,
 }
 
 impl Admission {
@@ -158,7 +160,12 @@ impl Admission {
                 plugins.push(plugin);
             }
         }
-        Ok(Admission { plugins })
+        Ok(Admission { plugins, metrics: AdmissionMetrics::default() })
+    }
+
+    fn timer<'a>(&'a self, attributes: &Attributes<'a>, phase: Phase) -> PhaseTimer<'a> {
+        let operation = (attributes.operation as u8, attributes.operation.name());
+        self.metrics.begin(operation, phase == Phase::Mutation, &attributes.request.webhook_time)
     }
 
     /// Runs the first phase of every plugin, until one refuses the request. If a webhook or a mutating policy changes the
@@ -168,15 +175,20 @@ impl Admission {
         attributes: &Attributes<'_>,
         mut object: Option<&mut Object>,
     ) -> Result<(), Status> {
+        let mut timer = self.timer(attributes, Phase::Mutation);
         loop {
-            for plugin in self.plugins.iter().filter(|plugin| plugin.handles(attributes)) {
+            for (index, plugin) in
+                self.plugins.iter().enumerate().filter(|(_, plugin)| plugin.handles(attributes))
+            {
                 let audit = &attributes.request.audit;
                 let before = audit.object_before(object.as_deref());
                 let result = plugin.admit(attributes, object.as_deref_mut()).await;
                 audit.add_plugin(Phase::Mutation, plugin.name(), (before, object.as_deref()), &result);
+                timer.end_plugin(index, plugin.name(), result.is_err());
                 result?;
             }
             if !attributes.reinvocation.begin_second_run() {
+                timer.end();
                 return Ok(());
             }
         }
@@ -189,11 +201,16 @@ impl Admission {
         object: Option<&Object>,
         locks: &mut Locks,
     ) -> Result<(), Status> {
-        for plugin in self.plugins.iter().filter(|plugin| plugin.handles(attributes)) {
+        let mut timer = self.timer(attributes, Phase::Validation);
+        for (index, plugin) in
+            self.plugins.iter().enumerate().filter(|(_, plugin)| plugin.handles(attributes))
+        {
             let result = plugin.validate(attributes, object, locks).await;
             attributes.request.audit.add_plugin(Phase::Validation, plugin.name(), (None, None), &result);
+            timer.end_plugin(index, plugin.name(), result.is_err());
             result?;
         }
+        timer.end();
         Ok(())
     }
 }

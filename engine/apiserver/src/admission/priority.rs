@@ -66,9 +66,8 @@ fn resolve(pod: &mut Object, class: Option<&Object>) -> Result<(), String> {
     let priority: i64 = match (asked, class) {
         (_, Some(class)) => class.i64_at(&["value"]).unwrap_or_default(),
         ("", None) => 0,
-        ("system-cluster-critical", None) => 2_000_000_000,
-        ("system-node-critical", None) => 2_000_001_000,
-        (asked, None) => return Err(format!("no PriorityClass with name {asked} was found")),
+        (asked, None) => priority_classes::system_value(asked)
+            .ok_or_else(|| format!("no PriorityClass with name {asked} was found"))?,
     };
     if let Some(class) = class {
         spec.insert("priorityClassName".to_owned(), json!(class.metadata.name));

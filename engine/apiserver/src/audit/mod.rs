@@ -26,7 +26,10 @@ pub use policy::AuditPolicy;
 pub(crate) use policy::Level;
 pub(crate) use recorder::{Audit, Auditor};
 pub(crate) use report::Phase;
-pub use report::{Authorization, CommittedWrite, PluginResult, RequestReport, RequestReports};
+pub use report::{
+    Authorization, Classification, CommittedWrite, PluginResult, RequestReport, RequestReports,
+};
+pub(crate) use target::Target;
 
 use std::sync::Arc;
 

@@ -14,7 +14,9 @@ use serde_json::{Value, json};
 use super::event::Event;
 use super::log_file::LogFile;
 use super::policy::{AuditPolicy, Level, Rule, Stage};
-use super::report::{self, Authorization, CommittedWrite, Phase, RequestReport, RequestReports};
+use super::report::{
+    self, Authorization, Classification, CommittedWrite, Phase, RequestReport, RequestReports,
+};
 use super::target::Target;
 use super::webhook::{Mode, Receipts, WebhookBackend, WebhookOptions};
 use super::{AuditConfig, id, origin};
@@ -205,6 +207,11 @@ impl Audit {
             state.event.impersonated_user = Some(user.clone());
             state.report.impersonated_user = Some(user.name.clone());
         });
+    }
+
+    /// `classification` is called only if the request is recorded.
+    pub fn set_classification(&self, classification: &dyn Fn() -> Classification) {
+        self.change(|state| state.report.flow_control = Some(classification()));
     }
 
     pub fn set_authorization(&self, decision: &Decision) {

@@ -36,6 +36,9 @@ pub struct RequestReport {
     pub groups: Vec<String>,
     /// The impersonated user, if the request has one.
     pub impersonated_user: Option<String>,
+    /// `None` if priority and fairness did not see the request.
+    #[serde(default)]
+    pub flow_control: Option<Classification>,
     /// `None` if the request ended before authorization.
     pub authorization: Option<Authorization>,
     /// The first phase of admission, in which plugins can change the object.
@@ -50,6 +53,18 @@ pub struct RequestReport {
     pub message: String,
     /// Annotations of the audit event.
     pub annotations: BTreeMap<String, String>,
+}
+
+/// What priority and fairness did.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Classification {
+    pub flow_schema: String,
+    pub priority_level: String,
+    /// How long the request was in a queue.
+    pub waited_milliseconds: u64,
+    /// Why the request got no seat: `concurrency-limit`, `queue-full` or `time-out`.
+    pub rejection: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

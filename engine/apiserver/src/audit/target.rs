@@ -9,7 +9,7 @@ use crate::query::Query;
 
 /// What a request refers to.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Target {
+pub(crate) struct Target {
     /// The verb, or the HTTP method in lower case if the request is not for a resource.
     pub verb: String,
     pub path: String,
@@ -20,7 +20,7 @@ pub(super) struct Target {
 /// `audit.k8s.io/v1.ObjectReference`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct ObjectReference {
+pub(crate) struct ObjectReference {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub resource: String,
     #[serde(skip_serializing_if = "String::is_empty")]

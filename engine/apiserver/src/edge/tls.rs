@@ -16,6 +16,7 @@ use tokio_rustls::TlsAcceptor;
 use super::server_tls::ServerTls;
 use crate::authn::client_certificate::ClientCertificate;
 use crate::edge::http::{self, Service};
+use crate::metrics::requests::FailedHandshake;
 
 /// Pause after an error of `accept`.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(10);
@@ -34,10 +35,10 @@ pub fn serve(
 ) -> BoxFuture<'static, ()> {
     Box::pin(async move {
         let server = own_name();
-        let service = http::service(world.clone(), server, transport);
+        let service = http::service(world.clone(), server, transport.clone());
         loop {
             let stream = accept(&listener).await;
-            labkit_sim::spawn(connection(world.clone(), tls.clone(), stream, service.clone()));
+            labkit_sim::spawn(connection(world.clone(), tls.clone(), stream, service.clone(), transport.clone()));
         }
     })
 }
@@ -52,8 +53,8 @@ pub fn load_balance(world: World, pick: Box<PickServer>, listener: TcpListener) 
         loop {
             let stream = accept(&listener).await;
             if let Some((server, transport, tls)) = pick() {
-                let service = http::service(world.clone(), server.name().into(), transport);
-                server.spawn(connection(world.clone(), tls, stream, service));
+                let service = http::service(world.clone(), server.name().into(), transport.clone());
+                server.spawn(connection(world.clone(), tls, stream, service, transport));
             }
         }
     })
@@ -73,14 +74,19 @@ async fn accept(listener: &TcpListener) -> TcpStream {
     }
 }
 
-async fn connection(world: World, tls: ServerTls, stream: TcpStream, service: Service) {
+async fn connection(world: World, tls: ServerTls, stream: TcpStream, service: Service, transport: Transport) {
     let _nagle_is_only_slower = stream.set_nodelay(true);
     let address =
         stream.peer_addr().map_or_else(|_| RemoteAddress::default(), |peer| RemoteAddress(peer.ip()));
     // If the handshake fails, TLS itself sends the client an alert.
     let handshake =
         tokio::time::timeout(HANDSHAKE_TIMEOUT, TlsAcceptor::from(tls.config).accept(stream)).await;
-    let Ok(Ok(stream)) = handshake else { return };
+    let Ok(Ok(stream)) = handshake else {
+        let mut notice = labkit_client::Request::default();
+        notice.extensions_mut().insert(FailedHandshake);
+        let Ok(_) = tower::ServiceExt::oneshot(transport, notice).await;
+        return;
+    };
     let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
     let certificate = ClientCertificate::new(chain, &tls.clients, world.clock().now());
     let service = hyper::service::service_fn(move |mut request: ::http::Request<Incoming>| {

@@ -6,8 +6,10 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::field;
+use crate::flow_control::{defaults, schema};
 use crate::kind;
 use crate::kind::{AGE, Kind, Strategy, Subresource, number, text};
+use crate::kinds::flow_schema_rules;
 use crate::kinds::webhooks::supported;
 use crate::table::{self, or_none};
 
@@ -45,12 +47,16 @@ impl Strategy for FlowSchemas {
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         let mut errors = Vec::new();
+        let (name, spec) = (&object.metadata.name, object.at(&["spec"]).unwrap_or(&Value::Null));
         let precedence = object.i64_at(&["spec", "matchingPrecedence"]).unwrap_or_default();
         if precedence <= 0 {
             errors.push(field::invalid("spec.matchingPrecedence", precedence, "must be a positive value"));
         } else if precedence > PRECEDENCE_MAX {
             let why = format!("must not be greater than {PRECEDENCE_MAX}");
             errors.push(field::invalid("spec.matchingPrecedence", precedence, &why));
+        } else if precedence == 1 && name != defaults::EXEMPT {
+            let why = "only the schema named 'exempt' may have matchingPrecedence 1";
+            errors.push(field::invalid("spec.matchingPrecedence", precedence, why));
         }
         if object.str_at(&["spec", "priorityLevelConfiguration", "name"]).unwrap_or_default().is_empty() {
             let why = "must reference a priority level";
@@ -58,6 +64,16 @@ impl Strategy for FlowSchemas {
         }
         let method = object.str_at(&["spec", "distinguisherMethod", "type"]).unwrap_or_default();
         errors.extend(supported("spec.distinguisherMethod".to_owned(), method, &["ByNamespace", "ByUser"]));
+        for (index, rule) in schema::items(&spec["rules"]).iter().enumerate() {
+            flow_schema_rules::validate(rule, &format!("spec.rules[{index}]"), &mut errors);
+        }
+        if defaults::changes_mandatory(defaults::schemas, name, spec) {
+            errors.push(field::invalid(
+                "spec",
+                spec,
+                &format!("spec of '{name}' must equal the fixed value"),
+            ));
+        }
         errors
     }
 

@@ -21,6 +21,7 @@ pub(crate) mod endpoint_slices;
 pub(crate) mod endpoints;
 pub(crate) mod events;
 pub(crate) mod events_v1;
+mod flow_schema_rules;
 pub(crate) mod flow_schemas;
 pub(crate) mod horizontal_pod_autoscalers;
 pub(crate) mod horizontal_pod_autoscalers_v1;

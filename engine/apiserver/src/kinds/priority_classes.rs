@@ -28,6 +28,37 @@ const VALUE_MAX: i64 = 1_000_000_000;
 const SYSTEM_PREFIX: &str = "system-";
 const PREEMPTION_POLICIES: &[&str] = &["Never", "PreemptLowerPriority"];
 
+/// Name, value and description of the classes that every cluster has.
+const SYSTEM_CLASSES: [(&str, i64, &str); 2] = [
+    ("system-node-critical", 2_000_001_000, "For system pods that their node cannot do without."),
+    ("system-cluster-critical", 2_000_000_000, "For system pods that the cluster needs, on whichever node."),
+];
+
+/// Returns the value of a system class.
+pub(crate) fn system_value(name: &str) -> Option<i64> {
+    SYSTEM_CLASSES.iter().find(|class| class.0 == name).map(|class| class.1)
+}
+
+pub(crate) fn system_classes() -> [Value; 2] {
+    SYSTEM_CLASSES
+        .map(|(name, value, description)| json!({"metadata": {"name": name}, "value": value, "description": description}))
+}
+
+/// Returns why an object with the reserved prefix is no system class.
+fn system_class_error(object: &Object) -> Option<String> {
+    let name = &object.metadata.name;
+    match system_value(name) {
+        None => Some(format!("{name} is not a known system priority class")),
+        Some(value) if object.i64_at(&["value"]) != Some(value) => {
+            Some(format!("value of {name} PriorityClass must be {value}"))
+        }
+        Some(_) if object.at(&["globalDefault"]) == Some(&json!(true)) => {
+            Some(format!("globalDefault of {name} PriorityClass must be false"))
+        }
+        Some(_) => None,
+    }
+}
+
 struct PriorityClasses;
 
 impl Strategy for PriorityClasses {
@@ -44,9 +75,9 @@ impl Strategy for PriorityClasses {
         let mut errors = Vec::new();
         if object.metadata.name.starts_with(SYSTEM_PREFIX) {
             let detail = "priority class names with 'system-' prefix are reserved for system use only";
-            errors.push(field::forbidden("metadata.name", detail));
-        }
-        if object.i64_at(&["value"]).is_some_and(|value| value > VALUE_MAX) {
+            let error = system_class_error(object).map(|why| format!("{detail}. error: {why}"));
+            errors.extend(error.map(|error| field::forbidden("metadata.name", &error)));
+        } else if object.i64_at(&["value"]).is_some_and(|value| value > VALUE_MAX) {
             let detail = format!("maximum allowed value of a user defined priority is {VALUE_MAX}");
             errors.push(field::forbidden("value", &detail));
         }

@@ -79,13 +79,20 @@ impl Registry {
             return self.validate_and_create(kind, object, dry_run, validator).await;
         }
         let key = relative_key(kind, &object.metadata.namespace, &object.metadata.name);
-        let mut draw = self.world.draw(&format!("uid/{}{key}", prefix(kind)));
+        let mut draw = self.world.draw(&uid_series(kind, &key));
         object.metadata.uid = random_uid(&mut draw.rng);
         let created = self.validate_and_create(kind, object, dry_run, validator).await;
         if dry_run || created.is_err() {
             self.world.undo_draw(&draw);
         }
         created
+    }
+
+    /// Returns the uid that the next object with this key will get.
+    pub fn next_uid(&self, kind: &Kind, key: &str) -> String {
+        let mut draw = self.world.draw(&uid_series(kind, key));
+        self.world.undo_draw(&draw);
+        random_uid(&mut draw.rng)
     }
 
     fn validate_and_create<'a>(
@@ -157,6 +164,10 @@ impl Registry {
         meta.deletion_timestamp = None;
         meta.deletion_grace_period_seconds = None;
     }
+}
+
+fn uid_series(kind: &Kind, key: &str) -> String {
+    format!("uid/{}{key}", prefix(kind))
 }
 
 /// Returns 422 Invalid if there are errors.

@@ -140,7 +140,7 @@ impl Registry {
     /// Lists from etcd at the latest revision. Objects that the cache has at that revision are not decoded again.
     pub async fn list_latest(&self, kind: &Kind, namespace: &str) -> Result<List, Status> {
         let request = RangeRequest::prefix(format!("{}{}", prefix(kind), namespace_prefix(namespace)));
-        let response = self.store.range(request).await.map_err(error::status)?;
+        let response = self.store.read(&self.cache(kind), request).await.map_err(error::status)?;
         Ok(List {
             entries: self.cache(kind).decode_all(&response.kvs)?,
             revision: response.header.revision,
@@ -190,9 +190,13 @@ impl Registry {
         loop {
             let request = RangeRequest { key: start.clone(), limit: wanted, revision, ..whole.clone() };
             let response =
-                self.store.range(request).await.map_err(|error| match options.continue_token.is_empty() {
-                    true => list_expired_error(error),
-                    false => continue_expired_error(error, &String::from_utf8_lossy(&start[base.len()..])),
+                self.store.read(&self.cache(kind), request).await.map_err(|error| {
+                    match options.continue_token.is_empty() {
+                        true => list_expired_error(error),
+                        false => {
+                            continue_expired_error(error, &String::from_utf8_lossy(&start[base.len()..]))
+                        }
+                    }
                 })?;
             if response.header.revision < not_older_than {
                 self.synced_cache(kind).await.wait_for_revision(not_older_than).await?;

@@ -162,13 +162,14 @@ impl Registry {
     ) -> BoxFuture<'a, Result<Option<Arc<Entry>>, Status>> {
         Box::pin(async move {
             let request = labkit_etcd::RangeRequest::key(format!("{}{key}", prefix(kind)));
-            let response = self.store.range(request).await.map_err(crate::storage::error::status)?;
+            let cache = self.cache(kind);
+            let response = self.store.read(&cache, request).await.map_err(crate::storage::error::status)?;
             if response.header.revision < version {
                 let cache = self.synced_cache(kind).await;
                 cache.wait_for_revision(version).await?;
                 return Ok(cache.get(key));
             }
-            response.kvs.first().map(|kv| self.cache(kind).decode(kv)).transpose()
+            response.kvs.first().map(|kv| cache.decode(kv)).transpose()
         })
     }
 

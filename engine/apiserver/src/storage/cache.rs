@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -13,6 +13,7 @@ use labkit_etcd::{Code, EtcdError, EventKind, KeyValue, RangeRequest, WatchReque
 use labkit_sim::Clock;
 use tokio::sync::Notify;
 
+use crate::metrics::etcd::EtcdRequests;
 use crate::storage::change_window::{Change, ChangeWindow, Expired};
 use crate::storage::subscriptions::{Subscription, Subscriptions, Topic};
 use crate::storage::{Entry, Store, error};
@@ -42,6 +43,10 @@ pub(crate) struct Cache {
     changed: Notify,
     /// Stops [`Cache::run`].
     closing: Notify,
+    /// Number of events from etcd.
+    event_count: AtomicU64,
+    /// The requests to etcd for this kind, also while the cache does not run.
+    pub etcd_requests: EtcdRequests,
 }
 
 #[derive(Debug)]
@@ -147,6 +152,8 @@ impl Cache {
             is_running: AtomicBool::new(false),
             changed: Notify::new(),
             closing: Notify::new(),
+            event_count: AtomicU64::new(0),
+            etcd_requests: EtcdRequests::default(),
         }
     }
 
@@ -186,7 +193,7 @@ impl Cache {
     }
 
     async fn list_and_watch(&self, store: &Store) -> Result<(), EtcdError> {
-        let list = store.range(RangeRequest::prefix(self.prefix.clone())).await?;
+        let list = store.read(self, RangeRequest::prefix(self.prefix.clone())).await?;
         let mut objects: BTreeMap<Arc<str>, Arc<Entry>> = BTreeMap::new();
         let mut nodes = Vec::new();
         for kv in &list.kvs {
@@ -223,6 +230,7 @@ impl Cache {
     }
 
     fn apply(&self, response: &WatchResponse) {
+        self.event_count.fetch_add(response.events.len() as u64, Ordering::Relaxed);
         {
             let mut state = self.lock_state();
             for event in &response.events {
@@ -326,6 +334,16 @@ impl Cache {
     /// Number of objects in the cache.
     pub fn len(&self) -> usize {
         self.lock_state().objects.len()
+    }
+
+    /// Number of changes that the window can keep at present.
+    pub fn capacity(&self) -> usize {
+        self.lock_state().window.capacity()
+    }
+
+    /// Number of events that etcd has sent.
+    pub fn event_count(&self) -> u64 {
+        self.event_count.load(Ordering::Relaxed)
     }
 
     /// Whether the cache is running and either has objects or has not finished its first list.

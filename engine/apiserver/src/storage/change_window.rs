@@ -99,6 +99,10 @@ impl ChangeWindow {
         ChangeWindow { changes: VecDeque::new(), first: 0, capacity: CAPACITY_MIN, complete_after: revision }
     }
 
+    pub fn capacity(&self) -> usize {
+        self.capacity
+    }
+
     pub fn push(&mut self, change: Change) {
         if self.changes.len() >= self.capacity {
             let is_fresh =

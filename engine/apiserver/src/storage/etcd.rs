@@ -37,6 +37,9 @@ pub trait EtcdClient: Debug + Send + Sync {
     fn lease_keep_alive(&self, id: i64) -> Reply<'_, LeaseKeepAliveResponse>;
 
     fn watch(&self, request: WatchRequest) -> Reply<'_, Box<dyn EtcdWatcher>>;
+
+    /// The size of a member's database in bytes. `None` for an external cluster, and after an error.
+    fn database_size(&self) -> BoxFuture<'_, Option<i64>>;
 }
 
 /// Receives watch responses. Dropping it cancels the watch.
@@ -46,7 +49,7 @@ pub trait EtcdWatcher: Send {
 
 /// Implements both traits. The two clients of `labkit_etcd` have methods of the same names.
 macro_rules! forward {
-    ($client:ty, $watcher:ty) => {
+    ($client:ty, $watcher:ty, $size:expr) => {
         impl EtcdClient for $client {
             fn with_deadline(&self, deadline: Duration) -> Arc<dyn EtcdClient> {
                 Arc::new(<$client>::with_deadline(self.clone(), deadline))
@@ -79,6 +82,10 @@ macro_rules! forward {
             fn watch(&self, request: WatchRequest) -> Reply<'_, Box<dyn EtcdWatcher>> {
                 <$client>::watch(self, request).map_ok(|watcher| Box::new(watcher) as _).boxed()
             }
+
+            fn database_size(&self) -> BoxFuture<'_, Option<i64>> {
+                $size(self).boxed()
+            }
         }
 
         impl EtcdWatcher for $watcher {
@@ -89,5 +96,13 @@ macro_rules! forward {
     };
 }
 
-forward!(labkit_etcd::Client, labkit_etcd::Watcher);
-forward!(grpc::Client, grpc::Watcher);
+async fn size_in_process(client: &labkit_etcd::Client) -> Option<i64> {
+    client.status().await.ok().map(|status| status.db_size)
+}
+
+async fn size_unknown(_: &grpc::Client) -> Option<i64> {
+    None
+}
+
+forward!(labkit_etcd::Client, labkit_etcd::Watcher, size_in_process);
+forward!(grpc::Client, grpc::Watcher, size_unknown);

@@ -18,8 +18,10 @@ use labkit_etcd::{
     Compare, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest, RangeResponse, RequestOp, ResponseOp,
     TxnRequest, TxnResponse,
 };
+use tokio::time::Instant;
 
 use crate::kind::Kind;
+use crate::metrics::etcd::Operation;
 use cache::Cache;
 pub(crate) use entry::{Entry, encode};
 pub use etcd::EtcdClient;
@@ -96,6 +98,31 @@ impl Store {
         self.etcd.range(request).await
     }
 
+    /// Reads objects of the cache's kind from etcd.
+    pub async fn read(
+        &self,
+        cache: &Cache,
+        request: RangeRequest,
+    ) -> Result<RangeResponse, labkit_etcd::EtcdError> {
+        let operation = if request.range_end.is_empty() { Operation::Get } else { Operation::List };
+        let began = Instant::now();
+        let response = self.etcd.range(request).await;
+        cache.etcd_requests.record(operation, began, response.is_err());
+        response
+    }
+
+    async fn txn(
+        &self,
+        cache: &Cache,
+        operation: Operation,
+        request: TxnRequest,
+    ) -> Result<TxnResponse, Status> {
+        let began = Instant::now();
+        let response = self.etcd.txn(request).await;
+        cache.etcd_requests.record(operation, began, response.is_err());
+        response.map_err(error::status)
+    }
+
     /// Replaces the object if its revision is still `revision`.
     pub async fn update(
         &self,
@@ -147,7 +174,8 @@ impl Store {
         cache.begin_write(key, value.clone(), object);
         // After an error the outcome is unknown. The pending write stays in the cache, because the watch may still
         // report it.
-        let response = self.etcd.txn(request).await.map_err(error::status)?;
+        let operation = if revision == 0 { Operation::Create } else { Operation::Update };
+        let response = self.txn(cache, operation, request).await?;
         if response.succeeded {
             let entry = cache.finish_write(key, &value, response.header.revision)?;
             return Ok(WriteResult::Swap(SwapResult::Done(entry)));
@@ -189,21 +217,16 @@ impl Store {
         with: Vec<Bytes>,
     ) -> Result<SwapResult, Status> {
         let full = cache.full_key(key);
-        let then = delete_requests([full.clone()].into_iter().chain(with)).collect();
-        let response = self.swap(full, entry.revision, then).await?;
+        let request = TxnRequest {
+            compare: vec![Compare::mod_revision(full.clone(), entry.revision)],
+            success: delete_requests([full.clone()].into_iter().chain(with)).collect(),
+            failure: vec![RequestOp::Range(RangeRequest::key(full))],
+        };
+        let response = self.txn(cache, Operation::Delete, request).await?;
         if response.succeeded {
             return Ok(SwapResult::Done(Arc::new(entry.with_revision(response.header.revision))));
         }
         conflict(response)
-    }
-
-    async fn swap(&self, key: Bytes, revision: i64, then: Vec<RequestOp>) -> Result<TxnResponse, Status> {
-        let request = TxnRequest {
-            compare: vec![Compare::mod_revision(key.clone(), revision)],
-            success: then,
-            failure: vec![RequestOp::Range(RangeRequest::key(key))],
-        };
-        self.etcd.txn(request).await.map_err(error::status)
     }
 }
 

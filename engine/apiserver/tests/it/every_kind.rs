@@ -237,7 +237,7 @@ fn extensions() -> Vec<(&'static str, &'static str, Value, Vec<&'static str>)> {
             "flowcontrol.apiserver.k8s.io/v1",
             "flowschemas",
             json!({"spec": schema}),
-            vec!["exempt", "1000", "ByUser", "?"],
+            vec!["exempt", "1000", "ByUser", "False"],
         ),
         (
             "flowcontrol.apiserver.k8s.io/v1",
@@ -394,7 +394,8 @@ fn invalid_extensions_are_refused() {
             .refused("POST", &format!("{group}/validatingwebhookconfigurations"), webhook, 422, message)
             .await;
         let level = json!({"metadata": {"name": "p"}, "spec": {"type": "Exempt", "limited": {"limitResponse": {"type": "Reject"}}}});
-        let message = "PriorityLevelConfiguration.flowcontrol.apiserver.k8s.io \"p\" is invalid: spec.limited: Forbidden: must be nil if the type is not Limited";
+        let message = "PriorityLevelConfiguration.flowcontrol.apiserver.k8s.io \"p\" is invalid: [spec.type: Invalid value: \"Exempt\": \
+            must be 'Exempt' if and only if `name` is 'exempt', spec.limited: Forbidden: must be nil if the type is not Limited]";
         cluster
             .refused(
                 "POST",

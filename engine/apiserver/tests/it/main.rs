@@ -15,6 +15,9 @@ mod deletion;
 mod error_messages;
 mod every_kind;
 mod external_access;
+mod flow_control;
+mod flow_control_objects;
+mod health;
 mod kinds;
 #[cfg(feature = "edge")]
 mod kubectl;
@@ -22,6 +25,7 @@ mod kubectl;
 mod kubectl_kinds;
 mod lists;
 mod malformed_requests;
+mod metrics;
 mod multiple_servers;
 mod node_access;
 mod objects;

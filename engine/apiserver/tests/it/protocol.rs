@@ -115,25 +115,6 @@ fn discovery_lists_every_kind_in_both_forms() {
 }
 
 #[test]
-fn health_checks_fail_without_etcd() {
-    run_test(|cluster| async move {
-        let response = cluster.send("GET", "/readyz?verbose", &[], "").await;
-        let text = String::from_utf8(body_bytes(response).to_vec()).unwrap();
-        assert_eq!(text, "[+]ping ok\n[+]log ok\n[+]etcd ok\n[+]informer-sync ok\nreadyz check passed\n");
-        cluster.etcd.kill("etcd1").await.unwrap();
-        let response = cluster.send("GET", "/livez", &[], "").await;
-        assert_eq!(response.status(), 500);
-        let text = String::from_utf8(body_bytes(response).to_vec()).unwrap();
-        assert_eq!(text, "[+]ping ok\n[+]log ok\n[-]etcd failed: reason withheld\nlivez check failed\n");
-        let (code, _) = cluster.json("POST", CONFIG_MAPS, config_map("a")).await;
-        assert!(code == 500 || code == 504, "{code}");
-        cluster.etcd.start("etcd1").await.unwrap();
-        tokio::time::sleep(Duration::from_secs(10)).await;
-        cluster.post(CONFIG_MAPS, config_map("b")).await;
-    });
-}
-
-#[test]
 fn loss_of_quorum_returns_etcds_error() {
     run_test_with_members(3, |cluster| async move {
         cluster.post(CONFIG_MAPS, config_map("before")).await;

@@ -2,12 +2,14 @@
 
 use labkit_api::{Object, Status};
 use serde_json::{Value, json};
+use tokio::time::Instant;
 
 use super::configuration::{FailurePolicy, Webhook};
 use super::review::{self, Verdict};
 use super::{matching, versions};
 use crate::admission::plugin::Attributes;
 use crate::kind::Kind;
+use crate::metrics::admission::WebhookResult;
 use crate::webhooks;
 
 /// A webhook that a request must pass.
@@ -54,6 +56,23 @@ impl<'a> Call<'a> {
 
     /// Sends the review and reads the response. Warnings go to the client.
     pub async fn send(&self, attributes: &Attributes<'_>, is_mutating: bool) -> Result<Verdict, CallError> {
+        let began = Instant::now();
+        let verdict = self.exchange(attributes, is_mutating).await;
+        let result = match &verdict {
+            Ok(Verdict { refusal: None, .. }) => WebhookResult::Allowed,
+            Ok(Verdict { refusal: Some(status), .. }) | Err(CallError::Refused(status)) => {
+                WebhookResult::Refused(status.code)
+            }
+            Err(CallError::Failed(_)) => {
+                WebhookResult::Failed { is_ignored: self.webhook.failure_policy == FailurePolicy::Ignore }
+            }
+        };
+        let (metrics, operation) = (&attributes.request.admission.metrics, attributes.operation.name());
+        metrics.record_webhook(&self.webhook.name, operation, is_mutating, began, result);
+        verdict
+    }
+
+    async fn exchange(&self, attributes: &Attributes<'_>, is_mutating: bool) -> Result<Verdict, CallError> {
         let Webhook { name, client_config, admission_review_versions, .. } = self.webhook;
         if self.request["dryRun"] == true && !self.webhook.supports_dry_run() {
             let why = format!("admission webhook {name:?} does not support dry run");

@@ -1,0 +1,24 @@
+//! API Priority and Fairness: limits the number of requests that run at the same time. Counterpart:
+//! `k8s.io/apiserver/pkg/util/flowcontrol`.
+//!
+//! - `filter`: [`FlowControl`](filter::FlowControl), the step of the request chain. `options`: its flags.
+//! - `schema`: flow schemas, and the requests that they match. `digest` describes a request. `level`: priority levels.
+//! - `dispatcher`: gives seats to requests. `queues`: the queues of one level. `retry_after`: the advice in a 429.
+//! - `defaults`: the mandatory and the suggested objects. `controller`: stores them, and applies the stored ones.
+//! - `statistics`, `debug`: metrics, and the tables at `/debug/api_priority_and_fairness`.
+//!
+//! Invariants: a request that finds a free seat neither yields nor sets a timer. Until somebody asks for the objects,
+//! the defaults apply without being stored, and there is no timer. Every request takes one seat.
+
+pub(crate) mod controller;
+pub(crate) mod debug;
+pub(crate) mod defaults;
+pub(crate) mod digest;
+mod dispatcher;
+pub(crate) mod filter;
+pub(crate) mod level;
+pub(crate) mod options;
+mod queues;
+mod retry_after;
+pub(crate) mod schema;
+mod statistics;
