@@ -60,6 +60,7 @@ fn print(screen: &Screen, report: &RequestReport) {
     let language = screen.language;
     let steps = [
         (localized!(language, "authentication", "인증"), vec![user(screen, report)]),
+        (localized!(language, "flow control", "흐름 제어"), vec![flow_control(screen, report)]),
         (localized!(language, "authorization", "인가"), vec![authorization(screen, report)]),
         (localized!(language, "mutating admission", "변경 어드미션"), mutation(screen, report)),
         (localized!(language, "validation", "검증"), validation(screen, report)),
@@ -90,6 +91,24 @@ fn user(screen: &Screen, report: &RequestReport) -> String {
             "{user} ({groups}), {other}(으)로 가장"
         ),
     }
+}
+
+fn flow_control(screen: &Screen, report: &RequestReport) -> String {
+    let language = screen.language;
+    let Some(result) = &report.flow_control else { return none(screen) };
+    let (schema, level, waited) = (&result.flow_schema, &result.priority_level, result.waited_milliseconds);
+    let mut text = localized!(
+        language,
+        "flow schema {schema}, priority level {level}",
+        "FlowSchema {schema}, 우선순위 레벨 {level}"
+    );
+    if waited > 0 {
+        text += &localized!(language, ", waited {waited} ms", ", {waited} ms 대기");
+    }
+    if let Some(reason) = &result.rejection {
+        text += &localized!(language, ", rejected: {reason}", ", 거부: {reason}");
+    }
+    text
 }
 
 fn authorization(screen: &Screen, report: &RequestReport) -> String {
