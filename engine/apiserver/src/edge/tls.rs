@@ -38,7 +38,13 @@ pub fn serve(
         let service = http::service(world.clone(), server, transport.clone());
         loop {
             let stream = accept(&listener).await;
-            labkit_sim::spawn(connection(world.clone(), tls.clone(), stream, service.clone(), transport.clone()));
+            labkit_sim::spawn(connection(
+                world.clone(),
+                tls.clone(),
+                stream,
+                service.clone(),
+                transport.clone(),
+            ));
         }
     })
 }

@@ -24,6 +24,9 @@ fn answer(path: &str, request: &Value) -> Value {
             let count = request["object"]["data"]["count"].as_str().unwrap_or_default();
             patch("add", "/data/count", json!(format!("{count}I")))
         }
+        "/patch" => {
+            json!({"allowed": true, "patchType": "JSONPatch", "patch": request["object"]["data"]["key"]})
+        }
         "/name" => json!({"allowed": false, "status": {"message": request["resource"]["version"]}}),
         _ => json!({"allowed": true, "warnings": ["look out"]}),
     }
@@ -101,6 +104,30 @@ fn a_patch_that_does_not_apply_is_an_error() {
     let why = "add operation does not apply: doc is missing path: \"/spec/none\": missing value";
     let expected = json!(format!("Internal error occurred: {why}"));
     check(MUTATING, "/misplace", json!({"failurePolicy": "Ignore"}), 500, expected);
+}
+
+#[test]
+fn broken_patches_are_errors_and_store_nothing() {
+    run_with_webhooks(answer, |cluster, ca_bundle| async move {
+        register(&cluster, MUTATING, &ca_bundle, "/patch", json!({})).await;
+        let deep = "[".repeat(100_000);
+        let patches = [
+            "{",
+            "{}",
+            &deep,
+            r#"[{"op": "explode", "path": "/data"}]"#,
+            r#"[{"op": "add", "path": "data", "value": 1}]"#,
+            r#"[{"op": "replace", "path": "", "value": 1}]"#,
+            r#"[{"op": "replace", "path": "/metadata", "value": []}]"#,
+            r#"[{"op": "move", "from": "/data", "path": "/data/inner"}]"#,
+        ];
+        for patch in patches.map(|patch| BASE64_STANDARD.encode(patch)).into_iter().chain(["%".to_owned()]) {
+            let object = json!({"metadata": {"name": "a"}, "data": {"key": patch}});
+            let (code, status) = cluster.json("POST", CONFIG_MAPS, object).await;
+            assert_eq!((code, &status["kind"]), (500, &json!("Status")), "{patch:.80}: {status}");
+        }
+        assert_eq!(cluster.get(CONFIG_MAPS).await["items"], json!([]));
+    });
 }
 
 #[test]

@@ -14,7 +14,7 @@ use crate::{CONFIG_MAPS, PODS, TestCluster, config, config_map, pod};
 
 /// A log in memory.
 #[derive(Debug, Default)]
-struct Log(Mutex<String>);
+pub(super) struct Log(pub Mutex<String>);
 
 impl LogFiles for Log {
     fn size(&self, _path: &str) -> usize {

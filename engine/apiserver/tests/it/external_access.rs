@@ -13,14 +13,14 @@ use super::access_control::AccessTest;
 use super::webhook_server::{CLUSTER_IP, run_with_webhooks_and_access};
 use super::*;
 
-const ISSUER: &str = "https://10.96.0.50/issuer";
+pub(super) const ISSUER: &str = "https://10.96.0.50/issuer";
 const WHO_AM_I: &str = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 
 /// The issuer's key.
-static KEY: LazyLock<Key> = LazyLock::new(|| Key::generate(&mut Seed(1).stream("issuer")));
+pub(super) static KEY: LazyLock<Key> = LazyLock::new(|| Key::generate(&mut Seed(1).stream("issuer")));
 
 /// Answers reviews and serves the documents of an issuer.
-fn answer(path: &str, spec: &Value) -> Value {
+pub(super) fn answer(path: &str, spec: &Value) -> Value {
     match path {
         "/tokens" => match spec["token"].as_str().unwrap() {
             "t-eve" => json!({"authenticated": true, "user": {"username": "eve", "groups": ["dev"]}}),
@@ -48,7 +48,7 @@ fn answer(path: &str, spec: &Value) -> Value {
 }
 
 /// A kubeconfig for the webhook at a path.
-fn webhook(ca_bundle: &str, path: &str) -> String {
+pub(super) fn webhook(ca_bundle: &str, path: &str) -> String {
     let cluster =
         json!({"server": format!("https://{CLUSTER_IP}/{path}"), "certificate-authority-data": ca_bundle});
     json!({

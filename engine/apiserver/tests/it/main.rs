@@ -1,12 +1,17 @@
 //! Tests of the API server in virtual time, with one etcd member.
 
 mod access_control;
+mod access_matrix;
+mod admission_configuration;
 mod admission_plugins;
 mod admission_policies;
 mod admission_webhooks;
 mod aggregation;
 mod audit;
+mod audit_webhook;
+mod authorizers;
 mod cluster_ips;
+mod credentials;
 mod custom;
 mod custom_conversion;
 mod custom_versions;
@@ -17,6 +22,7 @@ mod every_kind;
 mod external_access;
 mod flow_control;
 mod flow_control_objects;
+mod gates;
 mod health;
 mod kinds;
 #[cfg(feature = "edge")]

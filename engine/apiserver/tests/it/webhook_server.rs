@@ -88,6 +88,19 @@ pub(crate) fn run_with_webhooks_and_access<F, Fut>(
     F: FnOnce(Arc<TestCluster>, String) -> Fut,
     Fut: Future<Output = ()>,
 {
+    let configure = |_: &World, ca_bundle: &str, config: &mut ServerConfig| {
+        config.access = access(ca_bundle);
+        ca_bundle.to_owned()
+    };
+    run_with_webhooks_and_config(answer, configure, body);
+}
+
+/// The same with any settings. The test gets what `configure` returns.
+pub(crate) fn run_with_webhooks_and_config<T, Fut: Future<Output = ()>>(
+    answer: Webhook,
+    configure: impl FnOnce(&World, &str, &mut ServerConfig) -> T,
+    body: impl FnOnce(Arc<TestCluster>, T) -> Fut,
+) {
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let etcd = Etcd::boot(&world, EtcdConfig { members: 1, ..EtcdConfig::default() }).await;
         let authority = Authority::new(&world, "webhooks");
@@ -97,12 +110,13 @@ pub(crate) fn run_with_webhooks_and_access<F, Fut>(
         let (component, server) = start(&world, &etcd).await;
         create_service(&TestCluster { world: world.clone(), etcd: etcd.clone(), component, server }).await;
         let backends = Arc::new(Webhooks { certificate, answer });
-        let config = ServerConfig { backends, access: access(&ca_bundle), ..config(&etcd) };
+        let mut config = ServerConfig { backends, ..config(&etcd) };
+        let configured = configure(&world, &ca_bundle, &mut config);
         let component = world.component("apiserver-with-webhooks");
         let inner = world.clone();
         let server =
             component.spawn(async move { Server::start(&inner, config).await }).await.unwrap().unwrap();
-        body(Arc::new(TestCluster { world: world.clone(), etcd, component, server }), ca_bundle).await;
+        body(Arc::new(TestCluster { world: world.clone(), etcd, component, server }), configured).await;
         assert_eq!(world.bugs(), [""; 0]);
     });
 }

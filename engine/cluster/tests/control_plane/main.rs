@@ -1,5 +1,6 @@
 //! The control plane as static pods, and commands on its nodes, in virtual time.
 
+mod access;
 mod certificates;
 mod host_programs;
 mod metrics;
