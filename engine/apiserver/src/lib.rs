@@ -20,6 +20,7 @@
 //! - `streams`: upgraded connections for exec, attach and port-forward.
 //! - `table`, `respond`, `response_options`, `discovery`, `openapi`, `openapi_operations`, `openapi_v2`, `health`,
 //!   `metrics`, `counters`, `non_resource_paths`: responses.
+//! - `delegation`: access control of other servers, by reviews.
 //! - `edge`: the HTTPS server (feature `edge`).
 //!
 //! Invariants: only this crate accesses etcd. An object's resourceVersion is the mod revision of its key and is never
@@ -43,6 +44,7 @@ mod counters;
 mod custom;
 mod decode;
 mod deferred_defaults;
+mod delegation;
 mod devices;
 mod discovery;
 #[cfg(feature = "edge")]
@@ -97,6 +99,7 @@ pub use audit::{
 };
 pub use authn::StaticTokens;
 pub use backends::Backends;
+pub use delegation::authorize_by_reviews;
 pub use flags::Flags;
 pub use flow_control::options::FlowControlOptions;
 pub use kubelets::{KubeletError, Kubelets, LogRequest, SessionRequest};

@@ -53,7 +53,8 @@ fn entry(served: &ServedKinds, group: &str, version: &str) -> (String, Value) {
 fn index(served: &ServedKinds) -> Bytes {
     let mut paths: Map<String, Value> = ENTRIES.iter().cloned().collect();
     for (group, version) in served.group_versions() {
-        if served.has_custom(group, version) {
+        let is_aggregated = served.aggregated_api(group, version).is_some();
+        if served.has_custom(group, version) || (is_aggregated && has_document(served, group, version)) {
             paths.extend([entry(served, group, version)]);
         }
     }
@@ -68,7 +69,7 @@ pub(crate) fn serve(served: &ServedKinds, headers: &HeaderMap, rest: &[&str], qu
         }
         ["apis", group, version]
             if served.group_versions().contains(&(*group, *version))
-                && served.aggregated_api(group, version).is_none() =>
+                && has_document(served, group, version) =>
         {
             document(served, group, version)
         }
@@ -86,7 +87,15 @@ pub(crate) fn path_of(group: &str, version: &str) -> String {
     if group.is_empty() { format!("api/{version}") } else { format!("apis/{group}/{version}") }
 }
 
+/// An aggregated API server may have no document.
+fn has_document(served: &ServedKinds, group: &str, version: &str) -> bool {
+    served.aggregated_api(group, version).is_none_or(|api| api.open_api.is_some())
+}
+
 fn document(served: &ServedKinds, group: &str, version: &str) -> Bytes {
+    if let Some(document) = served.aggregated_api(group, version).and_then(|api| api.open_api.clone()) {
+        return document;
+    }
     let kinds = served.kinds_of(group, version);
     let schemas = schemas(&kinds);
     let names = schema_names_by_gvk(&schemas);

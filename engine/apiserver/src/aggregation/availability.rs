@@ -5,22 +5,24 @@
 //! Like upstream, every server runs this controller; compare-and-swap resolves conflicts.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use labkit_api::{Object, Time, UserInfo};
-use labkit_client::Body;
+use labkit_client::{Body, Response};
 use serde_json::Value;
 use tokio::time::Instant;
 
+use super::connection::{self, Trust};
 use super::endpoint::{self, Endpoint, Unavailable};
-use super::{Aggregation, ServiceReference, registration};
+use super::{ServiceReference, registration};
 use crate::conditions::{self, Condition};
 use crate::extensions::Extensions;
 use crate::kinds::api_services::{AVAILABLE, KIND};
 use crate::kinds::{custom_resource_definitions, endpoint_slices, services};
-use crate::registry::status;
+use crate::registry::{Registry, status};
 
 /// Interval between checks of an available server.
 const RESYNC: Duration = Duration::from_secs(30);
@@ -34,6 +36,7 @@ const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(5);
 /// Result of the last check.
 struct LastCheck {
     endpoint: Endpoint,
+    trust: Trust,
     found: Result<(), Unavailable>,
     /// Interval until the next check.
     interval: Duration,
@@ -83,18 +86,18 @@ async fn sync(
             Err(missing)
         }
         Ok(endpoint) => {
-            let now = Instant::now();
-            let last = known.remove(name).filter(|last| last.endpoint == endpoint);
+            let (now, trust) = (Instant::now(), Trust::of(api_service));
+            let last = known.remove(name).filter(|last| last.endpoint == endpoint && last.trust == trust);
             let last = match last {
                 Some(last) if last.due > now => last,
                 last => {
-                    let found = check(&extensions.aggregation, api_service, &endpoint).await;
+                    let found = check(extensions, api_service, &endpoint, &trust).await;
                     let interval = match (&found, last) {
                         (Ok(()), _) => RESYNC,
                         (Err(_), Some(last)) if last.found.is_err() => (last.interval * 2).min(RESYNC),
                         (Err(_), _) => RETRY,
                     };
-                    LastCheck { endpoint, found, interval, due: Instant::now() + interval }
+                    LastCheck { endpoint, trust, found, interval, due: Instant::now() + interval }
                 }
             };
             let found = last.found.clone();
@@ -119,9 +122,10 @@ async fn sync(
 }
 
 async fn check(
-    aggregation: &Aggregation,
+    extensions: &Extensions,
     api_service: &Object,
     endpoint: &Endpoint,
+    trust: &Trust,
 ) -> Result<(), Unavailable> {
     let text = |name: &str| api_service.str_at(&["spec", name]).unwrap_or_default();
     let path = format!("/apis/{}/{}", text("group"), text("version"));
@@ -132,25 +136,42 @@ async fn check(
         authority: endpoint.authority.clone(),
     };
     let unreachable = |why: &str| failed(format!("Get {url:?}: {why}"));
-    let Some((address, port)) = endpoint.pod else {
+    let Some(pod) = endpoint.pod else {
         return Err(unreachable(&format!("dial tcp {}: connect: connection refused", endpoint.authority)));
     };
-    let mut request =
-        http::Request::get(&path).body(Bytes::new()).map_err(|error| failed(error.to_string()))?;
-    request.extensions_mut().insert(UserInfo::new("system:kube-aggregator", &["system:masters"]));
-    let asked = aggregation.backends.request(address, port, request);
-    let answer = tokio::time::timeout(DISCOVERY_TIMEOUT, asked).await;
-    let answer = answer.map_err(|_| {
-        unreachable("context deadline exceeded (Client.Timeout exceeded while awaiting headers)")
-    })?;
-    let response = answer.map_err(|error| unreachable(&error))?;
-    if !response.status().is_success() {
-        return Err(failed(format!("bad status from {url}: {}", response.status().as_u16())));
+    let Extensions { registry, aggregation, .. } = extensions;
+    let bad_status = |code: u16| failed(format!("bad status from {url}: {code}"));
+    if endpoint::is_api_server(registry, pod).await {
+        // This is what `proxy` answers.
+        return Err(bad_status(503));
     }
-    if let Body::Full(bytes) = response.body()
-        && let Ok(resources) = serde_json::from_slice::<Value>(bytes)
+    let response = get(registry, trust, pod, &path).await.map_err(|error| unreachable(&error))?;
+    if !response.status().is_success() {
+        return Err(bad_status(response.status().as_u16()));
+    }
+    let name = &api_service.metadata.name;
+    if let Some((_, resources)) = json_of(response)
+        && !aggregation.has_resources(name, &resources)
     {
-        aggregation.store_resources(&api_service.metadata.name, resources);
+        let open_api = get(registry, trust, pod, &format!("/openapi/v3{path}")).await.ok().and_then(json_of);
+        let open_api = open_api.filter(|(_, document)| document["openapi"].is_string());
+        aggregation.store_resources(name, resources, open_api.map(|(bytes, _)| bytes));
     }
     Ok(())
+}
+
+/// Sends a request of the aggregator itself.
+async fn get(registry: &Registry, trust: &Trust, pod: (IpAddr, u16), path: &str) -> Result<Response, String> {
+    let request = http::Request::get(path).body(Bytes::new()).map_err(|error| error.to_string())?;
+    let user = UserInfo::new("system:kube-aggregator", &["system:masters"]);
+    let answer =
+        tokio::time::timeout(DISCOVERY_TIMEOUT, connection::send(registry, trust, pod, &user, request));
+    answer.await.map_err(|_| "context deadline exceeded (Client.Timeout exceeded while awaiting headers)")?
+}
+
+/// Returns the body of a response, if it is JSON.
+fn json_of(response: Response) -> Option<(Bytes, Value)> {
+    let Body::Full(bytes) = response.into_body().into_full() else { return None };
+    let value = serde_json::from_slice(&bytes).ok()?;
+    Some((bytes, value))
 }

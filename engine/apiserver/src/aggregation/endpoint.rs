@@ -78,6 +78,17 @@ pub(crate) async fn find(registry: &Registry, reference: &ServiceReference) -> R
     Ok(Endpoint { authority, pod })
 }
 
+/// Whether a port is that of an API server of this cluster: an endpoint of the service `default/kubernetes`.
+pub(super) async fn is_api_server(registry: &Registry, (address, port): (IpAddr, u16)) -> bool {
+    let Some(slice) = registry.synced_cache(&endpoint_slices::KIND).await.get("default/kubernetes") else {
+        return false;
+    };
+    let (slice, address) = (slice.object(), address.to_string());
+    let list = |name: &str| slice.rest.get(name).and_then(Value::as_array).into_iter().flatten();
+    list("ports").any(|own| own["port"] == port)
+        && list("endpoints").any(|own| own["addresses"][0] == *address)
+}
+
 /// Returns the first ready endpoint of a slice, with the port of that name.
 fn ready(slice: &Object, port_name: &str) -> Option<(IpAddr, u16)> {
     let list = |name: &str| slice.rest.get(name).and_then(Value::as_array).into_iter().flatten();

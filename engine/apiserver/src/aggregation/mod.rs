@@ -3,12 +3,13 @@
 //! - `registration`: creates APIServices for the groups of this server.
 //! - `endpoint`: resolves an APIService to a port of a pod.
 //! - `availability`: checks the other servers and reads their resources.
-//! - `proxy`: forwards requests.
+//! - `proxy`: forwards requests. `connection`: checks the other server's certificate, and names the user.
 //!
 //! Invariants: requests for groups of this server are never forwarded. A server that serves only built-in kinds does
 //! not read APIServices; they are created at the first request for them.
 
 pub(crate) mod availability;
+pub(crate) mod connection;
 pub(crate) mod endpoint;
 pub(crate) mod proxy;
 pub(crate) mod registration;
@@ -17,10 +18,12 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, LazyLock, Mutex};
 
+use bytes::Bytes;
 use labkit_api::Object;
 use serde_json::Value;
 use tokio::sync::OnceCell;
 
+use self::connection::Trust;
 use crate::backends::Backends;
 use crate::conditions;
 use crate::kinds::{self, api_services};
@@ -31,9 +34,12 @@ pub(crate) struct AggregatedApi {
     pub group: &'static str,
     pub version: &'static str,
     pub service: ServiceReference,
+    pub trust: Trust,
     pub is_available: bool,
     /// `APIResourceList` from the server's last discovery response.
     pub resources: Option<Arc<Value>>,
+    /// The server's OpenAPI v3 document, if it has one.
+    pub open_api: Option<Bytes>,
     priority: (i64, i64),
 }
 
@@ -58,6 +64,8 @@ pub(crate) struct Aggregation {
 struct State {
     /// Discovery responses by the name of the APIService.
     resources: BTreeMap<String, Arc<Value>>,
+    /// OpenAPI v3 documents by the name of the APIService.
+    open_api: BTreeMap<String, Bytes>,
     /// Incremented with every change of `resources`.
     generation: u64,
     is_controlled: bool,
@@ -77,12 +85,16 @@ impl Aggregation {
         self.lock_state().generation
     }
 
-    fn store_resources(&self, name: &str, resources: Value) {
+    fn has_resources(&self, name: &str, resources: &Value) -> bool {
+        self.lock_state().resources.get(name).is_some_and(|known| **known == *resources)
+    }
+
+    fn store_resources(&self, name: &str, resources: Value, open_api: Option<Bytes>) {
         let mut state = self.lock_state();
-        if state.resources.get(name).is_none_or(|known| **known != resources) {
-            state.resources.insert(name.to_owned(), Arc::new(resources));
-            state.generation += 1;
-        }
+        state.resources.insert(name.to_owned(), Arc::new(resources));
+        state.open_api.remove(name);
+        state.open_api.extend(open_api.map(|document| (name.to_owned(), document)));
+        state.generation += 1;
     }
 
     /// Converts an APIService. Returns `None` if it has no `service`, or if this server serves the group itself.
@@ -94,12 +106,15 @@ impl Aggregation {
             return None;
         }
         let priority = |name: &str| api_service.i64_at(&["spec", name]).unwrap_or_default();
+        let state = self.lock_state();
         Some(AggregatedApi {
             group: intern(group),
             version: intern(version),
             service,
+            trust: Trust::of(api_service),
             is_available: conditions::is_true(api_service, api_services::AVAILABLE),
-            resources: self.lock_state().resources.get(&api_service.metadata.name).cloned(),
+            resources: state.resources.get(&api_service.metadata.name).cloned(),
+            open_api: state.open_api.get(&api_service.metadata.name).cloned(),
             priority: (priority("groupPriorityMinimum"), priority("versionPriority")),
         })
     }

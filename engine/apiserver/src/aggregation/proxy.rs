@@ -6,7 +6,7 @@ use http::{Method, StatusCode};
 use labkit_api::{Status, UserInfo};
 use labkit_client::{Request, Response};
 
-use super::{AggregatedApi, endpoint};
+use super::{AggregatedApi, connection, endpoint};
 use crate::access_control::AccessControl;
 use crate::audit::Audit;
 use crate::authz::Attributes;
@@ -18,20 +18,25 @@ pub(crate) fn forward<'a>(
     access: &'a AccessControl,
     extensions: &'a Extensions,
     api: &'a AggregatedApi,
-    (mut request, user): (Request, UserInfo),
+    (request, user): (Request, UserInfo),
     query: &'a Query,
     audit: &'a Audit,
 ) -> BoxFuture<'a, Result<Response, Status>> {
     Box::pin(async move {
-        access.authorize_request(audit, || attributes(&user, api, &request, query)).await?;
+        access.authorize_request(audit, || attributes(&user, &request, query)).await?;
+        let registry = &extensions.registry;
+        let found = endpoint::find(registry, &api.service).await.ok().and_then(|endpoint| endpoint.pod);
+        let Some(pod) = found else { return Ok(unavailable("service unavailable")) };
+        if endpoint::is_api_server(registry, pod).await {
+            // The request would come back here, again and again.
+            let AggregatedApi { group, version, .. } = api;
+            let why = format!("the APIService {version}.{group} refers to the API server itself");
+            return Err(Status::failure(503, "ServiceUnavailable", why));
+        }
         if !api.is_available {
             return Ok(unavailable("service unavailable"));
         }
-        let found =
-            endpoint::find(&extensions.registry, &api.service).await.ok().and_then(|endpoint| endpoint.pod);
-        let Some((address, port)) = found else { return Ok(unavailable("service unavailable")) };
-        request.extensions_mut().insert(user);
-        let answer = extensions.aggregation.backends.request(address, port, request).await;
+        let answer = connection::send(registry, &api.trust, pod, &user, request).await;
         Ok(answer.unwrap_or_else(|error| unavailable(&format!("error trying to reach service: {error}"))))
     })
 }
@@ -43,11 +48,12 @@ fn unavailable(why: &str) -> Response {
 }
 
 /// Authorization attributes, derived from the path, because the kinds of the other server are unknown.
-fn attributes(user: &UserInfo, api: &AggregatedApi, request: &Request, query: &Query) -> Attributes {
+pub(crate) fn attributes(user: &UserInfo, request: &Request, query: &Query) -> Attributes {
     let path = request.uri().path();
     let mut attributes = Attributes::of_path(user, request.method(), path);
-    let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).skip(3).collect();
-    let (namespace, rest) = match segments.as_slice() {
+    let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
+    let ["apis", group, version, rest @ ..] = segments.as_slice() else { return attributes };
+    let (namespace, rest) = match rest {
         [] => return attributes,
         ["namespaces", namespace, rest @ ..] if !rest.is_empty() => (*namespace, rest),
         rest => ("", rest),
@@ -66,7 +72,7 @@ fn attributes(user: &UserInfo, api: &AggregatedApi, request: &Request, query: &Q
         _ => attributes.verb.as_str(),
     };
     attributes.verb = verb.to_owned();
-    attributes.group = api.group.to_owned();
+    (attributes.group, attributes.version) = ((*group).to_owned(), (*version).to_owned());
     attributes.namespace = namespace.to_owned();
     (attributes.resource, attributes.name, attributes.subresource) = (place(0), place(1), place(2));
     attributes.path = None;

@@ -140,7 +140,7 @@ impl Backends for FakeNodes {
                 "resources": [{"name": "nodes", "singularName": "", "namespaced": false, "kind": "NodeMetrics", "verbs": ["get", "list"]}],
             }),
             ("10.244.1.9", path) => {
-                let user = request.extensions().get::<UserInfo>().map(|user| user.name.clone());
+                let user = request.headers().get("x-remote-user").and_then(|user| user.to_str().ok());
                 json!({"path": path, "user": user})
             }
             ("10.244.1.7", _) => {
