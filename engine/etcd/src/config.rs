@@ -7,6 +7,9 @@ use std::time::Duration;
 pub struct EtcdConfig {
     /// Number of members: 1, 3 or 5.
     pub members: u8,
+    /// The name of the member of a second etcd in the same world, which has only one. `None` for the store of the control
+    /// plane, whose members are etcd1 to etcdN.
+    pub own_name: Option<String>,
     /// `--heartbeat-interval`: 100 ms.
     pub heartbeat_interval: Duration,
     /// `--election-timeout`: 1000 ms.
@@ -35,6 +38,7 @@ impl Default for EtcdConfig {
     fn default() -> EtcdConfig {
         EtcdConfig {
             members: 1,
+            own_name: None,
             heartbeat_interval: Duration::from_millis(100),
             election_timeout: Duration::from_millis(1000),
             snapshot_count: 100_000,

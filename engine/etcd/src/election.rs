@@ -96,6 +96,9 @@ async fn request_pre_vote(
     }
     let network = cluster.world.network();
     let name = cluster.name_of(peer);
+    if !cluster.can_connect(&member.name, &name) {
+        return false;
+    }
     let request = Message::PreVote { term, last_index: index_of(last_log_id) };
     let Ok(sent) = network.transmit(&member.name, &name, request).await else { return false };
     let Some(peer) = cluster.running(peer) else { return false };

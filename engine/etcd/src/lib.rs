@@ -63,5 +63,6 @@ pub use cluster::{Etcd, MemberStatus};
 pub use command_line::{etcdctl_args, is_change};
 pub use config::{AutoCompaction, EtcdConfig};
 pub use error::{Code, EtcdError, UnknownMember};
+pub use peer::PeerHandshake;
 pub use server::VERSION;
 pub use watch::Watcher;

@@ -84,3 +84,9 @@ pub(crate) trait PeerTransport: Debug + Send + Sync {
     /// Sends a call to the member `to`, which listens on `urls`. Returns `None` if there is no response.
     fn ask(&self, from: u64, to: u64, urls: Vec<String>, call: Call) -> BoxFuture<'_, Option<Reply>>;
 }
+
+/// Checks the certificates of connections between simulated members.
+pub trait PeerHandshake: Debug + Send + Sync {
+    /// Whether the members with these names are connected, or can connect now.
+    fn succeeds(&self, from: &str, to: &str) -> bool;
+}

@@ -18,6 +18,7 @@ pub use crate::config::{AutoCompaction, EtcdConfig};
 use crate::error::UnknownMember;
 use crate::member::exit::{Exit, ExitReason};
 use crate::payload::Message;
+use crate::peer::PeerHandshake;
 use crate::server;
 use crate::wal::SEGMENTS;
 use shared::{Cluster, Peer};
@@ -91,6 +92,11 @@ impl Etcd {
             }
             Etcd { cluster }
         })
+    }
+
+    /// Makes the members check each other's certificates from now on. Only the first call has an effect.
+    pub fn set_peer_handshake(&self, handshake: Box<dyn PeerHandshake>) {
+        self.cluster.peer_handshake.get_or_init(|| handshake);
     }
 
     /// Returns the status of every member, in the order in which they joined.

@@ -1,7 +1,7 @@
 //! State that all members of a cluster share.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
 use labkit_sim::World;
@@ -13,7 +13,7 @@ use crate::entry::Node;
 use crate::error::UnknownMember;
 use crate::member::Member;
 use crate::member::exit::Exit;
-use crate::peer::{Call, PeerTransport, Reply};
+use crate::peer::{Call, PeerHandshake, PeerTransport, Reply};
 
 /// The members' names, and handles to the running ones.
 #[derive(Debug)]
@@ -29,6 +29,7 @@ pub(crate) struct Cluster {
     pub(super) exits: mpsc::UnboundedSender<Exit>,
     /// Transport to the other members. Set when each member runs in its own process.
     pub peer_transport: Option<Box<dyn PeerTransport>>,
+    pub(super) peer_handshake: OnceLock<Box<dyn PeerHandshake>>,
 }
 
 /// A member's id and host name. Its links and its disk have the same name.
@@ -48,8 +49,8 @@ impl Cluster {
     pub(super) fn new(world: &World, config: EtcdConfig, exits: mpsc::UnboundedSender<Exit>) -> Cluster {
         let mut ids = world.seed().stream("etcd/ids");
         let id = ids.next_u64();
-        let founder =
-            |n| Peer { id: ids.next_u64(), name: format!("etcd{n}").into(), founder: true, removed: false };
+        let name = |n| config.own_name.clone().unwrap_or_else(|| format!("etcd{n}"));
+        let founder = |n| Peer { id: ids.next_u64(), name: name(n).into(), founder: true, removed: false };
         let peers = Mutex::new((1..=config.members).map(founder).collect());
         let (running, client_urls) = (Mutex::default(), Mutex::default());
         Cluster {
@@ -62,6 +63,7 @@ impl Cluster {
             failures: Mutex::default(),
             exits,
             peer_transport: None,
+            peer_handshake: OnceLock::new(),
         }
     }
 
@@ -83,6 +85,11 @@ impl Cluster {
     /// Timeout of a request: 7 s at the default election timeout.
     pub fn request_timeout(&self) -> Duration {
         REQUEST_TIMEOUT + 2 * self.config.election_timeout
+    }
+
+    /// Whether two members accept each other's certificates, if they have any.
+    pub fn can_connect(&self, from: &str, to: &str) -> bool {
+        self.peer_handshake.get().is_none_or(|handshake| handshake.succeeds(from, to))
     }
 
     fn all_peers(&self) -> MutexGuard<'_, Vec<Peer>> {

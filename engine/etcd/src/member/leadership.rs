@@ -175,7 +175,9 @@ impl Member {
                 term_led = Some(term);
                 self.world.trace().record(&self.name, &self.name, Message::BecomeLeader { term });
                 log_info(0, || format!("{:x} became leader at term {term}", self.id));
-                self.world.won(race_name(term), &self.name);
+                if self.records_wins {
+                    self.world.won(race_name(term), &self.name);
+                }
                 let (id, now) = (self.id, self.now());
                 self.with_timer(|timer, _| timer.become_leader(id, now));
             }

@@ -48,6 +48,8 @@ pub(crate) struct Member {
     world: World,
     cluster_id: u64,
     election_timeout: Duration,
+    /// Whether the world records who wins an election. It does so only for the store of the control plane.
+    records_wins: bool,
     pub started_at: Duration,
     /// Whether leadership is being transferred. Meanwhile, the leader appends no new entries.
     is_transferring: watch::Sender<bool>,
@@ -124,6 +126,7 @@ impl Member {
             world: world.clone(),
             cluster_id,
             election_timeout: config.election_timeout,
+            records_wins: config.own_name.is_none(),
             started_at: world.clock().elapsed(),
             is_transferring: watch::Sender::new(false),
             transfer_term: AtomicU64::new(0),

@@ -62,6 +62,9 @@ impl Link {
         let unreachable = |error: &(dyn std::error::Error + 'static)| {
             RPCError::Network(NetworkError::new(&std::io::Error::other(error.to_string())))
         };
+        if !self.cluster.can_connect(&self.member.name, &name) {
+            return Err(unreachable(&EtcdError::ConnectionLost));
+        }
         let sent =
             network.transmit(&self.member.name, &name, request).await.map_err(|error| unreachable(&error))?;
         let peer =

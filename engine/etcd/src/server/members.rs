@@ -366,6 +366,7 @@ async fn ping(cluster: &Cluster, member: &Member, peer: u64) -> Option<Duration>
         };
     }
     let (network, from, peer) = (cluster.world.network(), &member.name, cluster.running(peer)?);
+    cluster.can_connect(from, &peer.name).then_some(())?;
     network.pass(from, &peer.name).await.ok()?;
     peer.component.spawn(async {}).await.ok()?;
     network.pass(&peer.name, from).await.ok()?;
