@@ -22,6 +22,10 @@ impl ControllerManagerConfig {
     fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
         let text = Flag { name, value };
         match name {
+            // The port belongs to the container, so the address is only checked here.
+            "bind-address" => {
+                value.parse::<std::net::Ipv4Addr>().map_err(|_| text.invalid("must be an IPv4 address"))?;
+            }
             "leader-elect" => self.leader_elect = text.boolean()?,
             "leader-elect-lease-duration" => self.leader_elect_lease_duration = text.duration()?,
             "leader-elect-renew-deadline" => self.leader_elect_renew_deadline = text.duration()?,

@@ -40,6 +40,9 @@ impl SchedulerConfig {
                     Ok(on) => config.leader_elect = on,
                     Err(_) => wrong.push(format!("--{name}={value}: want true or false")),
                 },
+                // The port belongs to the container, so the address is only checked here.
+                "bind-address" if value.parse::<std::net::Ipv4Addr>().is_ok() => {}
+                "bind-address" => wrong.push(format!("--{name}={value}: want an IPv4 address")),
                 "config" => match profile::parse(value) {
                     Ok(profiles) => config.profiles = profiles,
                     Err(why) => wrong.push(format!("--{name}: {why}")),
