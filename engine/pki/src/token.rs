@@ -5,6 +5,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use labkit_sim::World;
 use ring::hmac;
+use ring::signature::{ECDSA_P256_SHA256_FIXED, UnparsedPublicKey};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -40,6 +41,22 @@ pub fn verify(key: &Key, token: &str) -> Option<Vec<u8>> {
     URL_SAFE_NO_PAD.decode(claims).ok()
 }
 
+/// Returns the claims of a token without checking its signature.
+pub fn unverified_claims(token: &str) -> Option<Value> {
+    serde_json::from_slice(&URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?).ok()
+}
+
+/// Whether a token was signed with one of the P-256 keys of a JSON Web Key Set.
+pub fn is_signed_with(key_set: &Value, token: &str) -> bool {
+    let Some((signed, signature)) = token.rsplit_once('.') else { return false };
+    let decoded = |text: Option<&str>| URL_SAFE_NO_PAD.decode(text.unwrap_or_default()).unwrap_or_default();
+    let signature = decoded(Some(signature));
+    key_set["keys"].as_array().into_iter().flatten().any(|key| {
+        let point = [vec![4], decoded(key["x"].as_str()), decoded(key["y"].as_str())].concat();
+        UnparsedPublicKey::new(&ECDSA_P256_SHA256_FIXED, point).verify(signed.as_bytes(), &signature).is_ok()
+    })
+}
+
 /// Signs `content` with the secret of a bootstrap token (HS256). The result is a JSON Web Signature without its content.
 /// Counterpart: `ComputeDetachedSignature`.
 pub fn detached_signature(content: &str, token_id: &str, token_secret: &str) -> String {
@@ -63,5 +80,15 @@ mod tests {
             assert_eq!(verify(&service_account_key(&world), &token), Some(br#"{"sub":"ana"}"#.to_vec()));
             assert_eq!(verify(&key, &token.replace('.', ".x")), None);
         });
+    }
+
+    #[test]
+    fn a_token_is_verified_with_a_key_set() {
+        let [key, other] = ["a", "b"].map(|name| Key::generate(&mut labkit_sim::Seed(1).stream(name)));
+        let [x, y] = [&key.public()[1..33], &key.public()[33..]].map(|part| URL_SAFE_NO_PAD.encode(part));
+        let (key_set, claims) = (json!({"keys": [{"kty": "RSA"}, {"x": x, "y": y}]}), json!({"sub": "ana"}));
+        assert!(is_signed_with(&key_set, &sign(&key, &claims)));
+        assert!(!is_signed_with(&key_set, &sign(&other, &claims)));
+        assert_eq!(unverified_claims(&sign(&other, &claims)), Some(claims));
     }
 }
