@@ -17,9 +17,10 @@ use labkit_scheduler::{Decision, Decisions};
 use labkit_sim::{ComponentState, Pace, World};
 
 use crate::balancer::Balancer;
-use crate::control_plane::{self, Caller, ControlPlane, SecuredServers};
+use crate::control_plane::{self, Caller, ControlPlane, EtcdPeers, SecuredServers};
 use crate::layout::node_configs;
 use crate::pod_network::PodNetwork;
+use crate::pod_servers::PodStores;
 use crate::process;
 use crate::serve::{Serving, admin_certificate};
 use crate::spec::{ClusterSpec, SpecProblem};
@@ -36,6 +37,8 @@ pub enum BootError {
     Spec(Vec<SpecProblem>),
     #[error("the API server did not start: {0}")]
     ApiServer(#[from] labkit_apiserver::StartError),
+    #[error("the API server was killed before it was ready")]
+    Killed,
     /// A component cannot read its certificates. The text is its last message.
     #[error("{0}")]
     Certificates(String),
@@ -74,6 +77,7 @@ pub(crate) struct Inner {
     /// What the API servers decided about requests.
     pub requests: RequestReports,
     pub control_plane: ControlPlane,
+    pub pod_stores: PodStores,
     /// The kubeconfig of `kubectl` on this computer, if there are certificates to check.
     pub kubectl: Option<Caller>,
     /// Components that were started with the cluster.
@@ -120,6 +124,7 @@ impl Cluster {
                 decisions: Decisions::default(),
                 requests: RequestReports::default(),
                 control_plane,
+                pod_stores: PodStores::default(),
                 booted,
                 serving: Mutex::default(),
                 held: Mutex::default(),
@@ -132,6 +137,9 @@ impl Cluster {
                 machine.set_cluster_access(Arc::new(PodNetwork { cluster: Arc::downgrade(&cluster.inner) }));
             }
             control_plane::write_files(&cluster.inner);
+            if let Some(etcd) = cluster.inner.etcd.as_ref().filter(|_| spec.control_plane.is_some()) {
+                etcd.set_peer_handshake(Box::new(EtcdPeers::new(&cluster.inner)));
+            }
             for target in &cluster.inner.booted {
                 if spec.control_plane.is_some() && matches!(target, Target::Etcd(_)) {
                     let certificates = &cluster.inner.control_plane.certificates;

@@ -18,6 +18,7 @@ use tokio::sync::oneshot;
 use tower::ServiceExt;
 
 use crate::cluster::Inner;
+use crate::control_plane::{listener, send_to_node};
 use crate::layout::{OUTSIDE_ADDRESS, node_range, pod_range};
 use crate::target::Target;
 
@@ -188,6 +189,10 @@ impl Inner {
             Place::Pod(node) | Place::Node(node) => {
                 let machine = self.machines.get(node).ok_or(ConnectError::NoRoute)?;
                 let is_for_node = matches!(place, Place::Node(_)) && packet.protocol == Protocol::Tcp;
+                if is_for_node && listener(self, node, packet.destination, packet.port).is_some() {
+                    return Box::pin(send_to_node(self, node, packet.destination, packet.port, message))
+                        .await;
+                }
                 match is_for_node.then(|| machine.kernel().health_check(packet.port)).flatten() {
                     Some(check) => check.answer(&message),
                     None => machine.receive(packet, message).await,

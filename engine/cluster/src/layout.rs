@@ -27,6 +27,11 @@ pub(crate) const PROGRAMS: [SystemProgram; 4] = [
 ];
 
 impl ClusterSpec {
+    /// Returns the names of the nodes that have the control plane's certificates.
+    pub fn control_plane_nodes(&self) -> Vec<String> {
+        control_plane_nodes(self)
+    }
+
     /// Returns the names of all nodes: those of the control plane, then the workers.
     pub fn node_names(&self) -> Vec<String> {
         let workers = 1..=self.nodes.as_ref().map_or(0, |nodes| nodes.count);

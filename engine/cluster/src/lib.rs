@@ -7,6 +7,7 @@
 //! - [`process`]: starts and stops single components.
 //! - `kubelet_ports`: connections from an API server to a kubelet, for logs, sessions and ports. `pod_network`:
 //!   connections from and to pods. `connections`: messages between containers.
+//! - `pod_servers`: an etcd and an extension API server in ordinary pods.
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
 //! - `dns`: creates the objects of CoreDNS for `network: {}`. `add_on`: creates the objects of a manifest.
@@ -34,6 +35,7 @@ mod layout;
 mod metrics_server;
 mod node_ports;
 mod pod_network;
+mod pod_servers;
 mod policy_agent;
 pub mod process;
 pub mod serve;

@@ -10,6 +10,7 @@ use labkit_api::UserInfo;
 use labkit_apiserver::Backends;
 use labkit_client::{Client, Request, Response};
 use labkit_network::{ConnectError, Message, Reply, Sender};
+use labkit_node::pod_server::{PodProcess, PodServer};
 use labkit_node::system_program::{CONTROLLER_MANAGER_PORT, ComponentLocation, SCHEDULER_PORT};
 use labkit_node::{
     ClusterAccess, CommandOutput, EtcdctlCall, Machine, ResourceMetrics, SystemProcess, SystemProgram,
@@ -20,8 +21,8 @@ use tokio::sync::oneshot;
 use crate::cluster::{Cluster, Inner};
 use crate::control_plane;
 use crate::kubelet_ports::KubeletPorts;
-use crate::process;
 use crate::target::Target;
+use crate::{pod_servers, process};
 
 /// Timeout of a connection attempt, like that of the API server's Go transport.
 const DIAL_MAX: Duration = Duration::from_secs(30);
@@ -173,6 +174,13 @@ impl ClusterAccess for PodNetwork {
                 control_plane::stop(inner, &node, program).await;
             }
         })
+    }
+
+    fn pod_server(&self, process: PodProcess) -> Result<Arc<dyn PodServer>, String> {
+        let inner = self.cluster.upgrade().ok_or("the cluster has shut down")?;
+        let (kubelets, backends) =
+            (KubeletPorts { cluster: Weak::new() }, PodNetwork { cluster: Weak::new() });
+        pod_servers::create(&inner.pod_stores, process, (Arc::new(kubelets), Arc::new(backends)))
     }
 
     fn etcdctl(&self, call: EtcdctlCall) -> BoxFuture<'static, CommandOutput> {

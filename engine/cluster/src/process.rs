@@ -167,7 +167,12 @@ async fn start_api_server(cluster: &Cluster, index: u8) -> Result<(), BootError>
             reports: inner.requests.clone(),
         },
     };
-    let server = component.run(Server::start(&inner.world, config)).await?;
+    // A server can be killed while it waits for etcd.
+    let server = tokio::select! {
+        biased;
+        server = component.run(Server::start(&inner.world, config)) => server?,
+        () = component.killed() => return Err(BootError::Killed),
+    };
     inner.balancer.join(index, component, server.transport());
     cluster.reopen_api_server(index).await
 }

@@ -7,6 +7,7 @@
 //! - `program`: decides whether a container runs a command or its image's own program.
 //! - [`usage`]: resource usage of containers. [`metrics_server`]: the metrics server, which scrapes every kubelet.
 //! - [`system_program`]: the components of Kubernetes that run as containers. `system_files`: the files that they use.
+//! - [`pod_server`]: servers in ordinary pods that consist of such components.
 //! - `webhooks`: the webhooks of the image agnhost.
 //! - `userland`: the shell, commands and files inside a container.
 //! - [`machine`]: [`Machine`], the containers, images and addresses. They survive a stop of the kubelet.
@@ -26,6 +27,7 @@ mod kubelet;
 mod kubelet_call;
 pub mod machine;
 pub mod metrics_server;
+pub mod pod_server;
 mod program;
 mod query;
 mod system_files;

@@ -4,8 +4,11 @@
 use std::time::Duration;
 
 use crate::catalogue::{
-    Exits, GeneratedLog, HttpService, Image, OnSigterm, OtherPaths, OwnProgram, UdpServer, agnhost,
+    Exits, GeneratedLog, HttpService, Image, OnSigterm, OtherPaths, OwnProgram, TokenCheck, UdpServer,
+    agnhost,
 };
+use crate::pod_server::PodProgram;
+use crate::system_program::SystemProgram;
 use crate::usage::Uses;
 
 /// A container's first process.
@@ -27,6 +30,7 @@ pub(crate) struct ImageProgram {
     /// Lines that it prints while it runs. Then it ends.
     pub generated_log: Option<GeneratedLog>,
     pub replica_of: Option<String>,
+    pub token_check: Option<TokenCheck>,
     /// When and how it ends by itself.
     pub exits: Option<Exits>,
     pub serves: Vec<HttpService>,
@@ -66,6 +70,7 @@ pub(crate) struct ProgramRequest {
     pub ports: Vec<u16>,
     /// Names of the variables that declare ports of `agnhost porter`, such as `SERVE_PORT_80`.
     pub served: Vec<String>,
+    pub has_host_network: bool,
 }
 
 /// Returns the first process of a container. With an open stdin, a shell image's shell reads commands from it.
@@ -79,17 +84,25 @@ pub(crate) fn program(image: &Image, request: &ProgramRequest) -> Program {
         words.push("sh".to_owned());
     }
     let contents = image.contents;
+    let runs = match image.runs {
+        // Only on the network of a node can etcd be a member of the control plane.
+        Some(OwnProgram::System(SystemProgram::Etcd)) if !request.has_host_network => {
+            Some(OwnProgram::InPod(PodProgram::Etcd))
+        }
+        runs => runs,
+    };
     Program {
         replaces_entrypoint: !command.is_empty() || is_shell,
         image: ImageProgram {
             logs: image.logs.clone(),
             generated_log: image.generated_log.clone(),
             replica_of: image.replica_of.clone(),
+            token_check: image.token_check.clone(),
             exits: image.exits.clone(),
             serves: if image.serves_named_ports { any_service(ports) } else { image.serves.clone() },
             udp: image.udp,
             on_sigterm: image.on_sigterm,
-            runs: image.runs,
+            runs,
             document_root: contents.and_then(|contents| contents.document_root),
             programs: contents.map(|contents| contents.programs),
         },
@@ -122,6 +135,18 @@ fn any_service(ports: &[u16]) -> Vec<HttpService> {
     let service =
         |port: &u16| HttpService { port: *port, other_paths: OtherPaths::Succeed, ..HttpService::default() };
     ports.iter().map(service).collect()
+}
+
+impl Program {
+    /// Returns the value of a flag of the command: `--name=value` or `--name value`.
+    pub fn flag(&self, name: &str) -> Option<&str> {
+        self.command.iter().enumerate().rev().find_map(|(index, word)| {
+            match word.strip_prefix("--")?.strip_prefix(name)? {
+                "" => self.command.get(index + 1).map(String::as_str),
+                rest => rest.strip_prefix('='),
+            }
+        })
+    }
 }
 
 impl ImageProgram {

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use labkit_api::duration::human_duration;
 use labkit_client::{Client, Error};
 use labkit_node::{CommandOutput, Machine};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::Caller;
 use super::certificates::list::KUBERNETES;
@@ -33,6 +33,13 @@ pub(crate) async fn run(inner: Arc<Inner>, node: String, arguments: Vec<String>)
     let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
     let mut stdout = String::new();
     let result = match words.as_slice() {
+        ["certs", "check-expiration", "-o" | "--output", "json"]
+        | ["certs", "check-expiration", "-ojson" | "-o=json" | "--output=json"] => {
+            let now = cluster.inner.world.clock().now();
+            expirations(&machine).map(|[certificates, authorities]| {
+                stdout = format!("{:#}\n", expiration_info(&certificates, &authorities, now));
+            })
+        }
         [_, .., flag] | [flag] if flag.starts_with('-') => Err(format!("unknown flag: {flag}")),
         ["certs", "check-expiration"] => {
             stdout = read_config(&cluster, &machine, "check-expiration").await;
@@ -132,6 +139,28 @@ fn tables(certificates: &[Expiration], authorities: &[Expiration], now: Timestam
     format!("{first}\n{second}")
 }
 
+/// Counterpart: `CertificateExpirationInfo`.
+fn expiration_info(certificates: &[Expiration], authorities: &[Expiration], now: Timestamp) -> Value {
+    let item = |entry: &Expiration| {
+        let mut item = json!({
+            "name": entry.name,
+            "expirationDate": entry.expires.map(|date| date.strftime("%FT%TZ").to_string()),
+            "residualTime": entry.expires.map_or(0, |date| date.duration_since(now).as_secs()),
+            "externallyManaged": entry.is_external,
+            "missing": entry.expires.is_none(),
+        });
+        if let Some(authority) = entry.authority {
+            item["caName"] = json!(authority);
+        }
+        item
+    };
+    json!({
+        "kind": "CertificateExpirationInfo", "apiVersion": "output.kubeadm.k8s.io/v1alpha3",
+        "certificates": certificates.iter().map(item).collect::<Vec<_>>(),
+        "certificateAuthorities": authorities.iter().map(item).collect::<Vec<_>>(),
+    })
+}
+
 /// Returns the time until the expiry, in the form of `kubectl get`.
 fn left(now: Timestamp, expires: Timestamp) -> String {
     match expires.duration_since(now).as_secs() {
@@ -155,10 +184,12 @@ fn table(rows: Vec<Vec<String>>) -> String {
 
 /// Stores the configuration of the cluster, as `kubeadm init` does.
 pub(crate) async fn upload_config(client: &Client, spec: &ClusterSpec) -> Result<(), Error> {
+    let more = spec.api_server.iter().flat_map(|spec| &spec.certificate_names).map(String::as_str);
+    let names: Vec<&str> = ["localhost", "127.0.0.1"].into_iter().chain(more).collect();
     let config = json!({
         "apiVersion": "kubeadm.k8s.io/v1beta4",
         "kind": "ClusterConfiguration",
-        "apiServer": {"certSANs": ["localhost", "127.0.0.1"]},
+        "apiServer": {"certSANs": names},
         "caCertificateValidityPeriod": "87600h0m0s",
         "certificateValidityPeriod": "8760h0m0s",
         "certificatesDir": "/etc/kubernetes/pki",

@@ -32,8 +32,8 @@ use labkit_sim::World;
 
 pub(crate) use self::audit::log_files;
 pub(crate) use self::certificates::{
-    Caller, Certificates, EtcdHandshake, SavedFile, SecuredServers, authenticate_at_kubelet, readers,
-    restore, server_tls, set_wrong_names, swap_authority,
+    Caller, Certificates, EtcdHandshake, EtcdPeers, SavedFile, SecuredServers, authenticate_at_kubelet,
+    expire, readers, restore, server_tls, set_wrong_names, swap_authority,
 };
 pub(crate) use self::etcdctl::{run as etcdctl, run_unconnected as etcdctl_unconnected};
 pub(crate) use self::files::write as write_files;
@@ -42,7 +42,7 @@ pub(crate) use self::kubeadm::{run as kubeadm, upload_config};
 pub(crate) use self::locations::locate;
 use self::logs::ComponentLog;
 use self::manifests::NAMESPACE;
-pub(crate) use self::processes::{run, send, stop};
+pub(crate) use self::processes::{listener, run, send, send_to_node, stop};
 use crate::layout::{control_plane_nodes, targets_on};
 use crate::spec::{ClusterSpec, Flags};
 use crate::target::Target;

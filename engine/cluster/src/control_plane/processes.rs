@@ -65,20 +65,8 @@ pub(crate) async fn send(
     if !(sender.has_host_network && (address.is_loopback() || address == sender.address)) {
         return inner.carry(sender, address, port, message).await;
     }
-    let program = match port {
-        CONTROLLER_MANAGER_PORT => Some(SystemProgram::ControllerManager),
-        SCHEDULER_PORT => Some(SystemProgram::Scheduler),
-        _ => None,
-    };
-    let target = program
-        .filter(|_| address.is_loopback())
-        .and_then(|program| target_of(&inner.spec, &sender.node, program));
-    if let Some(target) = target {
-        let client = inner.control_plane.clients().get(&target).cloned();
-        let (client, component) =
-            client.zip(inner.world.find(&target.component())).ok_or(ConnectError::Refused)?;
-        // A killed component drops the task.
-        return component.spawn(ports::answer(client, message)).await.unwrap_or(Err(ConnectError::Refused));
+    if listener(&inner, &sender.node, address, port).is_some() {
+        return send_to_node(&inner, &sender.node, address, port, message).await;
     }
     let listens =
         || inner.machines.get(&sender.node).is_some_and(|machine| machine.listens_on(address, port));
@@ -86,6 +74,36 @@ pub(crate) async fn send(
         return Ok(Reply::Connected);
     }
     inner.carry(sender, address, port, message).await
+}
+
+/// Delivers a message that has arrived at a port of the controller manager or the scheduler of a node.
+pub(crate) async fn send_to_node(
+    inner: &Inner,
+    node: &str,
+    address: Ipv4Addr,
+    port: u16,
+    message: Message,
+) -> Result<Reply, ConnectError> {
+    let target = listener(inner, node, address, port).ok_or(ConnectError::Refused)?;
+    let client = inner.control_plane.clients().get(&target).cloned();
+    let (client, component) =
+        client.zip(inner.world.find(&target.component())).ok_or(ConnectError::Refused)?;
+    // A killed component drops the task.
+    component.spawn(ports::answer(client, message)).await.unwrap_or(Err(ConnectError::Refused))
+}
+
+/// Returns the controller manager or the scheduler of a node, if its `--bind-address` covers this address.
+pub(crate) fn listener(inner: &Inner, node: &str, address: Ipv4Addr, port: u16) -> Option<Target> {
+    let program = match port {
+        CONTROLLER_MANAGER_PORT => SystemProgram::ControllerManager,
+        SCHEDULER_PORT => SystemProgram::Scheduler,
+        _ => return None,
+    };
+    let target = target_of(&inner.spec, node, program)?;
+    let bound = inner.control_plane.flags(&target).and_then(|flags| flags.get("bind-address")?.parse().ok());
+    // kubeadm's default.
+    let bound = bound.unwrap_or(Ipv4Addr::LOCALHOST);
+    (bound.is_unspecified() || bound == address).then_some(target)
 }
 
 async fn start(

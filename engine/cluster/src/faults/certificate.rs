@@ -1,11 +1,15 @@
-//! `swapAuthority` and `wrongNames`: replace certificates of the control plane, and restart the components that use them.
-//! Healing restores the files.
+//! `expireCertificate`, `swapAuthority` and `wrongNames`: replace certificates of the control plane, and restart the
+//! components that use them. Healing restores the files.
 
 use super::{FaultError, Remedy};
 use crate::cluster::Cluster;
-use crate::control_plane::{SavedFile, readers, restore, set_wrong_names, swap_authority};
+use crate::control_plane::{SavedFile, expire, readers, restore, set_wrong_names, swap_authority};
 use crate::process;
 use crate::target::Target;
+
+pub(super) async fn inject_expiry(cluster: &Cluster, name: &str) -> Result<(String, Remedy), FaultError> {
+    inject(cluster, name, expire(&cluster.inner, name)).await
+}
 
 pub(super) async fn inject_swap(cluster: &Cluster, name: &str) -> Result<(String, Remedy), FaultError> {
     inject(cluster, name, swap_authority(&cluster.inner, name)).await

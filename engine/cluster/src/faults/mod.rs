@@ -55,6 +55,8 @@ pub enum Fault {
     WipeDisk(String),
     /// Sets a component's date ahead of the other components' date, or behind it.
     ClockSkew { target: String, by: SignedDuration },
+    /// Replaces a certificate of the control plane with one that has expired.
+    ExpireCertificate(String),
     /// Replaces a certificate authority of the control plane with another one of the same name.
     SwapAuthority(String),
     /// Replaces the certificate of a server with one for other names.
@@ -145,6 +147,7 @@ impl Cluster {
                 Fault::CorruptByte(target) => disk::inject_corrupt(self, target)?,
                 Fault::WipeDisk(target) => disk::inject_wipe(self, target).await?,
                 Fault::ClockSkew { target, by } => clock::inject(self, target, *by)?,
+                Fault::ExpireCertificate(name) => certificate::inject_expiry(self, name).await?,
                 Fault::SwapAuthority(name) => certificate::inject_swap(self, name).await?,
                 Fault::WrongNames(name) => certificate::inject_wrong_names(self, name).await?,
             };

@@ -1,5 +1,6 @@
 //! Tests of complete clusters in virtual pace: start, faults, healing, determinism.
 
+mod extension_server;
 mod large;
 #[cfg(target_os = "linux")]
 mod ports;

@@ -6,6 +6,7 @@ use k8s_openapi::api::core::v1::Node;
 use labkit_cluster::{Cluster, Fault};
 
 use super::{log, on_node, run};
+use crate::host_programs::check;
 
 const YEAR_AND_A_DAY: Duration = Duration::from_secs(366 * 24 * 3600);
 const EXPIRED: &str = "x509: certificate has expired or is not yet valid: current time 2027-01-0";
@@ -116,6 +117,133 @@ fn certificate_faults_are_injected_and_healed() {
         restart().await;
         assert_eq!(kubectl_error(&cluster).await, "");
         let unknown = cluster.inject(&Fault::WrongNames("ca".to_owned())).await.unwrap_err();
-        assert_eq!(unknown.to_string(), "there is no certificate ca here; there are apiserver, etcd-server");
+        assert_eq!(
+            unknown.to_string(),
+            "there is no certificate ca here; there are apiserver, etcd-server, etcd-peer"
+        );
+    });
+}
+
+/// Injects a fault, waits for the restarts, and runs `observe`. Then heals the fault, after which the cluster must work.
+async fn during(cluster: &Cluster, fault: Fault, observe: impl AsyncFnOnce()) {
+    let injected = cluster.inject(&fault).await.unwrap();
+    tokio::time::sleep(Duration::from_secs(50)).await;
+    observe().await;
+    injected.heal().await.unwrap();
+    tokio::time::sleep(Duration::from_secs(100)).await;
+    assert_eq!(cluster.etcd().members().iter().filter(|member| member.is_leader).count(), 1, "{fault:?}");
+    assert!(is_ready(cluster, "worker1").await, "{fault:?}");
+}
+
+/// Checks the log of a component's newest container on a node.
+async fn check_log(cluster: &Cluster, node: &str, component: &str, expected: &str) {
+    check(
+        cluster,
+        node,
+        &format!("crictl logs $(crictl ps | grep {component} | cut -d' ' -f1)"),
+        &[expected],
+    )
+    .await;
+}
+
+fn expire(name: &str) -> Fault {
+    Fault::ExpireCertificate(name.to_owned())
+}
+
+#[test]
+fn expired_certificates_are_refused_between_clients_and_the_api_server() {
+    run(1, |cluster| async move {
+        during(&cluster, expire("scheduler.conf"), async || {
+            check_log(&cluster, "master", "scheduler", "failed to list *v1.Pod: Unauthorized").await;
+            check_log(&cluster, "master", "apiserver", "x509: certificate has expired").await;
+            assert_eq!(kubectl_error(&cluster).await, "");
+        })
+        .await;
+        during(&cluster, expire("apiserver"), async || {
+            assert!(kubectl_error(&cluster).await.contains("is after 2025-12-31T"));
+            let expected = ["\"name\": \"apiserver\",\n      \"expirationDate\": \"2025-12-31T"];
+            check(&cluster, "master", "kubeadm certs check-expiration -o json", &expected).await;
+        })
+        .await;
+        assert_eq!(kubectl_error(&cluster).await, "");
+    });
+}
+
+#[test]
+fn etcd_and_kubelets_refuse_expired_certificates_of_the_api_server() {
+    run(1, |cluster| async move {
+        let logs = async || {
+            let path = "/api/v1/namespaces/kube-system/pods/etcd-master/log";
+            cluster.client("test").unwrap().raw(http::Method::GET, path, None).await.unwrap().0
+        };
+        during(&cluster, expire("apiserver-kubelet-client"), async || {
+            assert_ne!(logs().await, 200);
+            check(&cluster, "master", "journalctl -u kubelet", &["x509: certificate has expired"]).await;
+        })
+        .await;
+        assert_eq!(logs().await, 200);
+        during(&cluster, expire("apiserver-etcd-client"), async || {
+            check_log(&cluster, "master", "apiserver", "remote error: tls: expired certificate").await;
+        })
+        .await;
+    });
+}
+
+#[test]
+fn etcd_members_check_each_other() {
+    run(3, |cluster| async move {
+        for (fault, expected) in [
+            (expire("etcd-peer"), "x509: certificate has expired"),
+            (
+                Fault::WrongNames("etcd-peer".to_owned()),
+                "x509: certificate is valid for 192.0.2.1, not 10.0.0.",
+            ),
+        ] {
+            during(&cluster, fault, async || {
+                assert_eq!(cluster.etcd().leader(), None);
+                check_log(&cluster, "master2", "etcd", expected).await;
+            })
+            .await;
+        }
+    });
+}
+
+#[test]
+fn after_a_year_only_a_restarted_member_is_refused() {
+    run(3, |cluster| async move {
+        cluster.world().clock().fast_forward(YEAR_AND_A_DAY).await;
+        let old = cluster.etcd().leader().unwrap();
+        cluster.stop(&format!("etcd/{old}")).await.unwrap();
+        tokio::time::sleep(Duration::from_secs(60)).await;
+        assert!(
+            cluster.etcd().leader().is_some_and(|new| new != old),
+            "open connections are not checked again"
+        );
+        let restarted = cluster.etcd().members().into_iter().find(|member| member.name == old).unwrap();
+        assert!(
+            restarted.role != "down"
+                && restarted.term < cluster.etcd().members().iter().map(|member| member.term).max().unwrap(),
+            "{restarted:?}"
+        );
+    });
+}
+
+#[test]
+fn an_authority_is_swapped_under_running_components() {
+    run(1, |cluster| async move {
+        let container = async |name: &str| {
+            on_node(&cluster, "master", &format!("crictl ps | grep {name} | cut -d' ' -f1")).await
+        };
+        let server = container("apiserver").await;
+        during(&cluster, Fault::SwapAuthority("etcd-ca".to_owned()), async || {
+            assert_eq!(container("apiserver").await, server, "the API server keeps running");
+            check_log(&cluster, "master", "apiserver", "remote error: tls: unknown certificate authority")
+                .await;
+        })
+        .await;
+        during(&cluster, Fault::SwapAuthority("ca".to_owned()), async || {
+            check(&cluster, "worker1", "journalctl -u kubelet", &["Unauthorized"]).await;
+        })
+        .await;
     });
 }

@@ -198,3 +198,15 @@ fn etcdctl_watches_until_it_is_stopped() {
         check(&cluster, "master", "ETCDCTL_API=2 etcdctl get a", &["only version 3"]).await;
     });
 }
+
+#[test]
+fn an_ordinary_pod_with_the_image_of_etcd_leaves_the_control_plane_alone() {
+    run(1, |cluster| async move {
+        let member = cluster.world().find("etcd1").unwrap();
+        let containers = json!([{"name": "own", "image": "registry.k8s.io/etcd"}]);
+        start_pod(&cluster, "store", json!({"nodeName": "master", "containers": containers})).await;
+        let script = "id=$(crictl ps | grep ' own ' | cut -d' ' -f1); crictl exec $id etcdctl version; crictl stop $id; sleep 3";
+        check(&cluster, "master", script, &["etcdctl version: 3.5"]).await;
+        assert_eq!(member.state(), labkit_sim::ComponentState::Running);
+    });
+}

@@ -16,6 +16,19 @@ fn pod_with_cpu(cpu: &str) -> Value {
 }
 
 #[test]
+fn the_bind_address_opens_a_port_to_other_nodes() {
+    run(1, |cluster| async move {
+        let health = "curl -sSk https://10.0.0.1:10259/healthz";
+        check(&cluster, "worker1", health, &["curl: (7)"]).await;
+        let edit = format!(
+            "sed -i 's/--v=2/--bind-address=0.0.0.0/' {MANIFESTS}/kube-scheduler.yaml; sleep 30; ss -tln"
+        );
+        check(&cluster, "master", &edit, &["0.0.0.0:10259", "127.0.0.1:10257"]).await;
+        assert_eq!(check(&cluster, "worker1", health, &[]).await, "ok");
+    });
+}
+
+#[test]
 fn the_controller_manager_reports_its_queues_and_its_lease() {
     run(1, |cluster| async move {
         let expected = [

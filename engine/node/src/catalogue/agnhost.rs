@@ -39,6 +39,13 @@ pub struct UdpServer {
     pub has_commands: bool,
 }
 
+/// A token that `test-service-account-issuer-discovery` verifies with the keys of its issuer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TokenCheck {
+    pub path: String,
+    pub audience: String,
+}
+
 /// Flags with their values.
 type Flags<'a> = BTreeMap<&'a str, &'a str>;
 
@@ -147,6 +154,12 @@ fn subcommand(image: &Image, words: &[&str], served: &[String]) -> Result<Image,
         "logs-generator" => {
             let flags = flags(name, words, &["log-lines-total", "run-duration"])?;
             Image { generated_log: Some(generated_log(&flags)?), ..adapted(Vec::new(), &[]) }
+        }
+        "test-service-account-issuer-discovery" => {
+            let flags = flags(name, words, &["token-path", "audience"])?;
+            let [path, audience] = ["token-path", "audience"]
+                .map(|name| flags.get(name).copied().unwrap_or_default().to_owned());
+            Image { token_check: Some(TokenCheck { path, audience }), ..adapted(Vec::new(), &[]) }
         }
         other => return Err(format!("labkit does not simulate the subcommand {other:?}")),
     })

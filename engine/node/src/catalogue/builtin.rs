@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Catalogue, Exits, HttpAnswer, HttpService, Image, OtherPaths, OwnProgram, contents};
+use crate::pod_server::PodProgram;
 use crate::system_program::SystemProgram;
 use crate::usage::Uses;
 
@@ -25,6 +26,7 @@ pub(super) fn catalogue() -> Catalogue {
         ("registry.k8s.io/kube-scheduler", system(SystemProgram::Scheduler, 3, 25)),
         ("registry.k8s.io/kube-proxy", system(SystemProgram::KubeProxy, 1, 20)),
         ("registry.k8s.io/e2e-test-images/agnhost", with_usage(0, 6, server(57_000_000, &[]))),
+        ("registry.k8s.io/e2e-test-images/sample-apiserver", sample_api_server()),
         ("registry.k8s.io/e2e-test-images/kitten", update_test_image("kitten")),
         ("registry.k8s.io/e2e-test-images/nautilus", update_test_image("nautilus")),
         // The image volume in Kubernetes' documentation.
@@ -47,6 +49,11 @@ fn with_usage(cpu: i64, memory: i64, image: Image) -> Image {
 
 fn metrics_server() -> Image {
     Image { runs: Some(OwnProgram::MetricsServer), ..with_usage(4, 18, server(19_500_000, &[])) }
+}
+
+fn sample_api_server() -> Image {
+    let runs = Some(OwnProgram::InPod(PodProgram::SampleApiServer));
+    Image { runs, ..with_usage(5, 30, server(26_000_000, &[])) }
 }
 
 /// A component of Kubernetes.

@@ -101,6 +101,7 @@ pub(super) fn of(name: &str) -> Contents {
         "registry.k8s.io/kube-scheduler" => contents(None, &["kube-scheduler"]),
         "registry.k8s.io/kube-proxy" => contents(None, &["kube-proxy"]),
         "registry.k8s.io/e2e-test-images/agnhost" => contents(None, &[agnhost::PROGRAM, "bash"]),
+        "registry.k8s.io/e2e-test-images/sample-apiserver" => contents(None, &["sample-apiserver"]),
         "registry.k8s.io/metrics-server/metrics-server" => {
             Contents { user: 65_534, ..contents(None, &["metrics-server"]) }
         }

@@ -15,9 +15,10 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::image_name::ImageName;
+use crate::pod_server::PodProgram;
 use crate::system_program::SystemProgram;
 use crate::usage::Uses;
-pub use agnhost::{GeneratedLog, UdpServer};
+pub use agnhost::{GeneratedLog, TokenCheck, UdpServer};
 pub use contents::Contents;
 
 /// Path of the health check in the gRPC protocol. An image declares its answer like that of any other path.
@@ -78,6 +79,9 @@ pub struct Image {
     /// Host and port of the primary with which `agnhost guestbook` registers.
     #[serde(skip)]
     pub replica_of: Option<String>,
+    /// The token that the container verifies. Then it ends.
+    #[serde(skip)]
+    pub token_check: Option<TokenCheck>,
 }
 
 /// How an image is pulled.
@@ -123,6 +127,9 @@ pub enum OwnProgram {
     /// A component of Kubernetes.
     #[serde(skip)]
     System(SystemProgram),
+    /// A server that is made of such components, in an ordinary pod.
+    #[serde(skip)]
+    InPod(PodProgram),
 }
 
 /// What a container does when it is asked to stop.
@@ -226,6 +233,7 @@ impl Default for Image {
             generated_log: None,
             udp: None,
             replica_of: None,
+            token_check: None,
         }
     }
 }

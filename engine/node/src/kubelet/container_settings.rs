@@ -94,7 +94,9 @@ impl PodWorker {
         };
         let (stdin, ports) = (settings.stdin, named_ports(container));
         let served = settings.environment.keys().filter(|name| name.starts_with("SERVE_")).cloned().collect();
-        Ok(ContainerConfig { settings, request: ProgramRequest { command, arguments, stdin, ports, served } })
+        let has_host_network = self.id.host_network;
+        let request = ProgramRequest { command, arguments, stdin, ports, served, has_host_network };
+        Ok(ContainerConfig { settings, request })
     }
 
     /// Refuses a container that would run as root although it must not.

@@ -33,6 +33,7 @@ mod runtime;
 mod session;
 mod sockets;
 mod system_process;
+mod token_check;
 mod usage;
 mod volumes;
 mod webhooks;

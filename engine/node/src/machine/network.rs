@@ -77,6 +77,11 @@ impl Machine {
                 metrics_server.health(path.trim_start_matches('/')).unwrap_or((403, "Forbidden\n"));
             return Some((code, body.to_owned()));
         }
+        if let Some(OwnServer::InPod(_)) = self.own_server_at(address, port) {
+            // The port is open only while the server has its store.
+            let is_health = matches!(path, "/healthz" | "/livez" | "/readyz");
+            return Some(if is_health { (200, "ok".to_owned()) } else { (403, "Forbidden\n".to_owned()) });
+        }
         if let Some(page) = self.page(address, port, path) {
             return Some(page);
         }
@@ -96,8 +101,10 @@ impl Machine {
     /// Returns a pod's response to a request, or `None` if no service listens there.
     pub fn http(&self, address: Ipv4Addr, port: u16, request: Request) -> BoxFuture<'_, Option<Response>> {
         Box::pin(async move {
-            if let Some(metrics_server) = self.metrics_server_at(address, port) {
-                return Some(metrics_server.respond(request).await);
+            match self.own_server_at(address, port) {
+                Some(OwnServer::Metrics(server)) => return Some(server.respond(request).await),
+                Some(OwnServer::InPod(server)) => return Some(server.respond(request).await),
+                _ => {}
             }
             if let Some(response) = self.answer_review(address, port, &request).await {
                 return Some(response);
@@ -116,14 +123,14 @@ impl Machine {
     fn metrics_server_at(&self, address: Ipv4Addr, port: u16) -> Option<Arc<MetricsServer>> {
         match self.own_server_at(address, port)? {
             OwnServer::Metrics(server) => Some(server),
-            OwnServer::Dns(_) => None,
+            _ => None,
         }
     }
 
     /// Whether the server on this port expects TLS.
     pub(super) fn has_tls_at(&self, address: Ipv4Addr, port: u16) -> bool {
         let has_certificate = |service: &HttpService, _| service.certificate_file.is_some();
-        self.metrics_server_at(address, port).is_some()
+        self.own_server_at(address, port).is_some_and(|server| server.has_tls())
             || self.find_service(address, port, has_certificate).unwrap_or_default()
     }
 

@@ -76,7 +76,7 @@ pub(super) async fn run(machine: Machine, uid: String, id: String, main: MainPro
                         return machine.run_system_program((&uid, &id), system, &program).await;
                     }
                     match machine.start_own_server(&uid, &id, &program) {
-                        Some(server) => server.run(&machine, &program).await,
+                        Some(server) => server.run(&machine, (&uid, &id), &program).await,
                         None => run_image_program(&machine, &uid, &id, &program).await,
                     }
                 };
@@ -106,6 +106,9 @@ pub(super) async fn run_image_program(machine: &Machine, uid: &str, id: &str, pr
     if let Some(generated) = &program.image.generated_log {
         machine.generate_log(uid, id, generated).await;
         return 0;
+    }
+    if let Some(check) = &program.image.token_check {
+        return Box::pin(machine.check_token(uid, id, check)).await;
     }
     if let Some(primary) = &program.image.replica_of
         && !Box::pin(machine.register_replica(uid, id, primary)).await

@@ -17,6 +17,9 @@ impl Machine {
     /// Returns the certificates that a server presents for a TLS connection, as PEM, or an error with Go's text.
     /// `None` if the port is closed.
     pub fn certificates(&self, address: Ipv4Addr, port: u16) -> Option<Result<Vec<u8>, String>> {
+        if let Some(own) = self.own_certificates(address, port) {
+            return Some(own);
+        }
         let service = self.service_at(address, port)?;
         let Some(path) = service.certificate_file else { return Some(Err(NO_TLS.to_owned())) };
         let (uid, id) = self.container_at(address, port)?;

@@ -5,7 +5,7 @@
 //! - `storage`: the last two scrapes of each kubelet, and the rates between them.
 //! - `serve`: the HTTP API.
 //!
-//! Not implemented: TLS to the API server, and watches on pods and nodes (each request lists them).
+//! Not implemented: access control of its own, and watches on pods and nodes (each request lists them).
 
 mod serve;
 mod shared_load;
@@ -25,6 +25,7 @@ use labkit_sim::World;
 
 pub(crate) use self::serve::response;
 use self::storage::Storage;
+use crate::pod_server::{PodProcess, PodServer};
 use crate::system_program::{CommandOutput, ComponentLocation, EtcdctlCall, SystemProcess, SystemProgram};
 use crate::usage::ResourceMetrics;
 
@@ -50,6 +51,9 @@ pub trait ClusterAccess: Send + Sync + Debug {
 
     /// Ends the component that a container of this node runs.
     fn stop_system_program(&self, node: &str, program: SystemProgram) -> BoxFuture<'static, ()>;
+
+    /// Creates the server of a container. The error is what the program prints about its flags.
+    fn pod_server(&self, process: PodProcess) -> Result<Arc<dyn PodServer>, String>;
 
     fn etcdctl(&self, call: EtcdctlCall) -> BoxFuture<'static, CommandOutput>;
 

@@ -18,6 +18,8 @@ pub(crate) struct Credentials {
     pub for_api_servers: Option<ClientIdentity>,
     pub for_etcd: Option<ClientIdentity>,
     pub for_kubelets: Option<ClientIdentity>,
+    /// The certificate of an etcd member for the other members, as their client and as their server.
+    pub for_peers: Option<ClientIdentity>,
 }
 
 /// A client certificate, and the CAs that the client trusts for server certificates.
@@ -35,6 +37,10 @@ impl Credentials {
             Target::Etcd(_) => Credentials {
                 serving: Some(pair(machine, "etcd/server")?),
                 client_authorities: authorities(machine, "etcd/ca")?,
+                for_peers: Some(ClientIdentity {
+                    certificate: pair(machine, "etcd/peer")?,
+                    server_authorities: authorities(machine, "etcd/ca")?,
+                }),
                 ..none
             },
             Target::ApiServer(_) => Credentials {

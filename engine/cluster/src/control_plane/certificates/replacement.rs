@@ -1,6 +1,7 @@
 //! Replaces certificates with wrong ones, for faults.
 
-use labkit_pki::{Authority, Certificate, LeafSpec};
+use jiff::SignedDuration;
+use labkit_pki::{Authority, Certificate, Kubeconfig, LeafSpec};
 
 use super::list::{AUTHORITIES, CERTIFICATES, PKI, authority};
 use crate::cluster::Inner;
@@ -20,7 +21,13 @@ pub(crate) struct SavedFile {
 
 /// The certificates that a fault can replace, and the components that use them.
 const AUTHORITIES_IN_USE: [&str; 2] = ["ca", "etcd-ca"];
-const SERVERS: [&str; 2] = ["apiserver", "etcd-server"];
+const SERVERS: [&str; 3] = ["apiserver", "etcd-server", "etcd-peer"];
+const CLIENTS: [&str; 4] =
+    ["apiserver-etcd-client", "apiserver-kubelet-client", "controller-manager.conf", "scheduler.conf"];
+
+/// How long ago an expired certificate began and ended.
+const EXPIRED_AGO: [SignedDuration; 2] =
+    [SignedDuration::from_hours(366 * 24), SignedDuration::from_hours(24)];
 
 /// Replaces a CA with another one of the same name. Returns the previous files. If `name` is unknown, the error lists
 /// the valid names.
@@ -39,22 +46,48 @@ pub(crate) fn swap_authority(inner: &Inner, name: &str) -> Result<Vec<SavedFile>
 /// Replaces a server's certificate with one for other host names. Returns the previous files. If `name` is unknown, the
 /// error lists the valid names.
 pub(crate) fn set_wrong_names(inner: &Inner, name: &str) -> Result<Vec<SavedFile>, Vec<&'static str>> {
-    let entry = CERTIFICATES.iter().find(|entry| entry.name == name && SERVERS.contains(&name));
-    let entry = entry.ok_or_else(|| SERVERS.to_vec())?;
-    let ca = authority(entry.authority).file;
+    let names = WRONG_NAMES.map(str::to_owned).to_vec();
+    reissue(inner, name, &SERVERS, &|present| LeafSpec { names: names.clone(), ..present })
+}
+
+/// Replaces a certificate with one that expired a day ago. Returns the same as [`set_wrong_names`].
+pub(crate) fn expire(inner: &Inner, name: &str) -> Result<Vec<SavedFile>, Vec<&'static str>> {
+    let [began, ended] = EXPIRED_AGO.map(|ago| inner.world.clock().now() - ago);
+    let known = [&SERVERS[..], &CLIENTS].concat();
+    reissue(inner, name, &known, &|present| LeafSpec { validity: Some((began, ended)), ..present })
+}
+
+/// Issues one of the `known` certificates again on each node, with changed contents.
+fn reissue(
+    inner: &Inner,
+    name: &str,
+    known: &[&'static str],
+    change: &dyn Fn(LeafSpec) -> LeafSpec,
+) -> Result<Vec<SavedFile>, Vec<&'static str>> {
+    let entry = CERTIFICATES.iter().find(|entry| entry.name == name && known.contains(&name));
+    let entry = entry.ok_or_else(|| known.to_vec())?;
+    let (ca, path) = (authority(entry.authority).file, entry.path());
     let mut saved = Vec::new();
     for node in control_plane_nodes(&inner.spec) {
         let read = |path: &str| inner.machines[&node].read_file(path);
         let [certificate, key] = ["crt", "key"].map(|ending| read(&format!("{PKI}/{ca}.{ending}")));
         let signer = certificate.and_then(|certificate| Authority::load(&inner.world, &certificate, &key?));
-        let present = read(&entry.path()).and_then(|text| Certificate::parse(&text));
+        let text = read(&path).unwrap_or_default();
+        let config = entry.file.is_none().then(|| Kubeconfig::parse(&text).ok()).flatten();
+        let present = Certificate::parse(config.as_ref().map_or(&text, |config| &config.cert_pem));
         // A node without these files cannot get a wrong certificate.
         let (Ok(signer), Ok(present)) = (signer, present) else { continue };
-        let names = WRONG_NAMES.map(str::to_owned).to_vec();
-        let leaf = signer.issue(&LeafSpec { names, ..LeafSpec::of(&present) });
-        let path = entry.path();
-        saved.extend(replace(inner, &node, path.replace(".crt", ".key"), &leaf.key_pem));
-        saved.extend(replace(inner, &node, path, &leaf.cert_pem));
+        let leaf = signer.issue(&change(LeafSpec::of(&present)));
+        match config {
+            Some(config) => {
+                let text = config.with_credentials(&config.authority_pem, &leaf);
+                saved.extend(replace(inner, &node, path.clone(), &text));
+            }
+            None => {
+                saved.extend(replace(inner, &node, path.replace(".crt", ".key"), &leaf.key_pem));
+                saved.extend(replace(inner, &node, path.clone(), &leaf.cert_pem));
+            }
+        }
     }
     Ok(saved)
 }
@@ -70,7 +103,9 @@ pub(crate) fn restore(inner: &Inner, files: &[SavedFile]) {
 pub(crate) fn readers(inner: &Inner, name: &str) -> Vec<Target> {
     let reads = |target: &&Target| match target {
         Target::Etcd(_) => name.starts_with("etcd"),
-        Target::ApiServer(_) => !name.starts_with("etcd"),
+        Target::ApiServer(_) => name == "ca" || name.starts_with("apiserver"),
+        Target::ControllerManager(_) => name == "controller-manager.conf",
+        Target::Scheduler(_) => name == "scheduler.conf",
         _ => false,
     };
     inner.booted.iter().filter(reads).cloned().collect()

@@ -1,9 +1,12 @@
-//! Connections of API servers to etcd members. Both sides check the other's certificate when the API server connects.
+//! Connections to etcd members, of API servers and of other members. Both sides check the other's certificate when they
+//! connect.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
-use labkit_etcd::Handshake;
+use jiff::Timestamp;
+use labkit_etcd::{Handshake, PeerHandshake};
 use labkit_sim::log_warning;
 
 use super::address_of;
@@ -12,7 +15,8 @@ use crate::cluster::Inner;
 use crate::layout::node_of;
 use crate::target::Target;
 
-/// Minimum time between two log lines about a failed connection, because the client keeps retrying.
+/// Minimum time between two log lines about a failed connection, because the client keeps retrying. Members wait as long
+/// between two attempts.
 const LOG_PERIOD: Duration = Duration::from_secs(5);
 
 /// The certificates of an API server's connections to etcd.
@@ -82,8 +86,89 @@ fn check_both(
 ) -> Result<(), String> {
     let (certificates, clock) = (&inner.control_plane.certificates, inner.world.clock());
     certificates.check_server(client, identity, server, host, clock.now())?;
-    let date = clock.date_at(clock.elapsed());
-    let date = date.saturating_add(clock.skew(member)).unwrap_or(date);
-    let checked = certificates.check_client(client, &identity.certificate, server, date);
+    let checked = certificates.check_client(client, &identity.certificate, server, date_of(inner, member));
     checked.map_err(|error| error.alert().to_owned())
+}
+
+/// Returns the date on a member's own clock.
+fn date_of(inner: &Inner, member: &str) -> Timestamp {
+    let clock = inner.world.clock();
+    let date = clock.date_at(clock.elapsed());
+    date.saturating_add(clock.skew(member)).unwrap_or(date)
+}
+
+/// The certificates of the connections between etcd members.
+#[derive(Debug)]
+pub(crate) struct EtcdPeers {
+    cluster: Weak<Inner>,
+    /// The time of the last failed attempt between two members.
+    failed: Mutex<BTreeMap<(u64, u64), Duration>>,
+}
+
+impl EtcdPeers {
+    pub fn new(inner: &Arc<Inner>) -> EtcdPeers {
+        EtcdPeers { cluster: Arc::downgrade(inner), failed: Mutex::default() }
+    }
+
+    /// Connects two members, in both directions. A member that was added later has no node, and so no certificates.
+    /// Returns `None` if there was nothing to do.
+    fn connect(&self, inner: &Inner, names: [&str; 2]) -> Option<bool> {
+        let certificates = &inner.control_plane.certificates;
+        let [one, other] = names.map(|name| certificates.of(&Target::Etcd(name.to_owned())));
+        let (one, other) = (one?, other?);
+        if certificates.is_connected(&one, &other) {
+            return None;
+        }
+        let (now, runs) = (inner.world.clock().elapsed(), (one.run.min(other.run), one.run.max(other.run)));
+        let mut failed = self.failed.lock().expect("no panic happens under this lock");
+        failed.retain(|_, at| now < *at + LOG_PERIOD);
+        if failed.contains_key(&runs) {
+            return Some(false);
+        }
+        let sides = [(names[0], one.for_peers.as_ref()?), (names[1], other.for_peers.as_ref()?)];
+        let accepted = [accepts(inner, sides[0], sides[1]), accepts(inner, sides[1], sides[0])];
+        if accepted.contains(&false) {
+            failed.insert(runs, now);
+            return Some(false);
+        }
+        certificates.connect(&one, &other);
+        certificates.connect(&other, &one);
+        Some(true)
+    }
+}
+
+impl PeerHandshake for EtcdPeers {
+    fn succeeds(&self, from: &str, to: &str) -> bool {
+        let Some(inner) = self.cluster.upgrade() else { return true };
+        let connected = self.connect(&inner, [from, to]);
+        if connected == Some(true) {
+            // etcd also keeps connections between followers open, although they send no messages.
+            let members = inner.booted.iter().filter(|target| matches!(target, Target::Etcd(_)));
+            for member in members.map(Target::component).filter(|member| member != to) {
+                self.connect(&inner, [to, &member]);
+            }
+        }
+        connected != Some(false)
+    }
+}
+
+/// Whether a member accepts the certificate of another one. It logs the reason for a rejection.
+fn accepts(
+    inner: &Inner,
+    (name, own): (&str, &ClientIdentity),
+    (peer, other): (&str, &ClientIdentity),
+) -> bool {
+    let host = address_of(inner, &Target::Etcd(peer.to_owned())).unwrap_or_default();
+    let (authorities, now) = (&own.server_authorities, date_of(inner, name));
+    let as_server = other.certificate.verify_server(&host, authorities, now);
+    let Err(error) = as_server.and_then(|()| other.certificate.verify_client(authorities, now)) else {
+        return true;
+    };
+    if let Some(member) = inner.world.find(name) {
+        let message = format!(
+            "rejected connection on peer endpoint from {host}: tls: failed to verify certificate: {error}"
+        );
+        drop(member.spawn(async move { log_warning(|| message) }));
+    }
+    false
 }

@@ -7,8 +7,9 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 
 use super::{HostPrograms, ProgramResult, failure, finish};
-use crate::machine::system_process::system_program;
+use crate::catalogue::OwnProgram;
 use crate::machine::{Machine, etcdctl};
+use crate::pod_server::PodProgram;
 use crate::system_program::SystemProgram;
 use crate::userland::{self, Io, MorePrograms, ProcessContext, StreamError};
 
@@ -25,7 +26,10 @@ impl Machine {
         let mut state = self.locked();
         let host = state.host_files.clone();
         let container = state.container(uid, id)?;
-        let is_etcd = system_program(&container.program) == Some(SystemProgram::Etcd);
+        let is_etcd = matches!(
+            container.program.image.runs,
+            Some(OwnProgram::System(SystemProgram::Etcd) | OwnProgram::InPod(PodProgram::Etcd))
+        );
         let mut writable = container.mounts.iter().filter(|mount| !mount.is_read_only);
         let root = writable.find(|mount| mount.source == "/" && mount.volume.is_same(&host));
         let host_root = root.map(|mount| mount.path.clone());

@@ -88,11 +88,13 @@ fn listeners(machine: &Machine) -> Vec<Socket> {
     {
         let command = container.command_line();
         let name = command.split(' ').next().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
+        let bound =
+            container.program.flag("bind-address").and_then(|text| text.parse().ok()).unwrap_or(loopback);
         let mut ports = match system_program(&container.program) {
             Some(SystemProgram::Etcd) => vec![(loopback, ETCD_PORT), (own, ETCD_PORT), (own, ETCD_PEER_PORT)],
             Some(SystemProgram::ApiServer) => vec![(any, API_SERVER_PORT)],
-            Some(SystemProgram::ControllerManager) => vec![(loopback, CONTROLLER_MANAGER_PORT)],
-            Some(SystemProgram::Scheduler) => vec![(loopback, SCHEDULER_PORT)],
+            Some(SystemProgram::ControllerManager) => vec![(bound, CONTROLLER_MANAGER_PORT)],
+            Some(SystemProgram::Scheduler) => vec![(bound, SCHEDULER_PORT)],
             _ => container.open_services(now).map(|(service, _)| (any, service.port)).collect(),
         };
         ports.extend(container.own_server.iter().flat_map(|server| server.ports()).map(|port| (any, port)));
