@@ -24,7 +24,6 @@ mod files;
 mod grading;
 mod help;
 mod journal;
-mod kubeadm;
 mod last_run;
 mod node_session;
 mod open_files;

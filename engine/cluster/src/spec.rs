@@ -18,6 +18,12 @@ const SMALL_NODES_MAX: u16 = 100;
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct ClusterSpec {
+    /// The text of a kubeadm file with a `ClusterConfiguration`. It adds `etcd`, `apiServer`, `controllerManager`,
+    /// `scheduler` and `controlPlane`, with the file's `extraArgs`, `serviceSubnet` and `certSANs`. What the lab sets in
+    /// these fields wins. A lab cannot reach an external etcd: as many simulated members run on the control-plane nodes.
+    /// `labkit lint` names everything in the file that has no effect.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kubeadm: Option<String>,
     /// The store. Everything else needs it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub etcd: Option<EtcdSpec>,
@@ -106,7 +112,7 @@ pub struct ApiServerSpec {
     /// The users of `--token-auth-file`. Lab files cannot set them.
     #[serde(skip)]
     pub static_tokens: labkit_apiserver::StaticTokens,
-    /// Additional names and addresses in the server's certificate (`certSANs` of kubeadm). Lab files cannot set them.
+    /// Additional names and addresses in the server's certificate (`certSANs` of kubeadm). Only a kubeadm file sets them.
     #[serde(skip)]
     pub certificate_names: Vec<String>,
 }
@@ -235,6 +241,7 @@ impl ClusterSpec {
     /// Returns the spec of a small cluster with all components, for `labkit tour`, benchmarks and tests.
     pub fn whole(etcd_members: u8, nodes: u16) -> ClusterSpec {
         ClusterSpec {
+            kubeadm: None,
             etcd: Some(EtcdSpec { members: etcd_members, ..Default::default() }),
             api_server: Some(ApiServerSpec::default()),
             controller_manager: Some(ControllerManagerSpec::default()),

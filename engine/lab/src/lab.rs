@@ -29,6 +29,7 @@ pub struct Lab {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub objectives: Vec<Text>,
     /// The control plane to boot. It has only the components that are named here.
+    #[serde(deserialize_with = "crate::kubeadm::in_lab::deserialize")]
     pub cluster: ClusterSpec,
     /// Values that differ from student to student, used as `${name}`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

@@ -11,6 +11,7 @@
 //! - `verbs`: the interfaces of steps, faults and checks. Its macro generates a struct with common fields and one
 //!   optional field per verb.
 //! - [`faults`], [`steps`], [`checks`]: the verbs, with a file for each.
+//! - [`kubeadm`]: kubeadm's configuration files.
 //! - [`variants`], [`lab`], [`course`], [`submission`]: the types of the files. [`schema`]: their JSON schemas.
 //! - [`load`]: the loader, which reports every problem in every file at once, with its position.
 //! - `play`: runs steps and evaluates checks over time. [`query`]: a filter for the timeline. [`store_history`]: the
@@ -36,6 +37,7 @@ pub mod files;
 mod golden;
 pub mod grade;
 mod identity;
+pub mod kubeadm;
 pub mod lab;
 pub mod links;
 pub mod lint;

@@ -11,10 +11,10 @@ use crate::checks::Timing;
 use crate::grade::{GradeOptions, grade};
 use crate::load::commands_by_task;
 use crate::load::{LabFolder, LoadedCourse};
-use crate::mutants;
 use crate::report::{Report, Verdict};
 use crate::submission::Submission;
 use crate::text::{Language, Text, text};
+use crate::{kubeadm, mutants};
 
 /// Maximum number of seeds for grading mutants. The lab's own submissions are graded on all seeds.
 const MUTANT_SEEDS_MAX: u64 = 3;
@@ -32,6 +32,9 @@ pub struct LintResult {
     pub runs: u64,
     /// Problems found, one sentence each.
     pub problems: Vec<Text>,
+    /// What labkit does not take over from the lab's kubeadm file.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Text>,
     /// Number of mutants of the solution.
     pub mutants: u64,
     /// Number of seeds that each mutant was graded on.
@@ -64,6 +67,7 @@ pub fn lint_course(course: &LoadedCourse, seeds: u64) -> Vec<LintResult> {
 /// Lints a lab on seeds 1 to `seeds`.
 pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
     let mut result = LintResult { lab: lab.name().to_owned(), seeds, ..LintResult::default() };
+    result.warnings = kubeadm::in_lab::warnings(&lab.lab.cluster);
     if lab.is_students_copy {
         result.problems.push(Text::new(
             "it has no solution/ and no wrong/: a student's copy proves nothing; lint the lab that it was packed from",

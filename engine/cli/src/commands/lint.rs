@@ -80,6 +80,13 @@ fn is_course(path: &Path) -> bool {
 
 fn print(screen: &Screen, result: &LintResult) {
     let (lab, runs, seeds) = (&result.lab, result.runs, result.seeds);
+    for warning in &result.warnings {
+        let label = screen.paint(Style::Yellow, &localized!(screen.language, "warning", "경고"));
+        screen.print_prose(
+            "",
+            &format!("{label}: {lab}: cluster.kubeadm: {}", warning.for_language(screen.language)),
+        );
+    }
     let counts =
         localized!(screen.language, "{runs} runs over {seeds} seeds", "시드 {seeds}개로 {runs}번 실행");
     if result.problems.is_empty() {

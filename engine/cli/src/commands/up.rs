@@ -15,6 +15,7 @@ use labkit_cluster::{
     with_referenced_files,
 };
 use labkit_lab::Language;
+use labkit_lab::kubeadm::{self, Kubeadm};
 use labkit_sim::{Pace, World};
 use serde_json::json;
 use tempfile::TempDir;
@@ -23,7 +24,6 @@ use crate::arguments::UpArguments;
 use crate::commands::status::{node_port_line, print_env};
 use crate::daemon::{ShutdownSignals, components, listen};
 use crate::failure::{Exit, Failure, Outcome};
-use crate::kubeadm::{self, Kubeadm};
 use crate::node_session::{self, UP_FOLDER};
 use crate::open_files;
 use crate::progress_bar::Progress;
@@ -57,12 +57,14 @@ pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
 fn kubeadm(screen: &Screen, file: &Path) -> Result<Kubeadm, Failure> {
     let name = file.display();
     let read_file = |path: &Path| fs::read_to_string(path);
-    let kubeadm = kubeadm::parse(&read(screen, file)?, screen.language, read_file).map_err(|problems| {
+    let kubeadm = kubeadm::parse(&read(screen, file)?, Some(&read_file)).map_err(|problems| {
+        let problems: Vec<&str> =
+            problems.iter().map(|problem| problem.for_language(screen.language)).collect();
         let problems = problems.join("; ");
         Failure::usage(format!("{name}: {problems}"))
     })?;
     for warning in &kubeadm.warnings {
-        warn(screen, &format!("{name}: {warning}"));
+        warn(screen, &format!("{name}: {}", warning.for_language(screen.language)));
     }
     Ok(kubeadm)
 }
@@ -132,6 +134,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     }
     let nodes = (arguments.nodes > 0).then(|| NodesSpec { count: arguments.nodes, ..NodesSpec::default() });
     let spec = ClusterSpec {
+        kubeadm: None,
         etcd: Some(EtcdSpec { members: arguments.etcd.unwrap_or(kubeadm.etcd.members), ..kubeadm.etcd }),
         api_server: Some(ApiServerSpec {
             flags,

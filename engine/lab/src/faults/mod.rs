@@ -4,6 +4,7 @@ mod clock_skew;
 mod corrupt_byte;
 mod delay;
 mod drop;
+mod expire_certificate;
 mod full_disk;
 mod full_memory;
 mod kill;
@@ -75,12 +76,16 @@ verbs! {
         /// Sets the clock of a component's machine ahead or behind. Timers are not affected, so leases and elections
         /// keep their timing: only the dates that the machine writes are wrong, and etcd members log a warning.
         "clockSkew" clock_skew: clock_skew::ClockSkew,
+        /// Replaces a certificate with one that expired a day ago, and restarts the component that presents it:
+        /// apiserver, apiserver-etcd-client, apiserver-kubelet-client, etcd-server, etcd-peer, controller-manager.conf or
+        /// scheduler.conf. Only for clusters with `controlPlane`.
+        "expireCertificate" expire_certificate: expire_certificate::ExpireCertificate,
         /// Replaces a certificate authority of the control plane, ca or etcd-ca, with another one of the same name, and
         /// restarts the servers that use it. They refuse the certificates of their clients. Only for clusters with
         /// `controlPlane`.
         "swapAuthority" swap_authority: swap_authority::SwapAuthority,
-        /// Replaces the certificate of a server, apiserver or etcd-server, with one for other names, and restarts the
-        /// server. Its clients refuse the certificate. Only for clusters with `controlPlane`.
+        /// Replaces the certificate of a server, apiserver, etcd-server or etcd-peer, with one for other names, and
+        /// restarts the server. Its clients refuse the certificate. Only for clusters with `controlPlane`.
         "wrongNames" wrong_names: wrong_names::WrongNames,
     }
 }

@@ -11,6 +11,7 @@ use crate::cel::VARIABLES;
 use crate::course::Course;
 use crate::diagnostic::Diagnostic;
 use crate::document::{Document, Part, list_of, suggestion};
+use crate::kubeadm;
 use crate::lab::{Lab, Task};
 use crate::objects::{CustomKinds, collect_custom_kinds};
 use crate::steps::Step;
@@ -136,6 +137,9 @@ impl Validator<'_> {
                     "실습의 이름은 `{called}`, 폴더는 `{name}`입니다. 둘은 같아야 합니다"
                 ),
             );
+        }
+        for problem in kubeadm::in_lab::problems(&lab.cluster) {
+            self.report("/cluster/kubeadm", problem);
         }
         for problem in lab.cluster.problems() {
             let message = Text { en: problem.message, ko: problem.korean };

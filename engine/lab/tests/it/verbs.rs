@@ -351,7 +351,9 @@ fn commands_on_a_node_renew_expired_certificates() {
   - fastForward: 1m
   - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: made}}}
   - fault: {id: wrong, wrongNames: apiserver}
-  - heal: wrong";
+  - heal: wrong
+  - fault: {id: old, expireCertificate: scheduler.conf}
+  - heal: old";
     let report = grade_solution(cluster, " []", tasks, steps);
     assert_eq!(report.points, 1, "{report:#?}");
     let error = |index: usize| report.steps[index].error.clone().unwrap_or_default();
@@ -359,5 +361,42 @@ fn commands_on_a_node_renew_expired_certificates() {
     assert!(report.steps[2].output.contains("certificate for serving the Kubernetes API renewed"));
     assert_eq!(report.steps[2].command, "labkit node master -- 'kubeadm certs renew all'");
     assert_eq!(report.steps[3].command, "labkit node master -- 'crictl stop $(crictl ps -q)'");
-    assert_eq!([4, 5, 6, 7].map(error), [""; 4]);
+    assert_eq!([4, 5, 6, 7, 8, 9].map(error), [""; 6]);
+}
+
+#[test]
+fn a_lab_boots_from_a_kubeadm_file() {
+    let cluster = "
+  apiServer: {flags: {audit-log-maxage: '7'}}
+  kubeadm: |
+    apiVersion: kubeadm.k8s.io/v1beta3
+    kind: ClusterConfiguration
+    metadata: {name: shop}
+    etcd: {external: {endpoints: ['https://a.example:2379', 'https://b.example:2379', 'https://c.example:2379']}}
+    networking: {serviceSubnet: 10.7.0.0/24}
+    apiServer: {certSANs: [api.example], extraArgs: {audit-log-maxage: '30', audit-log-maxsize: '5'}}
+    scheduler: {extraArgs: {bind-address: 0.0.0.0}}";
+    let tasks = "
+  - id: boot
+    checks:
+      - id: range
+        title: {en: It works, ko: 동작한다}
+        points: 1
+        resource: {of: {kind: Service, name: kubernetes}, object: {spec: {clusterIP: 10.7.0.1}}}";
+    let steps = "
+  - node: {name: master1, command: [grep audit /etc/kubernetes/manifests/kube-apiserver.yaml]}
+  - node: {name: master3, command: ['curl -sSk https://10.0.0.1:10259/healthz']}";
+    let report = grade_solution(cluster, " []", tasks, steps);
+    assert_eq!(report.points, 1, "{report:#?}");
+    let flags = &report.steps[0].output;
+    assert!(flags.contains("--audit-log-maxage=7") && flags.contains("--audit-log-maxsize=5"), "{flags}");
+    assert_eq!(report.steps[1].output.trim(), "ok");
+    let lab = crate::lab_from_yaml(cluster, " []", tasks, steps);
+    assert_eq!(lab.lab.cluster.api_server.as_ref().unwrap().certificate_names, ["api.example"]);
+    let warnings = labkit_lab::lint_lab(&lab, 0).warnings;
+    let warned = |text: &str| warnings.iter().any(|warning| warning.en.contains(text));
+    assert!(
+        warned("unknown field \"metadata\"") && warned("cannot reach other hosts, so 3 members"),
+        "{warnings:?}"
+    );
 }

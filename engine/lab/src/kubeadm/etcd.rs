@@ -5,11 +5,11 @@ use std::path::Path;
 use labkit_cluster::spec::{EtcdSpec, ExternalEtcd};
 use serde_yaml::Value;
 
-use super::Reader;
-use crate::screen::localized;
+use super::{ReadFile, Reader};
+use crate::text::{Text, text};
 
 impl Reader {
-    pub(super) fn etcd(&mut self, etcd: &mut EtcdSpec, read: impl Fn(&Path) -> std::io::Result<String>) {
+    pub(super) fn etcd(&mut self, etcd: &mut EtcdSpec, read: ReadFile<'_>) {
         for (name, value) in self.arguments("etcd.local.extraArgs") {
             let field = match name.as_str() {
                 "heartbeat-interval" => &mut etcd.heartbeat_interval,
@@ -22,7 +22,7 @@ impl Reader {
             match value.parse::<u32>() {
                 Ok(millis) => *field = format!("{millis}ms"),
                 Err(_) => {
-                    let wanted = localized!(self.language, "a number of milliseconds", "밀리초 수");
+                    let wanted = text!("a number of milliseconds", "밀리초 수");
                     self.invalid(&format!("etcd.local.extraArgs: {name}"), wanted);
                 }
             }
@@ -31,8 +31,7 @@ impl Reader {
             return;
         }
         if self.at("etcd.local").is_some() {
-            self.problems.push(localized!(
-                self.language,
+            self.problems.push(text!(
                 "etcd.local and etcd.external exclude each other",
                 "etcd.local과 etcd.external은 함께 쓸 수 없습니다"
             ));
@@ -40,32 +39,37 @@ impl Reader {
         let endpoints = match self.at("etcd.external.endpoints").map(serde_yaml::from_value::<Vec<String>>) {
             Some(Ok(endpoints)) if !endpoints.is_empty() => endpoints,
             _ => {
-                self.invalid(
-                    "etcd.external.endpoints",
-                    localized!(self.language, "a list of URLs", "URL 목록"),
-                );
+                self.invalid("etcd.external.endpoints", text!("a list of URLs", "URL 목록"));
                 return;
             }
         };
-        if self.lacks_all_etcd_certificates(&read) {
+        let Some(read) = read.filter(|read| !self.lacks_all_etcd_certificates(read)) else {
+            let why = match read {
+                Some(_) => {
+                    text!("its certificates are not on this computer", "이 컴퓨터에 인증서가 없으므로")
+                }
+                None => {
+                    text!("a lab cannot reach other hosts", "실습에서는 다른 호스트에 접속할 수 없으므로")
+                }
+            };
             let (endpoints, members) = (endpoints.join(", "), endpoints.len());
-            self.warnings.push(localized!(
-                self.language,
-                "etcd.external: its certificates are not on this computer, so {members} members of labkit's own stand in for {endpoints}",
-                "etcd.external: 이 컴퓨터에 인증서가 없으므로 {endpoints} 대신 labkit의 etcd 멤버 {members}개를 사용합니다"
+            self.warnings.push(text!(
+                "etcd.external: {why}, so {members} members of labkit's own stand in for {endpoints}",
+                "etcd.external: {why} {endpoints} 대신 labkit의 etcd 멤버 {members}개를 사용합니다",
+                why
             ));
             etcd.members = u8::try_from(members).unwrap_or(u8::MAX);
             return;
-        }
+        };
         let mut file = |name: &str| {
             let path = format!("etcd.external.{name}");
             let named = self.text(&path)?;
             if !Path::new(&named).is_absolute() {
-                self.invalid(&path, localized!(self.language, "an absolute path", "절대 경로"));
+                self.invalid(&path, text!("an absolute path", "절대 경로"));
                 return None;
             }
             let read = read(Path::new(&named));
-            read.map_err(|error| self.problems.push(format!("{path}: {named}: {error}"))).ok()
+            read.map_err(|error| self.problems.push(Text::plain(format!("{path}: {named}: {error}")))).ok()
         };
         let (ca, cert, key) = (file("caFile"), file("certFile"), file("keyFile"));
         // An empty name counts as missing.
@@ -73,22 +77,19 @@ impl Reader {
             self.at(&format!("etcd.external.{name}")).is_some_and(|named| named.as_str() != Some(""))
         };
         if names("certFile") != names("keyFile") {
-            self.problems.push(localized!(
-                self.language,
+            self.problems.push(text!(
                 "etcd.external: certFile and keyFile go together",
                 "etcd.external: certFile과 keyFile은 함께 있어야 합니다"
             ));
         } else if names("certFile") && !names("caFile") {
-            self.problems.push(localized!(
-                self.language,
+            self.problems.push(text!(
                 "etcd.external: certFile and keyFile need caFile",
                 "etcd.external: certFile과 keyFile에는 caFile이 필요합니다"
             ));
         } else if names("caFile")
             && let Some(plain) = endpoints.iter().find(|url| !url.starts_with("https://"))
         {
-            self.problems.push(localized!(
-                self.language,
+            self.problems.push(text!(
                 "etcd.external.endpoints: {plain:?} must be https where certificates are named",
                 "etcd.external.endpoints: 인증서를 쓰려면 {plain:?}은(는) https여야 합니다"
             ));

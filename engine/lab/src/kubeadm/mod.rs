@@ -1,18 +1,19 @@
-//! Reads the kubeadm file of `labkit up --config`: a `ClusterConfiguration` of `kubeadm.k8s.io/v1beta3` or `v1beta4`.
+//! Reads the kubeadm file of a lab or of `labkit up --config`: a `ClusterConfiguration` of `kubeadm.k8s.io/v1beta3` or
+//! `v1beta4`.
 //! Fields that labkit does not support, and fields that kubeadm does not know, are reported as warnings.
 
 mod etcd;
+pub(crate) mod in_lab;
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use labkit_cluster::spec::{ApiServerSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, SchedulerSpec};
+use labkit_cluster::spec::{ApiServerSpec, ControllerManagerSpec, EtcdSpec, SchedulerSpec};
 use labkit_cluster::{ClusterSpec, KUBERNETES_VERSION, names_a_file, with_referenced_files};
-use labkit_lab::Language;
 use serde::Deserialize;
 use serde_yaml::{Mapping, Value};
 
-use crate::screen::localized;
+use crate::text::{Text, text};
 
 /// The settings of a file.
 #[derive(Debug, Default, PartialEq)]
@@ -25,8 +26,11 @@ pub struct Kubeadm {
     /// Names in the certificate of the API server.
     pub certificate_names: Vec<String>,
     /// Fields that labkit does not support.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Text>,
 }
+
+/// Returns the text of a file of this computer. A lab has no such files.
+pub type ReadFile<'a> = Option<&'a dyn Fn(&Path) -> std::io::Result<String>>;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Version {
@@ -77,7 +81,7 @@ const FIELDS: &[(&str, Field)] = &[
     ("scheduler.extraArgs", Served),
     ("scheduler.extraVolumes", NotServed),
     ("scheduler.extraEnvs", NotServedIn(V1Beta4)),
-    ("controlPlaneEndpoint", NotServed),
+    ("controlPlaneEndpoint", Served),
     ("certificatesDir", NotServed),
     ("imageRepository", NotServed),
     ("featureGates", NotServed),
@@ -111,15 +115,11 @@ fn served_version() -> &'static str {
 }
 
 /// Parses a file. `Err` contains all problems. `read` returns the files that it refers to.
-pub fn parse(
-    text: &str,
-    language: Language,
-    read: impl Fn(&Path) -> std::io::Result<String>,
-) -> Result<Kubeadm, Vec<String>> {
+pub fn parse(text: &str, read: ReadFile<'_>) -> Result<Kubeadm, Vec<Text>> {
     let mut warnings = Vec::new();
     let mut found = None;
     for document in serde_yaml::Deserializer::from_str(text) {
-        let document = Value::deserialize(document).map_err(|error| vec![error.to_string()])?;
+        let document = Value::deserialize(document).map_err(|error| vec![Text::plain(error.to_string())])?;
         if document.is_null() {
             continue;
         }
@@ -127,8 +127,7 @@ pub fn parse(
         let (kind, version) = (field("kind"), field("apiVersion"));
         match (kind.as_str(), version.as_str()) {
             ("ClusterConfiguration", _) if found.is_some() => {
-                return Err(vec![localized!(
-                    language,
+                return Err(vec![text!(
                     "there are several documents of the kind ClusterConfiguration",
                     "ClusterConfiguration 문서가 여러 개입니다"
                 )]);
@@ -136,34 +135,27 @@ pub fn parse(
             ("ClusterConfiguration", "kubeadm.k8s.io/v1beta3") => found = Some((document, V1Beta3)),
             ("ClusterConfiguration", "kubeadm.k8s.io/v1beta4") => found = Some((document, V1Beta4)),
             ("ClusterConfiguration", version) => {
-                return Err(vec![localized!(
-                    language,
+                return Err(vec![text!(
                     "apiVersion {version:?} is not served; kubeadm.k8s.io/v1beta3 and kubeadm.k8s.io/v1beta4 are",
                     "apiVersion {version:?}은(는) 지원하지 않습니다. kubeadm.k8s.io/v1beta3, kubeadm.k8s.io/v1beta4를 지원합니다"
                 )]);
             }
             (other, _) if OTHER_KINDS.contains(&other) => {
-                warnings.push(localized!(
-                    language,
-                    "{other} is not served",
-                    "{other}은(는) 지원하지 않습니다"
-                ));
+                warnings.push(text!("{other} is not served", "{other}은(는) 지원하지 않습니다"));
             }
-            (other, _) => warnings.push(localized!(
-                language,
+            (other, _) => warnings.push(text!(
                 "{other:?} is not a kubeadm kind: the document is ignored",
                 "{other:?}은(는) kubeadm의 종류가 아니므로 문서를 무시합니다"
             )),
         }
     }
     let Some((document, version)) = found else {
-        return Err(vec![localized!(
-            language,
+        return Err(vec![text!(
             "there is no document of the kind ClusterConfiguration",
             "ClusterConfiguration 문서가 없습니다"
         )]);
     };
-    let mut reader = Reader { document, version, language, warnings, problems: Vec::new() };
+    let mut reader = Reader { document, version, warnings, problems: Vec::new() };
     let kubeadm = reader.read(read);
     if reader.problems.is_empty() { Ok(kubeadm) } else { Err(reader.problems) }
 }
@@ -171,39 +163,32 @@ pub fn parse(
 struct Reader {
     document: Value,
     version: Version,
-    language: Language,
-    warnings: Vec<String>,
-    problems: Vec<String>,
+    warnings: Vec<Text>,
+    problems: Vec<Text>,
 }
 
 impl Reader {
-    fn read(&mut self, read: impl Fn(&Path) -> std::io::Result<String>) -> Kubeadm {
+    fn read(&mut self, read: ReadFile<'_>) -> Kubeadm {
+        if self.version == V1Beta3 {
+            self.warnings.push(text!(
+                "your configuration file uses a deprecated API spec: \"kubeadm.k8s.io/v1beta3\"; its successor is v1beta4",
+                "kubeadm.k8s.io/v1beta3은 사용 중단 예정입니다. 다음 버전은 v1beta4입니다"
+            ));
+        }
         let document = self.document.clone();
         self.warn_about_fields(document.as_mapping().unwrap_or(&Mapping::new()), "");
         let mut kubeadm = Kubeadm { cluster_name: self.text("clusterName"), ..Kubeadm::default() };
-        self.etcd(&mut kubeadm.etcd, &read);
+        self.etcd(&mut kubeadm.etcd, read);
         for (component, flags) in [
             ("apiServer", &mut kubeadm.api_server),
             ("controllerManager", &mut kubeadm.controller_manager),
             ("scheduler", &mut kubeadm.scheduler),
         ] {
             for (name, value) in self.arguments(&format!("{component}.extraArgs")) {
-                let value = match name.as_str() {
-                    file if component == "apiServer" && names_a_file(file) => {
-                        let read = |path: &Path| read(path).map_err(|error| error.to_string());
-                        let path = Path::new(&value);
-                        match read(path).and_then(|text| with_referenced_files(file, path, text, &read)) {
-                            Ok(text) => text,
-                            Err(error) => {
-                                self.problems
-                                    .push(format!("{component}.extraArgs: {name}: {value}: {error}"));
-                                continue;
-                            }
-                        }
-                    }
-                    _ => value,
-                };
-                self.flag(component, name, value, flags);
+                let is_file = component == "apiServer" && names_a_file(&name);
+                if let Some(value) = if is_file { self.flag_file(&name, &value, read) } else { Some(value) } {
+                    self.flag(component, name, value, flags);
+                }
             }
         }
         if let Some(subnet) = self.text("networking.serviceSubnet") {
@@ -212,6 +197,14 @@ impl Reader {
             if !kubeadm.api_server.contains_key(name) {
                 self.flag("apiServer", name.to_owned(), subnet, &mut kubeadm.api_server);
             }
+        }
+        if kubeadm.api_server.contains_key("audit-log-path")
+            && !kubeadm.api_server.contains_key("audit-policy-file")
+        {
+            self.warnings.push(text!(
+                "apiServer.extraArgs: audit-log-path: the log stays empty unless the API server also gets audit-policy-file",
+                "apiServer.extraArgs: audit-log-path: API 서버에 audit-policy-file도 지정하지 않으면 로그에 아무것도 기록되지 않습니다"
+            ));
         }
         kubeadm.certificate_names = self.certificate_names();
         let version = self.text("kubernetesVersion");
@@ -237,19 +230,43 @@ impl Reader {
         kubeadm
     }
 
+    /// Returns the text of the file that a flag of the API server names.
+    fn flag_file(&mut self, name: &str, path: &str, read: ReadFile<'_>) -> Option<String> {
+        let Some(read) = read else {
+            self.warnings.push(text!(
+                "apiServer.extraArgs: {name}: a lab has no file {path}; write its text in cluster.apiServer.flags",
+                "apiServer.extraArgs: {name}: 실습에는 {path} 파일이 없습니다. 그 내용을 cluster.apiServer.flags에 쓰세요"
+            ));
+            return None;
+        };
+        let failed = |error| Text::plain(format!("apiServer.extraArgs: {name}: {path}: {error}"));
+        let (read, file) = (|path: &Path| read(path).map_err(|error| error.to_string()), Path::new(path));
+        let text = read(file).and_then(|text| with_referenced_files(name, file, text, &read));
+        text.map_err(|error| self.problems.push(failed(error))).ok()
+    }
+
     /// Returns `certSANs` and the host of `controlPlaneEndpoint`.
     fn certificate_names(&mut self) -> Vec<String> {
         let path = "apiServer.certSANs";
         let names = self.at(path).map(serde_yaml::from_value::<Vec<String>>).transpose();
         let mut names = names.unwrap_or_else(|_| {
-            self.invalid(path, localized!(self.language, "a list of strings", "문자열 목록"));
+            self.invalid(path, text!("a list of strings", "문자열 목록"));
             None
         });
         let endpoint = self.text("controlPlaneEndpoint").unwrap_or_default();
         let host = endpoint.rsplit_once(':').map_or(endpoint.as_str(), |(host, _)| host);
         let names = names.get_or_insert_default();
-        if !host.is_empty() && !names.iter().any(|name| name == host) {
-            names.push(host.to_owned());
+        if !host.is_empty() {
+            self.warnings.push(text!(
+                "controlPlaneEndpoint: {host} becomes a name in the API server's certificate, but no name server knows it",
+                "controlPlaneEndpoint: {host}은(는) API 서버의 인증서에 들어가지만, 이 이름을 아는 네임 서버는 없습니다"
+            ));
+            if !names.iter().any(|name| name == host) {
+                names.push(host.to_owned());
+            }
+        }
+        if !names.iter().all(|name| name.is_ascii()) {
+            self.invalid(path, text!("a list of DNS names and IP addresses", "DNS 이름과 IP 주소의 목록"));
         }
         std::mem::take(names)
     }
@@ -267,41 +284,31 @@ impl Reader {
                 (Some(_), _) => self.not_served(&path),
                 (None, Value::Mapping(fields)) if has_fields => self.warn_about_fields(fields, &within),
                 (None, Value::Null) if has_fields => {}
-                (None, _) if has_fields => self.invalid(&path, localized!(self.language, "a map", "맵")),
+                (None, _) if has_fields => self.invalid(&path, text!("a map", "맵")),
                 (None, _) => self.unknown(&path),
             }
         }
     }
 
     fn unknown(&mut self, path: &str) {
-        let warning = localized!(
-            self.language,
-            "unknown field {path} is ignored",
+        let warning = text!(
+            "strict decoding error: unknown field {path:?}; it is ignored",
             "모르는 필드 {path}을(를) 무시합니다"
         );
         self.warnings.push(warning);
     }
 
     fn not_served(&mut self, path: &str) {
-        self.warnings.push(localized!(
-            self.language,
-            "{path} is not served",
-            "{path}은(는) 지원하지 않습니다"
-        ));
+        self.warnings.push(text!("{path} is not served", "{path}은(는) 지원하지 않습니다"));
     }
 
-    fn invalid(&mut self, path: &str, wanted: String) {
-        self.problems.push(localized!(
-            self.language,
-            "{path} must be {wanted}",
-            "{path}에는 {wanted}이(가) 와야 합니다"
-        ));
+    fn invalid(&mut self, path: &str, wanted: Text) {
+        self.problems.push(text!("{path} must be {wanted}", "{path}에는 {wanted}이(가) 와야 합니다", wanted));
     }
 
     fn warn_if_different(&mut self, path: &str, asked: Option<String>, served: &str) {
         let Some(asked) = asked else { return };
-        self.warnings.push(localized!(
-            self.language,
+        self.warnings.push(text!(
             "{path}: {asked} is not served; it is {served}",
             "{path}: {asked}은(는) 지원하지 않습니다. {served}을(를) 사용합니다"
         ));
@@ -316,7 +323,7 @@ impl Reader {
         match self.at(path)? {
             Value::String(text) => Some(text).filter(|text| !text.is_empty()),
             _ => {
-                self.invalid(path, localized!(self.language, "a string", "문자열"));
+                self.invalid(path, text!("a string", "문자열"));
                 None
             }
         }
@@ -336,14 +343,10 @@ impl Reader {
         read.unwrap_or_else(|| {
             let wanted = match self.version {
                 V1Beta3 => {
-                    localized!(self.language, "a map of strings in v1beta3", "(v1beta3에서는) 문자열의 맵")
+                    text!("a map of strings in v1beta3", "(v1beta3에서는) 문자열의 맵")
                 }
                 V1Beta4 => {
-                    localized!(
-                        self.language,
-                        "a list of {{name, value}} in v1beta4",
-                        "(v1beta4에서는) {{name, value}}의 목록"
-                    )
+                    text!("a list of {{name, value}} in v1beta4", "(v1beta4에서는) {{name, value}}의 목록")
                 }
             };
             self.invalid(path, wanted);
@@ -356,23 +359,20 @@ impl Reader {
         let alone = BTreeMap::from([(name.clone(), value.clone())]);
         let mut spec = ClusterSpec { etcd: Some(EtcdSpec::default()), ..ClusterSpec::default() };
         spec.api_server = Some(ApiServerSpec::default());
-        // The audit log needs a control-plane node. Assume one here; `labkit up` checks later that it exists.
-        spec.control_plane = (name == "audit-log-path").then(ControlPlaneSpec::default);
         match component {
             "apiServer" => spec.api_server = Some(ApiServerSpec { flags: alone, ..Default::default() }),
             "scheduler" => spec.scheduler = Some(SchedulerSpec { flags: alone, ..Default::default() }),
             _ => spec.controller_manager = Some(ControllerManagerSpec { flags: alone, ..Default::default() }),
         }
         match spec.problems().into_iter().next().map(|problem| problem.message) {
-            None => drop(flags.insert(name, value)),
             Some(message) if message.contains("unknown flag") => {
                 self.not_served(&format!("{component}.extraArgs: {name}"));
             }
-            // Some flags need others, as ABAC needs its file. `labkit up` checks them together later.
-            Some(message) if component == "apiServer" && !message.starts_with("invalid argument") => {
-                flags.insert(name, value);
+            Some(message) if message.contains("invalid argument") => {
+                self.problems.push(Text::plain(format!("{component}: {message}")));
             }
-            Some(message) => self.problems.push(format!("{component}: {message}")),
+            // A flag may need another one. The spec of the whole cluster checks that.
+            _ => drop(flags.insert(name, value)),
         }
     }
 }
@@ -385,158 +385,4 @@ struct Argument {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn read(text: &str) -> Result<Kubeadm, Vec<String>> {
-        parse(text, Language::En, |path| match path.file_name().and_then(|name| name.to_str()) {
-            Some("missing") => Err(std::io::ErrorKind::NotFound.into()),
-            name => Ok(format!("PEM of {}", name.unwrap_or_default())),
-        })
-    }
-
-    const HEAD: &str = "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\n";
-
-    #[test]
-    fn both_forms_of_extra_args_are_equivalent() {
-        let three = "apiVersion: kubeadm.k8s.io/v1beta3\nkind: ClusterConfiguration\nclusterName: mine\n\
-            apiServer: {extraArgs: {authorization-mode: RBAC, profiling: 'false'}}\n\
-            controllerManager: {extraArgs: {node-monitor-grace-period: 20s}}\n\
-            networking: {serviceSubnet: 10.7.0.0/24, podSubnet: 10.244.0.0/16}\n\
-            etcd: {local: {extraArgs: {heartbeat-interval: '200', quota-backend-bytes: '1'}}}\n";
-        let four = "---\napiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\n---\n".to_owned()
-            + HEAD
-            + "clusterName: mine\n\
-            apiServer: {extraArgs: [{name: authorization-mode, value: RBAC}, {name: profiling, value: 'false'}]}\n\
-            controllerManager: {extraArgs: [{name: node-monitor-grace-period, value: 20s}]}\n\
-            networking: {serviceSubnet: 10.7.0.0/24, podSubnet: 10.244.0.0/16}\n\
-            etcd: {local: {extraArgs: [{name: heartbeat-interval, value: '200'}, {name: quota-backend-bytes, value: '1'}]}}\n";
-        let (three, mut four) = (read(three).unwrap(), read(&four).unwrap());
-        let not_served = [
-            "etcd.local.extraArgs: quota-backend-bytes is not served",
-            "apiServer.extraArgs: profiling is not served",
-        ];
-        assert_eq!(three.warnings, not_served);
-        assert_eq!(four.warnings.remove(0), "InitConfiguration is not served");
-        assert_eq!(three, four);
-        assert_eq!(three.cluster_name.as_deref(), Some("mine"));
-        assert_eq!(three.api_server["authorization-mode"], "RBAC");
-        assert_eq!(three.api_server["service-cluster-ip-range"], "10.7.0.0/24");
-        assert_eq!(three.controller_manager["node-monitor-grace-period"], "20s");
-        assert_eq!(three.etcd.heartbeat_interval, "200ms");
-    }
-
-    #[test]
-    fn an_external_etcd_has_its_certificates() {
-        let text = HEAD.to_owned()
-            + "etcd: {external: {endpoints: ['https://10.0.0.1:2379'], caFile: /pki/ca, certFile: /pki/crt, keyFile: /pki/key}}";
-        let external = read(&text).unwrap().etcd.external.unwrap();
-        assert_eq!(external.endpoints, ["https://10.0.0.1:2379"]);
-        assert_eq!(external.ca.as_deref(), Some("PEM of ca"));
-        assert_eq!(
-            (external.cert.as_deref(), external.key.as_deref()),
-            (Some("PEM of crt"), Some("PEM of key"))
-        );
-    }
-
-    #[test]
-    fn an_etcd_without_certificates_here_is_simulated() {
-        let text = HEAD.to_owned()
-            + "controlPlaneEndpoint: k8s-api.example.com:6443\napiServer: {certSANs: [10.0.0.100]}\n\
-               etcd: {external: {endpoints: ['https://a:2379', 'https://b:2379', 'https://c:2379'], \
-               caFile: /a/missing, certFile: /b/missing, keyFile: /c/missing}}";
-        let kubeadm = read(&text).unwrap();
-        assert_eq!((kubeadm.etcd.members, kubeadm.etcd.external), (3, None));
-        assert!(
-            kubeadm.warnings.last().unwrap().contains("3 members of labkit's own"),
-            "{:?}",
-            kubeadm.warnings
-        );
-        assert_eq!(kubeadm.certificate_names, ["10.0.0.100", "k8s-api.example.com"]);
-    }
-
-    #[test]
-    fn empty_file_names_are_ignored_and_arguments_override_the_subnet() {
-        let text = HEAD.to_owned()
-            + "networking: {serviceSubnet: 10.7.0.0/24}\n\
-               apiServer: {extraArgs: [{name: service-cluster-ip-range, value: 10.8.0.0/24}]}\n\
-               etcd: {external: {endpoints: ['http://10.0.0.1:2379'], caFile: '', certFile: '', keyFile: ''}}";
-        let kubeadm = read(&text).unwrap();
-        assert_eq!(kubeadm.api_server["service-cluster-ip-range"], "10.8.0.0/24");
-        let external = kubeadm.etcd.external.unwrap();
-        assert_eq!((external.ca, external.cert, external.key), (None, None, None));
-    }
-
-    #[track_caller]
-    fn check_problems(text: &str, expected: &[&str]) {
-        assert_eq!(read(text).unwrap_err(), expected);
-    }
-
-    #[test]
-    fn all_problems_are_reported() {
-        check_problems("kind: Pod", &["there is no document of the kind ClusterConfiguration"]);
-        check_problems("", &["there is no document of the kind ClusterConfiguration"]);
-        check_problems(
-            &format!("{HEAD}---\n{HEAD}"),
-            &["there are several documents of the kind ClusterConfiguration"],
-        );
-        check_problems(
-            "apiVersion: kubeadm.k8s.io/v1beta1\nkind: ClusterConfiguration",
-            &[
-                "apiVersion \"kubeadm.k8s.io/v1beta1\" is not served; kubeadm.k8s.io/v1beta3 and kubeadm.k8s.io/v1beta4 are",
-            ],
-        );
-        check_problems(
-            &(HEAD.to_owned()
-                + "apiserver: {}\nnetworking: {serviceSubnet: 5, podsubnet: x}\n\
-                   apiServer: {timeoutForControlPlane: 4m, extraArgs: {authorization-mode: RBAC}}\n\
-                   etcd: {local: {}, external: {endpoints: ['http://a:1'], caFile: ca, certFile: /missing}}"),
-            &[
-                "etcd.local and etcd.external exclude each other",
-                "etcd.external.caFile must be an absolute path",
-                "etcd.external.certFile: /missing: entity not found",
-                "etcd.external: certFile and keyFile go together",
-                "apiServer.extraArgs must be a list of {name, value} in v1beta4",
-                "networking.serviceSubnet must be a string",
-            ],
-        );
-        check_problems(
-            &(HEAD.to_owned() + "etcd: {external: {endpoints: ['http://a:1'], caFile: /ca}}\nscheduler: 5"),
-            &[
-                "scheduler must be a map",
-                "etcd.external.endpoints: \"http://a:1\" must be https where certificates are named",
-            ],
-        );
-        check_problems(
-            &(HEAD.to_owned() + "apiServer: {extraArgs: [{name: authorization-mode, value: Wrong}]}"),
-            &[
-                "apiServer: invalid argument \"Wrong\" for \"--authorization-mode\" flag: \"Wrong\" is not a valid mode; \
-               Node, RBAC, ABAC, Webhook, AlwaysAllow and AlwaysDeny are",
-            ],
-        );
-        let warned = read(
-            &(HEAD.to_owned()
-                + "apiserver: {}\nnetworking: {podsubnet: x}\napiServer: {timeoutForControlPlane: 4m}\n---\nkind: Pod"),
-        );
-        assert_eq!(
-            warned.unwrap().warnings,
-            [
-                "\"Pod\" is not a kubeadm kind: the document is ignored",
-                "unknown field apiserver is ignored",
-                "unknown field networking.podsubnet is ignored",
-                "unknown field apiServer.timeoutForControlPlane is ignored",
-            ]
-        );
-        let warned = read(
-            &(HEAD.to_owned() + "kubernetesVersion: v1.31.0\ncertificatesDir: /etc\nproxy: {disabled: true}"),
-        );
-        assert_eq!(
-            warned.unwrap().warnings,
-            [
-                "certificatesDir is not served",
-                "proxy.disabled is not served",
-                "kubernetesVersion: v1.31.0 is not served; it is 1.36"
-            ]
-        );
-    }
-}
+mod tests;

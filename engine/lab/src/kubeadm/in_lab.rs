@@ -1,0 +1,46 @@
+//! The field `kubeadm` of a lab's cluster.
+
+use labkit_cluster::ClusterSpec;
+use serde::{Deserialize, Deserializer};
+
+use super::{Kubeadm, parse};
+use crate::text::Text;
+
+/// Reads a lab's cluster, and completes it from its kubeadm file. The loader reports the [`problems`] of that file.
+pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ClusterSpec, D::Error> {
+    let mut spec = ClusterSpec::deserialize(deserializer)?;
+    if let Some(read) = read(&spec) {
+        complete(&mut spec, read.unwrap_or_default());
+    }
+    Ok(spec)
+}
+
+pub(crate) fn problems(spec: &ClusterSpec) -> Vec<Text> {
+    read(spec).and_then(Result::err).unwrap_or_default()
+}
+
+/// Returns the parts of the file that have no effect, or another one than with kubeadm.
+pub(crate) fn warnings(spec: &ClusterSpec) -> Vec<Text> {
+    read(spec).and_then(Result::ok).unwrap_or_default().warnings
+}
+
+fn read(spec: &ClusterSpec) -> Option<Result<Kubeadm, Vec<Text>>> {
+    spec.kubeadm.as_deref().map(|text| parse(text, None))
+}
+
+/// Adds the components that `kubeadm init` creates. What the spec has already stays.
+fn complete(spec: &mut ClusterSpec, kubeadm: Kubeadm) {
+    spec.etcd.get_or_insert(kubeadm.etcd);
+    spec.control_plane.get_or_insert_default();
+    let api_server = spec.api_server.get_or_insert_default();
+    api_server.certificate_names = kubeadm.certificate_names;
+    for (flags, of_file) in [
+        (&mut api_server.flags, kubeadm.api_server),
+        (&mut spec.controller_manager.get_or_insert_default().flags, kubeadm.controller_manager),
+        (&mut spec.scheduler.get_or_insert_default().flags, kubeadm.scheduler),
+    ] {
+        for (name, value) in of_file {
+            flags.entry(name).or_insert(value);
+        }
+    }
+}
