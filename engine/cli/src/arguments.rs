@@ -1,6 +1,7 @@
 //! The command line. clap prints the doc comments as English help; [`crate::help`] adds examples, groups and the Korean
 //! translation.
 
+mod certs;
 mod etcd;
 pub mod etcd_flags;
 mod explain;
@@ -14,6 +15,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
+pub use certs::{CertsArguments, CertsVerb};
 pub use etcd::{ClusterState, CompactionMode, EtcdArguments};
 pub use explain::{
     ExplainArguments, ExplainPacketArguments, ExplainRequestArguments, ExplainScheduleArguments, ExplainVerb,
@@ -142,6 +144,11 @@ pub enum Command {
     /// As over SSH: `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`, and the usual commands on
     /// files. The exit code is the command's. Works in a lab and, in a terminal with its variables, with `labkit up`.
     Node(NodeArguments),
+    /// Check or renew the certificates of the control plane.
+    ///
+    /// Runs `kubeadm certs` on the nodes of the control plane, as `labkit node` does. Works in a lab that has such nodes
+    /// and, in a terminal with its variables, with `labkit up --control-plane`.
+    Certs(CertsArguments),
     /// Show the components, their addresses and your points.
     Status(LiveArguments),
     /// Restart the running lab from the beginning, with a fresh cluster.

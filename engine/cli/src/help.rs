@@ -21,8 +21,8 @@ const GROUPS: &[(&str, &str, &[&str])] = &[
         "학생",
         &[
             "tour", "start", "check", "watch", "next", "hint", "answer", "fault", "clock", "pause", "step",
-            "resume", "raft", "timeline", "explain", "node", "status", "snapshot", "restore", "reset",
-            "submit", "stop",
+            "resume", "raft", "timeline", "explain", "node", "certs", "status", "snapshot", "restore",
+            "reset", "submit", "stop",
         ],
     ),
     ("Instructors", "강사", &["run", "grade", "lint", "new", "pack", "schema"]),
@@ -108,6 +108,14 @@ const EXAMPLES: &[(&str, &[&str])] = &[
             "labkit node master -- cat /etc/kubernetes/manifests/kube-apiserver.yaml",
             "labkit node worker1 -- journalctl -u kubelet -f",
             "labkit node worker1 -- 'ps aux | grep kubelet'",
+        ],
+    ),
+    (
+        "certs",
+        &[
+            "labkit certs check-expiration",
+            "labkit certs renew",
+            "labkit certs --node master2 renew apiserver",
         ],
     ),
     ("snapshot", &["labkit snapshot", "labkit snapshot before-the-crash"]),

@@ -95,6 +95,12 @@ pub enum FaultVerb {
         #[arg(allow_hyphen_values = true)]
         by: String,
     },
+    /// Replace a certificate of the control plane with one that has expired.
+    ExpireCertificate {
+        /// A certificate: apiserver, apiserver-etcd-client, apiserver-kubelet-client, etcd-server, etcd-peer,
+        /// controller-manager.conf, scheduler.conf.
+        certificate: String,
+    },
     /// Replace a certificate authority of the control plane with another one of the same name.
     SwapAuthority {
         /// A certificate authority: ca, etcd-ca.
@@ -102,7 +108,7 @@ pub enum FaultVerb {
     },
     /// Replace the certificate of a server with one for other names.
     WrongNames {
-        /// A certificate: apiserver, etcd-server.
+        /// A certificate: apiserver, etcd-server, etcd-peer.
         certificate: String,
     },
     /// Heal one fault by its ID, or all.

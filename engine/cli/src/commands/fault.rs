@@ -74,6 +74,7 @@ fn request(verb: &FaultVerb) -> Result<Request, Failure> {
             let by = Offset::parse(text).map_err(usage_failure)?;
             fault(json!({ "clockSkew": {"target": target, "by": by.to_string()} }))
         }
+        FaultVerb::ExpireCertificate { certificate } => fault(json!({ "expireCertificate": certificate })),
         FaultVerb::SwapAuthority { certificate } => fault(json!({ "swapAuthority": certificate })),
         FaultVerb::WrongNames { certificate } => fault(json!({ "wrongNames": certificate })),
         FaultVerb::Heal { id } => Ok(Request::Heal { id: id.clone() }),

@@ -3,6 +3,7 @@
 mod answer;
 #[cfg(feature = "book")]
 mod book;
+mod certs;
 mod check;
 mod clock;
 mod etcd;
@@ -62,6 +63,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Snapshot(arguments) => snapshot::run(screen, &arguments),
         Command::Restore(arguments) => restore::run(screen, &arguments),
         Command::Node(arguments) => node::run(screen, arguments),
+        Command::Certs(arguments) => certs::run(screen, &arguments),
         Command::Status(arguments) => status::run(screen, arguments),
         Command::Submit(arguments) => submit::run(screen, arguments),
         Command::Stop(arguments) => stop::run(screen, arguments),

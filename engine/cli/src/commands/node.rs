@@ -20,43 +20,55 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     let tty = arguments.node_command.is_empty() && stdin().is_terminal() && stdout().is_terminal();
     let command = arguments.node_command;
     let request = NodeRequest { node: arguments.node, command: command.clone(), tty };
-    let lost = |error: std::io::Error| {
-        Failure::failed(localized!(
-            screen.language,
-            "the cluster does not answer: {error}",
-            "클러스터가 응답하지 않습니다: {error}"
-        ))
-    };
-    let mut stream = connect(&place).map_err(lost)?;
-    send(&mut stream, &Request::Node(request)).map_err(lost)?;
+    let stream = open(screen, &place, request)?;
     print_note(notes::before(screen.language, &command));
     let raw_mode = tty.then(RawMode::enter).flatten();
-    let keys = stream.try_clone().map_err(lost)?;
+    let keys = stream.try_clone().map_err(|error| lost(screen, &error))?;
     #[expect(clippy::disallowed_methods, reason = "this process runs no simulation")]
     std::thread::spawn(move || forward_stdin(keys));
-    let mut code = None;
-    for line in BufReader::new(stream).lines() {
-        let line = line.map_err(lost)?;
-        let message = serde_json::from_str(&line).map_err(|error| lost(error.into()))?;
-        match message {
-            NodeOutput::Stdout(bytes) => print(&mut stdout(), &bytes),
-            NodeOutput::Stderr(bytes) => print(&mut stderr(), &bytes),
-            NodeOutput::Exit(exit) => {
-                code = Some(exit);
-                break;
-            }
-            NodeOutput::Failed { exit, message, next } => {
-                return Err(Failure { exit, message, next, diagnostics: Vec::new() });
-            }
-        }
-    }
+    let code = receive(screen, stream, &mut stdout(), &mut stderr())?;
     drop(raw_mode);
-    let code = code.ok_or_else(|| lost(std::io::ErrorKind::UnexpectedEof.into()))?;
     if code != 0 {
         print_note(notes::after_failure(screen.language, &command));
     }
     // The exit code is the command's, which `Exit` cannot express.
     std::process::exit(code)
+}
+
+/// Starts a session on a node.
+pub(super) fn open(screen: &Screen, place: &LabState, request: NodeRequest) -> Result<UnixStream, Failure> {
+    let mut stream = connect(place).map_err(|error| lost(screen, &error))?;
+    send(&mut stream, &Request::Node(request)).map_err(|error| lost(screen, &error))?;
+    Ok(stream)
+}
+
+/// Writes what a session prints, until it ends. Returns its exit code.
+pub(super) fn receive(
+    screen: &Screen,
+    stream: UnixStream,
+    out: &mut dyn Write,
+    errors: &mut dyn Write,
+) -> Result<i32, Failure> {
+    for line in BufReader::new(stream).lines() {
+        let message = line.and_then(|line| Ok(serde_json::from_str(&line)?));
+        match message.map_err(|error| lost(screen, &error))? {
+            NodeOutput::Stdout(bytes) => print(out, &bytes),
+            NodeOutput::Stderr(bytes) => print(errors, &bytes),
+            NodeOutput::Exit(code) => return Ok(code),
+            NodeOutput::Failed { exit, message, next } => {
+                return Err(Failure { exit, message, next, diagnostics: Vec::new() });
+            }
+        }
+    }
+    Err(lost(screen, &std::io::ErrorKind::UnexpectedEof.into()))
+}
+
+fn lost(screen: &Screen, error: &std::io::Error) -> Failure {
+    Failure::failed(localized!(
+        screen.language,
+        "the cluster does not answer: {error}",
+        "클러스터가 응답하지 않습니다: {error}"
+    ))
 }
 
 /// Returns the folder with the control socket, either of a lab or of the cluster that `labkit up` runs.
@@ -92,7 +104,7 @@ fn print_note(note: Option<String>) {
     }
 }
 
-fn print(to: &mut impl Write, bytes: &str) {
+fn print(to: &mut dyn Write, bytes: &str) {
     let bytes = STANDARD.decode(bytes).unwrap_or_default();
     // If the reader has gone, the next message ends this process.
     let _ = to.write_all(&bytes).and_then(|()| to.flush());

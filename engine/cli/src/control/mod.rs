@@ -85,6 +85,8 @@ pub enum Request {
     },
     /// Returns the API server's decisions about all requests that are still recorded, oldest first.
     RecordedRequests {},
+    /// Returns the names of the control-plane nodes.
+    ControlPlaneNodes {},
     /// Returns the report so far, with the messages that match the query.
     Timeline {
         query: Query,

@@ -8,7 +8,7 @@ use crate::failure::Failure;
 use crate::screen::localized;
 
 /// Fields of a fault that name no component.
-const WITHOUT_TARGET: [&str; 4] = ["id", "partition", "swapAuthority", "wrongNames"];
+const WITHOUT_TARGET: [&str; 5] = ["id", "partition", "expireCertificate", "swapAuthority", "wrongNames"];
 
 /// Fails if the target does not exist. Other errors are left to the cluster.
 pub(super) fn check(cluster: &Cluster, language: Language, target: &str) -> Result<(), Failure> {

@@ -126,6 +126,7 @@ pub(super) async fn execute(
             value(report.ok_or_else(|| no_request(live, &audit_id))?)
         }
         Request::RecordedRequests {} => value(live.session.cluster().request_reports().all()),
+        Request::ControlPlaneNodes {} => value(live.cluster.spec().control_plane_nodes()),
         Request::Timeline { query } => value(live.session.timeline_report(&query)),
         Request::Past { revision, object } => {
             let past = with_host_timeout(live, live.session.at_revision(revision, object.as_ref())).await?;

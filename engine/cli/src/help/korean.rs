@@ -80,6 +80,7 @@ const COMMANDS: &[(&str, &str, &str)] = &[
         "컴포넌트의 시계를 앞이나 뒤로 돌립니다. 날짜만 틀려지고 타이머는 그대로입니다.",
         "",
     ),
+    ("fault expire-certificate", "컨트롤 플레인의 인증서를 만료된 인증서로 바꿉니다.", ""),
     ("fault swap-authority", "컨트롤 플레인의 인증 기관(CA)을 이름이 같은 다른 CA로 바꿉니다.", ""),
     ("fault wrong-names", "서버의 인증서를 다른 이름으로 발급된 인증서로 바꿉니다.", ""),
     ("fault heal", "장애를 복구합니다: ID로 지정한 하나, 또는 모두.", ""),
@@ -139,6 +140,18 @@ const COMMANDS: &[(&str, &str, &str)] = &[
         "SSH로 접속한 것과 같습니다. `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`와 파일을 다루는 \
          명령을 쓸 수 있습니다. 종료 코드는 그 명령의 종료 코드입니다. 실습에서 쓸 수 있고, `labkit up`이 출력한 변수를 \
          설정한 터미널에서도 쓸 수 있습니다.",
+    ),
+    (
+        "certs",
+        "컨트롤 플레인의 인증서를 확인하거나 갱신하기.",
+        "`labkit node`처럼 컨트롤 플레인 노드에서 `kubeadm certs`를 실행합니다. 그런 노드가 있는 실습에서 쓸 수 있고, \
+         `labkit up --control-plane`이 출력한 변수를 설정한 터미널에서도 쓸 수 있습니다.",
+    ),
+    ("certs check-expiration", "인증서마다 실습의 시계로 언제 만료되는지 보여 줍니다.", ""),
+    (
+        "certs renew",
+        "인증서를 1년 동안 유효하게 갱신합니다. 컴포넌트는 재시작한 뒤에 새 인증서를 씁니다.",
+        "",
     ),
     (
         "explain schedule",
@@ -321,7 +334,14 @@ const ARGUMENTS: &[(&str, &str)] = &[
     ("delay by", "지연 시간: 200ms, 1s."),
     ("clock-skew by", "시각 차이: 10m, -30s."),
     ("swap-authority certificate", "인증 기관: ca, etcd-ca."),
-    ("wrong-names certificate", "인증서: apiserver, etcd-server."),
+    ("wrong-names certificate", "인증서: apiserver, etcd-server, etcd-peer."),
+    (
+        "expire-certificate certificate",
+        "인증서: apiserver, apiserver-etcd-client, apiserver-kubelet-client, etcd-server, etcd-peer, \
+         controller-manager.conf, scheduler.conf.",
+    ),
+    ("renew certificate", "`check-expiration`에 나오는 인증서의 이름, 또는 all."),
+    ("certs node", "이 노드에서만 실행 [기본값: 컨트롤 플레인의 모든 노드]."),
     ("slow-disk by", "지연 시간: 200ms, 1s."),
     (
         "config",

@@ -24,18 +24,23 @@ pub async fn accept(cluster: &Cluster, listener: &UnixListener, language: Langua
             let (mut input, mut line) = (BufReader::new(read), String::new());
             let request =
                 input.read_line(&mut line).await.ok().and_then(|_| serde_json::from_str(&line).ok());
-            match request {
-                Some(Request::Node(request)) => serve(&cluster, None, language, request, input, output).await,
+            let reply = match request {
+                Some(Request::Node(request)) => {
+                    return serve(&cluster, None, language, request, input, output).await;
+                }
                 Some(Request::ExplainPacket { from, host, port, protocol }) => {
-                    let reply = match cluster.explain_packet(&from, &host, port, protocol).await {
+                    match cluster.explain_packet(&from, &host, port, protocol).await {
                         Ok(report) => Reply::Done(serde_json::json!(report)),
                         Err(error) => packet_failure(language, error).into(),
-                    };
-                    let line = format!("{}\n", serde_json::json!(reply));
-                    let _the_client_may_be_gone = output.write_all(line.as_bytes()).await;
+                    }
                 }
-                _ => {}
-            }
+                Some(Request::ControlPlaneNodes {}) => {
+                    Reply::Done(serde_json::json!(cluster.spec().control_plane_nodes()))
+                }
+                _ => return,
+            };
+            let line = format!("{}\n", serde_json::json!(reply));
+            let _the_client_may_be_gone = output.write_all(line.as_bytes()).await;
         });
     }
     std::future::pending().await

@@ -3,6 +3,7 @@
 mod answers;
 #[cfg(feature = "book")]
 mod book;
+mod certs;
 mod class;
 mod editor;
 mod environments;

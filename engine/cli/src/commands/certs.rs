@@ -1,0 +1,90 @@
+//! `labkit certs`: runs `kubeadm certs` on the nodes of the control plane. A lab records these commands like those of
+//! `labkit node`.
+
+use serde_json::{Value, json};
+
+use super::live::ask;
+use super::node;
+use crate::arguments::{CertsArguments, CertsVerb};
+use crate::control::Request;
+use crate::failure::{Exit, Failure, Outcome};
+use crate::node_session::NodeRequest;
+use crate::screen::{Screen, Style, localized};
+use crate::state::LabState;
+
+/// Ends the containers of the control plane. The kubelet starts them again.
+const RESTART: &str = "crictl stop $(crictl ps -q)";
+
+pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
+    let place = node::place(screen, arguments.selector.name.as_deref())?;
+    let nodes = nodes(screen, &place, arguments.node.as_deref())?;
+    let words = match &arguments.verb {
+        CertsVerb::CheckExpiration if screen.json => vec!["check-expiration", "-o", "json"],
+        CertsVerb::CheckExpiration => vec!["check-expiration"],
+        CertsVerb::Renew { certificate } => vec!["renew", certificate],
+    };
+    let is_renewal = arguments.verb != CertsVerb::CheckExpiration;
+    let mut results = Vec::new();
+    for node in &nodes {
+        let printed = kubeadm(screen, &place, node, &words)?;
+        if !screen.json {
+            screen.print(&format!("{}\n{printed}", screen.paint(Style::Bold, node)));
+        } else if is_renewal {
+            results.push(json!({"node": node, "output": printed}));
+        } else {
+            let info: Value =
+                printed.parse().map_err(|error| Failure::bug(format!("kubeadm's JSON: {error}")))?;
+            results.push(json!({"node": node, "certificates": info["certificates"], "certificateAuthorities": info["certificateAuthorities"]}));
+        }
+    }
+    if screen.json {
+        screen.print_json(&json!({"nodes": results}));
+    } else if is_renewal {
+        screen.print(&localized!(
+            screen.language,
+            "Restart the components, so that they read their certificates:",
+            "컴포넌트가 인증서를 읽도록 재시작하세요:"
+        ));
+        nodes.iter().for_each(|node| screen.print(&format!("  labkit node {node} -- '{RESTART}'")));
+    }
+    Ok(Exit::Passed)
+}
+
+/// Returns the nodes of the control plane, or the wanted one of them.
+fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<String>, Failure> {
+    let (all, language): (Vec<String>, _) =
+        (ask(screen, place, &Request::ControlPlaneNodes {})?, screen.language);
+    let known = all.join(", ");
+    match wanted {
+        _ if all.is_empty() => {
+            let message = localized!(
+                language,
+                "this cluster has no control-plane nodes, and so no certificate files",
+                "이 클러스터에는 컨트롤 플레인 노드가 없으므로 인증서 파일도 없습니다"
+            );
+            Err(Failure::usage(message).next("labkit up --control-plane"))
+        }
+        None => Ok(all),
+        Some(node) if all.iter().any(|own| own == node) => Ok(vec![node.to_owned()]),
+        Some(node) => {
+            let message = localized!(
+                language,
+                "{node} is no control-plane node",
+                "{node}은(는) 컨트롤 플레인 노드가 아닙니다"
+            );
+            Err(Failure::usage(message).next(localized!(language, "the nodes are {known}", "노드: {known}")))
+        }
+    }
+}
+
+/// Runs `kubeadm certs` on a node. Returns what it prints.
+fn kubeadm(screen: &Screen, place: &LabState, node: &str, words: &[&str]) -> Result<String, Failure> {
+    let command = ["kubeadm", "certs"].iter().chain(words).map(|word| (*word).to_owned()).collect();
+    let stream = node::open(screen, place, NodeRequest { node: node.to_owned(), command, tty: false })?;
+    let (mut printed, mut errors) = (Vec::new(), Vec::new());
+    if node::receive(screen, stream, &mut printed, &mut errors)? == 0 {
+        return Ok(String::from_utf8_lossy(&printed).into_owned());
+    }
+    let errors = String::from_utf8_lossy(&errors);
+    Err(Failure::failed(format!("{node}: {}", errors.trim().trim_start_matches("error: "))))
+}

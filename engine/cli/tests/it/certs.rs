@@ -1,0 +1,75 @@
+//! Tests `labkit certs`, and kubeadm's certificate files with openssl.
+
+use std::process::Command;
+
+use serde_json::Value;
+
+use crate::home::{CommandOutput, Home};
+use crate::live::has;
+use crate::up::up;
+
+/// Certificates, their authorities, and what they are for.
+const PURPOSES: [(&str, &str, &str); 8] = [
+    ("apiserver", "ca", "sslserver -verify_hostname kubernetes.default.svc -verify_ip 10.96.0.1"),
+    ("apiserver-kubelet-client", "ca", "sslclient"),
+    ("apiserver-etcd-client", "etcd/ca", "sslclient"),
+    ("front-proxy-client", "front-proxy-ca", "sslclient"),
+    ("etcd/server", "etcd/ca", "sslserver -verify_ip 127.0.0.1"),
+    ("etcd/peer", "etcd/ca", "sslserver -verify_ip 10.0.0.1"),
+    ("etcd/peer", "etcd/ca", "sslclient"),
+    ("etcd/healthcheck-client", "etcd/ca", "sslclient"),
+];
+
+#[test]
+fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
+    let home = Home::new();
+    let (mut child, ready) = up(&home, &["--control-plane", "--nodes", "0"]);
+    let folder = ready["env"]["LABKIT_UP"].as_str().unwrap();
+    let run =
+        |words: &[&str]| CommandOutput::of(home.command(words).env("LABKIT_UP", folder).output().unwrap());
+    let file =
+        |name: &str| run(&["node", "master", "--", "cat", &format!("/etc/kubernetes/pki/{name}.crt")]).out;
+    let verify = |name: &str, authority: &str, purpose: &str| {
+        home.write("leaf.crt", file(name));
+        home.write("ca.crt", file(authority));
+        let line = format!("verify -CAfile ca.crt -purpose {purpose} leaf.crt");
+        CommandOutput::of(
+            Command::new("openssl").args(line.split(' ')).current_dir(home.path()).output().unwrap(),
+        )
+    };
+    let (listed, json) = (run(&["certs", "check-expiration"]), run(&["certs", "check-expiration", "--json"]));
+    let before = file("apiserver");
+    let (renewed, after) = (run(&["certs", "renew", "apiserver"]), file("apiserver"));
+    let (unknown, elsewhere) =
+        (run(&["certs", "renew", "web"]), run(&["certs", "renew", "--node", "worker1"]));
+    let verified = has("openssl").then(|| {
+        (
+            PURPOSES.map(|(name, authority, purpose)| verify(name, authority, purpose)),
+            verify("apiserver", "etcd/ca", "any"),
+        )
+    });
+    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
+    assert!(child.wait().unwrap().success());
+
+    assert!(
+        listed.out.contains("\napiserver-etcd-client ") && listed.out.contains(" 364d "),
+        "{}",
+        listed.out
+    );
+    let json: Value = json.out.parse().unwrap();
+    let node = &json["nodes"][0];
+    assert_eq!(
+        [&node["node"], &node["certificates"][1]["name"], &node["certificateAuthorities"][0]["name"]],
+        ["master", "apiserver", "ca"]
+    );
+    assert!(renewed.exits_with(0).out.contains("certificate for serving the Kubernetes API renewed"));
+    assert_ne!(before, after);
+    assert!(unknown.exits_with(1).err.contains("unknown command \"web\""));
+    assert!(elsewhere.exits_with(2).err.contains("worker1 is no control-plane node"));
+    if let Some((accepted, foreign)) = verified {
+        for (output, purpose) in accepted.iter().zip(PURPOSES) {
+            assert_eq!(output.out, "leaf.crt: OK\n", "{purpose:?}: {}", output.err);
+        }
+        assert!(!foreign.out.contains("OK"), "{}", foreign.out);
+    }
+}
