@@ -6,12 +6,8 @@
 use cel::common::ast::{
     EntryExpr, Expr, IdedExpr, LiteralValue, MapEntryExpr, MapExpr, StructExpr, operators,
 };
-use cel::common::types::{CelString, STRING_TYPE};
-use cel::common::value::CowVal;
-use cel::{DeclarationError, Env, ExecutionError};
 
 use crate::estimate::TypeError;
-use crate::kubernetes;
 
 const OBJECT: &str = "Object";
 const JSON_PATCH: &str = "JSONPatch";
@@ -33,17 +29,6 @@ impl ResultType {
             ResultType::JsonPatches => "list(JSONPatch)",
         }
     }
-}
-
-/// Adds the function `jsonpatch.escapeKey`.
-pub(crate) fn extend(env: &mut Env) -> Result<(), DeclarationError> {
-    let id = "string_jsonpatch_escapeKey_string";
-    env.add_overload("jsonpatch.escapeKey", id, vec![STRING_TYPE], escape_key)
-}
-
-fn escape_key<'b, 'v>(arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, ExecutionError> {
-    let key = kubernetes::text(&arguments, 0)?;
-    Ok(CowVal::owned(CelString::from(key.replace('~', "~0").replace('/', "~1"))))
 }
 
 /// Checks the type of an expression's value, as far as it is known without an evaluation.

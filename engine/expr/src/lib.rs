@@ -1,33 +1,42 @@
 //! Evaluates CEL expressions over JSON. Labs use them in conditions, checks and answers.
 //!
-//! The language is that of the `cel` crate with its extensions for strings, lists, math, encoders and optional values.
-//! [`Environment::rules`] is the language for validation rules of custom resources. It has Kubernetes' functions for
-//! lists and regular expressions, `isIP`, `isCIDR` and `isQuantity`, and [`Expression::estimate`] instead of a type
+//! The `cel` crate parses an expression, and `interpreter` evaluates it with the functions of Kubernetes 1.36
+//! (`library`). [`Environment::new`] is the language of lab files, which also has the crate's functions for math and
+//! base64. [`Environment::rules`] is the language of the API server, with [`Expression::estimate`] instead of a type
 //! checker. The languages for mutating admission policies add object initializers to it (`initializers`). The size of an
-//! expression and the cost of an evaluation are limited (`budget`). Not implemented: Kubernetes' functions for URLs and
-//! formats, and the other ones for addresses and quantities.
+//! expression and the cost of an evaluation are limited (`budget`).
 //!
-//! Invariant: an evaluation depends only on its variables. Error messages contain values as JSON, because CEL's maps
-//! are printed in random order.
+//! Invariant: an evaluation depends only on its variables. Loops visit a map in the order of its keys.
 
 mod budget;
 mod definition_cost;
 mod error;
 mod estimate;
+#[cfg(test)]
+mod examples;
+mod failure;
 mod initializers;
-mod kubernetes;
+mod interpreter;
+mod library;
+mod macros;
+mod scope;
+mod value;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use cel::common::types::CelOptional;
-use cel::common::value::Val;
 use serde_json::Value as Json;
 
 pub use error::ExprError;
-use error::{compile_error, evaluate_error, located, upstream_error};
+use error::{compile_error, located};
 pub use estimate::{Estimate, Type};
+pub use failure::COST_LIMIT_EXCEEDED;
 use initializers::ResultType;
+use interpreter::{Interpreter, Shared};
+pub use library::authorizer::{Answer, Question};
+pub use library::time::{parse_duration, parse_timestamp};
+pub use scope::{NoValue, OUT_OF_BUDGET, Scope};
+pub use value::{Identity, Value};
 
 /// Maximum length of an expression in bytes. It protects the stack of the recursive parser.
 const SOURCE_MAX: usize = 4096;
@@ -49,8 +58,6 @@ pub struct Expression {
     program: Arc<cel::Program>,
     /// The syntax tree, with maps for object initializers.
     tree: Arc<cel::IdedExpr>,
-    /// The same with loops that count their iterations.
-    root: Arc<cel::IdedExpr>,
     variables: Arc<[String]>,
     env: Arc<cel::Env>,
 }
@@ -81,13 +88,13 @@ impl Environment {
             .add_extension(strings)
             .and_then(|_| env.add_extension(lists))
             .and_then(|_| env.add_extension(math))
-            .and_then(|_| env.add_extension(encoders));
-        added.map(drop).expect("the extensions do not overlap");
+            .and_then(|_| env.add_extension(encoders))
+            .and_then(|_| macros::extend(&mut env));
+        added.expect("the extensions do not overlap");
         Environment { env: Arc::new(env), result: None }
     }
 
-    /// The language for validation rules of custom resources. It has no function that creates a large value from a
-    /// number.
+    /// The language for validation rules of custom resources, and for the other expressions of the API server.
     pub fn rules() -> Environment {
         Environment { env: Arc::new(rule_functions()), result: None }
     }
@@ -103,9 +110,7 @@ impl Environment {
     }
 
     fn with_initializers(result: ResultType) -> Environment {
-        let mut env = rule_functions();
-        initializers::extend(&mut env).expect("the functions do not overlap");
-        Environment { env: Arc::new(env), result: Some(result) }
+        Environment { env: Arc::new(rule_functions()), result: Some(result) }
     }
 
     pub fn compile(&self, source: &str) -> Result<Expression, ExprError> {
@@ -135,12 +140,10 @@ impl Environment {
             initializers::check_result(&tree, result).map_err(ExprError::ResultType)?;
             initializers::replace_all(&mut tree).map_err(|error| located(&program, error))?;
         }
-        let root = Arc::new(budget::with_counters(tree.clone()));
         Ok(Expression {
             source: source.to_owned(),
             program: Arc::new(program),
             tree: Arc::new(tree),
-            root,
             variables: variables.into(),
             env: self.env.clone(),
         })
@@ -186,45 +189,37 @@ impl Expression {
         found.map_or(f64::INFINITY, |estimate| estimate.cost)
     }
 
-    /// Evaluates a validation rule of a custom resource, with upstream's error messages.
+    /// Evaluates an expression that shares no budget with others, with upstream's cost limit and error messages.
     pub fn eval_rule(&self, variables: &[(&str, Binding<'_>)]) -> Result<Json, ExprError> {
-        let mut context = cel::Context::with_env(self.env.clone());
-        for (name, binding) in variables {
-            match binding {
-                Binding::Value(value) => context.add_variable_from_value(*name, to_cel(value)),
-                Binding::Optional(value) => {
-                    let held = value.and_then(|value| Box::<dyn Val>::try_from(to_cel(value)).ok());
-                    let optional = held.map_or_else(CelOptional::none, CelOptional::of);
-                    context.add_variable_as_val(*name, Box::new(optional));
-                }
-            }
-        }
-        let value = cel::Value::resolve(&self.tree, &context)
-            .map_err(|error| ExprError::Evaluate(upstream_error(&error)))?;
-        value.json().map_err(|_| ExprError::Evaluate("the value has no JSON form".to_owned()))
+        let value = |binding: &Binding<'_>| match *binding {
+            Binding::Value(value) => Value::from(value),
+            Binding::Optional(value) => Value::optional(value.map(Value::from)),
+        };
+        let variables = variables.iter().map(|(name, binding)| (*name, value(binding))).collect();
+        let mut shared = Shared { variables, ..Shared::default() };
+        let outcome = Interpreter::new(&mut shared, budget::COST_MAX).run(&self.tree);
+        outcome.map_err(|why| ExprError::Evaluate(why.upstream_message()))
     }
 
-    /// Evaluates the expression with these variables.
+    /// Evaluates an expression of a lab with these variables.
     pub fn eval(&self, variables: &BTreeMap<String, Json>) -> Result<Json, ExprError> {
-        self.eval_within(variables, budget::ITERATIONS_MAX)
+        self.eval_within(variables, failure::ITERATIONS_MAX)
     }
 
     fn eval_within(&self, variables: &BTreeMap<String, Json>, iterations: u64) -> Result<Json, ExprError> {
-        let mut context = cel::Context::with_env(self.env.clone());
-        for (name, value) in variables {
-            context.add_variable_from_value(name.clone(), to_cel(value));
-        }
-        budget::set_limit(&mut context, iterations);
-        let value = cel::Value::resolve(&self.root, &context)
-            .map_err(|error| ExprError::Evaluate(evaluate_error(&error)))?;
-        value.json().map_err(|_| ExprError::Evaluate("the value has no JSON form".to_owned()))
+        let used = variables.iter().filter(|(name, _)| self.variables.contains(name));
+        let variables = used.map(|(name, value)| (name.as_str(), Value::from(value))).collect();
+        let mut shared = Shared { variables, ..Shared::default() };
+        let mut interpreter = Interpreter::new(&mut shared, budget::LAB_COST_MAX);
+        (interpreter.iterations_left, interpreter.lab_functions) = (iterations, Some(&self.env));
+        interpreter.run(&self.tree).map_err(|why| ExprError::Evaluate(why.lab_message()))
     }
 }
 
-/// The functions for validation rules.
+/// The macros for validation rules. The crate's extension for lists has `sortBy`.
 fn rule_functions() -> cel::Env {
     let mut env = cel::Env::stdlib();
-    let added = env.add_extension(cel::extensions::strings).and_then(|_| kubernetes::extend(&mut env));
+    let added = env.add_extension(cel::extensions::lists).and_then(|_| macros::extend(&mut env));
     added.expect("the extensions do not overlap");
     env
 }
@@ -260,30 +255,6 @@ fn nesting(source: &str) -> usize {
     deepest
 }
 
-/// Converts JSON to a CEL value. Whole numbers become `int`, never `uint`, so that they can be combined with literals.
-fn to_cel(value: &Json) -> cel::objects::Value {
-    use cel::objects::Value;
-    match value {
-        Json::Null => Value::Null,
-        Json::Bool(bool) => Value::Bool(*bool),
-        Json::Number(number) => match number.as_i64() {
-            Some(int) => Value::Int(int),
-            None => Value::Float(number.as_f64().unwrap_or(f64::NAN)),
-        },
-        Json::String(text) => Value::String(Arc::new(text.clone())),
-        Json::Array(items) => Value::List(Arc::new(items.iter().map(to_cel).collect())),
-        Json::Object(fields) => {
-            #[expect(
-                clippy::disallowed_types,
-                reason = "the cel crate's map is one; nothing iterates it for output"
-            )]
-            let map: std::collections::HashMap<String, Value> =
-                fields.iter().map(|(name, field)| (name.clone(), to_cel(field))).collect();
-            map.into()
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -307,6 +278,13 @@ mod tests {
         check("etcd.members.map(m, m.name)", json!(["etcd1", "etcd2"]));
         check("etcd.?follower.orValue('none')", json!("none"));
         check("'a,b'.split(',')", json!(["a", "b"]));
+    }
+
+    #[test]
+    fn labs_have_the_functions_of_kubernetes_and_of_the_crate() {
+        check("quantity('1Ki').asInteger() + etcd.members.transformList(i, m, i).sum()", json!(1025));
+        check("math.greatest(1, etcd.term, 2) + math.abs(-1)", json!(4));
+        check("base64.encode(b'hi').reverse() + '%.1f'.format([1000.0])", json!("=kGa1000.0"));
     }
 
     #[test]
@@ -352,7 +330,11 @@ mod tests {
             "{'k': [l.map(a, l.filter(b, b > a).size())]}.size() == 1",
         ] {
             let error = environment.compile(source).unwrap().eval_within(&variables, 2_000).unwrap_err();
-            assert_eq!(error.to_string(), budget::LIMIT_EXCEEDED, "{source}");
+            assert_eq!(
+                error.to_string(),
+                "the expression's loops exceed the limit of 1000000 iterations",
+                "{source}"
+            );
         }
         let fits = environment.compile("l.filter(a, a % 2 == 0).map(a, a + 1).exists(a, a == 99)").unwrap();
         assert_eq!(fits.eval_within(&variables, 2_000).unwrap(), json!(true));
