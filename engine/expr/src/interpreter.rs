@@ -286,10 +286,7 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
 
     /// Evaluates the receiver and the arguments of a call, then the call.
     fn function(&mut self, call: &'s CallExpr) -> Outcome {
-        let qualified = match call.target.as_deref() {
-            Some(IdedExpr { expr: Expr::Ident(prefix), .. }) => library::qualified(prefix, &call.func_name),
-            _ => None,
-        };
+        let qualified = library::qualified(call);
         let receiver = match call.target.as_deref().filter(|_| qualified.is_none()) {
             Some(target) => Some(self.eval(target)?),
             None => None,

@@ -15,6 +15,7 @@ mod estimate;
 #[cfg(test)]
 mod examples;
 mod failure;
+mod free_variables;
 mod initializers;
 mod interpreter;
 mod library;
@@ -131,10 +132,7 @@ impl Environment {
             return refused("a format asks for more digits than a number has".to_owned());
         }
         let program = self.env.compile(source).map_err(|errors| compile_error(source, &errors))?;
-        let references = program.references();
-        let named = references.variables().into_iter().filter(|name| !name.starts_with('@'));
-        let mut variables: Vec<String> = named.map(str::to_owned).collect();
-        variables.sort();
+        let variables = free_variables::of(program.expression()).into_iter().map(str::to_owned).collect();
         let mut tree = program.expression().clone();
         if let Some(result) = self.result {
             initializers::check_result(&tree, result).map_err(ExprError::ResultType)?;
@@ -144,7 +142,7 @@ impl Environment {
             source: source.to_owned(),
             program: Arc::new(program),
             tree: Arc::new(tree),
-            variables: variables.into(),
+            variables,
             env: self.env.clone(),
         })
     }
@@ -155,7 +153,7 @@ impl Expression {
         &self.source
     }
 
-    /// Returns the names of all variables, sorted. This includes variables that `map` or `all` bind.
+    /// Returns the names of the variables that the expression needs, sorted.
     pub fn variables(&self) -> &[String] {
         &self.variables
     }
@@ -290,7 +288,10 @@ mod tests {
     #[test]
     fn variables_are_listed_in_order() {
         let compiled = Environment::new().compile("etcd.members.all(m, m.name != answers.leader)").unwrap();
-        assert_eq!(compiled.variables(), ["answers", "etcd", "m"]);
+        assert_eq!(compiled.variables(), ["answers", "etcd"]);
+        let compiled =
+            Environment::new().compile("k.all(k, v, sets.contains([k, v], lists.size()))").unwrap();
+        assert_eq!(compiled.variables(), ["k", "lists"]);
     }
 
     #[test]

@@ -24,6 +24,8 @@ mod strings;
 pub(crate) mod time;
 pub(crate) mod urls;
 
+use cel::common::ast::{CallExpr, Expr};
+
 use crate::failure::Failure;
 use crate::value::Value;
 
@@ -59,9 +61,11 @@ pub(crate) fn no_such_overload(name: &str, arguments: &[Value]) -> Failure {
     Failure::no_such_overload(name, &arguments.iter().map(Value::type_name).collect::<Vec<_>>())
 }
 
-/// Returns `prefix.name` if that is a function. Otherwise the prefix is a variable, as in `sets.size()`.
-pub(crate) fn qualified(prefix: &str, name: &str) -> Option<String> {
-    let is_function = match prefix {
+/// Returns the name of a function with a prefix, such as `sets.contains`. In `sets.size()`, `sets` is a variable.
+pub(crate) fn qualified(call: &CallExpr) -> Option<String> {
+    let Expr::Ident(prefix) = &call.target.as_ref()?.expr else { return None };
+    let name = call.func_name.as_str();
+    let is_function = match prefix.as_str() {
         "optional" => matches!(name, "of" | "ofNonZeroValue" | "none" | "unwrap"),
         "sets" => matches!(name, "contains" | "equivalent" | "intersects"),
         "lists" => name == "range",
