@@ -27,7 +27,7 @@ impl KnownNames {
         };
         let known = || VARIABLES.iter().copied().chain(bound.iter().map(|name| name.as_str()));
         for name in cel.expression().variables() {
-            if !known().any(|known| known == name) && !is_bound(source, name) {
+            if !known().any(|known| known == name) {
                 if self.variants.iter().any(|variant| variant == name) {
                     return Some(variant_message(name));
                 }
@@ -73,9 +73,3 @@ static MEMBER: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r#"(?:^|[^.[:word:]])(faults|load|answers)(?:\.([A-Za-z_][[:word:]]*)|\[["']([^"']+)["']\])"#)
         .expect("a constant")
 });
-
-/// Whether a macro such as `all` or `map` binds the name, as in `members.all(m, m.running)`.
-fn is_bound(source: &str, name: &str) -> bool {
-    let bound = Regex::new(&format!(r"\(\s*(?:[[:word:]]+\s*,\s*)?{}\s*,", regex::escape(name)));
-    bound.is_ok_and(|bound| bound.is_match(source))
-}
