@@ -17,6 +17,7 @@ use crate::backends::Backends;
 use crate::custom::ServedKinds;
 use crate::decode::{self, FieldValidation};
 use crate::devices;
+use crate::extensions::Extensions;
 use crate::kind::{Source, Subresource};
 use crate::kubelets::Kubelets;
 use crate::metrics::admission::WebhookTime;
@@ -65,6 +66,7 @@ pub(crate) struct ResourceRequest {
     pub user: UserInfo,
     /// All kinds that are served, with their versions.
     pub served: Arc<ServedKinds>,
+    pub extensions: Arc<Extensions>,
     pub warnings: Warnings,
     pub webhook_time: WebhookTime,
     pub audit: Audit,

@@ -291,6 +291,7 @@ impl Server {
                     body,
                     user,
                     served,
+                    extensions: self.extensions.clone(),
                     warnings: Warnings::default(),
                     webhook_time: webhook_time.clone(),
                     audit: audit.clone(),
