@@ -1,11 +1,11 @@
-//! Evaluates the expressions of a policy. Counterpart: `plugin/policy/validating/validator.go`. Variables are evaluated
-//! before the validations; one that fails is missing in `variables`.
+//! Evaluates the expressions of a policy. Counterpart: `plugin/policy/validating/validator.go`.
 
-use labkit_expr::{Binding, Expression, Type};
-use serde_json::{Map, Value};
+use labkit_expr::{Expression, OUT_OF_BUDGET, Scope};
+use serde_json::Value;
 
 use super::policy::{AuditAnnotation, Policy, Validation};
 use crate::admission::webhooks::configuration::FailurePolicy;
+use crate::admission::webhooks::evaluator::{Authorizer, Evaluator};
 use crate::admission::webhooks::matching;
 
 /// Upstream's `RuntimeCELCostBudget`, for all expressions of a policy.
@@ -15,13 +15,13 @@ const MESSAGE_BYTES_MAX: usize = 5 * 1024;
 /// Upstream's `maxAuditAnnotationValueLength`.
 const ANNOTATION_BYTES_MAX: usize = 10 * 1024;
 
-/// The values of the variables `object`, `oldObject`, `request` and `namespaceObject`.
+/// What the expressions of a policy see of a request.
 #[derive(Debug)]
-pub(super) struct Inputs {
+pub(super) struct Inputs<'a> {
     pub object: Value,
-    pub old_object: Value,
-    pub request: Value,
-    pub namespace: Value,
+    /// `object`, `oldObject`, `request` and `namespaceObject`.
+    pub variables: Vec<(&'static str, labkit_expr::Value)>,
+    pub authorizer: Option<Authorizer<'a>>,
 }
 
 /// Results of the expressions of a policy.
@@ -50,103 +50,115 @@ impl Denial {
     }
 }
 
-/// Evaluates the expressions of a policy for one value of `params`. They share a budget.
-pub(super) struct Evaluation<'a> {
-    variables: [(&'static str, &'a Value); 5],
-    /// The policy's own variables.
-    composed: Value,
-    budget: f64,
+fn scope<'a>(inputs: &Inputs<'_>, params: &Value) -> Scope<'a> {
+    let mut scope = Scope::new(inputs.variables.clone());
+    scope.set("params", Some(params.into()));
+    scope
 }
 
 /// Whether the policy's match conditions are met.
-pub(super) fn is_selected(policy: &Policy, inputs: &Inputs, params: &Value) -> Result<bool, String> {
-    let variables = [
-        ("object", &inputs.object),
-        ("oldObject", &inputs.old_object),
-        ("request", &inputs.request),
-        ("params", params),
-    ];
-    matching::meets_conditions(&policy.match_conditions, policy.failure_policy, &variables)
+pub(super) async fn is_selected(
+    policy: &Policy,
+    inputs: &Inputs<'_>,
+    params: &Value,
+) -> Result<bool, String> {
+    let (scope, authorizer) = (scope(inputs, params), inputs.authorizer.as_ref());
+    matching::meets_conditions(&policy.match_conditions, policy.failure_policy, scope, authorizer).await
 }
 
-impl<'a> Evaluation<'a> {
-    /// Evaluates the policy's variables.
-    pub fn new(policy: &Policy, inputs: &'a Inputs, params: &'a Value) -> Evaluation<'a> {
-        let variables = [
-            ("object", &inputs.object),
-            ("oldObject", &inputs.old_object),
-            ("request", &inputs.request),
-            ("params", params),
-            ("namespaceObject", &inputs.namespace),
-        ];
-        let mut evaluation = Evaluation { variables, composed: Value::Object(Map::new()), budget: COST_MAX };
-        for variable in &policy.variables {
-            if let Ok(value) = evaluation.run(&variable.expression) {
-                evaluation.composed[&variable.name] = value;
-            }
-        }
-        evaluation
+/// Returns an evaluator with the policy's variables and a full budget.
+pub(super) fn evaluator<'a>(
+    policy: &'a Policy,
+    inputs: &Inputs<'_>,
+    params: &Value,
+    authorizer: Option<&'a Authorizer<'a>>,
+) -> Evaluator<'a> {
+    let mut scope = scope(inputs, params);
+    for variable in &policy.variables {
+        scope.compose(&variable.name, &variable.expression);
     }
-
-    pub fn run(&mut self, expression: &Result<Expression, String>) -> Result<Value, String> {
-        let expression = expression.as_ref().map_err(Clone::clone)?;
-        let all = || self.variables.into_iter().chain([("variables", &self.composed)]);
-        let sizes: Vec<(&str, Type)> = all().map(|(name, value)| (name, Type::of(value))).collect();
-        let failed = |why: String| format!("expression '{}' resulted in error: {why}", expression.source());
-        self.budget -= expression.max_cost(&sizes);
-        if self.budget < 0.0 {
-            return Err(failed("operation cancelled: actual cost limit exceeded".to_owned()));
-        }
-        let bindings: Vec<(&str, Binding<'_>)> =
-            all().map(|(name, value)| (name, Binding::Value(value))).collect();
-        expression.eval_rule(&bindings).map_err(|error| failed(error.to_string()))
-    }
-
-    /// Returns the value of `messageExpression` if it is a short line, else the message, else the failed expression.
-    fn message(&mut self, validation: &Validation) -> String {
-        let computed = validation.message_expression.as_ref();
-        let computed = computed.and_then(|message| self.run(&message.0).ok());
-        let computed = computed.as_ref().and_then(Value::as_str).unwrap_or_default().trim();
-        if !computed.is_empty() && computed.len() <= MESSAGE_BYTES_MAX && !computed.contains('\n') {
-            return computed.to_owned();
-        }
-        match (validation.message.trim(), &validation.expression) {
-            ("", Ok(expression)) => format!("failed expression: {}", expression.source()),
-            (message, _) => message.to_owned(),
-        }
-    }
+    Evaluator::new(scope, COST_MAX, authorizer)
 }
 
 /// Evaluates the validations and audit annotations for this value of `params`.
-pub(super) fn evaluate(policy: &Policy, inputs: &Inputs, params: &Value) -> Outcome {
-    let of_error = |why: String| match policy.failure_policy {
-        FailurePolicy::Fail => Some(Denial::of_error(why)),
-        FailurePolicy::Ignore => None,
+pub(super) async fn evaluate(policy: &Policy, inputs: &Inputs<'_>, params: &Value) -> Outcome {
+    let outcome = async {
+        let mut outcome = Outcome::default();
+        if is_selected(policy, inputs, params).await? {
+            outcome.denials = validate(policy, inputs, params).await?;
+            annotate(policy, inputs, params, &mut outcome).await?;
+        }
+        Ok(outcome)
     };
-    match is_selected(policy, inputs, params) {
-        Ok(true) => {}
-        Ok(false) => return Outcome::default(),
-        Err(why) => {
-            return Outcome { denials: of_error(why).into_iter().collect(), ..Outcome::default() };
+    outcome.await.unwrap_or_else(|why| Outcome {
+        denials: of_error(policy, why).into_iter().collect(),
+        ..Outcome::default()
+    })
+}
+
+/// Returns `None` if the policy ignores failures.
+fn of_error(policy: &Policy, why: String) -> Option<Denial> {
+    (policy.failure_policy == FailurePolicy::Fail).then(|| Denial::of_error(why))
+}
+
+/// Fails if the budget runs out.
+async fn validate(policy: &Policy, inputs: &Inputs<'_>, params: &Value) -> Result<Vec<Denial>, String> {
+    let mut validations = evaluator(policy, inputs, params, inputs.authorizer.as_ref());
+    let mut results = Vec::new();
+    for validation in &policy.validations {
+        results.push(validations.run(&validation.expression).await);
+        if validations.is_out_of_budget() {
+            return Err(OUT_OF_BUDGET.to_owned());
         }
     }
-    let mut evaluation = Evaluation::new(policy, inputs, params);
-    let denials = policy.validations.iter().enumerate().filter_map(|(index, validation)| {
-        match evaluation.run(&validation.expression) {
+    let (mut messages, mut denials) = (evaluator(policy, inputs, params, None), Vec::new());
+    messages.budget = validations.budget;
+    for (index, (validation, result)) in policy.validations.iter().zip(results).enumerate() {
+        let denial = match result {
             Ok(Value::Bool(true)) => None,
-            Ok(_) => {
-                let message = evaluation.message(validation);
-                let reason = if validation.reason.is_empty() { "Invalid" } else { &validation.reason };
-                Some(Denial { index, message, reason: reason.to_owned() })
-            }
-            Err(why) => of_error(why).map(|denial| Denial { index, ..denial }),
+            Ok(_) => match message(validation, &mut messages).await {
+                Ok(message) => {
+                    let reason = if validation.reason.is_empty() { "Invalid" } else { &validation.reason };
+                    Some(Denial { index, message, reason: reason.to_owned() })
+                }
+                Err(why) => of_error(policy, why),
+            },
+            Err(why) => of_error(policy, why),
+        };
+        denials.extend(denial.map(|denial| Denial { index, ..denial }));
+    }
+    Ok(denials)
+}
+
+/// Returns the value of `messageExpression` if it is a short line, else the message, else the failed expression.
+async fn message(validation: &Validation, evaluator: &mut Evaluator<'_>) -> Result<String, String> {
+    if let Some(expression) = &validation.message_expression {
+        let computed = evaluator.run(&expression.0).await.unwrap_or_default();
+        if evaluator.is_out_of_budget() {
+            return Err(format!("failed messageExpression: {OUT_OF_BUDGET}"));
         }
-    });
-    let mut outcome = Outcome { denials: denials.collect(), ..Outcome::default() };
-    // Upstream gives the annotations a budget of their own.
-    evaluation.budget = COST_MAX;
+        let computed = computed.as_str().unwrap_or_default().trim();
+        if !computed.is_empty() && computed.len() <= MESSAGE_BYTES_MAX && !computed.contains('\n') {
+            return Ok(computed.to_owned());
+        }
+    }
+    Ok(match (validation.message.trim(), &validation.expression) {
+        ("", Ok(expression)) => format!("failed expression: {}", expression.source()),
+        (message, _) => message.to_owned(),
+    })
+}
+
+/// Adds the audit annotations. As upstream, they have a budget of their own and no authorizer. Fails if the budget runs
+/// out.
+async fn annotate(
+    policy: &Policy,
+    inputs: &Inputs<'_>,
+    params: &Value,
+    outcome: &mut Outcome,
+) -> Result<(), String> {
+    let mut evaluator = evaluator(policy, inputs, params, None);
     for AuditAnnotation { key, value_expression } in &policy.audit_annotations {
-        match evaluation.run(value_expression) {
+        match evaluator.run(value_expression).await {
             Ok(Value::Null) => {}
             Ok(Value::String(value)) if value.trim().is_empty() => {}
             Ok(Value::String(value)) => {
@@ -157,10 +169,11 @@ pub(super) fn evaluate(policy: &Policy, inputs: &Inputs, params: &Value) -> Outc
             Ok(other) => {
                 outcome.annotation_errors.push(Denial::of_error(unsupported(value_expression, &other)))
             }
-            Err(why) => outcome.annotation_errors.extend(of_error(why)),
+            Err(why) if evaluator.is_out_of_budget() => return Err(why),
+            Err(why) => outcome.annotation_errors.extend(of_error(policy, why)),
         }
     }
-    outcome
+    Ok(())
 }
 
 fn unsupported(expression: &Result<Expression, String>, value: &Value) -> String {
@@ -180,6 +193,7 @@ fn unsupported(expression: &Result<Expression, String>, value: &Value) -> String
 #[cfg(test)]
 mod tests {
     use super::*;
+    use futures::FutureExt;
     use serde::Deserialize;
     use serde_json::json;
 
@@ -187,10 +201,11 @@ mod tests {
     fn check(policy: Value, expected: &[&str]) {
         let policy = Policy::deserialize(policy).unwrap();
         let object = json!({"spec": {"replicas": 1}});
-        let (old_object, request) = (Value::Null, json!({"operation": "CREATE"}));
-        let inputs =
-            Inputs { object, old_object, request, namespace: json!({"metadata": {"name": "default"}}) };
-        let denials = evaluate(&policy, &inputs, &json!({"data": {"min": 2}})).denials;
+        let namespace = json!({"metadata": {"name": "default"}});
+        let variables = vec![("object", (&object).into()), ("namespaceObject", (&namespace).into())];
+        let inputs = Inputs { object, variables, authorizer: None };
+        let denials =
+            evaluate(&policy, &inputs, &json!({"data": {"min": 2}})).now_or_never().unwrap().denials;
         assert_eq!(denials.iter().map(|denial| denial.message.as_str()).collect::<Vec<_>>(), expected);
     }
 
@@ -224,5 +239,29 @@ mod tests {
         let error = "expression 'object.spec.missing > 1' resulted in error: no such key: missing";
         check(json!({"validations": broken}), &[error]);
         check(json!({"validations": broken, "failurePolicy": "Ignore"}), &[]);
+    }
+
+    #[test]
+    fn validations_and_variables_share_a_budget() {
+        let costly = "[lists.range(900)].all(list, sets.intersects(list, list))";
+        check(json!({"validations": vec![json!({"expression": costly}); 12]}), &[]);
+        check(json!({"validations": vec![json!({"expression": costly}); 13]}), &[OUT_OF_BUDGET]);
+        let variables: Vec<Value> =
+            (0..13).map(|n| json!({"name": format!("v{n}"), "expression": costly})).collect();
+        let all: Vec<String> = (0..13).map(|n| format!("variables.v{n}")).collect();
+        check(json!({"variables": variables, "validations": vec![json!({"expression": all[0]}); 13]}), &[]);
+        check(
+            json!({"variables": variables, "validations": [{"expression": all.join(" && ")}]}),
+            &[OUT_OF_BUDGET],
+        );
+    }
+
+    #[test]
+    fn an_expression_of_one_megabyte_denies_the_request() {
+        let source = format!("{}true", "true && ".repeat(1 << 17));
+        let policy = Policy::deserialize(json!({"validations": [{"expression": source}]})).unwrap();
+        let inputs = Inputs { object: Value::Null, variables: Vec::new(), authorizer: None };
+        let denials = evaluate(&policy, &inputs, &Value::Null).now_or_never().unwrap().denials;
+        assert!(denials[0].message.starts_with("compilation error: "), "{denials:?}");
     }
 }

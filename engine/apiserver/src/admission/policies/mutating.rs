@@ -3,9 +3,8 @@
 use labkit_api::{Object, Status, StatusCause};
 use serde_json::Value;
 
-use super::evaluation::{self, Evaluation};
 use super::policy::{self, Binding, Policy};
-use super::{mutation, parameters, selection};
+use super::{evaluation, mutation, parameters, selection};
 use crate::admission::plugin::{Attributes, Operation, Plugin};
 use crate::admission::webhooks::configuration::{Configurations, FailurePolicy};
 use crate::admission::webhooks::versions;
@@ -103,7 +102,7 @@ impl Invocation<'_> {
         let Invocation { policy, binding, kind, ref params } = *self;
         let failed = |why: String| PolicyError::new(policy, binding, &why, "Invalid");
         let mut inputs = selection::inputs(attributes, kind, Some(object)).await?;
-        match evaluation::is_selected(policy, &inputs, params) {
+        match evaluation::is_selected(policy, &inputs, params).await {
             Ok(true) => {}
             Ok(false) => return Ok(Vec::new()),
             Err(why) => return Ok(failed(why).into_iter().collect()),
@@ -114,8 +113,12 @@ impl Invocation<'_> {
         }
         let (before, mut is_applied, mut errors) = (object.clone(), false, Vec::new());
         for mutation in &policy.mutations {
-            let evaluation = &mut Evaluation::new(policy, &inputs, params);
-            match mutation::apply(mutation, evaluation, kind, attributes.subresource, &inputs.object) {
+            let authorizer = inputs.authorizer.as_ref();
+            let value =
+                evaluation::evaluator(policy, &inputs, params, authorizer).run(&mutation.expression).await;
+            match value.and_then(|value| {
+                mutation::apply(mutation, value, kind, attributes.subresource, &inputs.object)
+            }) {
                 Ok(changed) => {
                     *object = versions::from_changed(attributes, kind, changed).await?;
                     inputs = selection::inputs(attributes, kind, Some(object)).await?;

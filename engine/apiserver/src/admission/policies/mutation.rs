@@ -4,7 +4,6 @@ use json_patch::{Patch, PatchErrorKind};
 use labkit_api::{GroupVersionKind, managed_fields};
 use serde_json::Value;
 
-use super::evaluation::Evaluation;
 use super::policy::Mutation;
 use crate::admission::webhooks::mutating::patch_error;
 use crate::kind::{Kind, Subresource};
@@ -14,17 +13,14 @@ use crate::verbs::json_patch as patches;
 
 const OPERATIONS: &[&str] = &["add", "copy", "move", "remove", "replace", "test"];
 
-/// Returns the changed object. `object` has the version of `kind`.
+/// Returns the object, changed by the value of the mutation's expression. `object` has the version of `kind`.
 pub(super) fn apply(
     mutation: &Mutation,
-    evaluation: &mut Evaluation<'_>,
+    value: Value,
     kind: &Kind,
     subresource: Option<Subresource>,
     object: &Value,
 ) -> Result<Value, String> {
-    let mut value = evaluation.run(&mutation.expression)?;
-    // The evaluator's maps have no order.
-    value.sort_all_objects();
     let gvk = subresource.map_or_else(|| kind.gvk(), |subresource| subresource.gvk(kind));
     match mutation.patch_type {
         PatchType::ApplyConfiguration => merge(kind, &gvk, object, &value),

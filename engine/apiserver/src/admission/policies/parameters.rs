@@ -1,12 +1,12 @@
 //! The parameters of a policy: the objects that a binding names or selects. Counterpart: `CollectParams` in
-//! `plugin/policy/generic/policy_matcher.go`. Only objects of built-in kinds are found.
+//! `plugin/policy/generic/policy_matcher.go`.
 
-use labkit_api::LabelSelector;
+use labkit_api::{LabelSelector, Object};
 use serde_json::Value;
 
-use super::policy::{Binding, Policy};
+use super::policy::{Binding, ParameterKind, Policy};
 use crate::admission::plugin::Attributes;
-use crate::kinds::KINDS;
+use crate::kind::Kind;
 
 /// Returns the value of `params` for each evaluation, which is null for a policy without parameters.
 pub(super) async fn of(
@@ -17,14 +17,10 @@ pub(super) async fn of(
     let Some((wanted, reference)) = policy.param_kind.as_ref().zip(binding.param_ref.as_ref()) else {
         return Ok(vec![Value::Null]);
     };
-    let kind = KINDS.iter().copied().filter(|kind| kind.is_stored());
-    let kind = kind
-        .into_iter()
-        .find(|kind| kind.kind == wanted.kind && kind.api_version() == wanted.api_version)
-        .ok_or_else(|| {
-            let name = format!("{}, Kind={}", wanted.api_version, wanted.kind);
-            format!("failed to find resource referenced by paramKind: '{name}'")
-        })?;
+    let kind = kind_of(attributes, wanted).await.ok_or_else(|| {
+        let name = format!("{}, Kind={}", wanted.api_version, wanted.kind);
+        format!("failed to find resource referenced by paramKind: '{name}'")
+    })?;
     let namespace = match (kind.is_namespaced(), reference.namespace.as_str()) {
         (false, "") => "",
         (false, _) => {
@@ -40,18 +36,15 @@ pub(super) async fn of(
         (true, own) => own,
     };
     let registry = &attributes.request.registry;
-    let found: Vec<Value> = match &reference.selector {
+    let found = match &reference.selector {
         Some(selector) => {
             let selector = LabelSelector::from_value(selector)?;
-            let entries = registry.list_cached(kind, namespace).await.entries;
-            let objects = entries.iter().map(|entry| entry.object());
-            objects
-                .filter(|object| selector.matches(&object.metadata.labels))
-                .map(|object| object.to_value())
-                .collect()
+            let mut entries = registry.list_cached(kind, namespace).await.entries;
+            entries.retain(|entry| selector.matches(&entry.object().metadata.labels));
+            registry.convert_entries(kind, entries).await.map_err(|status| status.message)?
         }
         None => match registry.get(kind, namespace, &reference.name, -1).await {
-            Ok(entry) => vec![entry.object().to_value()],
+            Ok(entry) => vec![entry],
             Err(status) if status.is_not_found() => Vec::new(),
             Err(status) => return Err(status.message),
         },
@@ -59,5 +52,18 @@ pub(super) async fn of(
     if found.is_empty() && reference.parameter_not_found_action == "Deny" {
         return Err("no params found for policy binding with `Deny` parameterNotFoundAction".to_owned());
     }
-    Ok(found)
+    let served =
+        |object| if kind.needs_conversion() { kind.strategy.to_served_version(object) } else { object };
+    Ok(found.iter().map(|entry| served(Object::clone(&entry.object())).to_value()).collect())
+}
+
+/// Finds a built-in or a custom kind. A request for a built-in kind does not know the custom ones.
+async fn kind_of(attributes: &Attributes<'_>, wanted: &ParameterKind) -> Option<&'static Kind> {
+    let (prefix, (group, version)) = match wanted.api_version.split_once('/') {
+        Some(parts) => ("apis", parts),
+        None => ("api", ("", wanted.api_version.as_str())),
+    };
+    let path = format!("/{prefix}/{}", wanted.api_version);
+    let served = Box::pin(attributes.request.extensions.served_kinds(&path)).await;
+    served.kinds_of(group, version).into_iter().find(|kind| kind.kind == wanted.kind && kind.is_stored())
 }

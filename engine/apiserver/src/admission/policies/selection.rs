@@ -6,6 +6,7 @@ use serde_json::Value;
 use super::evaluation::Inputs;
 use super::policy::{Binding, Policy};
 use crate::admission::plugin::Attributes;
+use crate::admission::webhooks::evaluator::Authorizer;
 use crate::admission::webhooks::{matching, review, versions};
 use crate::kind::Kind;
 use crate::kinds::namespaces;
@@ -28,11 +29,11 @@ pub(super) async fn bindings_of<'a>(
 }
 
 /// Returns the values of the variables that do not depend on the binding.
-pub(super) async fn inputs(
-    attributes: &Attributes<'_>,
+pub(super) async fn inputs<'a>(
+    attributes: &Attributes<'a>,
     kind: &'static Kind,
     object: Option<&Object>,
-) -> Result<Inputs, Status> {
+) -> Result<Inputs<'a>, Status> {
     let object = versions::to_version(attributes, kind, object).await?;
     let old = versions::to_version(attributes, kind, attributes.old).await?;
     let mut request = review::request(attributes, kind, object.as_ref(), old.as_ref())?;
@@ -41,5 +42,12 @@ pub(super) async fn inputs(
         name => attributes.request.registry.get(&namespaces::KIND, "", name, 0).await?.object().to_value(),
     };
     let [object, old_object] = ["object", "oldObject"].map(|name| request[name].take());
-    Ok(Inputs { object, old_object, request, namespace })
+    let variables = [
+        ("object", &object),
+        ("oldObject", &old_object),
+        ("request", &request),
+        ("namespaceObject", &namespace),
+    ];
+    let variables = variables.map(|(name, value)| (name, value.into())).into();
+    Ok(Inputs { object, variables, authorizer: Some(Authorizer::new(attributes, &request)) })
 }

@@ -78,11 +78,15 @@ async fn outcomes(
     attributes: &Attributes<'_>,
     policy: &Policy,
     binding: &Binding,
-    inputs: &Inputs,
+    inputs: &Inputs<'_>,
 ) -> Vec<Outcome> {
     match parameters::of(attributes, policy, binding).await {
         Ok(parameters) => {
-            parameters.iter().map(|parameter| evaluation::evaluate(policy, inputs, parameter)).collect()
+            let mut outcomes = Vec::new();
+            for parameter in &parameters {
+                outcomes.push(evaluation::evaluate(policy, inputs, parameter).await);
+            }
+            outcomes
         }
         Err(_) if policy.failure_policy == FailurePolicy::Ignore => Vec::new(),
         Err(why) => {

@@ -45,11 +45,7 @@ impl<'a> Call<'a> {
         let object = versions::to_version(attributes, kind, object).await?;
         let old = versions::to_version(attributes, kind, attributes.old).await?;
         let request = review::request(attributes, kind, object.as_ref(), old.as_ref())?;
-        let is_met = matching::meets_conditions(
-            &webhook.match_conditions,
-            webhook.failure_policy,
-            &[("object", &request["object"]), ("oldObject", &request["oldObject"]), ("request", &request)],
-        );
+        let is_met = matching::meets_conditions_of(webhook, attributes, &request).await;
         let is_met = is_met.map_err(|why| attributes.forbidden(object.as_ref(), &why))?;
         Ok(is_met.then_some(Call { webhook, kind, object, request }))
     }

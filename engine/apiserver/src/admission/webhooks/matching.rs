@@ -2,10 +2,11 @@
 //! `ShouldCallHook` in `plugin/webhook/generic/webhook.go`, `plugin/webhook/{predicates,matchconditions}`.
 
 use labkit_api::{Object, Status};
-use labkit_expr::{Binding, Type};
+use labkit_expr::{OUT_OF_BUDGET, Scope};
 use serde_json::Value;
 
-use super::configuration::{FailurePolicy, MatchCondition, MatchCriteria, MatchPolicy};
+use super::configuration::{FailurePolicy, MatchCondition, MatchCriteria, MatchPolicy, Webhook};
+use super::evaluator::{Authorizer, Evaluator};
 use super::rules::{Rule, Target};
 use crate::admission::plugin::{Attributes, Operation};
 use crate::kind::Kind;
@@ -78,38 +79,46 @@ async fn selects_namespace(
     Ok(selector.matches(&namespace.object().metadata.labels))
 }
 
-/// Evaluates match conditions with these variables. An error counts only if no condition is false.
-pub(in crate::admission) fn meets_conditions(
-    conditions: &[MatchCondition],
-    failure_policy: FailurePolicy,
-    variables: &[(&str, &Value)],
+/// Evaluates the match conditions of a webhook. `request` is that of the AdmissionReview.
+pub(super) async fn meets_conditions_of(
+    webhook: &Webhook,
+    attributes: &Attributes<'_>,
+    request: &Value,
 ) -> Result<bool, String> {
-    if conditions.is_empty() {
+    if webhook.match_conditions.is_empty() {
         return Ok(true);
     }
-    let sizes: Vec<(&str, Type)> = variables.iter().map(|(name, value)| (*name, Type::of(value))).collect();
-    let bindings: Vec<(&str, Binding<'_>)> =
-        variables.iter().map(|(name, value)| (*name, Binding::Value(value))).collect();
-    let (mut budget, mut errors) = (COST_MAX, Vec::new());
+    let variables =
+        [("object", &request["object"]), ("oldObject", &request["oldObject"]), ("request", request)];
+    let scope = Scope::new(variables.map(|(name, value)| (name, value.into())).into());
+    let authorizer = Authorizer::new(attributes, request);
+    meets_conditions(&webhook.match_conditions, webhook.failure_policy, scope, Some(&authorizer)).await
+}
+
+/// Evaluates match conditions with these variables. An error counts only if no condition is false, unless the budget
+/// runs out.
+pub(in crate::admission) async fn meets_conditions<'a>(
+    conditions: &[MatchCondition],
+    failure_policy: FailurePolicy,
+    mut scope: Scope<'a>,
+    authorizer: Option<&'a Authorizer<'a>>,
+) -> Result<bool, String> {
+    scope.set("namespaceObject", Some(labkit_expr::Value::Null));
+    let mut evaluator = Evaluator::new(scope, COST_MAX, authorizer);
+    let (mut is_met, mut errors) = (true, Vec::new());
     for condition in conditions {
-        let evaluated = condition.expression.as_ref().map_err(Clone::clone).and_then(|expression| {
-            budget -= expression.max_cost(&sizes);
-            let failed =
-                |why: String| format!("expression '{}' resulted in error: {why}", expression.source());
-            if budget < 0.0 {
-                return Err(failed("operation cancelled: actual cost limit exceeded".to_owned()));
+        match evaluator.run(&condition.expression).await {
+            Ok(value) => is_met &= value != false,
+            Err(_) if evaluator.is_out_of_budget() => {
+                (is_met, errors) = (true, vec![OUT_OF_BUDGET.to_owned()]);
+                break;
             }
-            expression.eval_rule(&bindings).map_err(|error| failed(error.to_string()))
-        });
-        match evaluated {
-            Ok(Value::Bool(false)) => return Ok(false),
-            Ok(_) => {}
             Err(error) => errors.push(error),
         }
     }
     match errors.as_slice() {
-        [] => Ok(true),
-        _ if failure_policy == FailurePolicy::Ignore => Ok(false),
+        [] => Ok(is_met),
+        _ if !is_met || failure_policy == FailurePolicy::Ignore => Ok(false),
         [one] => Err(one.clone()),
         all => Err(format!("[{}]", all.join(", "))),
     }
@@ -118,6 +127,7 @@ pub(in crate::admission) fn meets_conditions(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use futures::FutureExt;
     use serde::Deserialize;
     use serde_json::json;
 
@@ -127,7 +137,8 @@ mod tests {
         let conditions: Vec<MatchCondition> = conditions.iter().map(condition).collect();
         let (object, request) = (json!({"metadata": {"name": "web"}}), json!({"operation": "CREATE"}));
         let variables = [("object", &object), ("oldObject", &Value::Null), ("request", &request)];
-        let found = meets_conditions(&conditions, policy, &variables);
+        let scope = Scope::new(variables.map(|(name, value)| (name, value.into())).into());
+        let found = meets_conditions(&conditions, policy, scope, None).now_or_never().unwrap();
         assert_eq!(found.as_ref().map(|met| *met).map_err(String::as_str), expected);
     }
 
@@ -143,5 +154,16 @@ mod tests {
         let error = "expression 'object.spec.x == 1' resulted in error: no such key: spec";
         check(FailurePolicy::Fail, &["object.spec.x == 1"], Err(error));
         check(FailurePolicy::Ignore, &["object.spec.x == 1"], Ok(false));
+    }
+
+    #[test]
+    fn conditions_share_a_budget() {
+        let costly = "[lists.range(700)].all(list, sets.intersects(list, list))";
+        check(FailurePolicy::Fail, &[costly; 5], Ok(true));
+        check(
+            FailurePolicy::Fail,
+            &["false", costly, costly, costly, costly, costly, costly],
+            Err(OUT_OF_BUDGET),
+        );
     }
 }

@@ -2,6 +2,7 @@
 //! `k8s.io/apiserver/pkg/admission/plugin/webhook`.
 //!
 //! - `configuration`: the webhooks of all configurations. `rules`, `matching`: whether a webhook is called for a request.
+//! - `evaluator`: CEL expressions, also for policies.
 //! - `versions`: objects in the version that a webhook expects. `review`: requests and responses.
 //! - `call`: calls one webhook. `mutating`, `validating`: the plugins.
 //!
@@ -10,6 +11,7 @@
 
 mod call;
 pub(super) mod configuration;
+pub(super) mod evaluator;
 pub(super) mod matching;
 pub(super) mod mutating;
 pub(super) mod review;
