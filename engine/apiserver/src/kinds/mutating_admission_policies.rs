@@ -175,7 +175,8 @@ fn validate_expression(patch_type: PatchType, source: &str, has_params: bool) ->
     if source.contains("cel.bind(") {
         return Ok(());
     }
-    let variables = ["object", "oldObject", "request", "namespaceObject", "variables"].into_iter();
+    let variables =
+        ["object", "oldObject", "request", "namespaceObject", "variables", "authorizer"].into_iter();
     let variables = variables.chain(has_params.then_some("params"));
     let variables: Vec<(&str, Type)> = variables.map(|name| (name, Type::any(1.0))).collect();
     expression.estimate(&variables).map(drop).map_err(|error| explain(source, &error))

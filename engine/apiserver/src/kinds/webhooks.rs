@@ -120,7 +120,7 @@ fn validate_match_conditions(conditions: &[Value], path: &str, errors: &mut Vec<
         errors.push(field::too_many(path, conditions.len(), MATCH_CONDITIONS_MAX as u64));
     }
     let environment = Environment::rules();
-    let variables = ["object", "oldObject", "request"].map(|name| (name, Type::any(1.0)));
+    let variables = ["object", "oldObject", "request", "authorizer"].map(|name| (name, Type::any(1.0)));
     let mut names: Vec<&str> = Vec::new();
     for (index, condition) in conditions.iter().enumerate() {
         let at = |name: &str| format!("{path}[{index}].{name}");
