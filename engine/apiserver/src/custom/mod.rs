@@ -2,8 +2,8 @@
 //! `k8s.io/apiextensions-apiserver`.
 //!
 //! - `definition`, `structural`, `open_api_validation`: validation of definitions.
-//! - `schema`, `prune`, `validate`, `format`, `rules`, `rule_costs`: a parsed schema, and how it is applied to
-//!   objects.
+//! - `schema`, `prune`, `validate`, `format`, `rules`, `rule_costs`, `rule_values`: a parsed schema, and how it is
+//!   applied to objects.
 //! - `conversion`: conversion between versions with webhooks.
 //! - `kind`: a version of a definition as a [`Kind`](crate::kind::Kind), with `strategy`, `columns` and `fields`.
 //! - `served_kinds`: the kinds that are served at a given time; `status`, `controller`: conditions and lifecycle of
@@ -24,6 +24,7 @@ pub(crate) mod open_api_document;
 mod open_api_validation;
 mod prune;
 pub(crate) mod rule_costs;
+mod rule_values;
 pub(crate) mod rules;
 pub(crate) mod schema;
 pub(crate) mod served_kinds;

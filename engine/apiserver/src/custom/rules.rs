@@ -1,23 +1,20 @@
 //! Evaluates the CEL rules of a schema (`x-kubernetes-validations`) for an object.
 //! Counterpart: `apiextensions-apiserver/pkg/apiserver/schema/cel`.
-//!
-//! The evaluator cannot be interrupted, so the cost of a rule is estimated from the object's size before it is
-//! evaluated.
 
 use std::sync::{LazyLock, OnceLock};
 
 use labkit_api::StatusCause;
-use labkit_expr::{Binding, Environment, ExprError, Expression, Type};
-use serde_json::{Map, Value, json};
+use labkit_expr::{COST_LIMIT_EXCEEDED, Environment, Expression, NoValue, OUT_OF_BUDGET, Scope};
+use serde_json::Value;
 
 use super::open_api_validation::resolve;
-use super::schema::{AdditionalProperties, META_FIELDS, Rule, Schema};
+use super::rule_values;
+use super::schema::{Rule, Schema};
 use super::validate::correlated_old_item;
 use crate::field;
 
-/// Upstream's `RuntimeCELCostBudget` for all rules of an object, and `PerCallLimit` for one evaluation.
+/// Upstream's `RuntimeCELCostBudget` for all rules of an object.
 pub(crate) const BUDGET: f64 = 1e7;
-const CALL_COST_MAX: f64 = 1e6;
 /// Upstream's `MaxEvaluatedMessageExpressionSizeBytes`.
 const MESSAGE_BYTES_MAX: usize = 5 * 1024;
 
@@ -144,14 +141,11 @@ fn evaluate_own_rules(
     }
     let at = if path.is_empty() { "<nil>" } else { path };
     let kind = schema.kind.as_str();
-    let own = to_cel_value(value, schema, is_root);
-    let before = old.map(|old| to_cel_value(old, schema, is_root));
-    let sizes =
-        [("self", Type::of(&own)), ("oldSelf", before.as_ref().map_or_else(|| Type::any(1.0), Type::of))];
+    let mut scope = Scope::new(vec![("self", rule_values::convert(value, schema, is_root))]);
+    let before = old.map(|old| rule_values::convert(old, schema, is_root));
     for rule in &schema.rules {
         if *budget <= 0.0 {
-            let detail = "validation failed due to running out of cost budget, no further validation rules will be run";
-            errors.push(field::invalid(at, kind, detail));
+            errors.push(field::invalid(at, kind, OUT_OF_BUDGET));
             *budget = -1.0;
             return;
         }
@@ -167,41 +161,41 @@ fn evaluate_own_rules(
         if compiled.uses_old && before.is_none() && !optional {
             continue;
         }
-        let mut variables = vec![("self", Binding::Value(&own))];
-        match (&before, optional) {
-            (before, true) => variables.push(("oldSelf", Binding::Optional(before.as_ref()))),
-            (Some(before), false) => variables.push(("oldSelf", Binding::Value(before))),
-            (None, false) => {}
-        }
-        let cost = expression.max_cost(&sizes);
-        if cost > CALL_COST_MAX {
-            let why = "operation cancelled: actual cost limit exceeded";
-            let detail = format!(
-                "'{why}': no further validation rules will be run due to call cost exceeds limit for rule: {}",
-                rule.shown()
-            );
-            errors.push(field::invalid(at, kind, &detail));
-            *budget = -1.0;
-            return;
-        }
-        *budget -= cost;
-        match expression.eval_rule(&variables) {
+        let old_self = before.clone();
+        scope.set("oldSelf", if optional { Some(labkit_expr::Value::optional(old_self)) } else { old_self });
+        match scope.eval(expression, budget) {
             Ok(Value::Bool(true)) => {}
-            Err(ExprError::Evaluate(why)) if why == "no such overload" => {
+            Err(NoValue::Failed(why)) if why == COST_LIMIT_EXCEEDED => {
+                let detail = format!(
+                    "'{why}': no further validation rules will be run due to call cost exceeds limit for rule: {}",
+                    rule.shown()
+                );
+                errors.push(field::invalid(at, kind, &detail));
+                *budget = -1.0;
+                return;
+            }
+            Err(NoValue::Failed(why)) if why == "no such overload" => {
                 let detail = format!(
                     "'{why}': call arguments did not match a supported operator, function or macro signature for rule: {}",
                     rule.shown()
                 );
                 errors.push(field::invalid(at, kind, &detail));
             }
-            Err(error) => {
-                let detail = format!("{error} evaluating rule: {}", rule.shown());
+            Err(NoValue::Failed(why)) => {
+                let detail = format!("{why} evaluating rule: {}", rule.shown());
                 errors.push(field::invalid(at, kind, &detail));
             }
+            Err(_) => return errors.push(field::invalid(at, kind, OUT_OF_BUDGET)),
             // Ratcheting: a failed rule is ignored if the update did not change the value.
             Ok(_) if !compiled.uses_old && old == Some(value) => {}
             Ok(_) => {
-                let message = message(compiled, &variables, &sizes, budget);
+                let message = match message(compiled, &mut scope, budget) {
+                    Ok(message) => message,
+                    Err(why) => {
+                        *budget = -1.0;
+                        return errors.push(field::invalid(at, kind, &why));
+                    }
+                };
                 let detail = message.unwrap_or_else(|| match rule.message.trim() {
                     "" => format!("failed rule: {}", rule.rule.trim()),
                     message => message.to_owned(),
@@ -236,72 +230,29 @@ fn compile(rule: &Rule, schema: &Schema) -> Compiled {
     }
 }
 
-/// Evaluates `messageExpression`. Returns `None` if the result is not a single short line of text.
-fn message(
-    compiled: &Compiled,
-    variables: &[(&str, Binding<'_>)],
-    sizes: &[(&str, Type)],
-    budget: &mut f64,
-) -> Option<String> {
-    let expression = compiled.message.as_ref()?;
-    let cost = expression.max_cost(sizes);
-    if cost > CALL_COST_MAX.min(*budget) {
-        return None;
-    }
-    *budget -= cost;
-    let value = expression.eval_rule(variables).ok()?;
-    let text = value.as_str()?.trim();
+/// Evaluates `messageExpression`. Returns `None` if the result is not a single short line of text, and an error if it
+/// costs too much.
+fn message(compiled: &Compiled, scope: &mut Scope<'_>, budget: &mut f64) -> Result<Option<String>, String> {
+    let Some(expression) = &compiled.message else { return Ok(None) };
+    let value = match scope.eval(expression, budget) {
+        Err(NoValue::OutOfBudget) => {
+            return Err(OUT_OF_BUDGET.replacen("validation", "messageExpression evaluation", 1));
+        }
+        Err(NoValue::Failed(why)) if why == COST_LIMIT_EXCEEDED => {
+            let why = "no further validation rules will be run due to call cost exceeds limit for messageExpression";
+            return Err(format!("{why}: {:?}", expression.source()));
+        }
+        outcome => outcome.unwrap_or_default(),
+    };
+    let text = value.as_str().unwrap_or_default().trim();
     let is_short_line = !text.is_empty() && text.len() <= MESSAGE_BYTES_MAX && !text.contains('\n');
-    is_short_line.then(|| text.to_owned())
-}
-
-/// Converts a value for CEL: only fields in the schema, with escaped names, and numbers of the declared type.
-fn to_cel_value(value: &Value, schema: &Schema, is_root: bool) -> Value {
-    match value {
-        Value::Number(number) if schema.kind == "number" => json!(number.as_f64().unwrap_or_default()),
-        Value::Array(items) => match schema.items.as_deref() {
-            Some(inner) => items.iter().map(|item| to_cel_value(item, inner, inner.is_embedded)).collect(),
-            None => value.clone(),
-        },
-        Value::Object(fields) if matches!(schema.additional, AdditionalProperties::Of(_)) => {
-            let convert = |(name, field): (&String, &Value)| {
-                let inner = schema.field(name)?;
-                Some((name.clone(), to_cel_value(field, inner, inner.is_embedded)))
-            };
-            Value::Object(fields.iter().filter_map(convert).collect())
-        }
-        Value::Object(fields) if schema.properties.is_empty() && schema.preserves_unknown && !is_root => {
-            Value::Object(fields.clone())
-        }
-        Value::Object(fields) => {
-            let mut known = Map::new();
-            for (name, field) in fields {
-                if META_FIELDS.contains(&name.as_str()) && (is_root || schema.is_embedded) {
-                    known.insert(
-                        name.clone(),
-                        if name == "metadata" { names_of(field) } else { field.clone() },
-                    );
-                } else if let Some(inner) = schema.field(name) {
-                    known.insert(escape_field_name(name), to_cel_value(field, inner, inner.is_embedded));
-                }
-            }
-            Value::Object(known)
-        }
-        other => other.clone(),
-    }
-}
-
-fn names_of(metadata: &Value) -> Value {
-    let names = ["name", "generateName"].into_iter();
-    names
-        .filter_map(|name| Some((name.to_owned(), metadata.get(name)?.clone())))
-        .collect::<Map<_, _>>()
-        .into()
+    Ok(is_short_line.then(|| text.to_owned()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
 
     fn messages(errors: Vec<StatusCause>) -> Vec<String> {
         errors.into_iter().map(|error| format!("{}: {}", error.field, error.message)).collect()
@@ -381,8 +332,8 @@ mod tests {
     }
 
     #[test]
-    fn rules_beyond_the_cost_budget_are_not_evaluated() {
-        let rule = json!({"rule": "self.list.all(x, self.list.all(y, self.list.all(z, x + y != z)))"});
+    fn a_rule_that_costs_too_much_is_stopped() {
+        let rule = json!({"rule": "self.list.all(x, self.list.all(y, self.list.all(z, x + y != z + '!')))"});
         let many: Vec<String> = (0..2_000).map(|number| number.to_string()).collect();
         let (root, value) = (rooted(sized(rule)), json!({"spec": {"list": many}}));
         let mut budget = BUDGET;
