@@ -1,5 +1,7 @@
 //! Validating and mutating admission policies with their bindings.
 
+use super::access_control::{AccessTest, run_access_test_with_flags};
+use super::custom::{DEFINITIONS, cron_tab, cron_tabs, defined};
 use super::*;
 
 const GROUP: &str = "/apis/admissionregistration.k8s.io/v1";
@@ -64,6 +66,168 @@ fn a_binding_can_warn() {
             (response.status().as_u16(), response.headers()["warning"].to_str().unwrap()),
             (201, expected)
         );
+    });
+}
+
+/// Checks that the deployment `a` is refused with this message.
+async fn check_denied(cluster: &TestCluster, why: &str) {
+    let message = format!("deployments.apps \"a\" is forbidden: {MESSAGE} denied request: {why}");
+    cluster.refused("POST", DEPLOYMENTS, deployment("a"), 422, &message).await;
+}
+
+#[test]
+fn parameters_may_be_custom_resources() {
+    run_test(|cluster| async move {
+        let policy = json!({
+            "paramKind": {"apiVersion": "stable.example.com/v2", "kind": "CronTab"},
+            "validations": [{
+                "expression": "object.spec.replicas > params.spec.replicas",
+                "messageExpression": "'%s of %s'.format([params.metadata.name, params.apiVersion])",
+            }],
+        });
+        bind(&cluster, policy, "Deny").await;
+        let why = "failed to find resource referenced by paramKind: 'stable.example.com/v2, Kind=CronTab'";
+        check_denied(&cluster, &format!("failed to configure binding: {why}")).await;
+        let mut definition = cron_tabs();
+        let mut second = definition["spec"]["versions"][0].clone();
+        (second["name"], second["storage"]) = (json!("v2"), json!(false));
+        definition["spec"]["versions"].as_array_mut().unwrap().push(second);
+        defined(&cluster, definition).await;
+        cluster.post("/apis/stable.example.com/v1/namespaces/default/crontabs", cron_tab("limits")).await;
+        check_denied(&cluster, "limits of stable.example.com/v2").await;
+        let by_labels = json!({"spec": {"paramRef": {"name": null, "selector": {}}}});
+        cluster.patch(&format!("{GROUP}/validatingadmissionpolicybindings/all"), by_labels).await;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        check_denied(&cluster, "limits of stable.example.com/v2").await;
+        let mut replicated = deployment("b");
+        replicated["spec"]["replicas"] = json!(2);
+        cluster.post(DEPLOYMENTS, replicated).await;
+    });
+}
+
+/// Lets `ana` create config maps, and delete the one named `own`. Service accounts may read secrets.
+async fn grant(test: &AccessTest) {
+    let roles = [
+        ("create", "configmaps", json!([]), "User", "ana"),
+        ("delete", "configmaps", json!(["own"]), "User", "ana"),
+        ("get", "secrets", json!([]), "Group", "system:serviceaccounts:default"),
+    ];
+    let group = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
+    for (verb, resource, names, kind, subject) in roles {
+        let rule =
+            json!({"apiGroups": [""], "resources": [resource], "resourceNames": names, "verbs": [verb]});
+        let role = json!({"metadata": {"name": verb}, "rules": [rule]});
+        test.send_as_admin("POST", &format!("{group}/roles"), role).await;
+        let binding = json!({
+            "metadata": {"name": verb}, "subjects": [{"kind": kind, "name": subject}],
+            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": verb},
+        });
+        test.send_as_admin("POST", &format!("{group}/rolebindings"), binding).await;
+    }
+    tokio::time::sleep(Duration::from_secs(1)).await;
+}
+
+fn new_config_maps() -> Value {
+    json!([{"operations": ["CREATE"], "apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"]}])
+}
+
+#[test]
+fn a_policy_asks_the_authorizer() {
+    run_access_test_with_flags(&[("authorization-mode", "RBAC")], |test| async move {
+        let secrets = "group('').resource('secrets').namespace('default').check('get')";
+        let reason = r#"RBAC: allowed by RoleBinding "get/default" of Role "get" to Group "system:serviceaccounts:default""#;
+        let spec = json!({
+            "matchConstraints": {"resourceRules": new_config_maps()},
+            "matchConditions": [{"name": "users", "expression": "!authorizer.path('/metrics').check('get').allowed()"}],
+            "variables": [{"name": "deletion", "expression": "authorizer.requestResource.check('delete')"}],
+            "validations": [
+                {"expression": format!("authorizer.serviceAccount('default', 'web').{secrets}.reason() == '{reason}'")},
+                {"expression": format!("!authorizer.{secrets}.allowed()")},
+                {"expression": "variables.deletion.allowed() && !variables.deletion.errored()", "message": "not yours"},
+            ],
+        });
+        let policy = json!({"metadata": {"name": "replicas"}, "spec": spec});
+        test.send_as_admin("POST", &format!("{GROUP}/validatingadmissionpolicies"), policy).await;
+        let binding = json!({"metadata": {"name": "all"}, "spec": {"policyName": "replicas", "validationActions": ["Deny"]}});
+        test.send_as_admin("POST", &format!("{GROUP}/validatingadmissionpolicybindings"), binding).await;
+        grant(&test).await;
+        let (code, status) = test.send("t-ana", "POST", CONFIG_MAPS, config_map("other")).await;
+        let why = format!("configmaps \"other\" is forbidden: {MESSAGE} denied request: not yours");
+        assert_eq!((code, &status["message"]), (422, &json!(why)));
+        assert_eq!(test.send("t-ana", "POST", CONFIG_MAPS, config_map("own")).await.0, 201);
+        test.send_as_admin("POST", CONFIG_MAPS, config_map("other")).await;
+    });
+}
+
+#[test]
+fn a_match_condition_of_a_webhook_asks_the_authorizer() {
+    run_access_test_with_flags(&[("authorization-mode", "RBAC")], |test| async move {
+        // The service does not exist, so a request fails if the webhook is called.
+        let webhook = json!({
+            "name": "hook.example.com", "clientConfig": {"service": {"namespace": "default", "name": "missing"}},
+            "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": new_config_maps(),
+            "matchConditions": [{"name": "a", "expression": "!authorizer.requestResource.check('delete').allowed()"}],
+        });
+        let configuration = json!({"metadata": {"name": "a"}, "webhooks": [webhook]});
+        test.send_as_admin("POST", &format!("{GROUP}/validatingwebhookconfigurations"), configuration).await;
+        grant(&test).await;
+        assert_eq!(test.send("t-ana", "POST", CONFIG_MAPS, config_map("own")).await.0, 201);
+        assert_eq!(test.send("t-ana", "POST", CONFIG_MAPS, config_map("other")).await.0, 500);
+    });
+}
+
+#[test]
+fn an_expression_that_costs_too_much_is_stopped() {
+    run_test(|cluster| async move {
+        let source = "[lists.range(object.spec.replicas * 2000)].all(list, sets.contains(list, list))";
+        bind(&cluster, json!({"validations": [{"expression": source}]}), "Deny").await;
+        let why = "operation cancelled: actual cost limit exceeded";
+        check_denied(&cluster, &format!("expression '{source}' resulted in error: {why}")).await;
+        let mut empty = deployment("b");
+        empty["spec"]["replicas"] = json!(0);
+        cluster.post(DEPLOYMENTS, empty).await;
+    });
+}
+
+#[test]
+fn huge_and_deeply_nested_rules_are_refused() {
+    run_test(|cluster| async move {
+        let nested = |open: &str, close: &str| format!("{}true{}", open.repeat(1000), close.repeat(1000));
+        let huge = format!("{}true", "true && ".repeat(1 << 17));
+        let sources = [
+            huge,
+            nested("(", ")"),
+            nested("[", "][0]"),
+            nested("true ? true : ", ""),
+            nested("", ".a"),
+            nested("!false == ", ""),
+        ];
+        for (index, source) in sources.iter().enumerate() {
+            let mut definition = cron_tabs();
+            definition["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["x-kubernetes-validations"] =
+                json!([{"rule": source}]);
+            let (code, status) = cluster.json("POST", DEFINITIONS, definition).await;
+            assert_eq!((code, &status["reason"]), (422, &json!("Invalid")), "rule {index}");
+        }
+    });
+}
+
+#[test]
+fn a_long_chain_of_variables_is_stopped() {
+    run_test(|cluster| async move {
+        let link = |index: usize| match index {
+            0 => json!({"name": "v0", "expression": "true"}),
+            _ => json!({"name": format!("v{index}"), "expression": format!("variables.v{}", index - 1)}),
+        };
+        let variables: Vec<Value> = (0..=500).map(link).collect();
+        bind(
+            &cluster,
+            json!({"variables": variables, "validations": [{"expression": "variables.v500"}]}),
+            "Deny",
+        )
+        .await;
+        let why = "operation cancelled: max recursion depth exceeded";
+        check_denied(&cluster, &format!("expression 'variables.v500' resulted in error: {why}")).await;
     });
 }
 
