@@ -1,10 +1,8 @@
-//! Estimates the maximum cost of an expression and finds references to unknown fields. It walks the syntax tree with
-//! the types and sizes of the variables. Counterparts: cel-go's type checker and `checker.Cost`, as far as the schemas
-//! of custom resources need them.
+//! Estimates the maximum cost of an evaluation from the sizes of the actual values. The evaluator cannot be interrupted,
+//! so an expression whose estimate is too high is not evaluated.
 //!
-//! The same estimate protects evaluations. The evaluator cannot be interrupted, so an expression whose estimate for the
-//! actual values is too high is not evaluated. The estimate is an upper bound: it includes every loop and every
-//! function whose result can be much larger than its arguments.
+//! The estimate is an upper bound: it includes every loop and every function whose result can be much larger than its
+//! arguments. Type errors are left to the checker and the evaluation.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,8 +10,6 @@ use std::sync::Arc;
 use cel::IdedExpr;
 use cel::common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, LiteralValue, operators};
 use serde_json::Value as Json;
-
-use crate::definition_cost;
 
 /// The type and maximum size of a value.
 #[derive(Debug, Clone)]
@@ -40,7 +36,7 @@ enum Form {
 
 /// The maximum cost of an expression, and the type of its value.
 #[derive(Debug, Clone)]
-pub struct Estimate {
+pub(crate) struct Estimate {
     /// Cost in cel-go's units: 1 for each step and for each ten bytes of processed text.
     pub cost: f64,
     pub value: Type,
@@ -117,12 +113,6 @@ impl Type {
         }
     }
 
-    /// Returns the type with this maximum size.
-    pub fn with_max_weight(mut self, weight: f64) -> Type {
-        self.weight = self.weight.min(weight);
-        self
-    }
-
     /// Returns a type that includes both types.
     fn or(self, other: Type) -> Type {
         // An empty list has elements of no type.
@@ -156,45 +146,8 @@ impl Type {
         self.weight
     }
 
-    /// Whether a value of this type cannot be a boolean.
-    pub fn cannot_be_bool(&self) -> bool {
-        !matches!(*self.form, Form::Any | Form::Bool)
-    }
-
-    pub fn cannot_be_string(&self) -> bool {
-        !matches!(*self.form, Form::Any | Form::Text)
-    }
-
-    /// The maximum result of CEL's `size()`, as cel-go estimates it. It is 0 for an object and 1 for a number.
-    pub(crate) fn size(&self) -> f64 {
-        match &*self.form {
-            Form::Object(_) => 0.0,
-            Form::Int | Form::Double | Form::Bool => 1.0,
-            _ => self.count,
-        }
-    }
-
-    pub(crate) fn is_text(&self) -> bool {
-        matches!(*self.form, Form::Text)
-    }
-
-    pub(crate) fn is_list(&self) -> bool {
-        matches!(*self.form, Form::List(_))
-    }
-
-    /// CEL's name of the type, where it is known.
-    pub fn name(&self) -> Option<&'static str> {
-        match &*self.form {
-            Form::Text => Some("string"),
-            Form::Int => Some("int"),
-            Form::Double => Some("double"),
-            Form::Bool => Some("bool"),
-            _ => None,
-        }
-    }
-
     /// The type of the elements of a list or a map.
-    pub(crate) fn element(&self) -> Type {
+    fn element(&self) -> Type {
         match &*self.form {
             Form::List(item) | Form::Map(item) => item.clone(),
             _ => Type::any(self.weight),
@@ -205,53 +158,34 @@ impl Type {
 /// A walk over the syntax tree. `variables` contains the variables in scope, innermost last.
 pub(crate) struct Estimator {
     pub variables: Vec<(String, Type)>,
-    /// Whether to estimate for actual values: every operation then costs the size of its arguments, even where cel-go
-    /// charges less, and type errors are ignored.
-    pub counts_bytes: bool,
 }
 
 const FREE: f64 = 0.0;
 const STEP: f64 = 1.0;
-pub(crate) const PER_BYTE: f64 = 0.1;
+const PER_BYTE: f64 = 0.1;
 
 impl Estimator {
-    pub fn expression(&mut self, node: &IdedExpr) -> Result<Estimate, TypeError> {
-        let known = |cost: f64, value: Type| Ok(Estimate { cost, value });
+    pub fn expression(&mut self, node: &IdedExpr) -> Estimate {
+        let known = |cost: f64, value: Type| Estimate { cost, value };
         match &node.expr {
             Expr::Unspecified => known(FREE, Type::any(0.0)),
             Expr::Literal(literal) => known(FREE, of_literal(literal)),
             Expr::Ident(name) => match self.variables.iter().rev().find(|(own, _)| own == name) {
                 Some((_, value)) => known(STEP, value.clone()),
-                // The name of a type is itself a value: `type(x) == string`.
-                None if is_type(name) => known(STEP, Type::any(1.0)),
-                None => {
-                    let message = format!("undeclared reference to '{name}' (in container '')");
-                    Err(TypeError { id: node.id, message })
-                }
+                // The name of a type or of a library.
+                None => known(STEP, Type::any(1.0)),
             },
             Expr::Select(select) => {
-                if let Expr::Ident(namespace) = &select.operand.expr
-                    && matches!(
-                        namespace.as_str(),
-                        "google" | "optional" | "math" | "strings" | "sets" | "base64"
-                    )
-                    && !self.variables.iter().any(|(name, _)| name == namespace)
-                {
-                    return known(STEP, Type::any(1.0));
-                }
-                let operand = self.expression(&select.operand)?;
+                let operand = self.expression(&select.operand);
                 let field = field_of(&operand.value, &select.field);
-                // An evaluation ends at a missing field.
-                let field = self.check_types(node.id, field, || Type::any(1.0))?;
-                let cost = if select.test && !self.counts_bytes { FREE } else { STEP };
-                known(operand.cost + cost, if select.test { Type::bool() } else { field })
+                known(operand.cost + STEP, if select.test { Type::bool() } else { field })
             }
             Expr::List(list) => {
                 let mut cost = 10.0;
                 let mut all: Option<Type> = None;
                 let mut weight = 1.0;
                 for element in &list.elements {
-                    let element = self.expression(element)?;
+                    let element = self.expression(element);
                     cost += element.cost;
                     weight += element.value.weight;
                     all = Some(match all {
@@ -266,15 +200,11 @@ impl Estimator {
             Expr::Map(map) => self.entries(map.entries.iter().map(|entry| &entry.expr), 30.0),
             Expr::Struct(of) => self.entries(of.entries.iter().map(|entry| &entry.expr), 40.0),
             Expr::Comprehension(loops) => self.comprehension(loops),
-            Expr::Call(call) => self.call(node.id, call),
+            Expr::Call(call) => self.call(call),
         }
     }
 
-    fn entries<'a>(
-        &mut self,
-        entries: impl Iterator<Item = &'a EntryExpr>,
-        base: f64,
-    ) -> Result<Estimate, TypeError> {
+    fn entries<'a>(&mut self, entries: impl Iterator<Item = &'a EntryExpr>, base: f64) -> Estimate {
         let (mut cost, mut weight) = (base, 1.0);
         for entry in entries {
             let parts = match entry {
@@ -282,17 +212,17 @@ impl Estimator {
                 EntryExpr::MapEntry(entry) => vec![&entry.key, &entry.value],
             };
             for part in parts {
-                let part = self.expression(part)?;
+                let part = self.expression(part);
                 cost += part.cost;
                 weight += part.value.weight;
             }
         }
-        Ok(Estimate { cost, value: Type::any(weight) })
+        Estimate { cost, value: Type::any(weight) }
     }
 
-    fn comprehension(&mut self, loops: &ComprehensionExpr) -> Result<Estimate, TypeError> {
-        let range = self.expression(&loops.iter_range)?;
-        let start = self.expression(&loops.accu_init)?;
+    fn comprehension(&mut self, loops: &ComprehensionExpr) -> Estimate {
+        let range = self.expression(&loops.iter_range);
+        let start = self.expression(&loops.accu_init);
         let iterations = range.value.count;
         let depth = self.variables.len();
         let is_map = matches!(*range.value.form, Form::Map(_) | Form::Object(_));
@@ -307,8 +237,8 @@ impl Estimator {
             self.variables.push((name.clone(), second));
         }
         self.variables.push((loops.accu_var.clone(), start.value.clone()));
-        let condition = self.expression(&loops.loop_cond)?;
-        let step = self.expression(&loops.loop_step)?;
+        let condition = self.expression(&loops.loop_cond);
+        let step = self.expression(&loops.loop_step);
         // Assumes that every iteration adds as much as the first one.
         let grown = |from: f64, to: f64| from + iterations * (to - from).max(0.0);
         let mut value = step.value.clone();
@@ -316,57 +246,32 @@ impl Estimator {
         value.count = grown(start.value.count, step.value.count);
         self.variables.pop();
         self.variables.push((loops.accu_var.clone(), value));
-        let result = self.expression(&loops.result)?;
+        let result = self.expression(&loops.result);
         self.variables.truncate(depth);
         let cost = range.cost + start.cost + iterations * (condition.cost + step.cost) + result.cost;
-        Ok(Estimate { cost, value: result.value })
+        Estimate { cost, value: result.value }
     }
 
-    /// Ignores type errors if the actual values are known, because the evaluation itself reports them.
-    fn check_types<T>(
-        &self,
-        id: u64,
-        found: Result<T, String>,
-        otherwise: impl FnOnce() -> T,
-    ) -> Result<T, TypeError> {
-        match found {
-            Err(_) if self.counts_bytes => Ok(otherwise()),
-            found => found.map_err(|message| TypeError { id, message }),
-        }
-    }
-
-    fn call(&mut self, id: u64, call: &CallExpr) -> Result<Estimate, TypeError> {
-        let is_namespace = |node: &IdedExpr| {
-            matches!(&node.expr, Expr::Ident(name)
-                if matches!(name.as_str(), "optional" | "math" | "strings" | "sets" | "base64" | "lists" | "jsonpatch"))
-        };
-        let target = call.target.as_deref().filter(|target| !is_namespace(target));
+    fn call(&mut self, call: &CallExpr) -> Estimate {
         let (mut costs, mut arguments) = (Vec::new(), Vec::new());
-        for argument in target.into_iter().chain(&call.args) {
-            let argument = self.expression(argument)?;
+        for argument in call.target.as_deref().into_iter().chain(&call.args) {
+            let argument = self.expression(argument);
             costs.push(argument.cost);
             arguments.push(argument.value);
         }
         let function = call.func_name.as_str();
         let weight: f64 = arguments.iter().map(Type::weight).sum();
-        let call_cost = call_cost(function, &arguments);
-        let (extra, value) = self.check_types(id, call_cost, || (weight, Type::any(weight)))?;
-        let cost = match self.counts_bytes {
-            true => costs.iter().sum::<f64>() + STEP + weight * PER_BYTE + extra,
-            false => {
-                definition_cost::of_arguments(function, &costs)
-                    + definition_cost::of_call(function, &arguments)
-            }
-        };
-        Ok(Estimate { cost, value })
+        let (extra, value) = call_cost(function, &arguments);
+        let cost = costs.iter().sum::<f64>() + STEP + weight * PER_BYTE + extra;
+        Estimate { cost, value }
     }
 }
 
 /// Returns the cost of evaluating a function with these arguments, and the type of its result.
-fn call_cost(function: &str, arguments: &[Type]) -> Result<(f64, Type), String> {
+fn call_cost(function: &str, arguments: &[Type]) -> (f64, Type) {
     let weight: f64 = arguments.iter().map(|argument| argument.weight).sum();
     let scanned = weight * PER_BYTE;
-    Ok(match (function, arguments) {
+    match (function, arguments) {
         (operators::CONDITIONAL, [_, yes, no]) => (FREE, yes.clone().or(no.clone())),
         (operators::LOGICAL_AND | operators::LOGICAL_OR | operators::LOGICAL_NOT, _) => (FREE, Type::bool()),
         (operators::NOT_STRICTLY_FALSE, _) => (FREE, Type::bool()),
@@ -378,13 +283,9 @@ fn call_cost(function: &str, arguments: &[Type]) -> Result<(f64, Type), String> 
             | operators::GREATER
             | operators::GREATER_EQUALS,
             [left, right],
-        ) => {
-            check_operand_types(function, left, right)?;
-            (left.weight.min(right.weight) * PER_BYTE, Type::bool())
-        }
+        ) => (left.weight.min(right.weight) * PER_BYTE, Type::bool()),
         (operators::IN, [_, of]) => (of.weight, Type::bool()),
         (operators::ADD, [left, right]) => {
-            check_operand_types(function, left, right)?;
             let mut sum = left.clone().or(right.clone());
             if !matches!(*sum.form, Form::Int | Form::Double) {
                 sum.weight = left.weight + right.weight;
@@ -395,10 +296,7 @@ fn call_cost(function: &str, arguments: &[Type]) -> Result<(f64, Type), String> 
         (
             operators::SUBSTRACT | operators::MULTIPLY | operators::DIVIDE | operators::MODULO,
             [left, right],
-        ) => {
-            check_operand_types(function, left, right)?;
-            (FREE, left.clone().or(right.clone()))
-        }
+        ) => (FREE, left.clone().or(right.clone())),
         (operators::INDEX | operators::OPT_INDEX | operators::OPT_SELECT, [of, _]) => (FREE, of.element()),
         (operators::NEGATE, [number]) => (FREE, number.clone()),
         ("size" | "int", _) => (FREE, Type::int()),
@@ -434,30 +332,14 @@ fn call_cost(function: &str, arguments: &[Type]) -> Result<(f64, Type), String> 
             (scanned, Type::any(weight + 32.0))
         }
         _ => (scanned + weight, Type::any(weight * 2.0 + 64.0)),
-    })
-}
-
-/// Checks the operand types of a comparison or of arithmetic. Both must be the same, but `<`, `<=`, `>` and `>=` also
-/// compare an int with a double.
-fn check_operand_types(operator: &str, left: &Type, right: &Type) -> Result<(), String> {
-    let (Some(first), Some(second)) = (left.name(), right.name()) else { return Ok(()) };
-    let is_number = |name: &str| matches!(name, "int" | "double");
-    let orders = matches!(
-        operator,
-        operators::LESS | operators::LESS_EQUALS | operators::GREATER | operators::GREATER_EQUALS
-    );
-    if first == second || orders && is_number(first) && is_number(second) {
-        return Ok(());
     }
-    Err(format!("found no matching overload for '{operator}' applied to '({first}, {second})'"))
 }
 
-fn field_of(of: &Type, name: &str) -> Result<Type, String> {
+fn field_of(of: &Type, name: &str) -> Type {
     match &*of.form {
-        Form::Object(fields) => fields.get(name).cloned().ok_or_else(|| format!("undefined field '{name}'")),
-        Form::Map(value) => Ok(value.clone()),
-        Form::Any => Ok(Type::any(of.weight)),
-        _ => Err("type does not support field selection".to_owned()),
+        // An evaluation ends at a missing field.
+        Form::Object(fields) => fields.get(name).cloned().unwrap_or_else(|| Type::any(1.0)),
+        _ => of.element(),
     }
 }
 
@@ -471,27 +353,10 @@ fn of_literal(literal: &LiteralValue) -> Type {
     }
 }
 
-fn is_type(name: &str) -> bool {
-    const TYPES: [&str; 11] = [
-        "bool",
-        "bytes",
-        "double",
-        "int",
-        "list",
-        "map",
-        "null_type",
-        "optional_type",
-        "string",
-        "type",
-        "uint",
-    ];
-    TYPES.contains(&name)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Environment, ExprError};
+    use crate::Environment;
     use serde_json::json;
 
     fn items(count: f64) -> Type {
@@ -500,44 +365,25 @@ mod tests {
         Type::object(fields.into_iter().map(|(name, of)| (name.to_owned(), of)).collect())
     }
 
-    fn estimate(source: &str, count: f64) -> Result<f64, String> {
-        let compiled = Environment::rules().compile(source).map_err(|error| error.to_string())?;
-        match compiled.estimate(&[("self", items(count))]) {
-            Ok(found) => Ok(found.cost),
-            Err(ExprError::Compile { message, offset }) => {
-                Err(format!("{message} at {}", offset.unwrap_or_default()))
-            }
-            Err(other) => Err(other.to_string()),
-        }
+    fn estimate(source: &str, count: f64) -> f64 {
+        Environment::rules().compile(source).unwrap().max_cost(&[("self", items(count))])
     }
 
     #[test]
     fn nested_loops_multiply_the_cost() {
-        let once = estimate("self.items.all(x, x.name != '')", 100.0).unwrap();
-        assert!((200.0..2_000.0).contains(&once), "{once}");
-        let twice = estimate("self.items.all(x, self.items.all(y, x.name != y.name))", 100.0).unwrap();
-        assert!((20_000.0..200_000.0).contains(&twice), "{twice}");
-        assert!(estimate("self.size > 1", 1e9).unwrap() < 10.0);
+        let once = estimate("self.items.all(x, x.name != '')", 100.0);
+        assert!((200.0..3_000.0).contains(&once), "{once}");
+        let twice = estimate("self.items.all(x, self.items.all(y, x.name != y.name))", 100.0);
+        assert!((20_000.0..300_000.0).contains(&twice), "{twice}");
+        assert!(estimate("self.size > 1", 1e9) < 10.0);
     }
 
     #[test]
     fn growing_values_raise_the_estimate() {
         let doubled = format!("[self.text]{}.size() > 1", ".map(x, x + x)".repeat(60));
-        assert!(estimate(&doubled, 1.0).unwrap() > 1e12);
+        assert!(estimate(&doubled, 1.0) > 1e12);
         let replaced = format!("self.text{} == ''", ".replace('a', 'aaaaaaaaaa')".repeat(30));
-        assert!(estimate(&replaced, 1.0).unwrap() > 1e12);
-    }
-
-    #[test]
-    fn unknown_fields_are_reported_with_their_position() {
-        let check = |source: &str, expected: &str| assert_eq!(estimate(source, 1.0).unwrap_err(), expected);
-        check("self.sise > 1", "undefined field 'sise' at 4");
-        check("self.items.exists(x, x.nam == 'a')", "undefined field 'nam' at 22");
-        check("other > 1", "undeclared reference to 'other' (in container '') at 0");
-        check("self.size == 'a'", "found no matching overload for '_==_' applied to '(int, string)' at 10");
-        check("self.size.x", "type does not support field selection at 9");
-        assert!(estimate("has(self.size) && type(self.size) == int", 1.0).is_ok());
-        assert!(estimate("self.items.map(x, x.name).exists_one(n, n == 'a')", 1.0).is_ok());
+        assert!(estimate(&replaced, 1.0) > 1e12);
     }
 
     #[test]

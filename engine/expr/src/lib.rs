@@ -2,14 +2,14 @@
 //!
 //! The `cel` crate parses an expression, and `interpreter` evaluates it with the functions of Kubernetes 1.36
 //! (`library`). [`Environment::new`] is the language of lab files, which also has the crate's functions for math and
-//! base64. [`Environment::rules`] is the language of the API server, with [`Expression::estimate`] instead of a type
-//! checker. The languages for mutating admission policies add object initializers to it (`initializers`). The size of an
+//! base64. [`Environment::rules`] is the language of the API server, with a [`Checker`] for types and
+//! costs. The languages for mutating admission policies add object initializers to it (`initializers`). The size of an
 //! expression and the cost of an evaluation are limited (`budget`).
 //!
 //! Invariant: an evaluation depends only on its variables. Loops visit a map in the order of its keys.
 
 mod budget;
-mod definition_cost;
+mod checker;
 mod error;
 mod estimate;
 #[cfg(test)]
@@ -18,7 +18,9 @@ mod failure;
 mod free_variables;
 mod initializers;
 mod interpreter;
+mod kubernetes;
 mod library;
+mod limits;
 mod macros;
 mod scope;
 mod value;
@@ -28,9 +30,10 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
+pub use checker::{CelType, Checked, Checker, Dialect, RESERVED, Shape, escape_field_name, with_position};
 pub use error::ExprError;
-use error::{compile_error, located};
-pub use estimate::{Estimate, Type};
+use error::{compile_error, located, upstream_error};
+pub use estimate::Type;
 pub use failure::COST_LIMIT_EXCEEDED;
 use initializers::ResultType;
 use interpreter::{Interpreter, Shared};
@@ -38,11 +41,6 @@ pub use library::authorizer::{Answer, Question};
 pub use library::time::{parse_duration, parse_timestamp};
 pub use scope::{NoValue, OUT_OF_BUDGET, Scope};
 pub use value::{Identity, Value};
-
-/// Maximum length of an expression in bytes. It protects the stack of the recursive parser.
-const SOURCE_MAX: usize = 4096;
-/// Maximum nesting depth of brackets.
-const NESTING_MAX: usize = 64;
 
 /// The functions that are available to expressions.
 #[derive(Clone)]
@@ -56,7 +54,6 @@ pub struct Environment {
 #[derive(Clone)]
 pub struct Expression {
     source: String,
-    program: Arc<cel::Program>,
     /// The syntax tree, with maps for object initializers.
     tree: Arc<cel::IdedExpr>,
     variables: Arc<[String]>,
@@ -119,15 +116,7 @@ impl Environment {
         if source.trim().is_empty() {
             return refused("the expression is empty".to_owned());
         }
-        if source.len() > SOURCE_MAX {
-            return refused(format!(
-                "the expression has {} bytes; at most {SOURCE_MAX} are allowed",
-                source.len()
-            ));
-        }
-        if nesting(source) > NESTING_MAX {
-            return refused(format!("brackets are nested more than {NESTING_MAX} deep"));
-        }
+        limits::check(source)?;
         if has_wide_format(source) {
             return refused("a format asks for more digits than a number has".to_owned());
         }
@@ -140,7 +129,6 @@ impl Environment {
         }
         Ok(Expression {
             source: source.to_owned(),
-            program: Arc::new(program),
             tree: Arc::new(tree),
             variables,
             env: self.env.clone(),
@@ -172,19 +160,10 @@ impl Expression {
         })
     }
 
-    /// Estimates the maximum cost for variables of these types. Fails if the expression refers to an unknown variable
-    /// or field.
-    pub fn estimate(&self, variables: &[(&str, Type)]) -> Result<Estimate, ExprError> {
-        let variables = variables.iter().map(|(name, of)| ((*name).to_owned(), of.clone())).collect();
-        let found = estimate::Estimator { variables, counts_bytes: false }.expression(&self.tree);
-        found.map_err(|error| located(&self.program, error))
-    }
-
-    /// Returns the maximum cost of an evaluation with variables of these sizes, or infinity if it cannot be estimated.
+    /// Returns the maximum cost of an evaluation with variables of these sizes.
     pub fn max_cost(&self, variables: &[(&str, Type)]) -> f64 {
         let variables = variables.iter().map(|(name, of)| ((*name).to_owned(), of.clone())).collect();
-        let found = estimate::Estimator { variables, counts_bytes: true }.expression(&self.tree);
-        found.map_or(f64::INFINITY, |estimate| estimate.cost)
+        estimate::Estimator { variables }.expression(&self.tree).cost
     }
 
     /// Evaluates an expression that shares no budget with others, with upstream's cost limit and error messages.
@@ -237,20 +216,6 @@ fn has_wide_format(source: &str) -> bool {
     })
 }
 
-fn nesting(source: &str) -> usize {
-    let mut depth = 0_usize;
-    let mut deepest = 0;
-    for character in source.chars() {
-        match character {
-            '(' | '[' | '{' => {
-                depth += 1;
-                deepest = deepest.max(depth);
-            }
-            ')' | ']' | '}' => depth = depth.saturating_sub(1),
-            _ => {}
-        }
-    }
-    deepest
 }
 
 #[cfg(test)]

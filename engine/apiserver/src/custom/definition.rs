@@ -71,8 +71,19 @@ pub(crate) fn validate(definition: &Object) -> Vec<StatusCause> {
     errors
 }
 
+/// Validates an update. Errors about schemas are left out if the versions did not change, so that a definition that an
+/// earlier release stored can still be labelled or lose a finalizer.
+pub(crate) fn validate_full_update(definition: &Object, old: &Object) -> Vec<StatusCause> {
+    let mut errors = validate(definition);
+    if definition.at(&["spec", "versions"]) == old.at(&["spec", "versions"]) {
+        errors.retain(|error| !error.field.contains(".openAPIV3Schema"));
+    }
+    errors.extend(validate_update(definition, old));
+    errors
+}
+
 /// Validates which fields changed.
-pub(crate) fn validate_update(definition: &Object, old: &Object) -> Vec<StatusCause> {
+fn validate_update(definition: &Object, old: &Object) -> Vec<StatusCause> {
     let established = crate::conditions::is_true(old, "Established");
     let always = [&["spec", "group"][..], &["spec", "names", "plural"]];
     let then = [&["spec", "scope"][..], &["spec", "names", "kind"]];
@@ -105,7 +116,6 @@ fn validate_spec(spec: &Value, errors: &mut Vec<StatusCause>) {
             errors.push(field::required(format!("spec.versions[{index}].schema.openAPIV3Schema"), ""));
         }
     }
-    let mut costs = Costs::default();
     let in_common = |name: &str| {
         let first = versions.first().and_then(|version| version.get(name)).filter(|value| !value.is_null());
         first.filter(|first| versions.iter().all(|version| version.get(name) == Some(first)))
@@ -125,7 +135,7 @@ fn validate_spec(spec: &Value, errors: &mut Vec<StatusCause>) {
         }
         deprecation(version, &path, errors);
         if schema.is_none() {
-            validate_schema(version, &version["schema"], &format!("{path}.schema"), &mut costs, errors);
+            validate_schema(version, &version["schema"], &format!("{path}.schema"), errors);
         }
         if subresources.is_none() {
             validate_subresources(&version["subresources"], &format!("{path}.subresources"), errors);
@@ -145,7 +155,7 @@ fn validate_spec(spec: &Value, errors: &mut Vec<StatusCause>) {
     validate_names(&spec["names"], errors);
     if let Some(first) = versions.first() {
         if let Some(schema) = schema {
-            validate_schema(first, schema, "spec.validation", &mut costs, errors);
+            validate_schema(first, schema, "spec.validation", errors);
         }
         if let Some(subresources) = subresources {
             validate_subresources(subresources, "spec.subresources", errors);
@@ -198,13 +208,7 @@ fn deprecation(version: &Value, path: &str, errors: &mut Vec<StatusCause>) {
     }
 }
 
-fn validate_schema(
-    version: &Value,
-    of: &Value,
-    path: &str,
-    costs: &mut Costs,
-    errors: &mut Vec<StatusCause>,
-) {
+fn validate_schema(version: &Value, of: &Value, path: &str, errors: &mut Vec<StatusCause>) {
     let Some(schema) = of.get("openAPIV3Schema").filter(|schema| schema.is_object()) else { return };
     let path = format!("{path}.openAPIV3Schema");
     if version["subresources"]["status"].is_object() {
@@ -220,7 +224,8 @@ fn validate_schema(
     }
     let is_structural = wrong.is_empty();
     errors.extend(wrong);
-    errors.extend(open_api_validation::validate(schema, &path, is_structural, costs));
+    let mut costs = Costs::default();
+    errors.extend(open_api_validation::validate(schema, &path, is_structural, &mut costs));
     errors.extend(costs.limit_errors(&path));
 }
 

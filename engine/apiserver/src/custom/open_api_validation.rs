@@ -114,14 +114,13 @@ fn visit(
         own.schema.extend(validate_rule_keywords(schema, rule, &path));
     }
     if place.has_rules && own.schema.is_empty() {
-        let parsed = Schema::parse(schema);
         let site = rule_costs::RulePosition {
             path,
             is_root: place.is_root,
             uncorrelated: place.uncorrelatable_path.as_deref(),
             cardinality,
         };
-        own.rules.extend(rule_costs::validate_rules(&parsed, &site, costs));
+        own.rules.extend(rule_costs::validate_rules(schema, &site, costs));
     }
     found.schema.extend(own.schema);
     found.rules.extend(own.rules);

@@ -1,14 +1,11 @@
 //! Checks the CEL rules of a definition: whether they compile, and their estimated cost. Limits and costs are upstream's.
 //! Counterparts: `cel_validation.go`, `schema/cel/compilation.go`.
 
-use std::collections::BTreeMap;
-
 use labkit_api::StatusCause;
-use labkit_expr::{ExprError, Type};
-use serde_json::Value;
+use labkit_expr::{CelType, Checker, Dialect, ExprError, Shape, with_position};
+use serde_json::{Map, Value, json};
 
-use super::rules::{ENVIRONMENT, escape_field_name};
-use super::schema::{AdditionalProperties, Rule, Schema};
+use super::structural::{flag, list, text};
 use crate::field::{self, FormattedValue};
 
 /// Upstream's `StaticEstimatedCostLimit` and `StaticEstimatedCRDCostLimit`.
@@ -27,6 +24,9 @@ pub(crate) struct Costs {
 impl Costs {
     fn add(&mut self, path: String, cost: f64) {
         self.total += cost;
+        if cost < SCHEMA_COST_MAX / 100.0 {
+            return;
+        }
         self.most_expensive.push((path, cost));
         self.most_expensive.sort_by(|left, right| right.1.total_cmp(&left.1));
         self.most_expensive.truncate(4);
@@ -70,189 +70,100 @@ pub(crate) struct RulePosition<'a> {
     pub cardinality: Option<f64>,
 }
 
-/// Length of the shortest JSON value that the schema allows.
-fn json_bytes_min(schema: &Schema) -> f64 {
-    match schema.kind.as_str() {
-        "string" | "array" => 2.0,
-        "boolean" => 4.0,
-        "object" => {
-            let fields = schema.limits.required.iter();
-            let fields = fields.filter_map(|name| Some((name, schema.properties.get(name)?)));
-            // A field with a default can be omitted, because the server fills it in.
-            let fields = fields.filter(|(_, field)| field.default.is_none());
-            2.0 + fields.map(|(name, field)| name.len() as f64 + 4.0 + json_bytes_min(field)).sum::<f64>()
-        }
-        _ => 1.0,
-    }
-}
-
-/// Converts a schema to the CEL type of its values.
-fn type_of(schema: &Schema, is_root: bool) -> Type {
-    let of = match schema.kind.as_str() {
-        _ if schema.is_int_or_string => Type::any(REQUEST_BYTES),
-        "string" => {
-            let bytes = schema.limits.length_max.map_or(REQUEST_BYTES, |most| most as f64 * 4.0);
-            let listed = schema.limits.enumeration.iter().filter_map(Value::as_str).map(str::len).max();
-            Type::text(listed.map_or(bytes, |listed| listed as f64))
-        }
-        "integer" => Type::int(),
-        "number" => Type::double(),
-        "boolean" => Type::bool(),
-        "array" => match schema.items.as_deref() {
-            Some(items) => {
-                let possible = (REQUEST_BYTES - 2.0) / (json_bytes_min(items) + 1.0);
-                Type::list(
-                    type_of(items, false),
-                    schema.limits.items_max.map_or(possible, |most| most as f64),
-                )
-            }
-            None => Type::any(REQUEST_BYTES),
-        },
-        "object" => match &schema.additional {
-            AdditionalProperties::Of(value) => {
-                let possible = (REQUEST_BYTES - 2.0) / (json_bytes_min(value) + 6.0);
-                Type::map(
-                    type_of(value, false),
-                    schema.limits.properties_max.map_or(possible, |most| most as f64),
-                )
-            }
-            _ if schema.properties.is_empty()
-                && schema.preserves_unknown
-                && !schema.is_embedded
-                && !is_root =>
-            {
-                Type::any(REQUEST_BYTES)
-            }
-            _ => {
-                let known = |(name, inner): (&String, &Schema)| {
-                    // CEL rules cannot use fields without a type.
-                    let is_typed = !inner.kind.is_empty() || inner.is_int_or_string;
-                    is_typed.then(|| (escape_field_name(name), type_of(inner, false)))
-                };
-                let mut fields: BTreeMap<String, Type> = schema.properties.iter().filter_map(known).collect();
-                if is_root || schema.is_embedded {
-                    let text = || Type::text(REQUEST_BYTES);
-                    let names = ["name", "generateName"].map(|name| (name.to_owned(), text()));
-                    fields.insert("metadata".to_owned(), Type::object(BTreeMap::from(names)));
-                    fields.insert("apiVersion".to_owned(), text());
-                    fields.insert("kind".to_owned(), text());
-                }
-                Type::object(fields)
-            }
-        },
-        _ => Type::any(REQUEST_BYTES),
-    };
-    of.with_max_weight(REQUEST_BYTES)
-}
-
 /// Compiles the rules at a position and checks their cost.
-pub(crate) fn validate_rules(
-    schema: &Schema,
-    site: &RulePosition<'_>,
-    costs: &mut Costs,
-) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    if schema.rules.is_empty() {
-        return errors;
+pub(crate) fn validate_rules(schema: &Value, site: &RulePosition<'_>, costs: &mut Costs) -> Vec<StatusCause> {
+    let (rules, path) =
+        (list(schema, "x-kubernetes-validations"), format!("{}.x-kubernetes-validations", site.path));
+    if rules.is_empty() {
+        return Vec::new();
     }
-    let of = type_of(schema, site.is_root);
-    let cardinality = site.cardinality.unwrap_or_else(|| REQUEST_BYTES / (json_bytes_min(schema) + 1.0));
-    for (index, rule) in schema.rules.iter().enumerate() {
-        let path = format!("{}.x-kubernetes-validations[{index}]", site.path);
-        let optional = rule.optional_old_self == Some(true);
-        let old = if optional { Type::any(of.weight()) } else { of.clone() };
-        let variables = [("self", of.clone()), ("oldSelf", old)];
-        let mut price = |source: &str, name: &str, what: &str, errors: &mut Vec<StatusCause>| {
-            let checked = ENVIRONMENT.compile(source).and_then(|compiled| {
-                let estimate = compiled.estimate(&variables)?;
-                Ok((compiled, estimate))
-            });
-            let at = format!("{path}.{name}");
-            match checked {
-                Err(error) => {
-                    let detail = compilation_failed(source, &error);
-                    let detail = if name == "rule" { detail } else { format!("messageExpression {detail}") };
-                    errors.push(field::invalid(at, shown(rule), &detail));
-                    None
-                }
-                Ok((compiled, estimate)) => {
-                    let cost = estimate.cost * cardinality;
-                    if cost > RULE_COST_MAX {
-                        errors.push(field::forbidden(at.as_str(), &over_budget(what, cost, RULE_COST_MAX)));
-                    }
-                    costs.add(at, cost);
-                    Some((compiled, estimate.value))
-                }
-            }
-        };
-        if let Some((compiled, value)) = price(&rule.rule, "rule", "estimated rule cost", &mut errors) {
-            if value.cannot_be_bool() {
-                let detail = "cel expression must evaluate to a bool";
-                errors.push(field::invalid(format!("{path}.rule"), shown(rule), detail));
-            }
-            let uses_old = compiled.variables().iter().any(|name| name == "oldSelf");
-            match site.uncorrelated.filter(|_| uses_old) {
-                Some(above) => {
-                    let detail = format!(
-                        "oldSelf cannot be used on the uncorrelatable portion of the schema within {above}"
-                    );
-                    errors.push(field::invalid(format!("{path}.rule"), &rule.rule, &detail));
-                }
-                None if !uses_old && rule.optional_old_self.is_some() => {
-                    let detail = "may not be set if oldSelf is not used in rule";
-                    errors.push(field::invalid(format!("{path}.optionalOldSelf"), optional, detail));
-                }
-                None => {}
-            }
-        }
-        let source = &rule.message_expression;
-        if !source.is_empty()
-            && let Some((_, value)) =
-                price(source, "messageExpression", "estimated messageExpression cost", &mut errors)
-            && value.cannot_be_string()
-        {
-            let detail = "messageExpression must evaluate to a string";
-            errors.push(field::invalid(format!("{path}.messageExpression"), shown(rule), detail));
-        }
+    let Some(shape) = Shape::of_schema(schema, "selfType", site.is_root, &Map::new()) else {
+        let message = "Internal error: internal error: failed to construct type information for \
+                       x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
+        return vec![StatusCause {
+            reason: "InternalError".to_owned(),
+            message: message.to_owned(),
+            field: path,
+        }];
+    };
+    let mut errors = Vec::new();
+    for (index, rule) in rules.iter().enumerate() {
+        validate_rule(rule, &format!("{path}[{index}]"), &shape, site, costs, &mut errors);
     }
     errors
 }
 
-/// Formats a rule like Go's `%#v`, for error messages.
-fn shown(rule: &Rule) -> FormattedValue {
-    let Rule { rule: source, message, message_expression, field_path, .. } = rule;
-    let quoted = field::quoted;
-    FormattedValue::literal(format!(
-        "apiextensions.ValidationRule{{Rule:{}, Message:{}, MessageExpression:{}, \
-         Reason:(*apiextensions.FieldValueErrorReason)(nil), FieldPath:{}, OptionalOldSelf:(*bool)(nil)}}",
-        quoted(source),
-        quoted(message),
-        quoted(message_expression),
-        quoted(field_path)
-    ))
+fn validate_rule(
+    rule: &Value,
+    path: &str,
+    shape: &Shape,
+    site: &RulePosition<'_>,
+    costs: &mut Costs,
+    errors: &mut Vec<StatusCause>,
+) {
+    let is_optional = flag(rule, "optionalOldSelf");
+    let old = if is_optional { CelType::optional(shape.of.clone()) } else { shape.of.clone() };
+    let checker = Checker::new(Dialect::Common).with("self", shape.of.clone()).with("oldSelf", old);
+    let mut price = |name: &str, cost: f64| {
+        let (at, what) = (format!("{path}.{name}"), format!("estimated {name} cost"));
+        costs.add(at.clone(), cost);
+        (cost > RULE_COST_MAX).then(|| field::forbidden(at, &over_budget(&what, cost, RULE_COST_MAX)))
+    };
+    let invalid = |name: &str, detail: &str| field::invalid(format!("{path}.{name}"), shown(rule), detail);
+    let checked = match checker.check(text(rule, "rule")) {
+        Ok(checked) if checked.result == CelType::BOOL => checked,
+        Ok(_) => return errors.push(invalid("rule", "cel expression must evaluate to a bool")),
+        Err(report) => return errors.push(invalid("rule", &format!("compilation failed: {report}"))),
+    };
+    let fitting = (REQUEST_BYTES / (shape.json_bytes_min + 1) as f64).floor();
+    errors.extend(price("rule", checked.max_cost(shape) as f64 * site.cardinality.unwrap_or(fitting)));
+    let name = "messageExpression";
+    if !text(rule, name).is_empty() {
+        errors.extend(match checker.check(text(rule, name)) {
+            Ok(message) if message.result == CelType::STRING => price(name, message.max_cost(shape) as f64),
+            Ok(_) => Some(invalid(name, "messageExpression must evaluate to a string")),
+            Err(report) => Some(invalid(name, &format!("messageExpression compilation failed: {report}"))),
+        });
+    }
+    match (checked.reads("oldSelf"), site.uncorrelated) {
+        (true, Some(above)) => {
+            let detail =
+                format!("oldSelf cannot be used on the uncorrelatable portion of the schema within {above}");
+            errors.push(field::invalid(format!("{path}.rule"), text(rule, "rule"), &detail));
+        }
+        (false, _) if rule["optionalOldSelf"].is_boolean() => {
+            let detail = "may not be set if oldSelf is not used in rule";
+            errors.push(field::invalid(format!("{path}.optionalOldSelf"), is_optional, detail));
+        }
+        _ => {}
+    }
 }
 
-/// Returns the error message for an expression that does not compile. It shows the line and marks the column.
+/// Formats a rule as Go marshals its internal type, for error messages.
+fn shown(rule: &Value) -> FormattedValue {
+    let marshalled = json!({
+        "Rule": text(rule, "rule"), "Message": text(rule, "message"),
+        "MessageExpression": text(rule, "messageExpression"), "Reason": rule["reason"],
+        "FieldPath": text(rule, "fieldPath"), "OptionalOldSelf": rule["optionalOldSelf"],
+    });
+    let escaped =
+        marshalled.to_string().replace('&', "\\u0026").replace('<', "\\u003c").replace('>', "\\u003e");
+    FormattedValue::literal(escaped)
+}
+
+/// Returns the error message for an expression that the evaluator cannot compile.
 pub(crate) fn compilation_failed(source: &str, error: &ExprError) -> String {
-    let ExprError::Compile { message, offset: Some(offset) } = error else {
-        return format!("compilation failed: {error}");
-    };
-    let offset = (*offset).min(source.len());
-    let before = &source[..source.floor_char_boundary(offset)];
-    let line_start = before.rfind('\n').map_or(0, |at| at + 1);
-    let (line, column) = (before.matches('\n').count() + 1, before[line_start..].chars().count());
-    let text = source[line_start..].lines().next().unwrap_or_default();
-    format!(
-        "compilation failed: ERROR: <input>:{line}:{}: {message}\n | {text}\n | {}^",
-        column + 1,
-        ".".repeat(column)
-    )
+    match error {
+        ExprError::Compile { message, offset } => {
+            format!("compilation failed: {}", with_position(source, message, *offset))
+        }
+        other => format!("compilation failed: {other}"),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     fn messages(errors: Vec<StatusCause>) -> Vec<String> {
         errors.into_iter().map(|error| format!("{}: {}", error.field, error.message)).collect()
@@ -267,7 +178,7 @@ mod tests {
     #[track_caller]
     fn check_rules(schema: Value, is_root: bool, expected: &[&str]) {
         let site = RulePosition { path: "s", is_root, uncorrelated: None, cardinality: Some(1.0) };
-        let found = messages(validate_rules(&Schema::parse(&schema), &site, &mut Costs::default()));
+        let found = messages(validate_rules(&schema, &site, &mut Costs::default()));
         assert_eq!(found.len(), expected.len(), "{found:?}");
         for (found, expected) in found.iter().zip(expected) {
             assert!(found.contains(expected), "{found}");
@@ -304,11 +215,7 @@ mod tests {
     fn rules_in_lists_without_a_limit_may_cost_little() {
         let errors = |rule: &str| {
             let site = RulePosition { path: "s", is_root: false, uncorrelated: None, cardinality: None };
-            messages(validate_rules(
-                &Schema::parse(&sized(json!({"rule": rule}))),
-                &site,
-                &mut Costs::default(),
-            ))
+            messages(validate_rules(&sized(json!({"rule": rule})), &site, &mut Costs::default()))
         };
         assert_eq!(errors("!has(self.min) || has(self.size)"), Vec::<String>::new());
         assert!(errors("self.list.exists(x, x == 'a')")[0].contains("exceeds budget"));

@@ -18,7 +18,7 @@ pub(crate) const BUDGET: f64 = 1e7;
 /// Upstream's `MaxEvaluatedMessageExpressionSizeBytes`.
 const MESSAGE_BYTES_MAX: usize = 5 * 1024;
 
-pub(super) static ENVIRONMENT: LazyLock<Environment> = LazyLock::new(Environment::rules);
+static ENVIRONMENT: LazyLock<Environment> = LazyLock::new(Environment::rules);
 
 /// A compiled rule.
 #[derive(Debug, Clone)]
@@ -34,39 +34,7 @@ struct Compiled {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LazyRule(OnceLock<Box<Compiled>>);
 
-/// Words that CEL does not accept as identifiers.
-pub(crate) const RESERVED: [&str; 21] = [
-    "true",
-    "false",
-    "null",
-    "in",
-    "as",
-    "break",
-    "const",
-    "continue",
-    "else",
-    "for",
-    "function",
-    "if",
-    "import",
-    "let",
-    "loop",
-    "package",
-    "namespace",
-    "return",
-    "var",
-    "void",
-    "while",
-];
-
-/// Escapes a field name for CEL. Counterpart: `cel.Escape`.
-pub(super) fn escape_field_name(name: &str) -> String {
-    if RESERVED.contains(&name) {
-        return format!("__{name}__");
-    }
-    let name = name.replace("__", "__underscores__");
-    name.replace('.', "__dot__").replace('-', "__dash__").replace('/', "__slash__")
-}
+pub(super) use labkit_expr::escape_field_name;
 
 /// Evaluates the rules for a value and everything inside it, and returns their errors. `budget` is the remaining cost
 /// limit.

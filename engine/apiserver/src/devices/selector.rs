@@ -1,14 +1,12 @@
 //! Validation of the CEL expressions that select devices. They are compiled, but never evaluated. Counterpart:
 //! `k8s.io/dynamic-resource-allocation/cel`.
 
-use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use labkit_api::StatusCause;
-use labkit_expr::{Environment, Type};
+use labkit_expr::{CelType, Checker, Dialect, Shape};
 use serde_json::Value;
 
-use crate::custom::rule_costs::compilation_failed;
 use crate::devices::validate_list;
 use crate::field;
 use crate::pod_spec::text;
@@ -16,20 +14,19 @@ use crate::pod_spec::text;
 const SELECTORS_MAX: usize = 32;
 const EXPRESSION_BYTES_MAX: usize = 10 * 1024;
 /// `CELSelectorExpressionMaxCost`.
-const COST_MAX: f64 = 1e6;
+const COST_MAX: u64 = 1_000_000;
 
-static ENVIRONMENT: LazyLock<Environment> = LazyLock::new(Environment::rules);
-
-/// Type of the variable `device`, with upstream's size limits.
-static DEVICE: LazyLock<Type> = LazyLock::new(|| {
-    let by_domain = |bytes: f64| Type::map(Type::map(Type::any(bytes), 32.0), 32.0);
+/// The variable `device`, with upstream's size limits.
+static DEVICE: LazyLock<Shape> = LazyLock::new(|| {
+    let by_domain = |value: Shape| Shape::map(Shape::map(value, 32), 32);
     let fields = [
-        ("driver", Type::text(63.0)),
-        ("allowMultipleAllocations", Type::bool()),
-        ("attributes", by_domain(64.0)),
-        ("capacity", by_domain(1.0)),
+        ("driver", Shape::new(CelType::STRING, 63)),
+        ("allowMultipleAllocations", Shape::new(CelType::BOOL, 0)),
+        ("attributes", by_domain(Shape::new(CelType::Dyn, 64))),
+        ("capacity", by_domain(Shape::new(CelType::named("kubernetes.Quantity"), 0))),
     ];
-    Type::object(fields.into_iter().map(|(name, of)| (name.to_owned(), of)).collect::<BTreeMap<_, _>>())
+    let fields = fields.map(|(name, shape)| (name.to_owned(), shape));
+    Shape::new(CelType::object("kubernetes.DRADevice", fields.into()), 0)
 });
 
 pub(crate) fn validate_all(selectors: &[Value], path: &str) -> Vec<StatusCause> {
@@ -45,27 +42,18 @@ fn validate(expression: &str, path: &str) -> Option<StatusCause> {
     if expression.len() > EXPRESSION_BYTES_MAX {
         return Some(field::too_long(path, EXPRESSION_BYTES_MAX));
     }
-    let refuse = |error| Some(field::invalid(path, expression, &compilation_failed(expression, &error)));
-    let compiled = match ENVIRONMENT.compile(expression) {
-        Ok(compiled) => compiled,
-        Err(error) => return refuse(error),
-    };
-    // The estimate does not know the variables that `cel.bind` declares.
-    if expression.contains("cel.bind(") {
-        return None;
-    }
-    let estimate = match compiled.estimate(&[("device", DEVICE.clone())]) {
-        Ok(estimate) => estimate,
-        Err(error) => return refuse(error),
-    };
-    match estimate.value.name() {
-        Some(name) if name != "bool" => {
-            let detail = format!("must evaluate to bool or the unknown type, not {name}");
-            Some(field::invalid(path, expression, &detail))
+    let checker = Checker::new(Dialect::DeviceSelectors).with("device", DEVICE.of.clone());
+    let detail = match checker.check(expression) {
+        Err(report) => format!("compilation failed: {report}"),
+        Ok(checked) if ![CelType::BOOL, CelType::Dyn].contains(&checked.result) => {
+            format!("must evaluate to bool or the unknown type, not {}", checked.result)
         }
-        _ if estimate.cost > COST_MAX => Some(field::forbidden(path, "too complex, exceeds cost limit")),
-        _ => None,
-    }
+        Ok(checked) => {
+            let is_too_complex = checked.max_cost(&DEVICE) > COST_MAX;
+            return is_too_complex.then(|| field::forbidden(path, "too complex, exceeds cost limit"));
+        }
+    };
+    Some(field::invalid(path, expression, &detail))
 }
 
 #[cfg(test)]

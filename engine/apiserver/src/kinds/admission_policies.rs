@@ -1,21 +1,18 @@
-//! Defaults, validation and columns that validating and mutating admission policies share. CEL expressions are not
-//! compiled. Counterpart: `pkg/apis/admissionregistration/validation`.
+//! Defaults, validation and columns that validating and mutating admission policies share.
+//! Counterpart: `pkg/apis/admissionregistration/validation`.
 
 use std::collections::BTreeSet;
 
-use labkit_api::validation::{
-    is_dns1035_label, is_dns1123_subdomain, is_path_segment_name, is_qualified_name,
-};
+use labkit_api::validation::{is_dns1035_label, is_dns1123_subdomain, is_path_segment_name};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::field::{self, invalid_all};
-use crate::kind;
-use crate::kinds::webhooks::{set_scopes, supported};
+use crate::kind::{self, Strategy};
+use crate::kinds::webhooks::{set_scopes, supported, validate_match_conditions};
 use crate::pod_spec::{list, text};
 use crate::selectors::{self, as_json, validate_label_selector};
 
-const CONDITIONS_MAX: usize = 64;
 const OPERATIONS: &[&str] = &["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
 const SCOPES: &[&str] = &["*", "Cluster", "Namespaced"];
 
@@ -31,7 +28,7 @@ pub(crate) fn set_match_defaults(object: &mut Object, field: &str) {
     }
 }
 
-/// Validates the fields that both kinds of policies share.
+/// Validates the fields that both kinds of policies share, apart from the expressions of variables.
 pub(crate) fn validate_policy(spec: &Value) -> Vec<StatusCause> {
     let mut errors = Vec::new();
     let policy = text(spec, "failurePolicy");
@@ -46,7 +43,7 @@ pub(crate) fn validate_policy(spec: &Value) -> Vec<StatusCause> {
             }
         }
     }
-    errors.extend(validate_conditions(list(spec, "matchConditions")));
+    validate_match_conditions(spec, "spec.matchConditions", &mut errors);
     for (index, variable) in list(spec, "variables").iter().enumerate() {
         let at = format!("spec.variables[{index}]");
         match text(variable, "name") {
@@ -58,11 +55,18 @@ pub(crate) fn validate_policy(spec: &Value) -> Vec<StatusCause> {
             }
             _ => {}
         }
-        if text(variable, "expression").trim().is_empty() {
-            errors.push(field::required(format!("{at}.expression"), "expression is not specified"));
-        }
     }
     errors
+}
+
+/// Validates a policy only if its spec changed, so that one that an earlier release stored can still be labelled or lose
+/// a finalizer.
+pub(crate) fn validate_if_changed(
+    strategy: &dyn Strategy,
+    policy: &Object,
+    old: &Object,
+) -> Vec<StatusCause> {
+    if policy.rest.get("spec") == old.rest.get("spec") { Vec::new() } else { strategy.validate(policy) }
 }
 
 /// Validates the fields that both kinds of bindings share.
@@ -209,35 +213,11 @@ fn validate_rule(rule: &Value, path: &str) -> Vec<StatusCause> {
     errors
 }
 
-fn validate_conditions(conditions: &[Value]) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    if conditions.len() > CONDITIONS_MAX {
-        errors.push(field::too_many("spec.matchConditions", conditions.len(), CONDITIONS_MAX as u64));
-    }
-    let mut names = BTreeSet::new();
-    for (index, condition) in conditions.iter().enumerate() {
-        let at = |field: &str| format!("spec.matchConditions[{index}].{field}");
-        if text(condition, "expression").trim().is_empty() {
-            errors.push(field::required(at("expression"), ""));
-        }
-        match text(condition, "name") {
-            "" => errors.push(field::required(at("name"), "")),
-            name => {
-                errors.extend(invalid_all(&at("name"), name, is_qualified_name(name)));
-                if !names.insert(name) {
-                    errors.push(field::duplicate(at("name"), name));
-                }
-            }
-        }
-    }
-    errors
-}
-
 /// Whether CEL accepts the name of a variable.
 fn is_identifier(name: &str) -> bool {
     name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
         && name.bytes().next().is_some_and(|first| !first.is_ascii_digit())
-        && !crate::custom::rules::RESERVED.contains(&name)
+        && !labkit_expr::RESERVED.contains(&name)
 }
 
 /// Returns the table cell for `paramKind`.

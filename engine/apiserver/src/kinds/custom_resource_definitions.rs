@@ -57,8 +57,8 @@ impl Strategy for Definitions {
         definition::validate(object)
     }
 
-    fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        definition::validate_update(object, old)
+    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        definition::validate_full_update(object, old)
     }
 
     fn allows_unconditional_update(&self) -> bool {

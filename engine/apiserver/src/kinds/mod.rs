@@ -1,5 +1,6 @@
 //! The list of all built-in kinds. Routes, discovery, OpenAPI, tables and etcd keys are derived from it.
 
+pub(crate) mod admission_expressions;
 pub(crate) mod admission_policies;
 pub(crate) mod api_services;
 pub(crate) mod bindings;

@@ -5,13 +5,16 @@ use std::sync::LazyLock;
 use jiff::Timestamp;
 use k8s_openapi::api::admissionregistration::v1::MutatingAdmissionPolicy;
 use labkit_api::{Object, StatusCause};
-use labkit_expr::{Environment, ExprError, Expression, Type};
+use labkit_expr::{Dialect, Environment, ExprError, Expression};
 use serde_json::{Value, json};
 
 use crate::custom::rule_costs::compilation_failed;
 use crate::field;
 use crate::kind::{self, AGE, Kind, Strategy, number, text};
-use crate::kinds::admission_policies::{param_kind_cell, set_match_defaults, validate_policy};
+use crate::kinds::admission_expressions::Scope;
+use crate::kinds::admission_policies::{
+    param_kind_cell, set_match_defaults, validate_if_changed, validate_policy,
+};
 use crate::kinds::webhooks::supported;
 use crate::pod_spec::{list, text as text_of};
 use crate::table;
@@ -54,6 +57,14 @@ impl PatchType {
         }
     }
 
+    /// The type that the expression must have.
+    fn result(self) -> &'static str {
+        match self {
+            PatchType::ApplyConfiguration => "Object",
+            PatchType::JsonPatch => "list(JSONPatch)",
+        }
+    }
+
     /// The field with the expression.
     pub fn field(self) -> &'static str {
         match self {
@@ -92,15 +103,16 @@ impl Strategy for MutatingAdmissionPolicies {
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         let spec = object.rest.get("spec").unwrap_or(&Value::Null);
-        let mut errors = validate_policy(spec);
+        let (mut errors, mut scope) = (validate_policy(spec), Scope::of(spec));
+        errors.extend(scope.add_variables(spec));
+        scope.dialect = Dialect::Mutations;
         errors.extend(validate_operations(spec, "matchConstraints"));
         let mutations = list(spec, "mutations");
         if mutations.is_empty() {
             errors.push(field::required("spec.mutations", "mutations must contain at least one item"));
         }
         for (index, mutation) in mutations.iter().enumerate() {
-            let has_params = spec.get("paramKind").is_some();
-            errors.extend(validate_mutation(mutation, has_params, &format!("spec.mutations[{index}]")));
+            errors.extend(validate_mutation(mutation, &scope, &format!("spec.mutations[{index}]")));
         }
         match text_of(spec, "reinvocationPolicy") {
             "" => errors.push(field::required("spec.reinvocationPolicy", "")),
@@ -110,6 +122,10 @@ impl Strategy for MutatingAdmissionPolicies {
             }
         }
         errors
+    }
+
+    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        validate_if_changed(self, object, old)
     }
 
     fn allows_unconditional_update(&self) -> bool {
@@ -133,7 +149,7 @@ pub(crate) fn validate_operations(spec: &Value, field: &str) -> Vec<StatusCause>
         .collect()
 }
 
-fn validate_mutation(mutation: &Value, has_params: bool, path: &str) -> Vec<StatusCause> {
+fn validate_mutation(mutation: &Value, scope: &Scope, path: &str) -> Vec<StatusCause> {
     let Some(patch_type) = PatchType::of(mutation) else {
         let path = format!("{path}.patchType");
         return vec![match text_of(mutation, "patchType") {
@@ -152,10 +168,9 @@ fn validate_mutation(mutation: &Value, has_params: bool, path: &str) -> Vec<Stat
             let path = format!("{path}.{own}.expression");
             errors.extend(match text_of(patch, "expression").trim() {
                 "" => Some(field::required(path, "")),
-                source => {
-                    let error = validate_expression(patch_type, source, has_params).err();
-                    error.map(|why| field::invalid(path, source, &why))
-                }
+                source => scope.validate(path.clone(), source, &[patch_type.result()]).or_else(|| {
+                    patch_type.compile(source).err().map(|why| field::invalid(path, source, &why))
+                }),
             });
         }
     }
@@ -168,20 +183,6 @@ fn validate_mutation(mutation: &Value, has_params: bool, path: &str) -> Vec<Stat
     errors
 }
 
-/// Refuses expressions that do not compile or that refer to unknown variables.
-fn validate_expression(patch_type: PatchType, source: &str, has_params: bool) -> Result<(), String> {
-    let expression = patch_type.compile(source)?;
-    // The estimate does not know the variables that `cel.bind` declares.
-    if source.contains("cel.bind(") {
-        return Ok(());
-    }
-    let variables =
-        ["object", "oldObject", "request", "namespaceObject", "variables", "authorizer"].into_iter();
-    let variables = variables.chain(has_params.then_some("params"));
-    let variables: Vec<(&str, Type)> = variables.map(|name| (name, Type::any(1.0))).collect();
-    expression.estimate(&variables).map(drop).map_err(|error| explain(source, &error))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -189,18 +190,19 @@ mod tests {
 
     #[track_caller]
     fn check(mutation: Value, expected: &[&str]) {
-        tests::check(validate_mutation(&mutation, false, "m"), expected);
+        let scope = Scope { dialect: Dialect::Mutations, ..Scope::of(&Value::Null) };
+        tests::check(validate_mutation(&mutation, &scope, "m"), expected);
     }
 
     #[test]
     fn mutations_have_one_valid_expression() {
         let apply = |source: &str| json!({"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": source}});
-        check(apply("Object{spec: Object.spec{replicas: variables.count}}"), &[]);
+        check(apply("Object{spec: Object.spec{replicas: object.spec.replicas + 1}}"), &[]);
         check(apply(" "), &["m.applyConfiguration.expression: Required value"]);
         check(
             apply("{'a': 1}"),
             &[
-                "m.applyConfiguration.expression: Invalid value: \"{'a': 1}\": must evaluate to Object but got map",
+                "m.applyConfiguration.expression: Invalid value: \"{'a': 1}\": must evaluate to Object but got map(string, int)",
             ],
         );
         check(

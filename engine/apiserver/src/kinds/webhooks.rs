@@ -4,12 +4,11 @@
 use jiff::Timestamp;
 use labkit_api::validation::is_qualified_name;
 use labkit_api::{Object, StatusCause};
-use labkit_expr::{Environment, Type};
 use serde_json::{Map, Value, json};
 
-use crate::custom::rule_costs::compilation_failed;
 use crate::field;
 use crate::kind::{AGE, Column, number};
+use crate::kinds::admission_expressions::Scope;
 use crate::pod_spec::{list, text as text_of};
 use crate::table;
 use crate::webhooks::client_config;
@@ -103,7 +102,7 @@ pub(crate) fn validate(object: &Object) -> Vec<StatusCause> {
         }
         let config = webhook.get("clientConfig").unwrap_or(&Value::Null);
         errors.extend(client_config::validate(config, &path("clientConfig")));
-        validate_match_conditions(list(webhook, "matchConditions"), &path("matchConditions"), &mut errors);
+        validate_match_conditions(webhook, &path("matchConditions"), &mut errors);
         for (rule, value) in list(webhook, "rules").iter().enumerate() {
             for field in ["operations", "apiGroups", "apiVersions", "resources"] {
                 if list(value, field).is_empty() {
@@ -115,24 +114,20 @@ pub(crate) fn validate(object: &Object) -> Vec<StatusCause> {
     errors
 }
 
-fn validate_match_conditions(conditions: &[Value], path: &str, errors: &mut Vec<StatusCause>) {
+/// `owner` is a webhook or the spec of a policy.
+pub(crate) fn validate_match_conditions(owner: &Value, path: &str, errors: &mut Vec<StatusCause>) {
+    let conditions = list(owner, "matchConditions");
     if conditions.len() > MATCH_CONDITIONS_MAX {
         errors.push(field::too_many(path, conditions.len(), MATCH_CONDITIONS_MAX as u64));
     }
-    let environment = Environment::rules();
-    let variables = ["object", "oldObject", "request", "authorizer"].map(|name| (name, Type::any(1.0)));
+    let scope = Scope::of(owner);
     let mut names: Vec<&str> = Vec::new();
     for (index, condition) in conditions.iter().enumerate() {
         let at = |name: &str| format!("{path}[{index}].{name}");
-        let source = text_of(condition, "expression").trim();
-        let compiled = environment.compile(source).and_then(|compiled| compiled.estimate(&variables));
-        match compiled {
-            _ if source.is_empty() => errors.push(field::required(at("expression"), "")),
-            Ok(_) => {}
-            Err(error) => {
-                errors.push(field::invalid(at("expression"), source, &compilation_failed(source, &error)));
-            }
-        }
+        errors.extend(match text_of(condition, "expression").trim() {
+            "" => Some(field::required(at("expression"), "")),
+            source => scope.validate(at("expression"), source, &["bool"]),
+        });
         let name = text_of(condition, "name");
         if name.is_empty() {
             errors.push(field::required(at("name"), ""));

@@ -12,7 +12,7 @@ pub(crate) fn cron_tabs() -> Value {
     let spec = json!({
         "type": "object", "required": ["cronSpec"],
         "x-kubernetes-validations": [
-            {"rule": "!has(self.max) || self.replicas <= self.max", "messageExpression": "'replicas beyond ' + string(self.max)"},
+            {"rule": "!has(self.max) || self.replicas <= self.max", "messageExpression": "'replicas beyond %d'.format([self.max])"},
             {"rule": "!has(oldSelf.image) || self.image == oldSelf.image", "message": "image is immutable", "fieldPath": ".image"},
         ],
         "properties": {

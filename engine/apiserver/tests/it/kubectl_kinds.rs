@@ -136,7 +136,7 @@ metadata: {name: label}
 spec:
   matchConstraints:
     resourceRules: [{apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-  mutations: [{patchType: JSONPatch, jsonPatch: {expression: '[]'}}]
+  mutations: [{patchType: JSONPatch, jsonPatch: {expression: '[JSONPatch{op: \"test\", path: \"/kind\", value: \"Pod\"}]'}}]
   reinvocationPolicy: Never
 ---
 apiVersion: admissionregistration.k8s.io/v1

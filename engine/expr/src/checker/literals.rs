@@ -1,0 +1,67 @@
+//! Finds constant arguments that would fail in every evaluation. Counterparts: cel-go's `cel/validator.go`, and the
+//! validator in `ext/formatting.go`.
+
+use std::sync::LazyLock;
+
+use cel::IdedExpr;
+use cel::common::ast::{CallExpr, Expr, LiteralValue};
+use regex::{Regex, RegexBuilder};
+
+use super::issues::Issue;
+
+/// What Go's `time.ParseDuration` accepts.
+static DURATION: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^[-+]?(0|(([0-9]+\.?[0-9]*|\.[0-9]+)([nuµμm]?s|m|h))+)$").expect("the pattern is valid")
+});
+
+pub(super) fn text(node: &IdedExpr) -> Option<&str> {
+    match &node.expr {
+        Expr::Literal(LiteralValue::String(text)) => Some(text.inner()),
+        _ => None,
+    }
+}
+
+pub(super) fn check_call(node: &IdedExpr, call: &CallExpr) -> Option<Issue> {
+    let (function, argument) = (call.func_name.as_str(), call.args.last()?);
+    if let ("format", Expr::List(values)) = (function, &argument.expr) {
+        let message = check_format(text(call.target.as_ref()?)?, values.elements.len()).err()?;
+        return Some(Issue { id: node.id, message });
+    }
+    let constant = text(argument)?;
+    let is_valid = match function {
+        "duration" => DURATION.is_match(constant),
+        "timestamp" => cel::Value::resolve(node, &cel::Context::default()).is_ok(),
+        // Without room for the automaton, only the syntax is checked.
+        "matches" => {
+            !matches!(RegexBuilder::new(constant).size_limit(0).build(), Err(regex::Error::Syntax(_)))
+        }
+        _ => true,
+    };
+    (!is_valid).then(|| Issue { id: argument.id, message: format!("invalid {function} argument") })
+}
+
+/// Checks that a format has one known clause for each value.
+fn check_format(format: &str, values: usize) -> Result<(), String> {
+    let mut clauses = 0;
+    for clause in format.replace("%%", "").split('%').skip(1) {
+        if clauses == values {
+            return Err(format!("index {clauses} out of range"));
+        }
+        let is_precision = |letter: &char| *letter == '.' || letter.is_ascii_digit();
+        match clause.chars().find(|letter| !(clause.starts_with('.') && is_precision(letter))) {
+            Some('s' | 'd' | 'f' | 'e' | 'b' | 'x' | 'X' | 'o') => clauses += 1,
+            Some(other) => {
+                return Err(format!(
+                    "could not parse formatting clause: unrecognized formatting clause \"{other}\""
+                ));
+            }
+            None => return Err("unexpected end of string".to_owned()),
+        }
+    }
+    if clauses < values {
+        return Err(format!(
+            "too many arguments supplied to string.format (expected {clauses}, got {values})"
+        ));
+    }
+    Ok(())
+}
