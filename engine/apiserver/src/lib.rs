@@ -69,6 +69,7 @@ mod openapi_operations;
 mod openapi_v2;
 mod pod_spec;
 mod pod_status;
+mod policy_status;
 mod query;
 mod registry;
 mod request_info;
