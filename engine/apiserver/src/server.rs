@@ -101,6 +101,7 @@ pub struct Server {
     service_range: AddressRange,
     /// Starts [`cluster_ips::run_repairs`] at the first request to a resource.
     repairs_started: Arc<Once>,
+    policy_status_started: Arc<Once>,
 }
 
 impl Server {
@@ -162,6 +163,7 @@ impl Server {
                 metrics: Arc::new(RequestMetrics::new(world.clock().now())),
                 defaults: Arc::new(DeferredDefaults::new(flow_controller)),
                 service_range: range,
+                policy_status_started: Arc::new(Once::new()),
                 repairs_started: Arc::new(Once::new()),
             })
         })
@@ -234,6 +236,7 @@ impl Server {
             let (access, request) = (&self.access_control, (request, user));
             return aggregation::proxy::forward(access, &self.extensions, api, request, &query, audit).await;
         }
+        crate::policy_status::start_for(&request, &self.extensions, &self.policy_status_started);
         let target = request_info::parse(request.method(), request.uri().path(), &query, &served)?;
         let (parts, body) = request.into_parts();
         match target {
