@@ -19,6 +19,7 @@ mod default_ingress_class;
 mod deletion;
 mod error_messages;
 mod every_kind;
+mod expression_types;
 mod external_access;
 mod flow_control;
 mod flow_control_objects;
