@@ -1,7 +1,5 @@
 //! Errors, with messages made from those of the `cel` crate.
 
-use crate::estimate;
-
 /// The error of a compilation or an evaluation.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ExprError {
@@ -18,6 +16,13 @@ pub enum ExprError {
     Evaluate(String),
 }
 
+/// An error, with the id of its node in the syntax tree.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct TypeError {
+    pub id: u64,
+    pub message: String,
+}
+
 pub(crate) fn compile_error(source: &str, errors: &cel::ParseErrors) -> ExprError {
     let Some(first) = errors.errors.first() else {
         return ExprError::Compile { message: "not a CEL expression".to_owned(), offset: None };
@@ -31,7 +36,7 @@ pub(crate) fn compile_error(source: &str, errors: &cel::ParseErrors) -> ExprErro
 }
 
 /// Returns the error with its position in the source.
-pub(crate) fn located(program: &cel::Program, error: estimate::TypeError) -> ExprError {
+pub(crate) fn located(program: &cel::Program, error: TypeError) -> ExprError {
     let start = program.source_info().offset_for(error.id).map(|(start, _)| start as usize);
     ExprError::Compile { message: error.message, offset: start }
 }

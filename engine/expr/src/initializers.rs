@@ -7,7 +7,7 @@ use cel::common::ast::{
     EntryExpr, Expr, IdedExpr, LiteralValue, MapEntryExpr, MapExpr, StructExpr, operators,
 };
 
-use crate::estimate::TypeError;
+use crate::error::TypeError;
 
 const OBJECT: &str = "Object";
 const JSON_PATCH: &str = "JSONPatch";

@@ -11,14 +11,12 @@
 mod budget;
 mod checker;
 mod error;
-mod estimate;
 #[cfg(test)]
 mod examples;
 mod failure;
 mod free_variables;
 mod initializers;
 mod interpreter;
-mod kubernetes;
 mod library;
 mod limits;
 mod macros;
@@ -32,8 +30,7 @@ use serde_json::Value as Json;
 
 pub use checker::{CelType, Checked, Checker, Dialect, RESERVED, Shape, escape_field_name, with_position};
 pub use error::ExprError;
-use error::{compile_error, located, upstream_error};
-pub use estimate::Type;
+use error::{compile_error, located};
 pub use failure::COST_LIMIT_EXCEEDED;
 use initializers::ResultType;
 use interpreter::{Interpreter, Shared};
@@ -127,12 +124,7 @@ impl Environment {
             initializers::check_result(&tree, result).map_err(ExprError::ResultType)?;
             initializers::replace_all(&mut tree).map_err(|error| located(&program, error))?;
         }
-        Ok(Expression {
-            source: source.to_owned(),
-            tree: Arc::new(tree),
-            variables,
-            env: self.env.clone(),
-        })
+        Ok(Expression { source: source.to_owned(), tree: Arc::new(tree), variables, env: self.env.clone() })
     }
 }
 
@@ -158,12 +150,6 @@ impl Expression {
             let taken = name.map(|rest| &rest[..rest.find(|letter| !is_word(letter)).unwrap_or(rest.len())]);
             taken.is_none_or(|taken| taken == field)
         })
-    }
-
-    /// Returns the maximum cost of an evaluation with variables of these sizes.
-    pub fn max_cost(&self, variables: &[(&str, Type)]) -> f64 {
-        let variables = variables.iter().map(|(name, of)| ((*name).to_owned(), of.clone())).collect();
-        estimate::Estimator { variables }.expression(&self.tree).cost
     }
 
     /// Evaluates an expression that shares no budget with others, with upstream's cost limit and error messages.
@@ -214,8 +200,6 @@ fn has_wide_format(source: &str) -> bool {
         let digits = source[at + 2..].bytes().take_while(u8::is_ascii_digit).count();
         digits > 2
     })
-}
-
 }
 
 #[cfg(test)]

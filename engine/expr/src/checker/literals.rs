@@ -5,9 +5,10 @@ use std::sync::LazyLock;
 
 use cel::IdedExpr;
 use cel::common::ast::{CallExpr, Expr, LiteralValue};
-use regex::{Regex, RegexBuilder};
+use regex::Regex;
 
 use super::issues::Issue;
+use crate::library::patterns;
 
 /// What Go's `time.ParseDuration` accepts.
 static DURATION: LazyLock<Regex> = LazyLock::new(|| {
@@ -31,10 +32,7 @@ pub(super) fn check_call(node: &IdedExpr, call: &CallExpr) -> Option<Issue> {
     let is_valid = match function {
         "duration" => DURATION.is_match(constant),
         "timestamp" => cel::Value::resolve(node, &cel::Context::default()).is_ok(),
-        // Without room for the automaton, only the syntax is checked.
-        "matches" => {
-            !matches!(RegexBuilder::new(constant).size_limit(0).build(), Err(regex::Error::Syntax(_)))
-        }
+        "matches" => patterns::is_valid(constant),
         _ => true,
     };
     (!is_valid).then(|| Issue { id: argument.id, message: format!("invalid {function} argument") })

@@ -35,6 +35,12 @@ pub(super) fn call(name: &str, arguments: &[Value]) -> Result<Value, Failure> {
     }
 }
 
+/// Whether a pattern has Go's syntax.
+pub(crate) fn is_valid(pattern: &str) -> bool {
+    // Without room for the automaton, only the syntax is checked.
+    !matches!(RegexBuilder::new(&translate(pattern)).size_limit(0).build(), Err(regex::Error::Syntax(_)))
+}
+
 fn compiled(pattern: &Arc<str>) -> Compiled {
     let cache = || CACHE.lock().expect("no panic happens under this lock");
     if let Some(compiled) = cache().get(pattern) {

@@ -57,6 +57,7 @@ impl<'a> Authorizer<'a> {
         }
         match self.access_control.decide(&attributes).await {
             Decision::Allow(reason) => Answer { is_allowed: true, reason, error: None },
+            Decision::Error { message, .. } => Answer { error: Some(message), ..Answer::default() },
             Decision::NoOpinion(reason) | Decision::Deny(reason) => {
                 Answer { is_allowed: false, reason, error: None }
             }
