@@ -301,12 +301,24 @@ impl Scheduler {
         (outcome, Next::Report { failure, candidate: preemption.and_then(Result::ok) })
     }
 
+    /// Runs a task until this scheduler is dropped, so that nothing is written after the loss of the lease.
+    fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
+        let (channel, task) = (self.failed.clone(), Box::pin(task));
+        labkit_sim::spawn(async move {
+            tokio::select! {
+                biased;
+                () = channel.closed() => {}
+                () = task => {}
+            }
+        });
+    }
+
     /// Deletes the victims in the background. The pod stays nominated for the node meanwhile.
     fn spawn_eviction(&mut self, pod: Arc<PodInfo>, candidate: Candidate) {
         let behind = self.nominations.behind(&pod, &candidate.node);
         behind.iter().for_each(|other| self.nominations.remove(&other.key));
         let recorder = self.own_profile(&pod.pod).recorder.clone();
-        labkit_sim::spawn(evict(self.client.clone(), recorder, pod, candidate, behind));
+        self.spawn(evict(self.client.clone(), recorder, pod, candidate, behind));
     }
 
     fn record(&self, queued: &QueuedPod, outcome: Outcome, message: &str) -> RecordId {
@@ -326,7 +338,7 @@ impl Scheduler {
         let (client, stores) = (self.client.clone(), self.stores.clone());
         let recorder = self.own_profile(&queued.info.pod).recorder.clone();
         let failed = self.failed.clone();
-        labkit_sim::spawn(async move {
+        self.spawn(async move {
             let pod = &queued.info;
             attempt.begin_step();
             match bind(&client, pod, &node, volumes.as_ref(), &stores).await {
@@ -382,7 +394,7 @@ impl Scheduler {
     fn report_failure(&self, pod: &Arc<Pod>, reason: &'static str, message: String, patch: Option<Value>) {
         let (client, recorder, pod) =
             (self.client.clone(), self.own_profile(pod).recorder.clone(), pod.clone());
-        labkit_sim::spawn(async move {
+        self.spawn(async move {
             recorder.event(&reference(&*pod), EventType::Warning, reason, &message).await;
             let Some(patch) = patch else { return };
             let ObjectKey { namespace, name } = key_of(&pod);

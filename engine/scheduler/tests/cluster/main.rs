@@ -150,3 +150,20 @@ fn a_leader_that_cannot_renew_its_lease_stops_at_the_deadline() {
         assert_eq!(cluster.records("Schedule").last().unwrap().at.as_secs(), 15);
     });
 }
+
+#[test]
+fn work_in_the_background_ends_with_the_lease() {
+    test_cluster::run(1, |cluster: TestCluster| async move {
+        cluster.scheduler(0, SchedulerConfig::default());
+        tokio::time::sleep(Duration::from_millis(4500)).await;
+        let from = Some("scheduler/0".to_owned());
+        cluster.world.network().add(labkit_sim::Rule::Delay { from, to: None, by: Duration::from_secs(20) });
+        // There is no node. The scheduler writes an event, and would then patch the pod's status.
+        cluster.pod("web", json!({})).await;
+        tokio::time::sleep(Duration::from_secs(60)).await;
+        let sent =
+            |method| cluster.records(method).iter().filter(|record| &*record.from == "scheduler/0").count();
+        assert!(!cluster.records("Schedule").is_empty());
+        assert_eq!(sent("PATCH"), 0);
+    });
+}
