@@ -72,6 +72,7 @@ fn xargs_runs_a_program_with_the_words_of_its_input() {
     check("xargs -I {} echo '{}: {}'", 0, "from: from\nstdin: stdin\n");
     check("true | xargs -r echo never; true | xargs echo once", 0, "once\n");
     check("xargs false", 123, "");
+    check("s=$(seq -s a 2000); echo $s | xargs -I a echo $s", 1, "xargs: argument line too long\n");
     check("echo \"'a\" | xargs", 1, "xargs: unmatched single quote\n");
 }
 

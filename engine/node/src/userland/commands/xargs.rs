@@ -36,6 +36,11 @@ pub(super) async fn run(call: &Invocation<'_>) -> CommandResult {
     }
     let mut code = 0;
     for batch in batches {
+        let places =
+            placeholder.map_or(0, |text| program.iter().map(|word| word.matches(text).count()).sum());
+        if batch.first().is_some_and(|item| item.len().saturating_mul(places) > INPUT_BYTES_MAX) {
+            return call.print_error("argument line too long").await;
+        }
         let words: Vec<String> = match placeholder {
             Some(text) => program.iter().map(|word| word.replace(text, &batch[0])).collect(),
             None => [program, batch].concat(),
