@@ -102,7 +102,7 @@ pub(crate) fn listener(inner: &Inner, node: &str, address: Ipv4Addr, port: u16) 
     let target = target_of(&inner.spec, node, program)?;
     let bound = inner.control_plane.flags(&target).and_then(|flags| flags.get("bind-address")?.parse().ok());
     // kubeadm's default.
-    let bound = bound.unwrap_or(Ipv4Addr::LOCALHOST);
+    let bound = bound.unwrap_or(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST));
     (bound.is_unspecified() || bound == address).then_some(target)
 }
 
