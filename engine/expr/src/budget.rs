@@ -22,7 +22,7 @@ const WORK_MAX: u64 = 500_000_000;
 pub(crate) const LIST_COST: u64 = 10;
 pub(crate) const MAP_COST: u64 = 30;
 /// Allows for two checks of the authorizer in one expression.
-const CHECK_COST: u64 = 350_000;
+pub(crate) const CHECK_COST: u64 = 350_000;
 /// The work of allocating a node, compared to visiting it.
 pub(crate) const ALLOCATION_WORK: u64 = 8;
 /// The work of compiling a regular expression.

@@ -36,6 +36,17 @@ impl Failure {
         Failure::NoSuchOverload(format!("found no matching overload for '{function}' applied to '({types})'"))
     }
 
+    /// Returns the work of copying the failure.
+    pub fn weight(&self) -> u64 {
+        match self {
+            Failure::NoSuchKey(text)
+            | Failure::Undeclared(text)
+            | Failure::NoSuchOverload(text)
+            | Failure::Other(text) => text.len() as u64 / 16,
+            Failure::NotInLibrary | Failure::Stopped(_) => 0,
+        }
+    }
+
     /// Returns cel-go's message.
     pub fn upstream_message(&self) -> String {
         match self {

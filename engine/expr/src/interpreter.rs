@@ -75,7 +75,8 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
     pub fn run(&mut self, tree: &'s IdedExpr) -> Result<serde_json::Value, Failure> {
         let value = self.eval(tree)?;
         self.meter.charge(0, value.extent().weight.saturating_mul(budget::ALLOCATION_WORK))?;
-        value.to_json().ok_or_else(|| "the value has no JSON form".into())
+        let utc = if self.lab_functions.is_some() { "+00:00" } else { "Z" };
+        value.to_json(utc).ok_or_else(|| "the value has no JSON form".into())
     }
 
     fn eval(&mut self, node: &'s IdedExpr) -> Outcome {
@@ -119,6 +120,7 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
     fn identifier(&mut self, name: &str) -> Outcome {
         self.meter.charge(1, 0)?;
         if let Some((_, outcome)) = self.locals.iter().rfind(|(own, _)| *own == name) {
+            self.meter.charge(0, outcome.as_ref().err().map_or(0, Failure::weight))?;
             return outcome.clone();
         }
         match self.shared.variables.iter().find(|(own, _)| *own == name) {
@@ -159,6 +161,10 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
             Value::Optional(None) => return Ok(operand),
             Value::Optional(Some(inner)) => return members::find(inner, key).map(Value::optional),
             Value::Variables => self.composed(key)?,
+            // In lab files, `a.?b` is empty for every type of `a` that has no fields.
+            operand if is_optional && self.lab_functions.is_some() => {
+                members::find(operand, key).unwrap_or(None)
+            }
             operand => members::find(operand, key)?,
         };
         if is_optional {
@@ -177,6 +183,7 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
         };
         let variable = &self.shared.composed[index];
         if let Some(outcome) = &variable.outcome {
+            self.meter.charge(0, outcome.as_ref().err().map_or(0, Failure::weight))?;
             return outcome.clone().map(Some);
         }
         let tree =
@@ -309,7 +316,10 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
         }
         self.meter.charge(0, budget::work_of_call(name, arguments))?;
         // Upstream turns a constant list into a set before the evaluation.
-        if name != operators::IN || !call.args.last().is_some_and(is_constant) {
+        let is_set = name == operators::IN && call.args.last().is_some_and(is_constant);
+        // Upstream's price for sorting is quadratic. Labs sort long lists, and pay only for the work.
+        let is_free = self.lab_functions.is_some() && matches!(name, "sort" | "@sortByAssociatedKeys");
+        if !is_set && !is_free {
             self.meter.charge(budget::cost_of_call(name, arguments), 0)?;
         }
         if let Some(question) = authorizer::question(name, arguments) {
@@ -331,14 +341,15 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
         {
             return Ok(());
         }
-        self.meter.charge(0, budget::PATTERN_WORK)
+        // A counted repetition multiplies the size of the automaton.
+        self.meter.charge(0, budget::PATTERN_WORK * if pattern.contains('{') { 100 } else { 1 })
     }
 
     fn list(&mut self, written: &'s ListExpr) -> Outcome {
         let mut list = List::default();
         for (index, element) in written.elements.iter().enumerate() {
             let value = self.eval(element)?;
-            if let Some(value) = present(value, written.optional_indices.contains(&index))? {
+            if let Some(value) = self.present(value, written.optional_indices.contains(&index))? {
                 list.push(value);
             }
         }
@@ -352,7 +363,7 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
         for entry in &written.entries {
             let EntryExpr::MapEntry(entry) = &entry.expr else { continue };
             let (key, value) = (self.eval(&entry.key)?, self.eval(&entry.value)?);
-            if let Some(value) = present(value, entry.optional)? {
+            if let Some(value) = self.present(value, entry.optional)? {
                 map.insert(members::key(&key)?, value);
                 work += key.extent().weight + budget::ALLOCATION_WORK;
             }
@@ -411,15 +422,16 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
         }
         Ok(())
     }
-}
 
-/// Returns the value of an element or an entry, or `None` if it is written with `?` and has no value.
-fn present(value: Value, is_optional: bool) -> Result<Option<Value>, Failure> {
-    match value {
-        value if !is_optional => Ok(Some(value)),
-        Value::Optional(value) => Ok(value.as_deref().cloned()),
-        other => {
-            Err(format!("cannot initialize optional entry from non-optional {}", other.type_name()).into())
+    /// Returns the value of an element or an entry, or `None` if it is written with `?` and has no value.
+    fn present(&self, value: Value, is_optional: bool) -> Result<Option<Value>, Failure> {
+        match value {
+            Value::Optional(value) if is_optional => Ok(value.as_deref().cloned()),
+            value if !is_optional || self.lab_functions.is_some() => Ok(Some(value)),
+            other => {
+                Err(format!("cannot initialize optional entry from non-optional {}", other.type_name())
+                    .into())
+            }
         }
     }
 }

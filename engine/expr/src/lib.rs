@@ -114,9 +114,6 @@ impl Environment {
             return refused("the expression is empty".to_owned());
         }
         limits::check(source)?;
-        if has_wide_format(source) {
-            return refused("a format asks for more digits than a number has".to_owned());
-        }
         let program = self.env.compile(source).map_err(|errors| compile_error(source, &errors))?;
         let variables = free_variables::of(program.expression()).into_iter().map(str::to_owned).collect();
         let mut tree = program.expression().clone();
@@ -194,14 +191,6 @@ pub enum Binding<'a> {
     Optional(Option<&'a Json>),
 }
 
-/// Whether the expression formats a number with 100 or more decimal places, as in `%.1000f`.
-fn has_wide_format(source: &str) -> bool {
-    source.match_indices("%.").any(|(at, _)| {
-        let digits = source[at + 2..].bytes().take_while(u8::is_ascii_digit).count();
-        digits > 2
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -232,6 +221,29 @@ mod tests {
         check("quantity('1Ki').asInteger() + etcd.members.transformList(i, m, i).sum()", json!(1025));
         check("math.greatest(1, etcd.term, 2) + math.abs(-1)", json!(4));
         check("base64.encode(b'hi').reverse() + '%.1f'.format([1000.0])", json!("=kGa1000.0"));
+    }
+
+    #[test]
+    fn labs_keep_the_results_of_the_crates_evaluator() {
+        check(r"'한글'.matches(r'^\w+$') && matches('a', 'a')", json!(true));
+        check("lists.range(8000).sort().size()", json!(8000));
+        check("[timestamp('2026-01-01T00:00:00Z')]", json!(["2026-01-01T00:00:00+00:00"]));
+        check("etcd.members.?name.orValue('none')", json!("none"));
+        check("[?1]", json!([1]));
+        check("'50%.123'", json!("50%.123"));
+    }
+
+    #[test]
+    fn long_failures_and_large_patterns_count_as_work() {
+        let long = json!("a".repeat(1 << 20));
+        for source in [
+            "lists.range(10000).all(i, i > 0 || {'a': true}[long])",
+            "lists.range(7000).all(i, 'a'.matches('a{1,9}' + string(i)) || true)",
+        ] {
+            let result =
+                Environment::rules().compile(source).unwrap().eval_rule(&[("long", Binding::Value(&long))]);
+            assert_eq!(result.unwrap_err().to_string(), COST_LIMIT_EXCEEDED, "{source}");
+        }
     }
 
     #[test]

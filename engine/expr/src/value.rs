@@ -275,8 +275,9 @@ impl Value {
         }
     }
 
-    /// Returns `None` for a value that has no JSON form. A duration becomes its nanoseconds.
-    pub(crate) fn to_json(&self) -> Option<Json> {
+    /// Returns `None` for a value that has no JSON form. A duration becomes its nanoseconds. `utc` is the
+    /// spelling of a timestamp's offset of zero.
+    pub(crate) fn to_json(&self, utc: &str) -> Option<Json> {
         Some(match self {
             Value::Null | Value::Optional(None) => Json::Null,
             Value::Bool(bool) => (*bool).into(),
@@ -285,13 +286,15 @@ impl Value {
             Value::Double(number) => (*number).into(),
             Value::String(text) => (**text).into(),
             Value::Bytes(bytes) => base64::engine::general_purpose::STANDARD.encode(bytes).into(),
-            Value::Timestamp(time, offset) => time::format_timestamp(*time, *offset).into(),
-            Value::Optional(Some(value)) => value.to_json()?,
-            Value::List(list) => Json::Array(list.items.iter().map(Value::to_json).collect::<Option<_>>()?),
+            Value::Timestamp(time, offset) => time::format_timestamp(*time, *offset).replace('Z', utc).into(),
+            Value::Optional(Some(value)) => value.to_json(utc)?,
+            Value::List(list) => {
+                Json::Array(list.items.iter().map(|item| item.to_json(utc)).collect::<Option<_>>()?)
+            }
             Value::Map(map) => {
                 let mut fields = serde_json::Map::new();
                 for (key, value) in &map.entries {
-                    fields.insert(key.0.to_text(), value.to_json()?);
+                    fields.insert(key.0.to_text(), value.to_json(utc)?);
                 }
                 Json::Object(fields)
             }
@@ -303,7 +306,7 @@ impl Value {
     pub(crate) fn to_text(&self) -> String {
         match self {
             Value::String(text) => text.to_string(),
-            other => other.to_json().map_or_else(|| other.type_name().to_owned(), |json| json.to_string()),
+            other => other.to_json("Z").map_or_else(|| other.type_name().to_owned(), |json| json.to_string()),
         }
     }
 }

@@ -5,17 +5,14 @@ use cel::common::ast::{Expr, LiteralValue, operators};
 
 use super::declarations::Overload;
 use super::types::CelType;
+use crate::budget::{CHECK_COST, LIST_COST};
 
 /// The size of a value that nothing limits.
 pub(super) const UNLIMITED: u64 = u64::MAX;
-pub(super) const NEW_LIST: u64 = 10;
-pub(super) const NEW_MAP: u64 = 30;
 pub(super) const NEW_OBJECT: u64 = 40;
 
 const PER_BYTE: f64 = 0.1;
 const PER_PATTERN_BYTE: f64 = 0.25;
-/// Allows for two checks of the authorizer in one expression.
-const AUTHORIZER_CHECK: u64 = 350_000;
 const ADDRESS_BYTES: u64 = 16;
 /// The longest name of a format, and the longest pattern of one.
 const FORMAT_NAME_BYTES: u64 = 64;
@@ -123,7 +120,7 @@ fn size_after_replacing(size: u64, old: &Argument<'_>, new_size: u64) -> u64 {
 fn of_list_function(overload: &Overload, arguments: &[Argument<'_>]) -> Option<Price> {
     let (list, others) = arguments.split_first()?;
     let element = list.of.parameters().first();
-    let new_list = |size: u64, factor: f64| (scaled(size, factor).saturating_add(1 + NEW_LIST), Some(size));
+    let new_list = |size: u64, factor: f64| (scaled(size, factor).saturating_add(1 + LIST_COST), Some(size));
     // Upstream takes the number of comparisons for the size of the result, too.
     let sorting = |keys: &Argument<'_>| {
         let compares_text = overload.parameters.last().is_some_and(|of| of.parameters()[0].is_text());
@@ -162,10 +159,10 @@ fn of_kubernetes_function(overload: &Overload, arguments: &[Argument<'_>]) -> u6
     let [_, argument] = arguments else { return 1 };
     let parsing = if overload.parameters[1].is_text() { scan(argument.size) } else { 0 };
     match overload.name {
-        "check" => AUTHORIZER_CHECK,
+        "check" => CHECK_COST,
         "fieldSelector" | "labelSelector" => {
-            let requirements = scaled(argument.size, 0.5).saturating_mul(NEW_LIST + NEW_OBJECT);
-            requirements.saturating_add(NEW_LIST + parsing)
+            let requirements = scaled(argument.size, 0.5).saturating_mul(LIST_COST + NEW_OBJECT);
+            requirements.saturating_add(LIST_COST + parsing)
         }
         "containsIP" => scan(2 * ADDRESS_BYTES) + parsing,
         "containsCIDR" => scan(2 * ADDRESS_BYTES) + scan(ADDRESS_BYTES) + 1 + parsing,

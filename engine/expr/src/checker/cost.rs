@@ -7,9 +7,10 @@
 use cel::IdedExpr;
 use cel::common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, LiteralValue, SelectExpr, operators};
 
-use super::call_cost::{self, Argument, NEW_LIST, NEW_MAP, NEW_OBJECT, UNLIMITED};
+use super::call_cost::{self, Argument, NEW_OBJECT, UNLIMITED};
 use super::types::{CelType, Shape};
 use super::walk::Annotations;
+use crate::budget::{LIST_COST, MAP_COST};
 
 /// Where a value is in the schema.
 #[derive(Clone, Copy, Default)]
@@ -108,9 +109,9 @@ impl<'a> Estimator<'a> {
                 let elements = self.nodes(&mut list.elements.iter());
                 let entries = Some(Entries { key: 1, value: largest(&elements) });
                 let size = Some(elements.len() as u64);
-                Estimate { size, entries, ..Estimate::costing(total(NEW_LIST, &elements)) }
+                Estimate { size, entries, ..Estimate::costing(total(LIST_COST, &elements)) }
             }
-            Expr::Map(map) => self.entries(NEW_MAP, &mut map.entries.iter().map(|entry| &entry.expr)),
+            Expr::Map(map) => self.entries(MAP_COST, &mut map.entries.iter().map(|entry| &entry.expr)),
             Expr::Struct(made) => self.entries(NEW_OBJECT, &mut made.entries.iter().map(|entry| &entry.expr)),
         };
         found.size = found.size.or(found.place.size()).or(is_scalar.then_some(1));

@@ -1,19 +1,11 @@
 //! Finds constant arguments that would fail in every evaluation. Counterparts: cel-go's `cel/validator.go`, and the
 //! validator in `ext/formatting.go`.
 
-use std::sync::LazyLock;
-
 use cel::IdedExpr;
 use cel::common::ast::{CallExpr, Expr, LiteralValue};
-use regex::Regex;
 
 use super::issues::Issue;
-use crate::library::patterns;
-
-/// What Go's `time.ParseDuration` accepts.
-static DURATION: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^[-+]?(0|(([0-9]+\.?[0-9]*|\.[0-9]+)([nuµμm]?s|m|h))+)$").expect("the pattern is valid")
-});
+use crate::library::{patterns, time};
 
 pub(super) fn text(node: &IdedExpr) -> Option<&str> {
     match &node.expr {
@@ -30,8 +22,8 @@ pub(super) fn check_call(node: &IdedExpr, call: &CallExpr) -> Option<Issue> {
     }
     let constant = text(argument)?;
     let is_valid = match function {
-        "duration" => DURATION.is_match(constant),
-        "timestamp" => cel::Value::resolve(node, &cel::Context::default()).is_ok(),
+        "duration" => time::parse_duration(constant).is_some(),
+        "timestamp" => time::parse_timestamp(constant).is_some_and(|value| time::in_range(value).is_ok()),
         "matches" => patterns::is_valid(constant),
         _ => true,
     };

@@ -96,10 +96,13 @@ impl CelType {
         }
     }
 
-    /// Returns the type with each of its parameters replaced.
+    /// Returns the type with each of its parameters replaced. If none changes, both types share their memory.
     pub(super) fn with_parameters(&self, replace: &mut dyn FnMut(&CelType) -> CelType) -> CelType {
         match self {
-            CelType::Generic(name, all) => CelType::Generic(name, all.iter().map(replace).collect()),
+            CelType::Generic(name, all) => {
+                let replaced: Arc<[CelType]> = all.iter().map(replace).collect();
+                CelType::Generic(name, if replaced == *all { all.clone() } else { replaced })
+            }
             other => other.clone(),
         }
     }

@@ -32,7 +32,7 @@ pub(super) const MATH: [&str; 16] = [
 pub(crate) fn has(name: &str, arguments: &[Value]) -> bool {
     matches!(
         (name, arguments),
-        ("reverse" | "format", [Value::String(_), ..]) | ("string", [Value::Double(_)])
+        ("reverse" | "format" | "matches", [Value::String(_), ..]) | ("string", [Value::Double(_)])
     ) || name.starts_with("math.")
         || name.starts_with("base64.")
 }
@@ -45,7 +45,7 @@ pub(crate) fn call(functions: &Arc<cel::Env>, name: &str, arguments: &[Value]) -
         context.add_variable_from_value(variable.clone(), to_foreign(argument));
         args.push(node(Expr::Ident(variable)));
     }
-    let target = matches!(name, "reverse" | "format").then(|| Box::new(args.remove(0)));
+    let target = matches!(name, "reverse" | "format" | "matches").then(|| Box::new(args.remove(0)));
     match context.resolve(&node(Expr::Call(CallExpr { func_name: name.to_owned(), target, args }))) {
         Ok(Foreign::Bool(bool)) => Ok(Value::Bool(bool)),
         Ok(Foreign::Int(number)) => Ok(Value::Int(number)),

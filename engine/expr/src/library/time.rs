@@ -71,7 +71,7 @@ fn offset_of(zone: &str, time: SignedDuration) -> Result<i32, Failure> {
     Ok((hours * 60 + if zone.starts_with('-') { -minutes } else { minutes }) * 60)
 }
 
-pub(super) fn in_range(value: Value) -> Result<Value, Failure> {
+pub(crate) fn in_range(value: Value) -> Result<Value, Failure> {
     match value {
         Value::Timestamp(time, _) if !SECONDS.contains(&time.as_secs()) => Err("timestamp overflow".into()),
         value => Ok(value),
