@@ -405,7 +405,7 @@ impl Client {
         Ok(read_to_end(response.into_body()).await)
     }
 
-    /// Sends a request, and repeats it while the server is overloaded. The pauses together stay below the timeout.
+    /// Sends a request, and repeats it while the server is overloaded. No attempt begins after the timeout.
     fn send<'a>(
         &'a self,
         method: Method,
@@ -415,13 +415,14 @@ impl Client {
     ) -> BoxFuture<'a, Result<Response, Error>> {
         Box::pin(async move {
             let send = || self.link.send(self.request(method.clone(), path, body.clone(), content_type));
-            let mut left = self.link.timeout;
+            let began = tokio::time::Instant::now();
             for _ in 0..RETRIES_MAX {
                 let response = send().await?;
-                let Some(pause) = retry_after(&response).filter(|pause| *pause < left) else {
+                let Some(pause) =
+                    retry_after(&response).filter(|pause| began.elapsed() + *pause < self.link.timeout)
+                else {
                     return Ok(response);
                 };
-                left -= pause;
                 tokio::time::sleep(pause).await;
             }
             send().await
