@@ -40,6 +40,11 @@ pub struct AccessOptions {
 }
 
 impl AccessOptions {
+    /// Fails if the users of these authorities could pose as the front proxy.
+    pub fn check_client_authorities(&self, pem: &str) -> Result<(), String> {
+        self.authentication.front_proxy.check_overlap(pem)
+    }
+
     /// Whether kubelets have no access, because no mode can allow their requests.
     pub fn refuses_kubelets(&self) -> bool {
         let refuses = [AuthorizationMode::AlwaysDeny, AuthorizationMode::Rbac];

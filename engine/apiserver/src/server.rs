@@ -77,6 +77,8 @@ pub enum StartError {
     DefaultObjects(Status),
     #[error("{0}")]
     AuditLog(String),
+    #[error("{0}")]
+    FrontProxy(String),
     #[error("a server starts within the scope of a component")]
     NoComponent,
 }
@@ -110,6 +112,10 @@ impl Server {
     pub fn start(world: &World, config: ServerConfig) -> BoxFuture<'_, Result<Server, StartError>> {
         Box::pin(async move {
             let component = labkit_sim::current_component().ok_or(StartError::NoComponent)?;
+            config
+                .access
+                .check_client_authorities(&config.access.client_ca_pem)
+                .map_err(StartError::FrontProxy)?;
             let auditor = Auditor::new(&component, config.audit).map_err(StartError::AuditLog)?;
             let range = config.service_cluster_ip_range;
             let range = AddressRange::parse(&range).ok_or(StartError::ServiceClusterIpRange(range))?;
@@ -275,8 +281,12 @@ impl Server {
                     let why = "create not allowed while custom resource definition is terminating";
                     return Err(Status::failure(405, "MethodNotAllowed", why));
                 }
-                if DeferredDefaults::are_needed_by(&info, &user) {
-                    self.defaults.store(&self.registry, &info).await?;
+                if DeferredDefaults::are_needed_by(&info, &user, &body) {
+                    let stored = self.defaults.store(&self.registry, &info).await;
+                    // Reads work even if etcd accepts no writes. The next request tries again.
+                    if !matches!(info.verb, Verb::Get | Verb::List | Verb::Watch) {
+                        stored?;
+                    }
                 }
                 let webhook_time = WebhookTime::default();
                 let warning = info.kind.deprecation.map(str::to_owned);

@@ -126,6 +126,14 @@ impl Cluster {
             if !options.client_ca_pem.is_empty() && Certificate::parse(&options.client_ca_pem).is_err() {
                 return Err(ServeError::ClientCa("there is no certificate in PEM".to_owned()));
             }
+            if let Some(Ok(flags)) =
+                self.spec().api_server.as_ref().map(|spec| labkit_apiserver::Flags::parse(&spec.flags))
+            {
+                flags
+                    .access
+                    .check_client_authorities(&options.client_ca_pem)
+                    .map_err(ServeError::ClientCa)?;
+            }
             let serving = Serving {
                 address: options.address,
                 etcd_tls: server_config(&etcd_ca, &etcd_leaf, ClientAuth::Required, &["h2"]),

@@ -60,7 +60,8 @@ pub(super) async fn send(
         certificates::verify(&presented, ca_bundle, &trust.host, registry.world.clock().now())?;
     }
     set_user(request.headers_mut(), user)?;
-    request.extensions_mut().remove::<UserInfo>();
+    // What this server knows about the request does not travel with it.
+    request.extensions_mut().clear();
     request.extensions_mut().insert(FromAggregator);
     registry.backends.request(address, port, request).await
 }

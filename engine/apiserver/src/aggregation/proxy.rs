@@ -2,13 +2,13 @@
 //! Counterpart: `kube-aggregator/pkg/apiserver/handler_proxy.go`.
 
 use futures::future::BoxFuture;
-use http::{Method, StatusCode};
+use http::StatusCode;
 use labkit_api::{Status, UserInfo};
 use labkit_client::{Request, Response};
 
 use super::{AggregatedApi, connection, endpoint};
 use crate::access_control::AccessControl;
-use crate::audit::Audit;
+use crate::audit::{Audit, Target};
 use crate::authz::Attributes;
 use crate::extensions::Extensions;
 use crate::query::Query;
@@ -49,32 +49,18 @@ fn unavailable(why: &str) -> Response {
 
 /// Authorization attributes, derived from the path, because the kinds of the other server are unknown.
 pub(crate) fn attributes(user: &UserInfo, request: &Request, query: &Query) -> Attributes {
-    let path = request.uri().path();
-    let mut attributes = Attributes::of_path(user, request.method(), path);
-    let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
-    let ["apis", group, version, rest @ ..] = segments.as_slice() else { return attributes };
-    let (namespace, rest) = match rest {
-        [] => return attributes,
-        ["namespaces", namespace, rest @ ..] if !rest.is_empty() => (*namespace, rest),
-        rest => ("", rest),
-    };
-    let place = |index: usize| rest.get(index).copied().unwrap_or_default().to_owned();
-    let is_collection = rest.len() < 2;
-    let verb = match *request.method() {
-        Method::GET | Method::HEAD if is_collection && query.is_true("watch") => "watch",
-        Method::GET | Method::HEAD if is_collection => "list",
-        Method::GET | Method::HEAD => "get",
-        Method::POST => "create",
-        Method::PUT => "update",
-        Method::PATCH => "patch",
-        Method::DELETE if is_collection => "deletecollection",
-        Method::DELETE => "delete",
-        _ => attributes.verb.as_str(),
-    };
-    attributes.verb = verb.to_owned();
-    (attributes.group, attributes.version) = ((*group).to_owned(), (*version).to_owned());
-    attributes.namespace = namespace.to_owned();
-    (attributes.resource, attributes.name, attributes.subresource) = (place(0), place(1), place(2));
-    attributes.path = None;
-    attributes
+    let Target { verb, path, object } = Target::of(request.method(), request.uri().path(), query);
+    let attributes = Attributes::of_path(user, request.method(), &path);
+    let Some(object) = object else { return attributes };
+    Attributes {
+        verb,
+        group: object.api_group,
+        version: object.api_version,
+        namespace: object.namespace,
+        resource: object.resource,
+        name: object.name,
+        subresource: object.subresource,
+        path: None,
+        ..attributes
+    }
 }

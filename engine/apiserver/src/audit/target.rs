@@ -46,7 +46,7 @@ const LONG_SUBRESOURCES: [&str; 5] = ["attach", "exec", "proxy", "log", "portfor
 impl Target {
     pub fn of(method: &Method, path: &str, query: &Query) -> Target {
         let path = percent_encoding::percent_decode_str(path).decode_utf8_lossy().into_owned();
-        let parts: Vec<&str> = path.trim_matches('/').split('/').collect();
+        let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         let (group, version, rest) = match parts.as_slice() {
             ["api", version, rest @ ..] if !rest.is_empty() => ("", *version, rest),
             ["apis", group, version, rest @ ..] if !rest.is_empty() => (*group, *version, rest),
@@ -143,6 +143,8 @@ mod tests {
         check("DELETE", "/api/v1/namespaces/shop/pods", "deletecollection  pods  shop ");
         check("DELETE", "/api/v1/namespaces/shop", "delete  namespaces  shop shop");
         check("PUT", "/api/v1/namespaces/shop/finalize", "update  namespaces finalize shop shop");
+        check("DELETE", "/apis/a.io/v1/namespaces/shop/things/%2F", "deletecollection a.io things  shop ");
+        check("GET", "/apis/a.io/v1/things//log", "get a.io things   log");
         check("GET", "/api/v1/namespaces", "list  namespaces   ");
         check("GET", "/apis/none/v1/things/a", "get none things   a");
     }

@@ -70,7 +70,9 @@ impl ClientCertificate {
             certificate.not_after = date(validity.not_after.timestamp());
             certificate.subject = Arc::new(subject(&fields, own));
         }
-        certificate.refusal = certificate.verify(authorities, now).err();
+        // The dates are checked again for each request, so they must not be the reason here.
+        let valid_at = now.max(certificate.not_before).min(certificate.not_after);
+        certificate.refusal = certificate.verify(authorities, valid_at).err();
         Some(certificate)
     }
 

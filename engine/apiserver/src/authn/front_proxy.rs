@@ -5,6 +5,7 @@ use http::{HeaderMap, HeaderName};
 use jiff::Timestamp;
 use labkit_api::UserInfo;
 use serde_json::{Value, json};
+use x509_parser::pem::Pem;
 
 use super::client_certificate::{ClientAuthorities, ClientCertificate};
 use super::{decode_extra_key, header_values};
@@ -56,6 +57,23 @@ impl FrontProxy {
             return Some(Err(why.to_owned()));
         }
         Some(Ok(()))
+    }
+
+    /// Fails if every user with a certificate of these authorities could act as a proxy.
+    pub fn check_overlap(&self, client_ca_pem: &str) -> Result<(), String> {
+        let certificates = |pem: &str| -> Vec<Vec<u8>> {
+            Pem::iter_from_buffer(pem.as_bytes()).map_while(Result::ok).map(|block| block.contents).collect()
+        };
+        let own = certificates(&self.authorities_pem);
+        if own.is_empty() || !self.allowed_names.is_empty() {
+            return Ok(());
+        }
+        if certificates(client_ca_pem).iter().any(|certificate| own.contains(certificate)) {
+            let why = "--requestheader-client-ca-file and --client-ca-file contain overlapping certificates; \
+                       --requestheader-allowed-names must be specified";
+            return Err(why.to_owned());
+        }
+        Ok(())
     }
 
     /// Returns the user in the headers, or `None` if they name none. Fails if the certificate is not a proxy's.

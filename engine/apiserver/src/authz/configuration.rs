@@ -1,12 +1,13 @@
 //! `--authorization-config`: the authorizers in their order, with any number of webhooks. Counterpart:
 //! `AuthorizationConfiguration` of `k8s.io/apiserver/pkg/apis/apiserver`, with the checks of its package `validation`.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use labkit_api::StatusCause;
 use labkit_api::duration::{format_duration, parse_duration};
 use labkit_api::validation::is_dns1123_subdomain;
-use labkit_expr::{Environment, Expression};
+use labkit_expr::{CelType, Checker, Dialect, Environment, Expression};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -236,7 +237,8 @@ impl Entry<'_> {
             self.add(field::too_many("matchConditions", conditions.len(), CONDITIONS_MAX.into()));
             return compiled;
         }
-        let environment = Environment::rules();
+        let (environment, checker) =
+            (Environment::rules(), Checker::new(Dialect::Common).with("request", request_type()));
         for (index, MatchCondition { expression }) in conditions.iter().enumerate() {
             let path = format!("matchConditions[{index}].expression");
             if expression.trim().is_empty() {
@@ -244,7 +246,10 @@ impl Entry<'_> {
             } else if conditions[..index].iter().any(|other| other.expression == *expression) {
                 self.add(field::duplicate(path, expression));
             } else {
-                match environment.compile(expression) {
+                match checker
+                    .check(expression)
+                    .and_then(|_| environment.compile(expression).map_err(|error| error.to_string()))
+                {
                     Ok(expression) => compiled.push(expression),
                     Err(error) => {
                         self.add(field::invalid(path, expression, &format!("compilation failed: {error}")))
@@ -254,6 +259,24 @@ impl Entry<'_> {
         }
         compiled
     }
+}
+
+/// The type of the variable `request` in match conditions.
+fn request_type() -> CelType {
+    let object = |name: &str, texts: &[&str]| {
+        let mut of = CelType::object(name, BTreeMap::new());
+        texts.iter().for_each(|field| of.add_field(field, CelType::STRING));
+        of
+    };
+    let fields = ["namespace", "verb", "group", "version", "resource", "subresource", "name"];
+    let mut resource = object("kubernetes.ResourceAttributes", &fields);
+    resource.add_field("fieldSelector", CelType::Dyn);
+    let mut request = object("kubernetes.SubjectAccessReviewSpec", &["user", "uid"]);
+    request.add_field("groups", CelType::list(CelType::STRING));
+    request.add_field("extra", CelType::map(CelType::STRING, CelType::list(CelType::STRING)));
+    request.add_field("resourceAttributes", resource);
+    request.add_field("nonResourceAttributes", object("kubernetes.NonResourceAttributes", &["path", "verb"]));
+    request
 }
 
 #[cfg(test)]
@@ -318,6 +341,11 @@ mod tests {
             "connectionInfo",
             json!({"type": "KubeConfigFile", "kubeConfigFile": "hook.conf"}),
             "connectionInfo.kubeConfigFile: Invalid value: \"hook.conf\": must be an absolute path",
+        );
+        check_webhook(
+            "matchConditions",
+            json!([{"expression": "request.usr == 'a'"}]),
+            "matchConditions[0].expression: Invalid value: \"request.usr == 'a'\": compilation failed: ",
         );
         check_webhook(
             "matchConditions",

@@ -71,6 +71,21 @@ fn a_front_proxy_names_the_user() {
 }
 
 #[test]
+fn the_authority_of_users_signs_proxies_only_if_they_are_named() {
+    labkit_sim::run(Pace::Virtual, 1, |world| async move {
+        let [users, proxies] = ["users", "proxies"].map(|name| labkit_pki::Authority::new(&world, name));
+        let check = |signer: &labkit_pki::Authority, names: &str| {
+            let flags =
+                [("requestheader-client-ca-file", signer.cert_pem()), ("requestheader-allowed-names", names)];
+            let flags = flags.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+            labkit_apiserver::Flags::parse(&flags).unwrap().access.check_client_authorities(users.cert_pem())
+        };
+        assert!(check(&users, "").unwrap_err().contains("overlapping certificates"));
+        assert_eq!((check(&users, "proxy"), check(&proxies, "")), (Ok(()), Ok(())));
+    });
+}
+
+#[test]
 fn without_the_flags_no_proxy_is_trusted_and_nothing_is_published() {
     run_gates(&[], |test| async move {
         test.rejects(&test.proxy().with("x-remote-user", "pat")).await;

@@ -129,6 +129,14 @@ fn a_hand_must_fit_the_queues() {
 }
 
 #[test]
+fn a_system_priority_class_cannot_be_created_before_it_is_stored() {
+    run_test(|cluster| async move {
+        let class = json!({"metadata": {"name": "system-node-critical"}, "value": 2_000_001_000, "preemptionPolicy": "Never"});
+        assert_eq!(cluster.json("POST", CLASSES, class).await.0, 409);
+    });
+}
+
+#[test]
 fn the_system_priority_classes_are_listed_and_cannot_be_deleted() {
     run_test(|cluster| async move {
         let list = cluster.get(CLASSES).await;

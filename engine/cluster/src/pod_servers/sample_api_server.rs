@@ -123,6 +123,10 @@ impl SampleApiServer {
     async fn serve(&self, mut request: Request) -> Result<Response, Status> {
         let running = self.running.get().expect("the port opens after the start");
         let path = request.uri().path().to_owned();
+        if path.contains('%') {
+            // No valid name needs an escape, and `admit` must see the same segments as the server.
+            return Err(Status::failure(400, "BadRequest", "the path must not contain escaped characters"));
+        }
         let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
         let user = match segments.as_slice() {
             ["healthz" | "livez" | "readyz"] => own_user(),
