@@ -43,6 +43,8 @@ pub(super) fn answer(path: &str, spec: &Value) -> Value {
             let [x, y] = [&point[..32], &point[32..]].map(|number| BASE64_URL_SAFE_NO_PAD.encode(number));
             json!({"keys": [{"kty": "EC", "crv": "P-256", "kid": token::key_id(&KEY), "x": x, "y": y}]})
         }
+        // The API server asks each aggregated server for its document.
+        openapi if openapi.starts_with("/openapi/") => json!({}),
         other => panic!("{other} is not served"),
     }
 }
