@@ -111,7 +111,15 @@ impl Snapshot {
         }
         let image = |spec: &Value| spec["containers"][0]["image"].clone();
         for pod in pods {
-            found.compare(pod, "the image", image(&pod["spec"]), image(&spec["template"]["spec"]));
+            // As upstream, a daemon set keeps an adopted pod whose generation happens to equal its own.
+            let (of_pod, of_owner) = (&pod["metadata"], &owner["metadata"]);
+            let generation = &of_pod["labels"]["pod-template-generation"];
+            let is_mistaken = generation.is_string()
+                && *generation == of_owner["annotations"]["deprecated.daemonset.template.generation"]
+                && of_pod["creationTimestamp"].as_str() < of_owner["creationTimestamp"].as_str();
+            if !is_mistaken {
+                found.compare(pod, "the image", image(&pod["spec"]), image(&spec["template"]["spec"]));
+            }
             found.compare(pod, "Ready", holds(pod, "Ready"), true);
         }
     }

@@ -235,7 +235,7 @@ fn attack_by_expressions(attacks: &mut Attacks) {
     let doubled =
         (0..40).fold("['xxxxxxxx']".to_owned(), |list, n| format!("[{list}].map(v{n}, v{n} + v{n})[0]"));
     attacks.condition("expression-of-all-memory", OverLimit, &format!("size({doubled}) > 0"));
-    attacks.condition("expression-of-all-stack", Bounded, &format!("{}1 == 0", "1+".repeat(1990)));
+    attacks.condition("expression-of-all-stack", Refused, &format!("{}1 == 0", "1+".repeat(1990)));
     attacks.condition(
         "expression-of-brackets",
         Refused,
