@@ -55,7 +55,10 @@ pub(super) fn text(endpoint: &Endpoint) -> String {
     counters.round_trips.write(name, &mut out);
     counters.calls.write_clients(&mut out);
     counters.calls.write(&mut out, &super::methods::labels());
-    out
+    // Prometheus' library sorts the metrics by name.
+    let mut metrics: Vec<&str> = out.split("# HELP ").skip(1).collect();
+    metrics.sort_unstable();
+    metrics.into_iter().flat_map(|metric| ["# HELP ", metric]).collect()
 }
 
 fn head(out: &mut String, name: &str, kind: &str, help: &str) {
