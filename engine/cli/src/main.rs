@@ -23,6 +23,7 @@ mod failure;
 mod files;
 mod grading;
 mod help;
+mod inspection;
 mod journal;
 mod last_run;
 mod node_session;

@@ -17,7 +17,7 @@ use super::{LiveLab, submit, targets};
 use crate::control::replies::*;
 use crate::control::{Reply, Request};
 use crate::failure::Failure;
-use crate::node_session::server::packet_failure;
+use crate::inspection;
 use crate::progress::{self, BestScore};
 use crate::prose;
 use crate::screen::localized;
@@ -109,24 +109,17 @@ pub(super) async fn execute(
             };
             value(view.map_err(|error| raft_failure(live, delivers, error))?)
         }
-        Request::ExplainSchedule { namespace, name } => {
-            let decision = live.session.cluster().scheduler_decision(&namespace, &name);
-            value(decision.ok_or_else(|| no_decision(live, &namespace, &name))?)
-        }
-        Request::ExplainPacket { from, host, port, protocol } => {
-            let explained = live.session.cluster().explain_packet(&from, &host, port, protocol);
-            value(
-                with_host_timeout(live, explained)
-                    .await?
-                    .map_err(|error| packet_failure(live.options.language, error))?,
+        Request::ExplainSchedule { .. }
+        | Request::ExplainPacket { .. }
+        | Request::ExplainApiCall { .. }
+        | Request::RecordedRequests {}
+        | Request::ControlPlaneNodes {} => {
+            with_host_timeout(
+                live,
+                inspection::answer(live.session.cluster(), live.options.language, request),
             )
+            .await?
         }
-        Request::ExplainApiCall { audit_id } => {
-            let report = live.session.cluster().request_reports().find(&audit_id);
-            value(report.ok_or_else(|| no_request(live, &audit_id))?)
-        }
-        Request::RecordedRequests {} => value(live.session.cluster().request_reports().all()),
-        Request::ControlPlaneNodes {} => value(live.cluster.spec().control_plane_nodes()),
         Request::Timeline { query } => value(live.session.timeline_report(&query)),
         Request::Past { revision, object } => {
             let past = with_host_timeout(live, live.session.at_revision(revision, object.as_ref())).await?;
@@ -144,32 +137,6 @@ pub(super) async fn execute(
         // `control` handles these requests itself.
         Request::Node(_) | Request::Restore { .. } | Request::Reset {} | Request::Stop {} => value(()),
     }
-}
-
-fn no_decision(live: &LiveLab, namespace: &str, name: &str) -> Failure {
-    let failure = Failure::usage(in_lab_language(
-        live,
-        &format!("the scheduler has made no decision about the pod {namespace}/{name}"),
-        &format!("스케줄러가 Pod {namespace}/{name}에 대해 결정한 적이 없습니다"),
-    ));
-    failure.next(in_lab_language(
-        live,
-        "kubectl get pods -A lists the pods; -n NAMESPACE selects another namespace",
-        "Pod 목록: kubectl get pods -A. 다른 네임스페이스: -n NAMESPACE",
-    ))
-}
-
-fn no_request(live: &LiveLab, audit_id: &str) -> Failure {
-    let failure = Failure::usage(in_lab_language(
-        live,
-        &format!("there is no request with the audit ID {audit_id}"),
-        &format!("감사 ID가 {audit_id}인 요청이 없습니다"),
-    ));
-    failure.next(in_lab_language(
-        live,
-        "labkit explain request lists the newest requests; reads by components are not kept",
-        "최근 요청 목록: labkit explain request. 컴포넌트가 읽기만 한 요청은 남기지 않습니다",
-    ))
 }
 
 /// Whether the question belongs to a task that has not begun.

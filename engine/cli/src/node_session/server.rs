@@ -1,10 +1,10 @@
-//! The cluster's side of a session on a node. Without a lab, it also explains packets.
+//! The cluster's side of a session on a node. Without a lab, it also serves `labkit explain`.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use labkit_cluster::Cluster;
 use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::node::SessionOptions;
-use labkit_cluster::{Cluster, ExplainError};
 use labkit_lab::{Language, Session as LabSession};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixListener;
@@ -13,6 +13,7 @@ use tokio::net::unix::OwnedWriteHalf;
 use super::{NodeInput, NodeOutput, NodeRequest};
 use crate::control::{Reply, Request};
 use crate::failure::Failure;
+use crate::inspection;
 use crate::screen::localized;
 
 /// Serves the sessions of a cluster that runs without a lab. Never returns.
@@ -28,41 +29,16 @@ pub async fn accept(cluster: &Cluster, listener: &UnixListener, language: Langua
                 Some(Request::Node(request)) => {
                     return serve(&cluster, None, language, request, input, output).await;
                 }
-                Some(Request::ExplainPacket { from, host, port, protocol }) => {
-                    match cluster.explain_packet(&from, &host, port, protocol).await {
-                        Ok(report) => Reply::Done(serde_json::json!(report)),
-                        Err(error) => packet_failure(language, error).into(),
-                    }
-                }
-                Some(Request::ControlPlaneNodes {}) => {
-                    Reply::Done(serde_json::json!(cluster.spec().control_plane_nodes()))
-                }
-                _ => return,
+                Some(request) => inspection::answer(&cluster, language, request)
+                    .await
+                    .map_or_else(Reply::from, Reply::Done),
+                None => return,
             };
             let line = format!("{}\n", serde_json::json!(reply));
             let _the_client_may_be_gone = output.write_all(line.as_bytes()).await;
         });
     }
     std::future::pending().await
-}
-
-/// Says why a packet cannot be explained.
-pub fn packet_failure(language: Language, error: ExplainError) -> Failure {
-    Failure::usage(match error {
-        ExplainError::NoPod(pod) => {
-            localized!(language, "no pod {pod} has an address", "주소가 있는 Pod {pod}이(가) 없습니다")
-        }
-        ExplainError::UnknownHost(host) => localized!(
-            language,
-            "{host} is no address, no service and no node",
-            "{host}은(는) 주소도, 서비스도, 노드도 아닙니다"
-        ),
-        ExplainError::NoClusterIp(service) => localized!(
-            language,
-            "the service {service} has no cluster IP: name the address of a pod",
-            "서비스 {service}에는 ClusterIP가 없습니다. Pod의 주소를 쓰세요"
-        ),
-    })
 }
 
 /// Runs a session until the command ends or the client disconnects. A lab records it.

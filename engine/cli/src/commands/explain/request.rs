@@ -4,7 +4,8 @@ use labkit_cluster::{PluginResult, RequestReport};
 
 use crate::arguments::ExplainRequestArguments;
 use crate::commands::live::ask;
-use crate::control::{Request, select_lab};
+use crate::commands::node::place;
+use crate::control::Request;
 use crate::failure::{Exit, Outcome};
 use crate::screen::{Screen, Style, aligned, localized};
 
@@ -12,7 +13,7 @@ use crate::screen::{Screen, Style, aligned, localized};
 const LISTED_MAX: usize = 20;
 
 pub fn run(screen: &Screen, lab: Option<&str>, arguments: &ExplainRequestArguments) -> Outcome {
-    let lab = select_lab(screen, lab)?;
+    let lab = place(screen, lab)?;
     match &arguments.audit_id {
         Some(audit_id) => {
             let request = Request::ExplainApiCall { audit_id: audit_id.clone() };

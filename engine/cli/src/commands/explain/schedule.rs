@@ -6,12 +6,13 @@ use labkit_cluster::scheduler::{Decision, NodeResult};
 
 use crate::arguments::ExplainScheduleArguments;
 use crate::commands::live::ask;
-use crate::control::{Request, select_lab};
+use crate::commands::node::place;
+use crate::control::Request;
 use crate::failure::{Exit, Outcome};
 use crate::screen::{Screen, Style, aligned, localized};
 
 pub fn run(screen: &Screen, lab: Option<&str>, arguments: &ExplainScheduleArguments) -> Outcome {
-    let lab = select_lab(screen, lab)?;
+    let lab = place(screen, lab)?;
     let (namespace, name) = (arguments.namespace.clone(), arguments.pod.clone());
     let name = name.strip_prefix("pod/").map(str::to_owned).unwrap_or(name);
     let decision: Decision = ask(screen, &lab, &Request::ExplainSchedule { namespace, name })?;

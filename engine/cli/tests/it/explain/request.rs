@@ -1,7 +1,8 @@
 //! Tests `labkit explain request`, and the audit log on the node `master`, with the real kubectl.
 
-use crate::home::Home;
+use crate::home::{Home, wait_for};
 use crate::live::{client, has, start};
+use crate::up::up;
 
 const LAB: &str = "\
 apiVersion: labkit.dev/v1alpha1
@@ -67,4 +68,25 @@ fn a_request_is_in_the_audit_log_and_is_explained() {
     );
     let refused = home.run(&["explain", "request", "nothing"]).exits_with(2);
     assert!(refused.err.contains("no request with the audit ID nothing"), "{}", refused.err);
+}
+
+#[test]
+fn up_explains_requests_and_decisions_of_the_scheduler() {
+    if !has("kubectl") {
+        return;
+    }
+    let home = Home::new();
+    let (mut child, ready) = up(&home, &[]);
+    let mut kubectl = std::process::Command::new("kubectl");
+    kubectl.env("HOME", home.path()).env("KUBECONFIG", ready["kubeconfig"].as_str().unwrap());
+    assert!(kubectl.args(["run", "web", "--image=nginx"]).output().unwrap().status.success());
+    let explain = |words: &[&str]| {
+        let output =
+            home.command(words).env("LABKIT_UP", ready["env"]["LABKIT_UP"].as_str().unwrap()).output();
+        String::from_utf8(output.unwrap().stdout).unwrap()
+    };
+    assert!(explain(&["explain", "request", "--json"]).contains("/api/v1/namespaces/default/pods"));
+    wait_for("the pod is scheduled", || explain(&["explain", "schedule", "web"]).contains("worker1"));
+    child.kill().unwrap();
+    child.wait().unwrap();
 }
