@@ -242,11 +242,18 @@ impl Cluster {
     fn api_server_tls(&self, index: u8) -> Result<ServerTls, BootError> {
         let serving = self.serving();
         let serving = serving.as_ref().expect("ports are opened while serving");
-        if self.spec().control_plane.is_none() {
-            return Ok(serving.api_tls.clone());
+        let tls = match self.spec().control_plane {
+            None => Ok(serving.api_tls.clone()),
+            Some(_) => server_tls(&self.inner, index, serving.address, &serving.client_ca_pem),
+        };
+        let of_manifest = self.inner.control_plane.flags(&Target::ApiServer(index));
+        let flags = of_manifest.as_ref().or(self.spec().api_server.as_ref().map(|spec| &spec.flags));
+        match flags.and_then(|flags| flags.get("requestheader-client-ca-file")).filter(|pem| !pem.is_empty())
+        {
+            Some(pem) => tls.and_then(|tls| tls.with_front_proxy(pem)),
+            None => tls,
         }
-        let tls = server_tls(&self.inner, index, serving.address, &serving.client_ca_pem);
-        tls.map_err(BootError::Certificates)
+        .map_err(BootError::Certificates)
     }
 
     /// Reserves a port for an API server and returns it. The server's listener closes when the server stops. Without a

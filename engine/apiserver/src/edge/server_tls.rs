@@ -31,29 +31,44 @@ impl ServerTls {
         client_ca_pem: &str,
     ) -> Result<ServerTls, String> {
         let clients = ClientAuthorities::parse(client_ca_pem)?;
+        Ok(ServerTls::build(certificate, clients, &[]))
+    }
+
+    /// Also names the authorities of `--requestheader-client-ca-file` in the handshake. A client may withhold a
+    /// certificate whose authority is not named.
+    pub fn with_front_proxy(self, proxy_ca_pem: &str) -> Result<ServerTls, String> {
+        let proxies = ClientAuthorities::parse(proxy_ca_pem)?;
+        Ok(ServerTls::build(self.config.cert_resolver.clone(), self.clients, proxies.0.root_hint_subjects()))
+    }
+
+    fn build(
+        certificate: Arc<dyn ResolvesServerCert>,
+        clients: ClientAuthorities,
+        more_names: &[DistinguishedName],
+    ) -> ServerTls {
+        let names = [clients.0.root_hint_subjects(), more_names].concat();
         let mut config =
             ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
                 .with_safe_default_protocol_versions()
                 .expect("ring speaks the default versions")
-                .with_client_cert_verifier(Arc::new(KeyVerifier(clients.0.clone())))
+                .with_client_cert_verifier(Arc::new(KeyVerifier(clients.0.clone(), names)))
                 .with_cert_resolver(certificate);
         config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
-        Ok(ServerTls { config: Arc::new(config), clients })
+        ServerTls { config: Arc::new(config), clients }
     }
 }
 
 /// Checks only that the client has the key of its certificate. Authentication checks who has signed the certificate.
 #[derive(Debug)]
-struct KeyVerifier(Arc<dyn ClientCertVerifier>);
+struct KeyVerifier(Arc<dyn ClientCertVerifier>, Vec<DistinguishedName>);
 
 impl ClientCertVerifier for KeyVerifier {
     fn client_auth_mandatory(&self) -> bool {
         false
     }
 
-    /// No authority is named, because a front proxy has another one than users.
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        &[]
+        &self.1
     }
 
     fn verify_client_cert(

@@ -73,3 +73,18 @@ fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
         assert!(!foreign.out.contains("OK"), "{}", foreign.out);
     }
 }
+
+#[test]
+fn the_handshake_names_the_authority_of_clients() {
+    if !has("openssl") {
+        return;
+    }
+    let home = Home::new();
+    let (mut child, ready) = up(&home, &["--nodes", "0"]);
+    let address = ready["apiServer"].as_str().unwrap().strip_prefix("https://").unwrap();
+    let output = Command::new("openssl").args(["s_client", "-connect", address]).output().unwrap();
+    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
+    assert!(child.wait().unwrap().success());
+    let printed = String::from_utf8_lossy(&output.stdout).replace(" = ", "=");
+    assert!(printed.contains("Acceptable client certificate CA names\nCN=kubernetes\n"), "{printed}");
+}
