@@ -23,7 +23,21 @@ pub async fn answer(cluster: &Cluster, language: Language, request: Request) -> 
             let report = cluster.request_reports().find(&audit_id);
             Ok(json!(report.ok_or_else(|| no_request(language, &audit_id))?))
         }
-        Request::RecordedRequests {} => Ok(json!(cluster.request_reports().all())),
+        Request::RecordedRequests {} => {
+            let reports = cluster.request_reports().all();
+            // Only a lab keeps bodies, and with them a report on each request of its student.
+            if reports.is_empty() && !cluster.world().trace().keeps_bodies() {
+                let failure = Failure::usage(localized!(
+                    language,
+                    "labkit up records only the changes that an audit policy selects",
+                    "labkit up은 감사 정책이 고른 변경 요청만 기록합니다"
+                ));
+                return Err(
+                    failure.next("labkit up --control-plane --audit-policy-file FILE --audit-log-path -")
+                );
+            }
+            Ok(json!(reports))
+        }
         Request::ControlPlaneNodes {} => Ok(json!(cluster.spec().control_plane_nodes())),
         _ => Err(Failure::usage(localized!(
             language,

@@ -76,7 +76,12 @@ fn up_explains_requests_and_decisions_of_the_scheduler() {
         return;
     }
     let home = Home::new();
-    let (mut child, ready) = up(&home, &[]);
+    home.write(
+        "policy.yaml",
+        "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, namespaces: [default]}]}",
+    );
+    let (mut child, ready) =
+        up(&home, &["--control-plane", "--audit-policy-file", "policy.yaml", "--audit-log-path", "-"]);
     let mut kubectl = std::process::Command::new("kubectl");
     kubectl.env("HOME", home.path()).env("KUBECONFIG", ready["kubeconfig"].as_str().unwrap());
     assert!(kubectl.args(["run", "web", "--image=nginx"]).output().unwrap().status.success());
@@ -85,7 +90,9 @@ fn up_explains_requests_and_decisions_of_the_scheduler() {
             home.command(words).env("LABKIT_UP", ready["env"]["LABKIT_UP"].as_str().unwrap()).output();
         String::from_utf8(output.unwrap().stdout).unwrap()
     };
-    assert!(explain(&["explain", "request", "--json"]).contains("/api/v1/namespaces/default/pods"));
+    wait_for("the request has a report", || {
+        explain(&["explain", "request", "--json"]).contains("/api/v1/namespaces/default/pods?")
+    });
     wait_for("the pod is scheduled", || explain(&["explain", "schedule", "web"]).contains("worker1"));
     child.kill().unwrap();
     child.wait().unwrap();
