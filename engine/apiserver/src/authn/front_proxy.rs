@@ -125,7 +125,7 @@ impl FrontProxy {
     }
 
     /// Returns the data of the config map `extension-apiserver-authentication`, from which aggregated servers learn
-    /// whom to trust. Returns `None` if no proxy is trusted.
+    /// the trusted proxies. Returns `None` if no proxy is trusted.
     pub fn published_settings(&self, client_ca_pem: &str) -> Option<Value> {
         self.authorities.as_ref()?;
         let mut data = json!({"requestheader-client-ca-file": self.authorities_pem});
