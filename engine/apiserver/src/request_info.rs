@@ -102,8 +102,11 @@ pub(crate) fn parse(
         subresource,
         forwarded,
     };
-    let is_creation_everywhere = info.verb == Verb::Create && kind.is_namespaced() && namespace.is_empty();
-    if is_creation_everywhere { Err(not_allowed()) } else { Ok(RequestTarget::Resource(Box::new(info))) }
+    // The collection of all namespaces is read-only.
+    if kind.is_namespaced() && namespace.is_empty() && !matches!(info.verb, Verb::List | Verb::Watch) {
+        return Err(not_allowed());
+    }
+    Ok(RequestTarget::Resource(Box::new(info)))
 }
 
 /// Joins the segments of a path. As in Go's `path.Join`, `..` removes the segment before it.
@@ -262,7 +265,11 @@ mod tests {
         check("GET", "/api/v1/namespaces/default/pods/a/foo", "404");
         check("GET", "/api/v1/namespaces/default/nodes", "404");
         check("POST", "/api/v1/namespaces/default/pods/a", "405");
-        check("POST", "/api/v1/pods", "405");
+        for method in ["POST", "PUT", "PATCH", "DELETE"] {
+            check(method, "/api/v1/pods", "405");
+            check(method, "/apis/apps/v1/deployments?labelSelector=app", "405");
+        }
+        check("DELETE", "/api/v1/nodes", "deletecollection nodes /");
         check("GET", "/api/v1/watch", "404");
         check("POST", "/api/v1/watch/namespaces/default/pods", "404");
         check("GET", "/api/v1/watch/namespaces/default/pods/a/log", "404");

@@ -137,6 +137,16 @@ fn a_collection_is_deleted_by_its_selector() {
 }
 
 #[test]
+fn a_collection_is_not_deleted_in_all_namespaces() {
+    run_test(|cluster| async move {
+        cluster.post(PODS, pod("a")).await;
+        let why = "the server does not allow this method on the requested resource";
+        cluster.refused("DELETE", "/api/v1/pods", Value::Null, 405, why).await;
+        cluster.get(&format!("{PODS}/a")).await;
+    });
+}
+
+#[test]
 fn propagation_policies_become_finalizers_or_are_refused() {
     run_test(|cluster| async move {
         let path = |name: &str| format!("{DEPLOYMENTS}/{name}");
