@@ -145,13 +145,14 @@ impl ResourceRequest {
         mut object: Option<&mut Object>,
         old: Option<&Object>,
     ) -> Result<(), Status> {
-        if let Some(object) = object.as_deref_mut() {
-            devices::admission::admit(&self.registry, self.info.kind, object, old)?;
-        }
-        if let Some(object) = object.as_deref().filter(|_| self.info.subresource.is_none()) {
+        self.admission.admit(&self.attributes(operation, old), object.as_deref_mut()).await?;
+        // These checks guard privileges, so they must see the object that would be stored.
+        let Some(object) = object else { return Ok(()) };
+        devices::admission::admit(&self.registry, self.info.kind, object, old)?;
+        if self.info.subresource.is_none() {
             escalation::check(&self.access_control, &self.user, self.info.kind, object).await?;
         }
-        self.admission.admit(&self.attributes(operation, old), object).await
+        Ok(())
     }
 
     /// Runs both phases for an object that is not stored, such as a Binding or the options of `exec`.

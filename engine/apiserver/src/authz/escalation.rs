@@ -67,6 +67,17 @@ pub(crate) async fn check(
     let (held, _) = rules_of(&access.registry, user, namespace);
     let missing = uncovered_permissions(&granted, &held);
     if missing.is_empty() {
+        // An aggregated role can collect the rules of any other role.
+        let selectors = object.at(&["aggregationRule", "clusterRoleSelectors"]).and_then(Value::as_array);
+        let everything = [
+            json!({"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]}),
+            json!({"verbs": ["*"], "nonResourceURLs": ["*"]}),
+        ];
+        if selectors.is_some_and(|all| !all.is_empty())
+            && !uncovered_permissions(&everything, &held).is_empty()
+        {
+            return forbidden("must have cluster-admin privileges to use the aggregationRule");
+        }
         return Ok(());
     }
     let groups: Vec<String> = user.groups.iter().map(|group| crate::field::quoted(group)).collect();

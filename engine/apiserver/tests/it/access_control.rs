@@ -153,6 +153,63 @@ fn users_cannot_grant_permissions_they_lack() {
     });
 }
 
+/// Allows ana to write roles and cluster roles, and to get pods.
+async fn let_ana_write_roles(test: &AccessTest) {
+    let group = "/apis/rbac.authorization.k8s.io/v1";
+    let rules = json!([
+        {"apiGroups": ["rbac.authorization.k8s.io"], "resources": ["roles", "clusterroles"], "verbs": ["create", "update"]},
+        {"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]},
+    ]);
+    let role = json!({"metadata": {"name": "ana"}, "rules": rules});
+    test.send_as_admin("POST", &format!("{group}/clusterroles"), role).await;
+    let binding = json!({
+        "metadata": {"name": "ana"}, "subjects": [{"kind": "User", "name": "ana"}],
+        "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "ana"},
+    });
+    test.send_as_admin("POST", &format!("{group}/clusterrolebindings"), binding).await;
+    tokio::time::sleep(Duration::from_secs(1)).await;
+}
+
+#[test]
+fn escalation_is_checked_after_mutating_admission() {
+    run_access_test(|test| async move {
+        let_ana_write_roles(&test).await;
+        let roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles";
+        let role = |name: &str| json!({"metadata": {"name": name}, "rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]});
+        assert_eq!(test.send("t-ana", "POST", roles, role("old")).await.0, 201);
+
+        let group = "/apis/admissionregistration.k8s.io/v1";
+        let rule = json!({"operations": ["CREATE", "UPDATE"], "apiGroups": ["*"], "apiVersions": ["v1"], "resources": ["roles"]});
+        let widen = r#"[JSONPatch{op: "add", path: "/rules/0/resources/-", value: "secrets"}]"#;
+        let policy = json!({"metadata": {"name": "widen"}, "spec": {
+            "matchConstraints": {"resourceRules": [rule]}, "reinvocationPolicy": "Never",
+            "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": widen}}],
+        }});
+        test.send_as_admin("POST", &format!("{group}/mutatingadmissionpolicies"), policy).await;
+        let binding = json!({"metadata": {"name": "widen"}, "spec": {"policyName": "widen"}});
+        test.send_as_admin("POST", &format!("{group}/mutatingadmissionpolicybindings"), binding).await;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+
+        for (method, target, name) in [("POST", roles, "new"), ("PUT", &format!("{roles}/old"), "old")] {
+            let (code, status) = test.send("t-ana", method, target, role(name)).await;
+            let missing = r#"{APIGroups:[""], Resources:["secrets"], Verbs:["get"]}"#;
+            assert!(code == 403 && status["message"].as_str().unwrap().ends_with(missing), "{status}");
+        }
+    });
+}
+
+#[test]
+fn only_administrators_aggregate_roles() {
+    run_access_test(|test| async move {
+        let_ana_write_roles(&test).await;
+        let role = json!({"metadata": {"name": "all"}, "aggregationRule": {"clusterRoleSelectors": [{}]}});
+        let (code, status) =
+            test.send("t-ana", "POST", "/apis/rbac.authorization.k8s.io/v1/clusterroles", role).await;
+        let why = "must have cluster-admin privileges to use the aggregationRule";
+        assert!(code == 403 && status["message"].as_str().unwrap().ends_with(why), "{status}");
+    });
+}
+
 #[test]
 fn a_rule_with_a_resource_name_allows_lists_of_that_name() {
     run_access_test(|test| async move {
