@@ -10,6 +10,7 @@ use crate::field;
 use crate::kind::{AGE, Column, number};
 use crate::kinds::admission_expressions::Scope;
 use crate::pod_spec::{list, text as text_of};
+use crate::selectors::validate_label_selector;
 use crate::table;
 use crate::webhooks::client_config;
 
@@ -99,6 +100,9 @@ pub(crate) fn validate(object: &Object) -> Vec<StatusCause> {
         if let Some(seconds) = seconds.filter(|seconds| !SECONDS.contains(seconds)) {
             let why = "the timeout value must be between 1 and 30 seconds";
             errors.push(field::invalid(path("timeoutSeconds"), seconds, why));
+        }
+        for selector in ["namespaceSelector", "objectSelector"] {
+            errors.extend(validate_label_selector(&webhook[selector], &path(selector)));
         }
         let config = webhook.get("clientConfig").unwrap_or(&Value::Null);
         errors.extend(client_config::validate(config, &path("clientConfig")));

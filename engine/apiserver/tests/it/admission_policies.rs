@@ -38,6 +38,21 @@ fn a_bound_policy_refuses_objects() {
 }
 
 #[test]
+fn an_invalid_stored_policy_or_binding_refuses_the_requests_of_the_policy() {
+    let policy = ("validatingadmissionpolicies/replicas", "validations");
+    for (key, field) in [policy, ("validatingadmissionpolicybindings/all", "validationActions")] {
+        run_test(|cluster| async move {
+            bind(&cluster, json!({"validations": [{"expression": "true"}]}), "Deny").await;
+            cluster
+                .change_stored(&format!("/registry/{key}"), |stored| stored["spec"][field] = json!(1))
+                .await;
+            assert_eq!(cluster.json("POST", DEPLOYMENTS, deployment("a")).await.0, 500);
+            cluster.post(CONFIG_MAPS, config_map("a")).await;
+        });
+    }
+}
+
+#[test]
 fn a_policy_reads_its_parameters() {
     run_test(|cluster| async move {
         let policy = json!({

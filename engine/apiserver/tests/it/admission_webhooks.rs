@@ -77,6 +77,33 @@ fn a_webhook_refuses_an_object() {
 }
 
 #[test]
+fn an_invalid_webhook_is_not_stored_and_a_stored_one_follows_its_failure_policy() {
+    let selector = json!({"matchExpressions": [{"key": "team", "operator": "Is"}]});
+    let mistakes = [("objectSelector", selector), ("timeoutSeconds", json!(-1))];
+    for (kind, (field, value)) in [MUTATING, VALIDATING].into_iter().zip(mistakes) {
+        run_with_webhooks(answer, |cluster, ca_bundle| async move {
+            register(&cluster, kind, &ca_bundle, "/allow", json!({})).await;
+            let target = format!("{CONFIGURATIONS}/{kind}/hook-allow");
+            let mut invalid = cluster.get(&target).await;
+            invalid["webhooks"][0][field] = value.clone();
+            assert_eq!(cluster.json("PUT", &target, invalid).await.0, 422);
+
+            let key = format!("/registry/{kind}/hook-allow");
+            cluster.change_stored(&key, |stored| stored["webhooks"][0][field] = value).await;
+            let (code, status) = cluster.json("POST", CONFIG_MAPS, config_map("a")).await;
+            let why = "Internal error occurred: invalid webhook \"hook.example.com\"";
+            assert!(code == 500 && status["message"].as_str().unwrap().starts_with(why), "{status}");
+            cluster.post(PODS, pod("not-selected")).await;
+
+            cluster
+                .change_stored(&key, |stored| stored["webhooks"][0]["failurePolicy"] = json!("Ignore"))
+                .await;
+            cluster.post(CONFIG_MAPS, config_map("a")).await;
+        });
+    }
+}
+
+#[test]
 fn a_webhook_changes_an_object() {
     check(MUTATING, "/add", json!({}), 201, json!({"key": "value", "added": "CREATE"}));
 }

@@ -270,6 +270,16 @@ impl TestCluster {
         value
     }
 
+    /// Changes the object at a key of etcd, past the server's validation.
+    pub async fn change_stored(&self, key: &str, change: impl FnOnce(&mut Value)) {
+        let etcd = self.etcd.client("test");
+        let stored = etcd.range(labkit_etcd::RangeRequest::key(key.to_owned())).await.unwrap();
+        let mut object: Value = serde_json::from_slice(&stored.kvs[0].value).unwrap();
+        change(&mut object);
+        etcd.put(labkit_etcd::PutRequest::new(key.to_owned(), object.to_string())).await.unwrap();
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+
     /// Checks that a request fails with this code and message.
     #[track_caller]
     pub fn refused<'a>(

@@ -11,7 +11,7 @@ use crate::kinds::workload::list;
 use crate::pod_spec::text;
 
 /// A validating policy has `validations`, a mutating one `mutations`.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Policy {
     #[serde(skip)]
@@ -88,7 +88,7 @@ pub(super) struct ParameterKind {
     pub kind: String,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Binding {
     #[serde(skip)]
@@ -111,24 +111,32 @@ pub(super) struct ParameterReference {
 }
 
 pub(super) fn policy(object: &Object) -> Vec<Policy> {
-    let spec = object.rest.get("spec");
-    let parsed = spec.and_then(|spec| Policy::deserialize(spec).ok());
-    let mutations = || list(spec, "mutations").iter().filter_map(mutation).collect();
-    let name = object.metadata.name.clone();
-    parsed.map(|policy| Policy { name, mutations: mutations(), ..policy }).into_iter().collect()
+    let (name, spec) = (object.metadata.name.clone(), object.rest.get("spec").unwrap_or(&Value::Null));
+    let mutations = || list(Some(spec), "mutations").iter().map(mutation).collect::<Result<_, _>>();
+    match Policy::deserialize(spec).and_then(|policy| Ok(Policy { mutations: mutations()?, ..policy })) {
+        Ok(policy) => vec![Policy { name, ..policy }],
+        Err(_) if text(spec, "failurePolicy") == "Ignore" => Vec::new(),
+        Err(error) => {
+            let error = format!("invalid policy {name:?}: {error}");
+            let match_constraints = MatchCriteria::of_invalid(&spec["matchConstraints"], error);
+            vec![Policy { name, match_constraints, ..Policy::default() }]
+        }
+    }
 }
 
-fn mutation(value: &Value) -> Option<Mutation> {
-    let patch_type = PatchType::of(value)?;
-    let source = text(value.get(patch_type.field())?, "expression").trim();
-    Some(Mutation { patch_type, expression: patch_type.compile(source) })
+fn mutation(value: &Value) -> Result<Mutation, serde_json::Error> {
+    let patch_type = PatchType::of(value).ok_or_else(|| serde::de::Error::custom("unsupported patchType"))?;
+    let source = text(&value[patch_type.field()], "expression").trim();
+    Ok(Mutation { patch_type, expression: patch_type.compile(source) })
 }
 
 pub(super) fn binding(object: &Object) -> Vec<Binding> {
-    let parsed = object.rest.get("spec").and_then(|spec| Binding::deserialize(spec).ok());
-    let named = parsed.map(|mut binding| {
-        binding.match_resources.select_all_without_rules();
-        Binding { name: object.metadata.name.clone(), ..binding }
+    let (name, spec) = (object.metadata.name.clone(), object.rest.get("spec").unwrap_or(&Value::Null));
+    let mut binding = Binding::deserialize(spec).unwrap_or_else(|error| {
+        let error = format!("invalid binding {name:?}: {error}");
+        let match_resources = MatchCriteria::of_invalid(&spec["matchResources"], error);
+        Binding { policy_name: text(spec, "policyName").to_owned(), match_resources, ..Binding::default() }
     });
-    named.into_iter().collect()
+    binding.match_resources.select_all_without_rules();
+    vec![Binding { name, ..binding }]
 }

@@ -6,6 +6,7 @@ use serde_json::Value;
 use super::evaluation::Inputs;
 use super::policy::{Binding, Policy};
 use crate::admission::plugin::Attributes;
+use crate::admission::webhooks::configuration::FailurePolicy;
 use crate::admission::webhooks::evaluator::Authorizer;
 use crate::admission::webhooks::{matching, review, versions};
 use crate::kind::Kind;
@@ -18,14 +19,23 @@ pub(super) async fn bindings_of<'a>(
     attributes: &Attributes<'_>,
     object: Option<&Object>,
 ) -> Result<Option<(&'static Kind, Vec<&'a Binding>)>, Status> {
+    let ignores_errors = policy.failure_policy == FailurePolicy::Ignore;
+    let mut bindings: Vec<&Binding> =
+        bindings.iter().filter(|binding| binding.policy_name == policy.name).collect();
+    bindings.retain(|binding| !ignores_errors || binding.match_resources.error.is_none());
+    if bindings.is_empty() {
+        return Ok(None);
+    }
+    let Some(kind) = matching::selected_kind(&policy.match_constraints, attributes, object).await? else {
+        return Ok(None);
+    };
     let mut selected = Vec::new();
-    for binding in bindings.iter().filter(|binding| binding.policy_name == policy.name) {
+    for binding in bindings {
         if matching::selected_kind(&binding.match_resources, attributes, object).await?.is_some() {
             selected.push(binding);
         }
     }
-    let kind = matching::selected_kind(&policy.match_constraints, attributes, object).await?;
-    Ok(kind.filter(|_| !selected.is_empty()).map(|kind| (kind, selected)))
+    Ok((!selected.is_empty()).then_some((kind, selected)))
 }
 
 /// Returns the values of the variables that do not depend on the binding.

@@ -11,13 +11,14 @@ use serde_json::Value;
 
 use super::rules::Rule;
 use crate::kind::Kind;
+use crate::pod_spec::text;
 use crate::registry::Registry;
 use crate::webhooks::ClientConfig;
 
 static ENVIRONMENT: LazyLock<Environment> = LazyLock::new(Environment::rules);
 
 /// A webhook of a configuration. The API server has set its defaults.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Webhook {
     pub name: String,
@@ -53,9 +54,21 @@ pub(in crate::admission) struct MatchCriteria {
     pub namespace_selector: LabelSelector,
     #[serde(deserialize_with = "selector")]
     pub object_selector: LabelSelector,
+    /// The error for requests that match the rules, if the owner of the criteria cannot be parsed.
+    #[serde(skip)]
+    pub error: Option<String>,
 }
 
 impl MatchCriteria {
+    /// Criteria for a stored webhook, policy or binding that cannot be parsed. Dropping it would admit requests that
+    /// it should refuse. So it fails the requests that match its rules, or all requests if these are invalid, too.
+    pub fn of_invalid(criteria: &Value, error: String) -> MatchCriteria {
+        let rules = criteria.get("rules").or(criteria.get("resourceRules"));
+        let rules = rules.and_then(|rules| Vec::deserialize(rules).ok());
+        let rules = rules.unwrap_or_else(|| vec![Rule::everything()]);
+        MatchCriteria { rules, error: Some(error), ..MatchCriteria::default() }
+    }
+
     /// A binding without rules selects the same resources as its policy.
     pub fn select_all_without_rules(&mut self) {
         if self.rules.is_empty() {
@@ -161,10 +174,17 @@ impl<T> Configurations<T> {
 pub(super) fn webhooks(configuration: &Object) -> Vec<Webhook> {
     let webhooks = configuration.at(&["webhooks"]).and_then(Value::as_array).into_iter().flatten();
     let parsed = webhooks.filter_map(|webhook| {
-        let criteria = MatchCriteria::deserialize(webhook).ok()?;
-        let webhook = Webhook::deserialize(webhook).ok()?;
-        let id = format!("{}/{}", configuration.metadata.name, webhook.name);
-        Some(Webhook { id, criteria, ..webhook })
+        let name = text(webhook, "name");
+        let id = format!("{}/{name}", configuration.metadata.name);
+        match (MatchCriteria::deserialize(webhook), Webhook::deserialize(webhook)) {
+            (Ok(criteria), Ok(webhook)) => Some(Webhook { id, criteria, ..webhook }),
+            _ if text(webhook, "failurePolicy") == "Ignore" => None,
+            (Err(error), _) | (_, Err(error)) => {
+                let criteria =
+                    MatchCriteria::of_invalid(webhook, format!("invalid webhook {name:?}: {error}"));
+                Some(Webhook { id, criteria, ..Webhook::default() })
+            }
+        }
     });
     parsed.collect()
 }

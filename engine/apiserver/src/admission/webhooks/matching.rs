@@ -23,6 +23,9 @@ pub(in crate::admission) async fn selected_kind(
     object: Option<&Object>,
 ) -> Result<Option<&'static Kind>, Status> {
     let Some(kind) = kind_of_rules(criteria, attributes, object) else { return Ok(None) };
+    if let Some(error) = &criteria.error {
+        return Err(Status::internal(error.clone()));
+    }
     let is_selected = selects_object(criteria, attributes, object)
         && selects_namespace(criteria, attributes, object).await?;
     Ok(is_selected.then_some(kind))
