@@ -7,7 +7,7 @@ minutes: 20
 objectives:
   - en: You can tell which program an error message comes from.
     ko: 오류 메시지가 어느 프로그램에서 나왔는지 구별할 수 있습니다.
-  - en: You can repair a command from a book, a blog or a chatbot that fails on your cluster.
+  - en: You can fix a command from a book, a blog or a chatbot when it fails on your cluster.
     ko: 교재나 블로그, 챗봇에서 가져온 명령이 실패할 때 고쳐 쓸 수 있습니다.
 cluster:
   etcd: {members: 1}
@@ -20,7 +20,8 @@ submission: {allow: [create, apply, delete, patch, scale, fault, heal, stop, sta
 setup:
   # A network plugin keeps its settings in the same etcd.
   - etcdctl: 'put /coreos.com/network/config {"Network":"10.244.0.0/16"}'
-  # The scheduler crashes three times. The third time it has not become the leader again, so only two changes are counted.
+  # The scheduler crashes three times. After the third crash it has not become the leader again, so only two transitions are
+  # counted.
   - wait: 5s
   - fault: {id: first, kill: scheduler/0}
   - wait: 40s
@@ -36,21 +37,21 @@ tasks:
         en: "The message begins with the name of the program that wrote it."
         ko: "메시지는 그것을 출력한 프로그램의 이름으로 시작합니다."
       - afterFailed: stopped
-        en: "export is a command of the shell. Has anybody started etcdctl?"
+        en: "`export` is a shell builtin. Did etcdctl run at all?"
         ko: "export는 셸의 명령입니다. etcdctl을 시작한 프로그램이 있나요?"
     checks:
       - id: stopped
-        title: {en: You know who stopped the first command, ko: 첫 번째 명령을 누가 막았는지 안다}
+        title: {en: You know which program rejected the first command, ko: 첫 번째 명령을 누가 막았는지 안다}
         points: 4
         answer: {id: stopped, oneOf: "['shell', 'bash', 'zsh', 'sh']"}
   - id: kubectl
     title: {en: List the keys, ko: 키 나열하기}
     hints:
       - afterFailed: key
-        en: "The keys of Kubernetes begin with /registry. One key does not. The command of the page leaves the others out."
+        en: "Kubernetes keys begin with /registry. One key does not. The command in the instructions filters out the others."
         ko: "쿠버네티스의 키는 /registry로 시작합니다. 그렇지 않은 키가 하나 있습니다. 본문의 명령은 나머지 키를 빼고 보여 줍니다."
       - afterFailed: key
-        en: "It is a key of a network plugin, and ends with /network/config."
+        en: "The key belongs to a network plugin and ends with /network/config."
         ko: "네트워크 플러그인의 키이고 /network/config로 끝납니다."
     checks:
       - id: key
@@ -61,14 +62,14 @@ tasks:
     title: {en: Create a service, ko: Service 만들기}
     hints:
       - afterFailed: shop
-        en: "A service is in a namespace, so its namespace has to be in the path. kubectl get services -v=6 shows the path that kubectl uses."
+        en: "A service belongs to a namespace, so the path must include the namespace. `kubectl get services -v=6` shows the path that kubectl uses."
         ko: "Service는 네임스페이스 안에 있으므로 경로에도 네임스페이스가 있어야 합니다. kubectl get services -v=6을 실행하면 kubectl이 쓰는 경로가 나옵니다."
       - afterFailed: shop
         en: "kubectl create --raw /api/v1/namespaces/default/services -f shop.json"
         ko: "kubectl create --raw /api/v1/namespaces/default/services -f shop.json"
     checks:
       - id: shop
-        title: {en: The service shop exists, ko: Service shop이 있다}
+        title: {en: The shop service exists, ko: Service shop이 있다}
         points: 4
         eventually: 5s
         resource: {of: {kind: Service, name: shop}, object: {spec: {ports: [{port: 80}]}}}
@@ -76,14 +77,14 @@ tasks:
     title: {en: Find the leader, ko: 리더 찾기}
     hints:
       - afterFailed: changes
-        en: "kubectl get lease kube-scheduler -n kube-system -o yaml. Which field counts the changes?"
+        en: "Run `kubectl get lease kube-scheduler -n kube-system -o yaml`. Which field counts the changes?"
         ko: "kubectl get lease kube-scheduler -n kube-system -o yaml을 실행하세요. 리더가 바뀐 횟수는 어느 필드에 있나요?"
       - afterFailed: changes
-        en: "The field is leaseTransitions. The number of restarts is a different one: after a restart, a scheduler first has to become the leader."
+        en: "The field is leaseTransitions. It differs from the number of restarts, because a restarted scheduler first has to become the leader."
         ko: "leaseTransitions 필드입니다. 재시작 횟수와는 다릅니다. 재시작한 스케줄러는 먼저 리더가 되어야 합니다."
     checks:
       - id: changes
-        title: {en: You know how often the leader has changed, ko: 리더가 몇 번 바뀌었는지 안다}
+        title: {en: You know how many times the leader has changed, ko: 리더가 몇 번 바뀌었는지 안다}
         points: 4
         live: true
         answer:
@@ -93,13 +94,13 @@ tasks:
     title: {en: Read a service in etcd, ko: etcd에서 Service 읽기}
     hints:
       - afterFailed: path
-        en: "List what begins with /registry/services: etcdctl get /registry/services --prefix --keys-only"
+        en: "List the keys that begin with /registry/services: etcdctl get /registry/services --prefix --keys-only"
         ko: "/registry/services로 시작하는 키를 나열해 보세요: etcdctl get /registry/services --prefix --keys-only"
       - afterFailed: path
-        en: "Two keys end with default/kubernetes. endpoints are the addresses behind a service. The service itself is a specification: specs."
+        en: "Two keys end with default/kubernetes. The one under `endpoints` holds the addresses behind the service. The service itself is stored under `specs`."
         ko: "default/kubernetes로 끝나는 키가 두 개 있습니다. endpoints는 Service 뒤에 있는 주소이고, Service 자체는 specs 아래에 있습니다."
     checks:
       - id: path
-        title: {en: You found the service kubernetes in etcd, ko: etcd에서 Service kubernetes를 찾았다}
+        title: {en: You found the kubernetes service in etcd, ko: etcd에서 Service kubernetes를 찾았다}
         points: 4
         answer: {id: path, equals: "'/registry/services/specs/default/kubernetes'"}

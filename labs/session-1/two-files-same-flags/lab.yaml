@@ -27,7 +27,7 @@ setup:
             containers: &bot
               - name: bot
                 image: curlimages/curl
-                # Without a token, the API server answers 401.
+                # Without a token, the API server responds with 401.
                 command:
                   - sh
                   - -c
@@ -56,7 +56,7 @@ tasks:
     title: {en: Compare the files, ko: 파일 비교하기}
     hints:
       - afterFailed: services
-        en: "The flag has service and range in its name. Both files have it. A range ends with its length, such as /24."
+        en: "The name of the flag contains \"service\" and \"range\". Both files have it. Include the prefix length, such as /24."
         ko: "이름에 service와 range가 들어 있는 플래그입니다. 두 파일에 모두 있습니다. 범위는 /24처럼 길이까지 써야 합니다."
       - afterFailed: services
         en: "labkit node master -- grep service-cluster-ip-range /etc/kubernetes/manifests/kube-apiserver.yaml"
@@ -65,11 +65,11 @@ tasks:
         en: "labkit node master -- grep etcd-servers /etc/kubernetes/manifests/kube-apiserver.yaml"
         ko: "labkit node master -- grep etcd-servers /etc/kubernetes/manifests/kube-apiserver.yaml"
       - afterFailed: file
-        en: "Ask systemd whether its service runs: labkit node master -- systemctl status kube-apiserver"
+        en: "Ask systemd whether the service is running: labkit node master -- systemctl status kube-apiserver"
         ko: "systemd의 서비스가 실행 중인지 확인해 보세요: labkit node master -- systemctl status kube-apiserver"
     checks:
       - id: services
-        title: {en: You found the range of the services' addresses, ko: Service의 주소 범위를 찾았다}
+        title: {en: You found the service address range, ko: Service의 주소 범위를 찾았다}
         points: 2
         answer: {id: services, equals: "'10.96.0.0/12'"}
       - id: etcd
@@ -84,24 +84,24 @@ tasks:
     title: {en: Find the program, ko: 프로그램 찾기}
     hints:
       - afterFailed: with-a-pod
-        en: "This task is about clusters on whose nodes nobody may log in. Send a pod there: `kubectl debug node/master`"
+        en: "This task assumes that you are not allowed to log in to the nodes. Start a pod on the node instead: `kubectl debug node/master`"
         ko: "노드에 로그인할 수 없는 클러스터라고 생각하세요. 노드로 Pod를 보내면 됩니다: `kubectl debug node/master`"
       - afterFailed: detailed
-        en: "Change --v=2 into --v=3 in the file that is in use. Then give the kubelet some time: `labkit clock +20s`. If `kubectl` does not answer any more, `labkit reset` begins anew."
+        en: "Change --v=2 to --v=3 in the file that is in use. Then give the kubelet some time: `labkit clock +20s`. If `kubectl` no longer gets a response, run `labkit reset` to start over."
         ko: "실제로 쓰이는 파일에서 --v=2를 --v=3으로 바꾸세요. 그런 다음 kubelet을 기다립니다: `labkit clock +20s`. `kubectl`이 더는 응답하지 않으면 `labkit reset`으로 새로 시작하세요."
       - afterFailed: detailed
         en: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/--v=2/--v=3/ /host/etc/kubernetes/manifests/kube-apiserver.yaml"
         ko: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/--v=2/--v=3/ /host/etc/kubernetes/manifests/kube-apiserver.yaml"
       - afterFailed: who
-        en: "kubectl logs -n kube-system kube-apiserver-master | grep resp=401 shows the refused requests. Each line names the program as userAgent."
+        en: "`kubectl logs -n kube-system kube-apiserver-master | grep resp=401` shows the rejected requests. The userAgent field of each line identifies the program."
         ko: "kubectl logs -n kube-system kube-apiserver-master | grep resp=401을 실행하면 거부된 요청이 나옵니다. 프로그램 이름은 userAgent에 있습니다."
     checks:
       - id: with-a-pod
-        title: {en: You sent a pod to the node, ko: 노드에 Pod를 보냈다}
+        title: {en: You started a pod on the node, ko: 노드에 Pod를 보냈다}
         points: 1
         eventually: 20s
         cel:
-          # The event is still there when the pod is not.
+          # The event outlives the pod.
           cel: "started.exists(e, !e.involvedObject.name.endsWith('-bot'))"
           objects: {started: {kind: Event, fieldSelector: reason=Started}}
       - id: detailed
@@ -113,7 +113,7 @@ tasks:
           cel: "server != null && server.spec.containers[0].command.exists(flag, flag.matches('^--v=([3-9]|10)$'))"
           objects: {server: {kind: Pod, namespace: kube-system, name: kube-apiserver-master}}
       - id: who
-        title: {en: You found the program that is refused, ko: 거부당하는 프로그램을 찾았다}
+        title: {en: You found the program whose requests are rejected, ko: 거부당하는 프로그램을 찾았다}
         points: 3
         after: [detailed]
         answer: {id: who, equals: "'review-bot'"}

@@ -18,5 +18,5 @@ answers:
 equivalent:
   - mutants: [step-1.create.manifest.spec.containers.0.image]
     because:
-      en: Any image that runs leaves the same writes in the same order.
+      en: Any image that starts successfully causes the same writes in the same order.
       ko: 실행되는 이미지라면 무엇이든 같은 쓰기를 같은 순서로 남깁니다.

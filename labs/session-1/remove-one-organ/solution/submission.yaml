@@ -99,7 +99,7 @@ answers:
 equivalent:
   - mutants: [step-2.create.manifest.spec.template.spec.containers.0.image]
     because:
-      en: Any image that runs gets stuck at the same arrow.
+      en: Any image that starts successfully gets stuck at the same step.
       ko: 실행되는 이미지라면 무엇이든 같은 화살표에서 멈춥니다.
   - mutants: [without-step-3, without-step-8]
     because:
@@ -107,9 +107,9 @@ equivalent:
       ko: 멈췄던 컨트롤러 매니저와 스케줄러는 다시 리더가 되는 데 그보다 오래 걸립니다.
   - mutants: [without-step-5, without-step-15, without-step-18, without-step-20, without-step-23, without-step-25]
     because:
-      en: Waiting is for the eyes; nothing that comes later depends on it.
+      en: The wait only gives the student time to look; no later step depends on it.
       ko: 기다림은 눈으로 보기 위한 것이고, 그다음 일은 여기에 달려 있지 않습니다.
   - mutants: [without-step-17, without-step-22]
     because:
-      en: A request that fails leaves nothing behind, so nobody can tell later whether it was made.
+      en: A failed request leaves nothing behind, so no check can tell whether it was sent.
       ko: 실패한 요청은 아무것도 남기지 않으므로, 요청했는지 나중에 알 수 없습니다.

@@ -3,7 +3,7 @@ apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: two-files-same-flags
 steps:
-  # What `kubectl debug node/master` creates.
+  # The pod that `kubectl debug node/master` creates.
   - task: flag
     create:
       manifest:
@@ -24,5 +24,5 @@ answers: {services: 10.96.0.0/12, etcd: "https://127.0.0.1:2379", file: manifest
 equivalent:
   - mutants: [step-1.create.manifest.spec.containers.0.image]
     because:
-      en: The program is sed, and other images have it, too.
+      en: The pod only runs sed, which other images have, too.
       ko: 실행되는 프로그램은 sed이고, 다른 이미지에도 sed가 있습니다.

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: fact-check-the-textbook
-# Takes the lecture's key for the right one, because etcd reported no error.
+# Assumes that the lecture's key is correct, because etcd reported no error.
 steps:
   - {task: method, create: {manifest: {apiVersion: v1, kind: Service, metadata: {name: shop}, spec: {ports: [{port: 80}]}}}}
 answers: {stopped: shell, key: /coreos.com/network/config, changes: 2, path: /registry/services/default/kubernetes}

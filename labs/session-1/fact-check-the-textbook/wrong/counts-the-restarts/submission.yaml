@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: fact-check-the-textbook
-# Believes that each restart of the scheduler made a new leader.
+# Believes that every scheduler restart changed the leader.
 steps:
   - {task: method, create: {manifest: {apiVersion: v1, kind: Service, metadata: {name: shop}, spec: {ports: [{port: 80}]}}}}
 answers: {stopped: shell, key: /coreos.com/network/config, changes: 3, path: /registry/services/specs/default/kubernetes}

@@ -1,4 +1,4 @@
-# Counts the writes of the pod until it runs.
+# Counts the writes to the pod until it is Running.
 key=/registry/pods/default/web
 field() { etcdctl get $key -w fields $2 | sed -n "s/^\"$1\" : //p"; }
 writes=0

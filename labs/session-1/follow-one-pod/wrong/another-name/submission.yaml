@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: follow-one-pod
-# Made a pod, but not the one that was asked for. Everything after it is skipped.
+# Creates a pod with the wrong name. All later checks are skipped.
 steps:
   - create:
       manifest:

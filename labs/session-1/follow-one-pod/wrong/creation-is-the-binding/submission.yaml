@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: follow-one-pod
-# Takes the pod's first revision for the one with the node, and forgets to count it.
+# Mistakes the pod's first revision for the binding, and forgets to count it.
 steps:
   - create:
       manifest:

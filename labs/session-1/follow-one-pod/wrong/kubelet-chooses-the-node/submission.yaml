@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: follow-one-pod
-# Believes that the kubelets bid for the pod and the scheduler only writes it down.
+# Believes that the kubelets bid for the pod and the scheduler only records the result.
 steps:
   - create:
       manifest:

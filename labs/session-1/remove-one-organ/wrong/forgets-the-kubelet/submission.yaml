@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: remove-one-organ
-# Leaves the kubelet out, so that nothing gets ready at the end.
+# Leaves the kubelet stopped, so no pod becomes ready at the end.
 steps:
   - {task: no-controller-manager, stop: controllerManager/0}
   - create:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: remove-one-organ
-# Believes that the scheduler runs the pod, so that without it there is none.
+# Believes that the scheduler runs the pod, so that no pod exists without it.
 steps:
   - {task: no-controller-manager, stop: controllerManager/0}
   - create:

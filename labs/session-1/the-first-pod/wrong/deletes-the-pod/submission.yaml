@@ -2,7 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: the-first-pod
-# Believes that the API server ends with its pod, as a web server would. Takes the machine's addresses for those of its pods.
+# Believes that deleting the pod stops the API server, as it would a web server. Mistakes the machine's address for the pod address
+# range.
 steps:
   - {task: first, delete: {kind: Pod, name: kube-apiserver-master, namespace: kube-system}}
 answers: {everywhere: kube-proxy, missing: kubelet, range: 10.0.0.12, files: 4}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: two-files-same-flags
-# Believes that every program on a Linux machine has its flags from its unit file.
+# Believes that every program on a Linux machine gets its flags from a unit file.
 steps:
   - task: flag
     create:

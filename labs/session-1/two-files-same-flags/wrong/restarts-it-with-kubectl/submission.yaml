@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: two-files-same-flags
-# Believes that a pod of the control plane is changed like any other: deletes it, and creates it anew with another flag.
+# Believes that a control plane pod is changed like any other pod: deletes it and recreates it with a different flag.
 steps:
   - {task: flag, delete: {kind: Pod, name: kube-apiserver-master, namespace: kube-system}}
   - wait: 5s
