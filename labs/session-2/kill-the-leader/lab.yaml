@@ -5,42 +5,42 @@ metadata: {name: kill-the-leader, number: "2.4"}
 title: {en: Kill the leader mid-write, ko: 쓰기 도중 리더 죽이기}
 minutes: 15
 objectives:
-  - en: You can say what an acknowledged write survives, and what you know of one that was never acknowledged.
+  - en: You can say which failures an acknowledged write survives, and what you know about a write that was never acknowledged.
     ko: 확인(acknowledge)된 쓰기가 무엇을 견디는지, 확인받지 못한 쓰기에 대해서는 무엇을 알 수 있는지 말할 수 있습니다.
-  - en: You can measure how long etcd takes no writes while it elects a new leader.
+  - en: You can measure how long etcd is unavailable for writes while it elects a new leader.
     ko: etcd가 새 리더를 뽑는 동안 쓰기가 얼마나 멈추는지 잴 수 있습니다.
-  - en: You can read leader and term from etcdctl, and explain why the term may grow by more than one.
+  - en: You can find the leader and the term with etcdctl, and explain why the term may increase by more than one.
     ko: etcdctl에서 리더와 TERM을 읽고, TERM이 왜 1보다 많이 오를 수 있는지 설명할 수 있습니다.
 cluster:
   etcd: {members: 3}
 submission:
   allow: [etcdctl, wait, fastForward, fault, heal]
-  # The leader used to die by itself, seconds after the start.
+  # In earlier versions of this lab, the leader died automatically a few seconds after the start.
   earlier: [{wait: 4s}, {fault: {id: crash, kill: etcd/leader}}, {wait: 5s}]
 setup:
-  # An hour of numbers: the leader is killed when the student is ready.
+  # The writer runs for an hour, so that the student can kill the leader at any time.
   - {id: writer, load: {rate: 20/s, total: 72000, timeout: 500ms, etcdctl: "put seq/${n} ${n}"}}
 tasks:
   - id: survive
-    title: {en: Survive the leader, ko: 리더 없이 살아남기}
+    title: {en: Survive the loss of the leader, ko: 리더 없이 살아남기}
     hints:
       - afterFailed: term-grew
-        en: "The leader lives until you kill it: labkit fault kill etcd/leader"
+        en: "The leader keeps running until you kill it: labkit fault kill etcd/leader"
         ko: "리더는 스스로 죽지 않습니다: labkit fault kill etcd/leader"
       - afterFailed: outage
-        en: "While two of three members are down, nobody has a majority, and no number is accepted. What is past stays: labkit reset begins anew. Kill the leader alone."
+        en: "While two of the three members are down, there is no majority, and no number is accepted. An outage cannot be undone, so run `labkit reset` to start over. Kill only the leader."
         ko: "멤버 셋 중 둘이 죽어 있는 동안에는 과반이 없어 번호가 하나도 확인되지 않습니다. 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하고 리더 하나만 죽이세요."
       - afterFailed: outage-measured
-        en: "A number keeps the revision at which it was written, not the time. Put a clock before each line of the watch, as the page shows, and look for the largest step. If the watch did not run during the pause, labkit reset begins anew."
+        en: "etcd records the revision of each write, but not its time. Add a timestamp to each line of the watch, as the instructions show, and look for the largest gap. If the watch was not running during the pause, run `labkit reset` to start over."
         ko: "번호에는 기록된 리비전만 남고 시각은 남지 않습니다. 본문에 나온 대로 watch의 각 줄 앞에 시각을 붙이고, 간격이 가장 큰 곳을 찾아보세요. 쓰기가 멈춘 동안 watch를 실행하고 있지 않았다면 labkit reset으로 새로 시작하세요."
       - afterFailed: new-leader
-        en: "etcdctl endpoint status --cluster -w table: one row says IS LEADER true. etcdctl member list -w table has the name that goes with its ID."
+        en: "In the output of `etcdctl endpoint status --cluster -w table`, one row shows true under IS LEADER. `etcdctl member list -w table` shows the name for that ID."
         ko: "etcdctl endpoint status --cluster -w table의 IS LEADER 열을 보세요. 그 ID의 이름은 etcdctl member list -w table에 있습니다."
       - afterFailed: new-term
-        en: "The term is in the same table, in the column RAFT TERM. Take it after the election, not before."
+        en: "The term is in the RAFT TERM column of the same table. Read it after the election, not before."
         ko: "TERM은 같은 표의 RAFT TERM 열에 있습니다. 선거 전이 아니라 선거 후의 값을 읽으세요."
     checks:
-      # Nothing below is worth anything while the first leader lives.
+      # The checks below are meaningless while the first leader is still running.
       - id: term-grew
         title: {en: A new term has begun, ko: 새 TERM이 시작되었다}
         points: 1
@@ -55,15 +55,14 @@ tasks:
         title: {en: Writes pause for five seconds at most, ko: 쓰기가 멈추는 시간은 길어야 5초다}
         points: 2
         after: [term-grew]
-        # Votes may split once, which takes another one to two seconds.
+        # The vote may be split once, which adds another one to two seconds.
         load: {id: writer, outageAtMost: 5s}
       - id: outage-measured
         title: {en: You measured the pause (±0.5 s), ko: 멈춘 시간을 직접 쟀다(±0.5초)}
         points: 2
         after: [term-grew]
         live: true
-        # The watch may show a write whose answer was lost. Then the writer waits up to half a second longer than the
-        # watch shows.
+        # The watch may show a write whose response was lost. Then the writer waits up to half a second longer than the watch shows.
         answer: {id: outage, equals: "load.writer.outage", tolerance: 1}
       - id: new-leader
         title: {en: You named the new leader, ko: 새 리더의 이름을 맞혔다}

@@ -14,37 +14,37 @@ cluster:
 submission: {allow: [etcdctl, fault, heal, stop, start, wait, fastForward, answer]}
 tasks:
   - id: hang
-    title: {en: The machine of a hangs, ko: a의 머신이 멈추다}
+    title: {en: Machine a hangs, ko: a의 머신이 멈추다}
     hints:
       - afterFailed: ttl
-        en: "etcdctl lease timetolive --keys LEASE says for how many seconds the lease was granted. etcdctl lease list has its id."
+        en: "`etcdctl lease timetolive --keys LEASE` shows for how many seconds the lease was granted. `etcdctl lease list` shows its ID."
         ko: "etcdctl lease timetolive --keys 리스ID를 실행하면 리스가 몇 초짜리인지(granted with TTL) 나옵니다. ID는 etcdctl lease list에 있습니다."
       - afterFailed: event
-        en: "Have you let the minute pass? labkit clock +60s. Then look at the terminal of the watch: each change begins with its event. Which one stands before the key of a?"
+        en: "If you have not advanced the clock yet, run `labkit clock +60s`. Then look at the terminal with the watch, where each change starts with its event type. Which event comes before the lock key of `a`?"
         ko: "1분이 지나게 했나요? labkit clock +60s. 그런 다음 watch를 실행한 터미널을 보세요. 변경마다 이벤트 종류가 먼저 나옵니다. a의 키 앞에 나온 것은 무엇인가요?"
       - afterFailed: locked
-        en: "First a has to hold the lock and write, in a terminal of its own. Then let its lease run out: labkit clock +60s"
+        en: "First, `a` has to hold the lock and write, in a separate terminal. Then let its lease expire: labkit clock +60s"
         ko: "먼저 별도의 터미널에서 a가 락을 잡고 쓰고 있어야 합니다. 그런 다음 리스가 만료되게 하세요: labkit clock +60s"
       - afterFailed: locked
-        en: "Then b writes with the lock: etcdctl lock nightly etcdctl put report b"
+        en: "Then let `b` take the lock and write: etcdctl lock nightly etcdctl put report b"
         ko: "그다음 b가 락을 잡고 씁니다: etcdctl lock nightly etcdctl put report b"
       - afterFailed: report
-        en: "Leave a running in its terminal, and wait ten seconds after b has written. It continues by itself."
+        en: "Leave `a` running in its terminal, and wait ten seconds after `b` has written. It resumes on its own."
         ko: "터미널에서 a를 그대로 두고, b가 쓴 뒤 10초 기다리세요. a는 스스로 계속합니다."
       - afterFailed: free
-        en: "etcdctl get --prefix nightly shows who holds the lock. A lease that nobody renews runs out: labkit clock +60s"
+        en: "`etcdctl get --prefix nightly` shows who holds the lock. A lease expires if it is not renewed: labkit clock +60s"
         ko: "누가 락을 가지고 있는지는 etcdctl get --prefix nightly로 볼 수 있습니다. 갱신하지 않는 리스는 만료됩니다: labkit clock +60s"
     checks:
       - id: ttl
-        title: {en: You know how long the lease of the lock is, ko: 락의 리스가 몇 초짜리인지 안다}
+        title: {en: You know the duration of the lock's lease, ko: 락의 리스가 몇 초짜리인지 안다}
         points: 2
         answer: {id: ttl, equals: "10"}
       - id: locked
-        title: {en: "First a, then b asked for the lock", ko: "a가 먼저, b가 나중에 락을 요청했다"}
+        title: {en: "Machine a requested the lock first, and then machine b", ko: "a가 먼저, b가 나중에 락을 요청했다"}
         points: 1
         trace: {order: [{kind: LeaseGrant}, {kind: LeaseGrant}]}
       - id: report
-        title: {en: "b has written the report, and ten seconds have passed", ko: b가 보고서를 썼고 10초가 지났다}
+        title: {en: "Machine b has written the report, and ten seconds have passed", ko: b가 보고서를 썼고 10초가 지났다}
         points: 4
         after: [locked]
         eventually: 30s
@@ -52,12 +52,12 @@ tasks:
           cel: "report.exists(write, write.value == 'b') && report[report.size() - 1].value == 'a'"
           history: {report: report}
       - id: free
-        title: {en: Nobody holds the lock any more, ko: 이제 아무도 락을 가지고 있지 않다}
+        title: {en: The lock is no longer held, ko: 이제 아무도 락을 가지고 있지 않다}
         points: 1
         after: [report]
         etcd: {keys: [{prefix: nightly/, count: 0}]}
       - id: event
-        title: {en: You saw how the lock of a ended, ko: a의 락이 어떻게 풀렸는지 보았다}
+        title: {en: You saw how machine a lost the lock, ko: a의 락이 어떻게 풀렸는지 보았다}
         points: 2
         after: [report]
         answer: {id: event, oneOf: "['DELETE', '삭제']"}

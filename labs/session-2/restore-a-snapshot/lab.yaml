@@ -5,9 +5,9 @@ metadata: {name: restore-a-snapshot, number: "2.7"}
 title: {en: Restore a snapshot, ko: 스냅샷으로 복구하기}
 minutes: 20
 objectives:
-  - en: You can save a snapshot of etcd, and read single objects from it.
+  - en: You can save an etcd snapshot and read individual objects from it.
     ko: etcd의 스냅샷을 뜨고, 그 안에서 오브젝트를 골라 읽을 수 있습니다.
-  - en: You can say which objects a backup has to bring back, and which ones the controllers create again.
+  - en: You can say which objects you have to restore from a backup, and which ones the controllers recreate.
     ko: 백업에서 되살려야 하는 오브젝트와 컨트롤러가 다시 만들어 주는 오브젝트를 구분할 수 있습니다.
 cluster:
   etcd: {members: 1}
@@ -44,10 +44,10 @@ setup:
       atMost: 60s
 tasks:
   - id: accident
-    title: {en: "A backup, a change, an accident", ko: "백업, 변경, 그리고 사고"}
+    title: {en: "Back up, change the price, and delete the namespace", ko: "백업, 변경, 그리고 사고"}
     hints:
       - afterFailed: changed
-        en: "Save the snapshot first. Then change the price, and delete the namespace last. If it is gone already, labkit reset begins anew."
+        en: "Save the snapshot first. Then change the price, and delete the namespace last. If the namespace is already gone, run `labkit reset` to start over."
         ko: "먼저 스냅샷을 뜨고, 그다음 가격을 바꾸고, 마지막에 네임스페이스를 지우세요. 이미 지웠다면 labkit reset으로 새로 시작하세요."
       - afterFailed: gone
         en: "kubectl delete namespace shop"
@@ -58,7 +58,7 @@ tasks:
         points: 1
         trace: {order: [{text: /namespaces/shop/configmaps/prices}, {kind: DELETE, text: /api/v1/namespaces/shop}]}
       - id: gone
-        title: {en: The namespace shop is gone, ko: 네임스페이스 shop이 사라졌다}
+        title: {en: The shop namespace is gone, ko: 네임스페이스 shop이 사라졌다}
         points: 1
         after: [changed]
         eventually: 60s
@@ -67,13 +67,13 @@ tasks:
     title: {en: Bring the shop back, ko: 가게 되살리기}
     hints:
       - afterFailed: created
-        en: "Is the second etcd running? ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl get / --prefix --keys-only lists what the backup has."
+        en: "Is the second etcd running? `ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl get / --prefix --keys-only` lists the keys in the backup."
         ko: "두 번째 etcd가 실행 중인가요? ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl get / --prefix --keys-only로 백업에 있는 키를 볼 수 있습니다."
       - afterFailed: created
         en: "Create the namespace first, then the Deployment: their keys are /registry/namespaces/shop and /registry/deployments/shop/web."
         ko: "네임스페이스를 먼저 만들고 그다음 Deployment를 만드세요. 키는 /registry/namespaces/shop과 /registry/deployments/shop/web입니다."
       - afterFailed: created
-        en: 'data-dir "old" exists: that directory is from an earlier try. Remove it, or take another name.'
+        en: 'If you get the error `data-dir "old" exists`, the directory is left over from an earlier attempt. Remove it, or choose another name.'
         ko: 'data-dir "old" exists라고 나오면 전에 만든 디렉터리가 남아 있는 것입니다. 지우거나 다른 이름을 쓰세요.'
       - afterFailed: service
         en: "No controller creates a Service for you. Its key is /registry/services/specs/shop/web."
@@ -85,13 +85,13 @@ tasks:
         en: "kubectl -n shop get configmap prices -o yaml"
         ko: "kubectl -n shop get configmap prices -o yaml"
     checks:
-      # The shop that nobody has deleted yet does not count.
+      # The original shop does not count, so it must have been deleted first.
       - id: created
-        title: {en: You created the Deployment web again, ko: Deployment web을 다시 만들었다}
+        title: {en: You recreated the web Deployment, ko: Deployment web을 다시 만들었다}
         points: 1
         requests: {verb: create, resource: deployments.apps, namespace: shop, code: 201}
       - id: web
-        title: {en: "It is as before, and both pods are ready", ko: "예전과 같고, Pod 두 개가 모두 준비되었다"}
+        title: {en: "The Deployment matches the original, and both pods are ready", ko: "예전과 같고, Pod 두 개가 모두 준비되었다"}
         points: 4
         after: [created]
         eventually: 60s
@@ -101,21 +101,21 @@ tasks:
             spec: {replicas: 2, template: {spec: {containers: [{image: "nginx:1.27"}]}}}
             status: {readyReplicas: 2}
       - id: service
-        title: {en: The Service web is back, ko: Service web이 돌아왔다}
+        title: {en: The web Service is back, ko: Service web이 돌아왔다}
         points: 2
         after: [created]
         resource:
           of: {kind: Service, name: web, namespace: shop}
           object: {spec: {selector: {app: web}, ports: [{port: 80}]}}
       - id: prices
-        title: {en: The ConfigMap prices is back, ko: ConfigMap prices가 돌아왔다}
+        title: {en: The prices ConfigMap is back, ko: ConfigMap prices가 돌아왔다}
         points: 2
         after: [created]
         cel:
           cel: "prices != null && 'coffee' in prices.data"
           objects: {prices: {kind: ConfigMap, name: prices, namespace: shop}}
       - id: price
-        title: {en: You know which price has come back, ko: 어떤 가격이 돌아왔는지 안다}
+        title: {en: You know which price was restored, ko: 어떤 가격이 돌아왔는지 안다}
         points: 4
         after: [prices]
         answer:

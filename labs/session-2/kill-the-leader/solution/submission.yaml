@@ -15,5 +15,5 @@ answers:
 equivalent:
   - mutants: [without-step-3]
     because:
-      en: The table that comes next waits five seconds for the dead member itself.
+      en: The next command, which prints the table, itself waits five seconds for the dead member.
       ko: 다음에 출력하는 표도 죽은 멤버를 5초 동안 기다립니다.

@@ -3,7 +3,7 @@ apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: leases-and-locks
 steps:
-  # A lock is a key with a lease. Nobody renews this one: the machine hangs.
+  # A lock is a key with a lease. This lease is not renewed, because the machine hangs.
   - etcdctl: lease grant 10 --id=a
   - etcdctl: put --lease=a nightly/a ""
   - etcdctl: put report a
@@ -20,5 +20,5 @@ equivalent:
       ko: 제출물에는 etcdctl lock의 리스만 들어가고 키는 들어가지 않습니다.
   - mutants: [without-step-3, step-3.etcdctl]
     because:
-      en: What a wrote before the pause does not matter.
+      en: The writes of machine a before the pause do not matter.
       ko: 멈추기 전에 a가 무엇을 썼는지는 상관없습니다.

@@ -14,5 +14,5 @@ answers: {stale: white, meaning: unknown}
 equivalent:
   - mutants: [without-step-5]
     because:
-      en: Without a slow network the write is stored, too. Only the error is missing.
+      en: Without a slow network, the write is also stored. Only the error is missing.
       ko: 네트워크가 느리지 않아도 쓰기는 저장됩니다. 오류가 없을 뿐입니다.

@@ -13,9 +13,9 @@ answers: {message: AppendEntriesResponse, applied: 1, leader: etcd2}
 equivalent:
   - mutants: [without-step-1]
     because:
-      en: The same messages are sent then, only too fast to watch.
+      en: The same messages are still sent, only too fast to watch.
       ko: 그래도 같은 메시지가 오가며, 너무 빨라서 볼 수 없을 뿐입니다.
   - mutants: [step-3.raft.deliver]
     because:
-      en: The third message only tells etcd2 to apply what its log has already.
+      en: The third message only tells etcd2 to apply an entry that is already in its log.
       ko: 세 번째 메시지는 etcd2의 로그에 이미 있는 것을 적용하라고 알릴 뿐입니다.

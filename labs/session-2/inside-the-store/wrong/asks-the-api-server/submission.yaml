@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: inside-the-store
-# Believes that a permission can only come from the API server, which refuses.
+# Believes that only the API server can grant a permission, and it refuses.
 steps:
   - task: write
     as: jane

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: inside-the-store
-# Gives Jane the permission as an administrator would, so that etcd plays no part.
+# Grants Jane the permission as an administrator, without using etcd.
 steps:
   - task: write
     create:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: inside-the-store
-# Takes base64 for encryption, and guesses the node's key from the name of its kind.
+# Mistakes base64 for encryption, and guesses the node's key from the name of its kind.
 steps:
   - task: write
     etcdctl: >-

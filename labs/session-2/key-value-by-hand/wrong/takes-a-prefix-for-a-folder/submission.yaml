@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: key-value-by-hand
-# Believes that /config/shop is a folder, and does not look at what is left.
+# Believes that /config/shop is a folder, and does not check the remaining keys.
 steps:
   - etcdctl: put key1 value1
   - etcdctl: del --prefix /config/shop

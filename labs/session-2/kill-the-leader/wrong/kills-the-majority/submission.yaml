@@ -11,5 +11,5 @@ answers:
   leader: "${faults.second.name}"
   term: "${etcd.term}"
   outage: "${load.writer.outageMs}ms"
-# One member of three is no majority: nobody leads, and all else builds on a leader.
+# One of three members is not a majority, so there is no leader, and all other checks depend on a leader.
 expect: {fails: [survive/term-grew]}

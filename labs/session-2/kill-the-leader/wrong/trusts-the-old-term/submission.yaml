@@ -8,6 +8,6 @@ steps:
 answers:
   leader: "${etcd.leader.name}"
   term: "${etcd.termAtTaskStart}"
-  # One heartbeat interval, as if followers needed no longer to notice.
+  # Answers with one heartbeat interval, as if the followers noticed the failure that quickly.
   outage: 100ms
 expect: {fails: [survive/outage-measured, survive/new-term]}

@@ -2,9 +2,9 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: leases-and-locks
-# Knows the events of etcd v2, and takes the minute for the length of the lease.
+# Expects the events of etcd v2, and mistakes the minute for the duration of the lease.
 steps:
-  # A lock is a key with a lease. Nobody renews this one: the machine hangs.
+  # A lock is a key with a lease. This lease is not renewed, because the machine hangs.
   - etcdctl: lease grant 10 --id=a
   - etcdctl: put --lease=a nightly/a ""
   - etcdctl: put report a

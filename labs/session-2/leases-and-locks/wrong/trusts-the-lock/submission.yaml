@@ -2,9 +2,9 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: leases-and-locks
-# Believes that a cannot write any more when b has the lock.
+# Believes that machine a can no longer write once machine b has the lock.
 steps:
-  # A lock is a key with a lease. Nobody renews this one: the machine hangs.
+  # A lock is a key with a lease. This lease is not renewed, because the machine hangs.
   - etcdctl: lease grant 10 --id=a
   - etcdctl: put --lease=a nightly/a ""
   - etcdctl: put report a

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: lost-quorum
-# Takes the timeout for a failure, as the first half of the lab suggests.
+# Mistakes the timeout for a failure, as the first half of the lab suggests.
 steps:
   - {task: partition, fault: {id: cut, partition: "etcd3 | etcd1, etcd2"}}
   - wait: 5s

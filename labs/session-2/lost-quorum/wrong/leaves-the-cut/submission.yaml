@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: lost-quorum
-# Two of three members work, so why repair the network?
+# Does not heal the partition, because two of the three members still work.
 steps:
   - {task: partition, fault: {id: cut, partition: "etcd3 | etcd1, etcd2"}}
   - wait: 5s

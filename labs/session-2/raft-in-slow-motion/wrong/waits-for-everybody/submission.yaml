@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: raft-in-slow-motion
-# Believes that OK means: every member that runs has applied the write, and any of them may lead next.
+# Believes that OK means that every running member has applied the write, and that any of them can become the next leader.
 steps:
   - raft: hold
   - etcdctl: put color blue

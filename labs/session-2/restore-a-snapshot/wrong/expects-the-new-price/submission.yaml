@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: restore-a-snapshot
-# Believes that a backup has everything, even what came after it.
+# Believes that a backup contains everything, even later changes.
 steps:
   - {task: accident, patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}}
   - delete: {kind: Namespace, name: shop}

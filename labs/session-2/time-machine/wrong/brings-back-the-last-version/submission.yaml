@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: time-machine
-# Believes that only the value from before the deletion can be read.
+# Believes that only the last value before the deletion can be read.
 steps:
   - task: bring-back
     create:
