@@ -11,7 +11,7 @@ objectives:
     ko: 실행 중인 애플리케이션을 건드리지 않고 매니페스트에서 필드를 뺄 수 있습니다.
 cluster:
   etcd: {members: 1}
-  # The checks read the history of the Deployment. The API server would let etcd forget it after some minutes.
+  # The checks read the history of the Deployment, which compaction would discard after a few minutes.
   apiServer: {flags: {etcd-compaction-interval: "0"}}
   controllerManager: {}
   scheduler: {}
@@ -26,7 +26,7 @@ setup:
           name: web
           labels: {app: web}
           annotations:
-            # Letter for letter as kubectl apply writes it, so that a student's first apply finds nothing to change.
+            # This is exactly what kubectl apply writes, so that a student's first apply finds nothing to change.
             kubectl.kubernetes.io/last-applied-configuration: |
               {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"annotations":{},"labels":{"app":"web"},"name":"web","namespace":"default"},"spec":{"replicas":3,"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},"spec":{"containers":[{"image":"nginx:1.27","name":"web"}]}}}}
         spec:
@@ -49,13 +49,13 @@ tasks:
         en: "Scale the Deployment to six replicas: `kubectl scale deployment web --replicas=6`"
         ko: "Deployment의 레플리카를 여섯 개로 늘리세요: `kubectl scale deployment web --replicas=6`"
       - afterFailed: removed
-        en: "Apply the file without the line: `kubectl apply -f shared.yaml`. If you have done that and six pods stayed, run `kubectl apply -f web.yaml` and `kubectl scale deployment web --replicas=6`, then apply shared.yaml again."
+        en: "Apply the file without the line: `kubectl apply -f shared.yaml`. If you did that and all six pods remained, run `kubectl apply -f web.yaml` and `kubectl scale deployment web --replicas=6`, and then apply shared.yaml again."
         ko: "아직 적용하지 않았다면 `kubectl apply -f shared.yaml`을 실행하세요. 적용했는데도 Pod 여섯 개가 그대로라면 `kubectl apply -f web.yaml`과 `kubectl scale deployment web --replicas=6`을 실행한 뒤 shared.yaml을 다시 적용하세요."
       - afterFailed: removed
-        en: "`kubectl apply view-last-applied deployment web` shows the copy. Before you apply shared.yaml, the copy has to have the line, and the Deployment six replicas."
+        en: "`kubectl apply view-last-applied deployment web` shows the copy. Before you apply shared.yaml, the copy must contain the line, and the Deployment must have six replicas."
         ko: "사본은 `kubectl apply view-last-applied deployment web`으로 볼 수 있습니다. shared.yaml을 적용하기 전에 사본에는 그 줄이 있어야 하고, Deployment의 레플리카는 여섯 개여야 합니다."
       - afterFailed: left
-        en: "The question is about the apply that removed the field. If your answer is from an earlier try, in which all six pods stayed, count them again and answer again, in digits: `kubectl get pods`. If you have scaled up since, `kubectl get events --field-selector reason=ScalingReplicaSet` shows how many were left."
+        en: "The question is about the apply that removed the field. If your answer is from an earlier attempt in which all six pods remained, count them again with `kubectl get pods` and answer with a number. If you have scaled up since then, `kubectl get events --field-selector reason=ScalingReplicaSet` shows how many were left."
         ko: "필드를 지운 apply 뒤의 Pod 수를 묻는 것입니다. 여섯 개가 그대로 남았던 앞선 시도에서 답했다면 `kubectl get pods`로 다시 세어 숫자로 새로 답하세요. 그 뒤에 레플리카를 늘렸다면 몇 개가 남았었는지는 `kubectl get events --field-selector reason=ScalingReplicaSet`에 나옵니다."
     checks:
       - id: scaled
@@ -65,10 +65,10 @@ tasks:
           cel: "web.exists(write, write.value.spec.replicas == 6)"
           history: {web: /registry/deployments/default/web}
       - id: removed
-        title: {en: kubectl apply removed the field replicas, ko: kubectl apply가 replicas 필드를 지웠다}
+        title: {en: kubectl apply removed the replicas field, ko: kubectl apply가 replicas 필드를 지웠다}
         points: 3
         after: [scaled]
-        # Whoever replaced the copy first has lost no replicas, and would rightly answer 6.
+        # A student who replaced the copy first has lost no replicas, and would correctly answer 6.
         cel:
           cel: >-
             web.exists(write, write.value.spec.replicas < 6
@@ -84,13 +84,13 @@ tasks:
     title: {en: Do it again without losing a pod, ko: Pod를 잃지 않고 다시 하기}
     hints:
       - afterFailed: copy
-        en: "Begin with the old file and six replicas: `kubectl apply -f web.yaml`, then `kubectl scale deployment web --replicas=6`. Then replace the copy before you apply the new file."
+        en: "Start with the old file and six replicas: run `kubectl apply -f web.yaml`, and then `kubectl scale deployment web --replicas=6`. Then replace the copy before you apply the new file."
         ko: "예전 파일과 레플리카 여섯 개로 시작하세요: `kubectl apply -f web.yaml` 다음에 `kubectl scale deployment web --replicas=6`. 그런 다음 새 파일을 적용하기 전에 사본부터 바꾸세요."
       - afterFailed: copy
-        en: "With six replicas, the line has to leave the copy before you apply the new file: `kubectl apply set-last-applied -f shared.yaml`"
+        en: "While there are six replicas, remove the line from the copy before you apply the new file: `kubectl apply set-last-applied -f shared.yaml`"
         ko: "레플리카가 여섯 개일 때, 새 파일을 적용하기 전에 사본에서 먼저 그 줄을 빼야 합니다: `kubectl apply set-last-applied -f shared.yaml`"
       - afterFailed: kept
-        en: "Did you skip `kubectl apply -f web.yaml`? Without it, the pods lost earlier still count. Run it, then `kubectl scale deployment web --replicas=6` and `kubectl apply set-last-applied -f shared.yaml`"
+        en: "Did you skip `kubectl apply -f web.yaml`? If so, the pods that you lost earlier still count against you. Run it, followed by `kubectl scale deployment web --replicas=6` and `kubectl apply set-last-applied -f shared.yaml`."
         ko: "`kubectl apply -f web.yaml`을 건너뛰었나요? 이 명령을 빼면 앞에서 잃은 Pod도 채점에 들어갑니다. 이 명령부터 실행한 뒤 이어서 하세요: `kubectl scale deployment web --replicas=6`, `kubectl apply set-last-applied -f shared.yaml`"
     checks:
       - id: copy
@@ -100,10 +100,10 @@ tasks:
           cel: "web.spec.replicas == 6 && !web.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration'].contains('replicas')"
           objects: {web: {kind: Deployment, name: web}}
       - id: kept
-        title: {en: No replica was lost on the way, ko: 그동안 레플리카를 하나도 잃지 않았다}
+        title: {en: No replica was lost in the process, ko: 그동안 레플리카를 하나도 잃지 않았다}
         points: 5
         after: [copy]
-        # Ever since the copy lost the line for the last time, there have been six.
+        # There have been six replicas ever since the line was last removed from the copy.
         cel:
           cel: >-
             web.all(write, write.value.spec.replicas == 6

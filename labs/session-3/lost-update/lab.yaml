@@ -5,7 +5,7 @@ metadata: {name: lost-update, number: "3.5"}
 title: {en: The lost update, ko: 갱신 손실}
 minutes: 15
 objectives:
-  - en: You can say which writes the API server refuses when two people change the same object.
+  - en: You can say which writes the API server rejects when two people change the same object.
     ko: 두 사람이 같은 오브젝트를 바꿀 때 API 서버가 어떤 쓰기를 거부하는지 말할 수 있습니다.
   - en: You can explain why "the object has been modified" in a log is normal.
     ko: 로그에 나오는 "the object has been modified"가 왜 정상인지 설명할 수 있습니다.
@@ -13,7 +13,7 @@ objectives:
     ko: 특정 resourceVersion 이후의 변경을 모두 받아 볼 수 있습니다.
 cluster:
   etcd: {members: 1}
-  # The lab looks at changes of the past. The API server would let etcd forget them after some minutes.
+  # The lab reads past changes, which compaction would discard after a few minutes.
   apiServer: {flags: {etcd-compaction-interval: "0"}}
 submission: {allow: [create, apply, replace, patch, delete, request, wait, fastForward, answer]}
 setup:
@@ -31,7 +31,7 @@ tasks:
         en: "Ann and Ben both have to write their names into A1, one after the other."
         ko: "Ann과 Ben이 차례로 A1에 자기 이름을 써야 합니다."
       - afterFailed: sold-twice
-        en: "`kubectl patch configmap seats -p '{\"data\": {\"A1\": \"ann\"}}'`, then the same with ben."
+        en: "Run `kubectl patch configmap seats -p '{\"data\": {\"A1\": \"ann\"}}'`, and then the same command with ben."
         ko: "`kubectl patch configmap seats -p '{\"data\": {\"A1\": \"ann\"}}'` 다음에 ben으로 한 번 더 실행하세요."
     checks:
       - id: sold-twice
@@ -44,23 +44,23 @@ tasks:
     title: {en: Sell each seat once, ko: 좌석마다 한 번만 팔기}
     hints:
       - afterFailed: refused
-        en: "Make both copies before you send either of them back. If A2 is sold already, free it: `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. Then make both copies anew, and send Ann's and then Ben's."
+        en: "Make both copies before you send either of them back. If A2 is already sold, free it with `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. Then make both copies again, and send Ann's followed by Ben's."
         ko: "사본 두 개를 모두 만든 뒤에 하나씩 되돌려 보내야 합니다. A2가 이미 팔렸다면 다시 비우세요: `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. 그런 다음 사본 두 개를 새로 만들고 Ann의 것, Ben의 것 순서로 보내세요."
       - afterFailed: refused
-        en: "Was Ben refused before you had sold A1 twice? Then it is enough to send his copy again: `kubectl replace -f ben.yaml`"
+        en: "If Ben's write was rejected before you had sold A1 twice, just send his copy again: `kubectl replace -f ben.yaml`"
         ko: "A1을 두 번 팔기 전에 Ben이 거부당했다면 Ben의 사본만 다시 보내면 됩니다: `kubectl replace -f ben.yaml`"
       - afterFailed: event
-        en: "Answer with the word after \"type\" in the output of the watch. If that word is ADDED, the watch began without a version: run it again with the resourceVersion in ben.yaml."
+        en: "Answer with the word after \"type\" in the output of the watch. If that word is ADDED, the watch started without a version. Run it again with the resourceVersion from ben.yaml."
         ko: "watch 출력에서 \"type\" 뒤에 나온 단어를 답하세요. 그 단어가 ADDED라면 버전 없이 watch를 시작한 것이니, ben.yaml의 resourceVersion으로 다시 실행하세요."
       - afterFailed: seated
-        en: "If A3 is still free, whoever was refused reads the map again and takes it. Do both seats belong to the same person? Then A3 is for the other one. If that is Ann: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
+        en: "If A3 is still free, the person whose write was rejected should read the map again and take it. If both seats belong to the same person, give A3 to the other one. To give it to Ann: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
         ko: "A3이 아직 비어 있다면, 거부당한 사람이 좌석표를 다시 읽고 A3에 이름을 써야 합니다. 두 좌석이 모두 한 사람의 것인가요? 그렇다면 A3은 다른 사람의 자리입니다. 그 사람이 Ann이라면: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
       - afterFailed: seated
         en: "`kubectl get configmap seats -o yaml` shows who has which seat. If A2 is still free, sell it first: make both copies, and send them back."
         ko: "좌석의 주인은 `kubectl get configmap seats -o yaml`로 볼 수 있습니다. A2가 아직 비어 있다면 A2부터 파세요. 사본 두 개를 만들어 되돌려 보내면 됩니다."
     checks:
       - id: refused
-        title: {en: A write with an old version was refused, ko: 오래된 버전으로 보낸 쓰기가 거부되었다}
+        title: {en: A write with an outdated version was rejected, ko: 오래된 버전으로 보낸 쓰기가 거부되었다}
         points: 4
         requests: {verb: update, resource: configmaps, name: seats, code: 409}
       - id: event

@@ -7,26 +7,26 @@ minutes: 15
 objectives:
   - en: You can say how many API servers a cluster needs, and why they have no leader.
     ko: 클러스터에 API 서버가 몇 대 필요한지, 왜 API 서버에는 리더가 없는지 말할 수 있습니다.
-  - en: You can continue an interrupted watch on another API server.
+  - en: You can resume an interrupted watch on another API server.
     ko: 끊긴 watch를 다른 API 서버에서 이어서 받을 수 있습니다.
 cluster:
   etcd: {members: 1}
-  # The lab continues an old watch. The API servers would let etcd forget the changes after some minutes.
+  # The lab resumes an old watch, whose changes compaction would discard after a few minutes.
   apiServer: {replicas: 3, flags: {etcd-compaction-interval: "0"}}
 submission: {allow: [create, apply, replace, delete, patch, fault, heal, stop, start, wait, fastForward, answer]}
 tasks:
   - id: one-left
-    title: {en: Order with one API server, ko: API 서버 한 대로 주문받기}
+    title: {en: Place an order with one API server, ko: API 서버 한 대로 주문받기}
     hints:
       - afterFailed: ordered
-        en: "`kubectl get endpointslices kubernetes` lists the API servers that are alive. A dead one disappears after 15 seconds."
+        en: "`kubectl get endpointslices kubernetes` lists the running API servers. A dead one disappears after 15 seconds."
         ko: "`kubectl get endpointslices kubernetes`에 살아 있는 API 서버가 나옵니다. 죽은 서버는 15초 뒤에 사라집니다."
       - afterFailed: ordered
-        en: "Kill two of them, for example `labkit fault kill apiServer/0`. Then `labkit clock +20s` and `kubectl create configmap margherita`"
+        en: "Kill two of them, for example with `labkit fault kill apiServer/0`. Then run `labkit clock +20s` and `kubectl create configmap margherita`."
         ko: "`labkit fault kill apiServer/0`처럼 두 대를 죽이세요. 그런 다음 `labkit clock +20s`와 `kubectl create configmap margherita`를 실행하세요."
     checks:
       - id: ordered
-        title: {en: "A single API server is left, and there is an order", ko: API 서버가 한 대만 남았고 주문이 있다}
+        title: {en: "Only one API server is left, and an order exists", ko: API 서버가 한 대만 남았고 주문이 있다}
         points: 5
         eventually: 20s
         cel:
@@ -35,22 +35,22 @@ tasks:
             servers: {kind: EndpointSlice, name: kubernetes}
             orders: {kind: ConfigMap}
   - id: continue
-    title: {en: Light the screen again, ko: 화면 다시 켜기}
+    title: {en: Bring the screen back, ko: 화면 다시 켜기}
     hints:
       - afterFailed: dark
-        en: "The screen is connected to `apiServer/2`. This one has to be dead when the order salami comes in and margherita is cancelled."
+        en: "The screen is connected to `apiServer/2`. That server must be down when the salami is ordered and the margherita is cancelled."
         ko: "화면은 `apiServer/2`에 연결되어 있습니다. 이 서버가 죽은 상태에서 salami 주문이 들어오고 margherita 주문이 취소되어야 합니다."
       - afterFailed: dark
-        en: "`labkit fault start apiServer/0`, then `labkit fault kill apiServer/2`. `kubectl create configmap salami` and `kubectl delete configmap margherita` do the rest. After 20 seconds, the dead server is off the list."
+        en: "Run `labkit fault start apiServer/0`, and then `labkit fault kill apiServer/2`. Then run `kubectl create configmap salami` and `kubectl delete configmap margherita`. After 20 seconds, the dead server is no longer listed."
         ko: "`labkit fault start apiServer/0` 다음에 `labkit fault kill apiServer/2`를 실행하세요. 그리고 `kubectl create configmap salami`와 `kubectl delete configmap margherita`를 실행하면 됩니다. 죽은 서버는 20초쯤 뒤에 목록에서 빠집니다."
       - afterFailed: margherita
-        en: "The watch has to begin at the version of funghi. Without a version, it shows the orders of now, and a cancelled one is not among them. If the watch prints ERROR, order and cancel the margherita once more, and watch from the version of this new order."
+        en: "The watch must start at the version of the funghi order. Without a version, it shows only the current orders, which do not include a cancelled one. If the watch prints ERROR, order and cancel the margherita once more, and watch from the version of this new order."
         ko: "funghi의 버전부터 watch해야 합니다. 버전을 주지 않으면 지금 있는 주문만 나오는데, 취소된 주문은 거기에 없습니다. watch에 ERROR가 나오면 margherita를 한 번 더 주문했다가 취소하고, 그 새 주문의 버전부터 watch하세요."
       - afterFailed: margherita
-        en: "Each change has a type and a name. Which type stands before margherita?"
+        en: "Each change has a type and a name. Which type comes before margherita?"
         ko: "변경마다 type과 name이 있습니다. margherita 앞에 있는 type은 무엇인가요?"
       - afterFailed: margherita
-        en: "Did you get an ERROR? Then this API server started after that version, and does not know the changes before. `kubectl create configmap margherita`, save its resourceVersion as the version, delete it, and watch again."
+        en: "If you got an ERROR, this API server started after that version and does not know the earlier changes. Run `kubectl create configmap margherita`, save its resourceVersion in the `version` file, delete the ConfigMap, and watch again."
         ko: "ERROR가 나왔나요? API 서버가 그 버전 뒤에 시작해서 이전 변경을 모르는 것입니다. `kubectl create configmap margherita`를 실행하고 그 resourceVersion을 version에 저장한 다음, margherita를 지우고 다시 watch하세요."
     checks:
       - id: dark
@@ -64,7 +64,7 @@ tasks:
             salami: {kind: ConfigMap, name: salami}
             margherita: {kind: ConfigMap, name: margherita}
       - id: margherita
-        title: {en: You know what the kitchen hears about margherita, ko: 주방이 받은 margherita의 변경을 맞혔다}
+        title: {en: You know which event the kitchen receives for the margherita, ko: 주방이 받은 margherita의 변경을 맞혔다}
         points: 4
         after: [dark]
         answer: {id: margherita, oneOf: "['DELETED', 'DELETE', '삭제']"}

@@ -5,7 +5,7 @@ metadata: {name: webhook-outage, number: "3.4"}
 title: {en: Webhook outage, ko: 웹훅 장애}
 minutes: 15
 objectives:
-  - en: You can find the webhook that keeps a cluster from creating pods.
+  - en: You can find the webhook that prevents a cluster from creating pods.
     ko: 클러스터가 Pod를 만들지 못하게 막는 웹훅을 찾을 수 있습니다.
   - en: You can configure a webhook so that its own outage does not lock it out.
     ko: 웹훅에 장애가 나도 웹훅 자신이 막히지 않도록 설정할 수 있습니다.
@@ -25,7 +25,7 @@ setup:
           metadata: {name: doorman, namespace: club}
           type: kubernetes.io/tls
           data:
-            # For doorman.club.svc, valid until 2120. The key was made for this lab and protects nothing.
+            # A certificate for doorman.club.svc, valid until 2120. The key was generated for this lab and protects nothing.
             tls.crt: &certificate LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJVVENCK2FBREFnRUNBZ0VCTUFvR0NDcUdTTTQ5QkFNQ01CSXhFREFPQmdOVkJBTU1CMlJ2YjNKdFlXNHcKSUJjTk1qQXdNVEF4TURBd01EQXdXaGdQTWpFeU1EQXhNREV3TURBd01EQmFNQkl4RURBT0JnTlZCQU1NQjJSdgpiM0p0WVc0d1dUQVRCZ2NxaGtqT1BRSUJCZ2dxaGtqT1BRTUJCd05DQUFSUnpSdG1GbWR2bjNlMVNYVGlVQkhqCkRZamxPNVFqN0hTK0Izbko4TWhmUFJ6Y1ROeFdjSitHaVVncXhnV0ZIbjNQdTVyZEtRQTY1VzBnMFFtZ2g3UVQKb3o0d1BEQWJCZ05WSFJFRUZEQVNnaEJrYjI5eWJXRnVMbU5zZFdJdWMzWmpNQjBHQTFVZERnUVdCQlRtbncrMQpXZ0hJWlNnMGg1WXFObFJBMWxqejdqQUtCZ2dxaGtqT1BRUURBZ05IQURCRUFpQkdOc3RSU1BWbGZWQlNzdlZVCmhNSWRaU3hRUnFBU0JvVExRalNrQ3lNSnpBSWdGT1lYQ3hEZlhYR2hjOUN2SGZ3WVpyT2h0aDd2R1pPRWNxMHQKN29vZlU3MD0KLS0tLS1FTkQgQ0VSVElGSUNBVEUtLS0tLQo=
             tls.key: LS0tLS1CRUdJTiBFQyBQUklWQVRFIEtFWS0tLS0tCk1IY0NBUUVFSUpOeGZQMEJwRUFGTXVkQXN0MmVLSlJ3OGVTRnhUcHNDYVF2Y2cyeTVkUGJvQW9HQ0NxR1NNNDkKQXdFSG9VUURRZ0FFVWMwYlpoWm5iNTkzdFVsMDRsQVI0dzJJNVR1VUkreDB2Z2Q1eWZESVh6MGMzRXpjVm5DZgpob2xJS3NZRmhSNTl6N3VhM1NrQU91VnRJTkVKb0llMEV3PT0KLS0tLS1FTkQgRUMgUFJJVkFURSBLRVktLS0tLQo=
         - apiVersion: apps/v1
@@ -81,10 +81,10 @@ tasks:
     title: {en: Let guests in, ko: 손님 들여보내기}
     hints:
       - afterFailed: stamped
-        en: "Each guest is a pod: `kubectl run ann --image=nginx`. Is the message failed calling webhook? Then you have sent the doorman outside too early. labkit reset begins anew."
+        en: "Each guest is a pod: `kubectl run ann --image=nginx`. If the message says \"failed calling webhook\", you sent the doorman outside too early. Run `labkit reset` to start over."
         ko: "손님 한 명이 Pod 하나입니다: `kubectl run ann --image=nginx`. failed calling webhook이라고 나오나요? 문지기를 너무 일찍 내보냈기 때문입니다. labkit reset으로 새로 시작하세요."
       - afterFailed: stamped
-        en: "A guest gets the stamp only while the doorman runs: kubectl get pods -n club"
+        en: "A guest gets a stamp only while the doorman is running: kubectl get pods -n club"
         ko: "손님은 문지기가 실행 중일 때만 도장을 받습니다: kubectl get pods -n club"
     checks:
       - id: stamped
@@ -93,23 +93,23 @@ tasks:
         eventually: 10s
         count: {of: {kind: Pod, labelSelector: added-label=yes}, atLeast: 1}
   - id: outage
-    title: {en: Find what blocks, ko: 막고 있는 설정 찾기}
+    title: {en: Find the cause of the outage, ko: 막고 있는 설정 찾기}
     hints:
       - afterFailed: locked-out
-        en: "Delete the pod of the doorman, and give the cluster some time to replace it: kubectl delete pods --all -n club, then `labkit clock +1m`. Did he come back at once? Then the webhook does not ask about the namespace club any more. labkit reset begins anew."
+        en: "Delete the doorman's pod and give the cluster time to replace it: run `kubectl delete pods --all -n club`, and then `labkit clock +1m`. If he came back immediately, the webhook no longer applies to the club namespace. Run `labkit reset` to start over."
         ko: "문지기의 Pod를 지우고, 클러스터가 대신할 Pod를 만들 시간을 주세요: kubectl delete pods --all -n club 다음에 `labkit clock +1m`. 문지기가 바로 돌아왔나요? 그렇다면 웹훅이 더 이상 club 네임스페이스를 확인하지 않는 것입니다. labkit reset으로 새로 시작하세요."
       - afterFailed: locked-out
-        en: "The ReplicaSet reports each attempt that fails: kubectl get events -n club --field-selector reason=FailedCreate"
+        en: "The ReplicaSet reports each failed attempt: kubectl get events -n club --field-selector reason=FailedCreate"
         ko: "ReplicaSet은 실패한 시도를 이벤트로 남깁니다: kubectl get events -n club --field-selector reason=FailedCreate"
       - afterFailed: configuration
-        en: "The message says: failed calling webhook \"hand.club.example\". Which configuration has this webhook?"
+        en: "The message says: failed calling webhook \"hand.club.example\". Which configuration contains this webhook?"
         ko: "메시지에 failed calling webhook \"hand.club.example\"이라고 나옵니다. 이 웹훅은 어느 설정에 들어 있나요?"
       - afterFailed: configuration
-        en: "The last command of the task prints a table. The answer is the first word of the line that has hand.club.example."
+        en: "The last command of the task prints a table. The answer is the first word in the row that contains hand.club.example."
         ko: "이 과제의 마지막 명령이 표를 출력합니다. hand.club.example이 있는 줄의 첫 단어가 답입니다."
     checks:
       - id: locked-out
-        title: {en: The doorman cannot come back in, ko: 문지기가 다시 들어오지 못한다}
+        title: {en: The doorman cannot get back in, ko: 문지기가 다시 들어오지 못한다}
         points: 1
         eventually: 30s
         event: {reason: FailedCreate, regarding: {kind: ReplicaSet, namespace: club}, messageContains: failed calling webhook}
@@ -122,19 +122,19 @@ tasks:
     title: {en: Let the doorman in, ko: 문지기 들여보내기}
     hints:
       - afterFailed: tested
-        en: "The doorman has to be at work before you can send him out again: kubectl get pods -n club. If he is not, change the configuration stamps first."
+        en: "The doorman must be running before you can send him out again. Check with `kubectl get pods -n club`. If he is not, change the stamps configuration first."
         ko: "문지기를 다시 내보내려면 먼저 자리에 있어야 합니다: kubectl get pods -n club. 자리에 없다면 설정 stamps부터 고치세요."
       - afterFailed: tested
-        en: "After the patch of the page, kubectl rollout restart deployment doorman -n club brings him back. Then delete his pod once more: kubectl delete pods --all -n club"
+        en: "After you apply the patch from the instructions, `kubectl rollout restart deployment doorman -n club` brings him back. Then delete his pod once more: kubectl delete pods --all -n club"
         ko: "본문의 patch 명령을 실행한 다음 kubectl rollout restart deployment doorman -n club을 실행하면 문지기가 돌아옵니다. 그런 다음 Pod를 한 번 더 지우세요: kubectl delete pods --all -n club"
       - afterFailed: back
-        en: "Two things are necessary: the doorman has a pod, and a guest has come in after him. kubectl get pods -A --show-labels shows both. Only new pods get a stamp, and only if the configuration stamps exists: `kubectl run dan --image=nginx`. If you have deleted stamps, put your copy back, or type labkit reset."
+        en: "Two things are required: the doorman must have a pod, and a guest must have come in after him. `kubectl get pods -A --show-labels` shows both. Only new pods get a stamp, and only if the stamps configuration exists, so try `kubectl run dan --image=nginx`. If you deleted stamps, restore your copy or run `labkit reset`."
         ko: "두 가지가 필요합니다. 문지기의 Pod가 있어야 하고, 그 뒤에 들어온 손님이 있어야 합니다. kubectl get pods -A --show-labels에 둘 다 나옵니다. 도장은 설정 stamps가 있을 때 새로 만든 Pod만 받습니다: `kubectl run dan --image=nginx`. stamps를 지웠다면 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요."
       - afterFailed: back
-        en: "Without the configuration stamps, nobody gets a stamp, and the doorman comes back only because nobody is asked. Put your copy back, or type labkit reset. Then exclude the namespace club, and send him out again."
+        en: "Without the stamps configuration, nobody gets a stamp, and the doorman comes back only because no webhook is called. Restore your copy or run `labkit reset`. Then exclude the club namespace, and send him out again."
         ko: "설정 stamps가 없으면 아무도 도장을 받지 못하고, 문지기도 아무에게도 묻지 않아서 돌아올 뿐입니다. 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요. 그런 다음 club 네임스페이스를 제외하고 문지기를 다시 내보내세요."
       - afterFailed: rules
-        en: "The configuration house-rules has nothing to do with the outage. Without it, ben gets in. labkit reset begins anew."
+        en: "The house-rules configuration has nothing to do with the outage. Without it, ben gets in. Run `labkit reset` to start over."
         ko: "설정 house-rules는 이 장애와 관계가 없습니다. 이 설정이 없으면 ben이 들어옵니다. labkit reset으로 새로 시작하세요."
     checks:
       - id: tested
@@ -142,7 +142,7 @@ tasks:
         points: 1
         requests: {verb: delete, resource: pods, namespace: club, code: 200}
       - id: back
-        title: {en: "He came back by himself, and new guests get their stamp", ko: "문지기가 스스로 돌아왔고, 새 손님이 도장을 받는다"}
+        title: {en: "He came back on his own, and new guests get their stamp", ko: "문지기가 스스로 돌아왔고, 새 손님이 도장을 받는다"}
         points: 5
         after: [tested]
         eventually: 30s

@@ -22,7 +22,7 @@ steps:
         metadata: {name: web, labels: {app: web}}
         spec: {replicas: 3, selector: {matchLabels: {app: web}}, template: *pod}
   - scale: {kind: Deployment, name: web, replicas: 6}
-  # What kubectl apply set-last-applied does.
+  # This is equivalent to kubectl apply set-last-applied.
   - patch:
       kind: Deployment
       name: web
@@ -36,7 +36,7 @@ answers: {left: 1}
 equivalent:
   - mutants: [without-step-6]
     because:
-      en: This apply finds nothing to change. It only shows that all is well.
+      en: This apply finds nothing to change. It only confirms the result.
       ko: 이 apply는 바꿀 것이 없습니다. 문제가 없다는 것을 보여 줄 뿐입니다.
   - mutants: [step-2.apply.manifest.spec.template.spec.containers.0.image]
     because:
@@ -44,5 +44,5 @@ equivalent:
       ko: 이 실습은 레플리카의 수를 다루며, 무엇을 실행하는지는 상관없습니다.
   - mutants: [step-3.apply.manifest.spec.replicas]
     because:
-      en: The next step sets the number anew.
+      en: The next step sets the number again.
       ko: 다음 단계에서 수를 다시 정합니다.

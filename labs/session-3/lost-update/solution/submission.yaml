@@ -37,5 +37,5 @@ answers: {event: MODIFIED}
 equivalent:
   - mutants: [without-step-3]
     because:
-      en: Ben's last write sends the whole map, and Ann's name is in it.
+      en: Ben's last write sends the whole map, which includes Ann's name.
       ko: Ben의 마지막 쓰기는 좌석표 전체를 보내며, 그 안에 Ann의 이름도 있습니다.

@@ -22,5 +22,5 @@ answers: {configuration: stamps}
 equivalent:
   - mutants: [step-1.create.manifest.spec.containers.0.image]
     because:
-      en: A guest gets a stamp, whatever the image is.
+      en: A guest gets a stamp regardless of the image.
       ko: 이미지가 무엇이든 손님은 도장을 받습니다.

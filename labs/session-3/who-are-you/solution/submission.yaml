@@ -103,9 +103,9 @@ answers: {stranger: "system:anonymous"}
 equivalent:
   - mutants: [step-11.create.manifest.spec.replicas]
     because:
-      en: Eleven replicas are too many as well.
+      en: Eleven replicas also exceed the limit.
       ko: 레플리카가 열한 개여도 너무 많습니다.
   - mutants: [step-11.create.manifest.spec.template.spec.containers.0.image]
     because:
-      en: The Deployment is refused, whatever its containers run.
+      en: The Deployment is rejected regardless of what its containers run.
       ko: 컨테이너가 무엇을 실행하든 이 Deployment는 거부됩니다.

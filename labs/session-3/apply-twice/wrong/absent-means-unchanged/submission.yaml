@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: apply-twice
-# Believes that kubectl apply leaves a field alone that is not in the manifest.
+# Believes that kubectl apply ignores any field that is not in the manifest.
 steps:
   - scale: {kind: Deployment, name: web, replicas: 6}
   - apply:
@@ -23,7 +23,7 @@ steps:
         metadata: {name: web, labels: {app: web}}
         spec: {replicas: 3, selector: {matchLabels: {app: web}}, template: *pod}
   - scale: {kind: Deployment, name: web, replicas: 6}
-  # What kubectl apply set-last-applied does.
+  # This is equivalent to kubectl apply set-last-applied.
   - patch:
       kind: Deployment
       name: web

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: apply-twice
-# Repairs the number afterwards. Five pods were gone in the meantime.
+# Scales back up afterwards. Five pods were missing in the meantime.
 steps:
   - scale: {kind: Deployment, name: web, replicas: 6}
   - apply:

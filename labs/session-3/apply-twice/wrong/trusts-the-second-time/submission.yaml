@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: apply-twice
-# Does the same again and hopes for another result.
+# Repeats the same steps and hopes for a different result.
 steps:
   - scale: {kind: Deployment, name: web, replicas: 6}
   - apply:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: lost-update
-# Takes the conflict for a failure of the cluster. Ben never gets a seat.
+# Mistakes the conflict for a cluster failure. Ben never gets a seat.
 steps:
   - {at: 1s, patch: {kind: ConfigMap, name: seats, patch: {data: {A1: ann}}}}
   - {at: 2s, patch: {kind: ConfigMap, name: seats, patch: {data: {A1: ben}}}}

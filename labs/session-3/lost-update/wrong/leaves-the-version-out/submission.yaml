@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: lost-update
-# Believes that a PUT is safe by itself. Without a resourceVersion it overwrites whatever is there.
+# Believes that a PUT is always safe. Without a resourceVersion, it overwrites the current object.
 steps:
   - {at: 1s, patch: {kind: ConfigMap, name: seats, patch: {data: {A1: ann}}}}
   - {at: 2s, patch: {kind: ConfigMap, name: seats, patch: {data: {A1: ben}}}}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: rest-by-curl
-# Removes all faults before the first request: the pod exists, but no refusal was seen.
+# Fixes all problems before the first request, so the pod exists but no request was rejected.
 steps:
   - at: 4s
     request:

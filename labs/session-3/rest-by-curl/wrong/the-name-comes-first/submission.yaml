@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: rest-by-curl
-# Believes that the API server looks first whether the pod exists, and last who is asking.
+# Believes that the API server first checks whether the pod exists, and checks the client's identity last.
 steps:
   - as: system:anonymous
     at: 1s

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: two-servers-die
-# Believes that another API server can only tell what is there now. A cancelled order would never be reported.
+# Believes that another API server can only report the current state. A cancelled order would never be reported.
 steps:
   - {task: one-left, fault: {id: first, kill: apiServer/0}}
   - fault: {id: second, kill: apiServer/1}

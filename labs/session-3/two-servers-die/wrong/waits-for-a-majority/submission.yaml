@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: two-servers-die
-# Believes that API servers need a majority, like members of etcd, and starts a second one before it orders.
+# Believes that API servers need a majority, like etcd members, and starts a second one before placing the order.
 steps:
   - {task: one-left, fault: {id: first, kill: apiServer/0}}
   - fault: {id: second, kill: apiServer/1}

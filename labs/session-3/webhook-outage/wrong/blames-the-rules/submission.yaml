@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: webhook-outage
-# Believes that the rules refuse the doorman, because they refused a guest before.
+# Believes that the house rules reject the doorman, because they rejected a guest earlier.
 steps:
   - task: entrance
     create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: ann}, spec: {containers: [{name: ann, image: nginx}]}}}

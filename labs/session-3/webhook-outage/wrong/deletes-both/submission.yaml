@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: webhook-outage
-# Deletes what is in the way. The doorman comes back, but nobody asks him any more.
+# Deletes both configurations. The doorman comes back, but is never called again.
 steps:
   - task: entrance
     create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: ann}, spec: {containers: [{name: ann, image: nginx}]}}}

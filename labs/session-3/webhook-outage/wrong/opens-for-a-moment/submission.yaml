@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: webhook-outage
-# Ignores the outage until the doorman is back, and then restores the old policy. The next evening begins like this one.
+# Ignores webhook failures until the doorman is back, and then restores the old policy. The same outage can happen again.
 steps:
   - task: entrance
     create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: ann}, spec: {containers: [{name: ann, image: nginx}]}}}

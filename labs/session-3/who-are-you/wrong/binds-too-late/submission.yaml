@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: who-are-you
-# Binds the policy only after Jane has her ten replicas. Policies do not look at what is there already.
+# Binds the policy only after Jane has created her ten replicas. Policies do not apply to existing objects.
 steps:
   - at: 1s
     create:

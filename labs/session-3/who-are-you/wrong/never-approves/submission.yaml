@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: who-are-you
-# Sends the request for a certificate, and believes that it is one.
+# Submits the certificate signing request, and mistakes it for a certificate.
 steps:
   - at: 1s
     create:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: who-are-you
-# Sets the label that warns, and not the one that enforces.
+# Sets the warn label instead of the enforce label.
 steps:
   - at: 1s
     create:
