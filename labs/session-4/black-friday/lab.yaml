@@ -5,9 +5,9 @@ metadata: {name: black-friday, number: "4.7"}
 title: {en: Black Friday, ko: 블랙 프라이데이}
 minutes: 15
 objectives:
-  - en: You can estimate how long a controller needs for many objects, and say what it waits for.
+  - en: You can estimate how long a controller takes to process many objects, and say what it is waiting for.
     ko: 오브젝트가 많을 때 컨트롤러가 얼마나 걸릴지 어림잡고, 무엇을 기다리느라 느린지 말할 수 있습니다.
-  - en: You can do a controller's work by hand in an emergency, and explain why it is not done twice.
+  - en: You can do a controller's work by hand in an emergency, and explain why the controller does not repeat it.
     ko: 급할 때 컨트롤러가 할 일을 직접 하고, 왜 같은 일이 두 번 일어나지 않는지 설명할 수 있습니다.
 cluster:
   etcd: {members: 1}
@@ -32,13 +32,13 @@ tasks:
     title: {en: Let the controller work, ko: 컨트롤러에 맡기기}
     hints:
       - afterFailed: first
-        en: "The controller manager has to run, and needs some seconds before it begins: labkit fault start controllerManager, then labkit clock +1m"
+        en: "The controller manager must be running, and it needs a few seconds before it becomes active. Run `labkit fault start controllerManager`, and then `labkit clock +1m`."
         ko: "컨트롤러 매니저가 실행 중이어야 하고, 일을 시작하기까지 시간이 조금 걸립니다. labkit fault start controllerManager 다음에 labkit clock +1m을 실행하세요."
       - afterFailed: seconds
-        en: "Look at the column AGE. By how many seconds is the pod of shop-01 older than the pod of shop-02?"
+        en: "Look at the AGE column. How many seconds older is the pod of shop-01 than the pod of shop-02?"
         ko: "AGE 열을 보세요. shop-01의 Pod는 shop-02의 Pod보다 몇 초 먼저 생겼나요?"
       - afterFailed: seconds
-        en: "One shop takes two requests, one after the other: the pod, and the status of the ReplicaSet. Each request takes 4 seconds."
+        en: "Each shop takes two sequential requests: one creates the pod, and one updates the status of the ReplicaSet. Each request takes 4 seconds."
         ko: "쇼핑몰 하나에 요청이 두 번, 차례로 필요합니다. Pod를 만들고, ReplicaSet의 status를 씁니다. 요청 한 번에 4초가 걸립니다."
     checks:
       - id: first
@@ -56,34 +56,34 @@ tasks:
     title: {en: Jump the queue, ko: 차례를 기다리지 않기}
     hints:
       - afterFailed: served
-        en: "The pod of toys has to run before the controller comes to shop-39. Create it with kubectl run, as the page shows. If shop-39 has a pod already, it is too late for that: labkit reset begins anew."
+        en: "The toys pod must be running before the controller reaches shop-39. Create it with `kubectl run`, as the instructions show. If shop-39 already has a pod, it is too late, so run `labkit reset` to start over."
         ko: "컨트롤러가 shop-39을 처리하기 전에 toys의 Pod가 실행되어야 합니다. 본문처럼 kubectl run으로 만드세요. shop-39에 이미 Pod가 있다면 늦은 것이니 labkit reset으로 새로 시작하세요."
       - afterFailed: served
-        en: "Was the controller faster than you? What is past stays: labkit reset begins anew. You have more than four minutes after labkit clock +1m."
+        en: "If the controller was faster than you, run `labkit reset` to start over. You have more than four minutes after `labkit clock +1m`."
         ko: "컨트롤러가 더 빨랐나요? 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요. labkit clock +1m 다음에 4분 넘게 여유가 있습니다."
     checks:
       - id: served
-        title: {en: "toys is open, while shop-39, which is before it in the queue, still waits", ko: "toys는 열렸는데, 큐에서 앞에 있는 shop-39은 아직 기다린다"}
+        title: {en: "toys is open while shop-39, which is ahead of it in the queue, is still waiting", ko: "toys는 열렸는데, 큐에서 앞에 있는 shop-39은 아직 기다린다"}
         points: 4
         eventually: 20s
         cel:
           cel: "toys.exists(p, p.status.phase == 'Running') && others.size() == 0"
           objects: {toys: {kind: Pod, labelSelector: app=toys}, others: {kind: Pod, labelSelector: app=shop-39}}
   - id: drain
-    title: {en: Let the queue run empty, ko: 큐 비우기}
+    title: {en: Let the queue drain, ko: 큐 비우기}
     hints:
       - afterFailed: drained
-        en: "labkit fault heal makes the connection fast again. Then labkit clock +1m"
+        en: "`labkit fault heal` makes the connection fast again. Then run `labkit clock +1m`."
         ko: "labkit fault heal을 실행하면 연결이 다시 빨라집니다. 그런 다음 labkit clock +1m을 실행하세요."
       - afterFailed: one-pod
-        en: "Does toys have two pods? Then yours lacks a label that the ReplicaSet looks for, and the controller has created another one. Add the label, or delete your pod."
+        en: "If toys has two pods, yours lacks a label that the ReplicaSet selects, so the controller created another one. Add the label, or delete your pod."
         ko: "toys의 Pod가 두 개인가요? 직접 만든 Pod에 ReplicaSet이 찾는 레이블이 빠져 있어서 컨트롤러가 하나를 더 만든 것입니다. 레이블을 붙이거나 그 Pod를 지우세요."
       - afterFailed: created
-        en: "kubectl get pods --selector app=toys: the name tells who created a pod. Do not count yours. Answer with a number."
+        en: "Run `kubectl get pods --selector app=toys`. The name of a pod shows who created it. Do not count yours. Answer with a number."
         ko: "kubectl get pods --selector app=toys의 이름을 보면 누가 만들었는지 알 수 있습니다. 직접 만든 것은 빼고 세세요. 답은 숫자로 쓰세요."
     checks:
       - id: drained
-        title: {en: "The controller has come to shop-40, the last one before toys", ko: 컨트롤러가 toys 바로 앞인 shop-40까지 처리했다}
+        title: {en: "The controller has reached shop-40, the last shop before toys", ko: 컨트롤러가 toys 바로 앞인 shop-40까지 처리했다}
         points: 1
         eventually: 60s
         cel:
@@ -98,7 +98,7 @@ tasks:
           cel: "toys.size() == 1 && toys.all(p, has(p.metadata.ownerReferences))"
           objects: {toys: {kind: Pod, labelSelector: app=toys}}
       - id: created
-        title: {en: You know how much the controller still had to do for toys, ko: 컨트롤러가 toys를 위해 할 일이 얼마나 남아 있었는지 안다}
+        title: {en: You know how much work the controller had left for toys, ko: 컨트롤러가 toys를 위해 할 일이 얼마나 남아 있었는지 안다}
         points: 3
         after: [one-pod]
         answer:

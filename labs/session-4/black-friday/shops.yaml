@@ -1,4 +1,4 @@
-# The shops. In the queue of a controller that has just started, they are in the order of their names.
+# The shops. A controller that has just started queues them in order of name.
 ---
 apiVersion: apps/v1
 kind: Deployment

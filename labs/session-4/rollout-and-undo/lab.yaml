@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Lab
 metadata: {name: rollout-and-undo, number: "4.4"}
-title: {en: "Rolling update, stuck, undo", ko: 롤링 업데이트와 롤백}
+title: {en: "Undo a stuck rolling update", ko: 롤링 업데이트와 롤백}
 minutes: 15
 objectives:
   - en: You can say what Kubernetes does about a rolling update that makes no progress, and what it leaves to you.
@@ -46,10 +46,10 @@ tasks:
         en: "The lab is about the mistyped version: kubectl set image deployment web web=nginx:1.72"
         ko: "이 실습의 주제는 잘못 입력한 버전입니다: kubectl set image deployment web web=nginx:1.72"
       - afterFailed: deadline
-        en: "A Deployment has ten minutes to make progress. Let them pass: labkit clock +15m"
+        en: "A Deployment has ten minutes to make progress. Advance the clock past that deadline: labkit clock +15m"
         ko: "Deployment가 진척을 보여야 하는 시간은 10분입니다. 시간을 그만큼 앞으로 돌리세요: labkit clock +15m"
       - afterFailed: available
-        en: "Fewer than three pods were available for a moment. What is past stays: labkit reset begins anew. Change the image only, and neither scale nor delete anything."
+        en: "Fewer than three pods were available for a moment. This cannot be undone, so run `labkit reset` to start over. Change only the image, and do not scale or delete anything."
         ko: "한때 Available인 Pod가 세 개보다 적었습니다. 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요. 이미지만 바꾸고, scale하거나 삭제하지 마세요."
     checks:
       - id: typo
@@ -64,7 +64,7 @@ tasks:
         after: [typo]
         condition: {of: {kind: Deployment, name: web}, type: Progressing, status: "False", reason: ProgressDeadlineExceeded}
       - id: available
-        title: {en: At least three pods were available all the time, ko: 줄곧 Pod가 세 개 이상 Available이었다}
+        title: {en: At least three pods were available at all times, ko: 줄곧 Pod가 세 개 이상 Available이었다}
         points: 2
         after: [deadline]
         throughout: task
@@ -72,39 +72,39 @@ tasks:
           cel: "web != null && has(web.status.availableReplicas) && web.status.availableReplicas >= 3"
           objects: {web: {kind: Deployment, name: web}}
   - id: undo
-    title: {en: "Understand it, and undo it", ko: 이해하고 되돌리기}
+    title: {en: "Understand the update, and undo it", ko: 이해하고 되돌리기}
     hints:
       - afterFailed: serving
-        en: "The question is about the time before the undo: how many pods were 1/1 and Running in kubectl get pods? Undone already? Then work it out: of four pods, a quarter may be unavailable during an update. Answer with a number."
+        en: "The question is about the time before the undo: how many pods did `kubectl get pods` show as 1/1 and Running? If you have already undone the update, work it out: a quarter of the four pods can be unavailable during an update. Answer with a number."
         ko: "되돌리기 전의 상태를 묻는 것입니다. kubectl get pods에서 1/1, Running인 Pod는 몇 개였나요? 이미 되돌렸다면 계산해 보세요. 업데이트하는 동안에는 Pod 네 개 중 4분의 1까지 Available이 아니어도 됩니다. 답은 숫자로 쓰세요."
       - afterFailed: serving
         en: "The Deployment stopped one of its four old pods, and none of the new ones became ready."
         ko: "Deployment는 예전 Pod 네 개 중 하나를 멈췄고, 새 Pod는 하나도 준비되지 않았습니다."
       - afterFailed: back
-        en: "Nobody undoes the update for you. Did you undo it twice? Then web is at nginx:1.72 again. Either way, type this once: `kubectl rollout undo deployment web`. After other updates, or if you deleted the Deployment, see labkit hint."
+        en: "Kubernetes does not undo the update for you. If you undid it twice, web is at nginx:1.72 again. Either way, run this once: `kubectl rollout undo deployment web`. If you made other updates or deleted the Deployment, run `labkit hint`."
         ko: "아무도 대신 되돌려 주지 않습니다. 두 번 되돌렸다면 다시 nginx:1.72가 된 것입니다. 어느 쪽이든 이 명령을 한 번 실행하세요: `kubectl rollout undo deployment web`. 중간에 다른 업데이트도 했거나 Deployment를 지웠다면 labkit hint를 보세요."
       - afterFailed: back
-        en: "If there were other updates in between, find the revision with nginx:1.26: kubectl rollout history deployment web --revision=N. Then kubectl rollout undo deployment web --to-revision=N"
+        en: "If there were other updates in between, find the revision with nginx:1.26 by running `kubectl rollout history deployment web --revision=N`. Then roll back to it: kubectl rollout undo deployment web --to-revision=N"
         ko: "중간에 다른 업데이트도 했다면 nginx:1.26인 리비전을 찾으세요: kubectl rollout history deployment web --revision=N. 그런 다음 kubectl rollout undo deployment web --to-revision=N을 실행합니다."
       - afterFailed: back
-        en: "If you deleted the Deployment, its history is gone, too. labkit reset begins anew."
+        en: "If you deleted the Deployment, its history is gone, too. Run `labkit reset` to start over."
         ko: "Deployment를 지웠다면 이력도 함께 사라졌습니다. labkit reset으로 새로 시작하세요."
       - afterFailed: available
-        en: "Fewer than three pods were available for a moment. The undo alone does not cause this, so leave the pods alone. What is past stays: labkit reset begins anew."
+        en: "Fewer than three pods were available for a moment. The undo alone does not cause this, so leave the pods alone. This cannot be undone, so run `labkit reset` to start over."
         ko: "한때 Available인 Pod가 세 개보다 적었습니다. 되돌리기만 해서는 이렇게 되지 않으니 Pod는 그대로 두세요. 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요."
       - afterFailed: kept
-        en: "kubectl get pods: the column AGE tells the pods from before the update from those that the undo has started. Answer with a number."
+        en: "In the output of `kubectl get pods`, the AGE column distinguishes the original pods from those that the undo started. Answer with a number."
         ko: "kubectl get pods의 AGE 열을 보면 업데이트 전부터 있던 Pod와 되돌리면서 새로 시작한 Pod를 구별할 수 있습니다. 답은 숫자로 쓰세요."
     checks:
       - id: serving
-        title: {en: You counted the pods that served during the failed update, ko: 업데이트가 멈춘 동안 서비스한 Pod의 수를 맞혔다}
+        title: {en: You counted the pods that kept serving during the failed update, ko: 업데이트가 멈춘 동안 서비스한 Pod의 수를 맞혔다}
         points: 2
         answer: {id: serving, oneOf: "[3, '3/4', '3 of 4']"}
       - id: back
         title: {en: "The Deployment has returned to nginx:1.26, with four available pods", ko: "Deployment가 nginx:1.26으로 돌아왔고 Pod 네 개가 Available이다"}
         points: 3
         eventually: 60s
-        # The mistake was revision 2, so the way back is a later one.
+        # The mistake was revision 2, so the rollback is a later revision.
         cel:
           cel: >-
             web != null && web.spec.template.spec.containers[0].image == 'nginx:1.26'
@@ -114,7 +114,7 @@ tasks:
             && web.status.replicas == 4 && web.status.updatedReplicas == 4
           objects: {web: {kind: Deployment, name: web}}
       - id: available
-        title: {en: At least three pods were available all the time, ko: 줄곧 Pod가 세 개 이상 Available이었다}
+        title: {en: At least three pods were available at all times, ko: 줄곧 Pod가 세 개 이상 Available이었다}
         points: 2
         after: [back]
         throughout: task
@@ -122,7 +122,7 @@ tasks:
           cel: "web != null && has(web.status.availableReplicas) && web.status.availableReplicas >= 3"
           objects: {web: {kind: Deployment, name: web}}
       - id: kept
-        title: {en: You counted the pods that have run all along, ko: 처음부터 계속 실행된 Pod의 수를 맞혔다}
+        title: {en: You counted the pods that were running the whole time, ko: 처음부터 계속 실행된 Pod의 수를 맞혔다}
         points: 2
         after: [back]
         answer:

@@ -7,7 +7,7 @@ minutes: 15
 objectives:
   - en: You can explain what a custom resource does without a controller, and what a controller adds.
     ko: 컨트롤러 없는 커스텀 리소스가 무엇을 하는지, 컨트롤러가 무엇을 더하는지 설명할 수 있습니다.
-  - en: You can explain how a loop of a few lines creates, scales and repairs, and why it need not delete.
+  - en: You can explain how a short loop creates, scales and repairs a Deployment, and why it does not have to delete anything.
     ko: 몇 줄짜리 루프가 어떻게 생성과 레플리카 수 변경과 복구를 모두 해내는지, 왜 삭제는 하지 않아도 되는지 설명할 수 있습니다.
 cluster:
   etcd: {members: 1}
@@ -69,20 +69,20 @@ tasks:
     title: {en: Run the controller, ko: 컨트롤러 실행하기}
     hints:
       - afterFailed: scaled
-        en: "The Website is called shop. If it does not exist, create it with the first command of the page. Scale it, not its Deployment: kubectl scale website shop --replicas=4"
+        en: "The Website is called shop. If it does not exist, create it with the first command in the instructions. Scale the Website, not its Deployment: kubectl scale website shop --replicas=4"
         ko: "Website의 이름은 shop입니다. 없다면 본문의 첫 번째 명령으로 만드세요. Deployment가 아니라 Website의 레플리카 수를 바꾸세요: kubectl scale website shop --replicas=4"
       - afterFailed: deleted
-        en: "While the controller runs: kubectl delete deployment shop"
+        en: "Delete the Deployment while the controller is running: kubectl delete deployment shop"
         ko: "컨트롤러가 실행되는 동안 입력하세요: kubectl delete deployment shop"
       - afterFailed: repaired
-        en: "Is the controller running, in a terminal of its own? sh controller.sh"
+        en: "Make sure that the controller is running in a separate terminal: sh controller.sh"
         ko: "컨트롤러가 별도의 터미널에서 실행 중인가요? sh controller.sh"
       - afterFailed: repaired
-        en: "The terminal of the controller needs the line that labkit start printed, . .../env. Then controller.sh prints: deployment.apps/shop created"
+        en: "In the controller's terminal, first run the `. .../env` line that `labkit start` printed. The script should then print `deployment.apps/shop created`."
         ko: "컨트롤러를 실행하는 터미널에도 labkit start가 출력한 . .../env 줄을 입력해야 합니다. 그러면 controller.sh가 deployment.apps/shop created라고 출력합니다."
     checks:
       - id: scaled
-        title: {en: The Website shop asks for four replicas, ko: Website shop이 레플리카 4개를 요구한다}
+        title: {en: The shop Website specifies four replicas, ko: Website shop이 레플리카 4개를 요구한다}
         points: 1
         resource: {of: {kind: Website, name: shop}, object: {spec: {replicas: 4}}}
       - id: deleted
@@ -90,7 +90,7 @@ tasks:
         points: 1
         requests: {verb: delete, resource: deployments.apps, name: shop, code: 200}
       - id: repaired
-        title: {en: "There is a Deployment again, with four ready replicas", ko: 레플리카 4개가 준비된 Deployment가 다시 있다}
+        title: {en: "The Deployment exists again, with four ready replicas", ko: 레플리카 4개가 준비된 Deployment가 다시 있다}
         points: 4
         after: [scaled, deleted]
         eventually: 60s
@@ -99,10 +99,10 @@ tasks:
     title: {en: Delete the Website, ko: Website 지우기}
     hints:
       - afterFailed: gone
-        en: "`kubectl delete website shop`. Is the Deployment still there after some seconds? Then it has no owner. controller.sh sets metadata.ownerReferences."
+        en: "Run `kubectl delete website shop`. If the Deployment still exists after a few seconds, it has no owner. The script controller.sh sets the owner in metadata.ownerReferences."
         ko: "`kubectl delete website shop`. 몇 초가 지나도 Deployment가 남아 있나요? 그렇다면 소유자가 없는 것입니다. controller.sh는 metadata.ownerReferences를 설정합니다."
       - afterFailed: gone
-        en: "The garbage collector leaves a Deployment without an owner alone. Delete it yourself: kubectl delete deployment shop"
+        en: "The garbage collector ignores a Deployment that has no owner. Delete it yourself: kubectl delete deployment shop"
         ko: "소유자가 없는 Deployment는 가비지 컬렉터가 지우지 않습니다. 직접 지우세요: kubectl delete deployment shop"
       - afterFailed: who
         en: "Each request in the timeline ends with its sender in parentheses: labkit timeline --object deployment/shop | grep 'apiServer/0 *DELETE '"

@@ -19,9 +19,9 @@ answers: {seconds: 8, created: 0}
 equivalent:
   - mutants: [without-step-2]
     because:
-      en: The first check waits for the first shop itself.
+      en: The first check itself waits for the first shop.
       ko: 첫 번째 검사도 첫 쇼핑몰이 열릴 때까지 기다립니다.
   - mutants: [step-3.create.manifest.spec.containers.0.image]
     because:
-      en: "That is what lab 4.3 shows: a ReplicaSet does not compare the images of its pods."
+      en: "As lab 4.3 shows, a ReplicaSet does not compare the images of its pods."
       ko: "실습 4.3에서 본 대로입니다. ReplicaSet은 Pod의 이미지를 비교하지 않습니다."

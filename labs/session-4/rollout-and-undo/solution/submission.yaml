@@ -5,6 +5,6 @@ lab: rollout-and-undo
 steps:
   - patch: {kind: Deployment, name: web, patch: {spec: {template: {spec: {containers: [{name: web, image: "nginx:1.72"}]}}}}}
   - fastForward: 15m
-  # What kubectl rollout undo does: it copies the template of the previous ReplicaSet.
+  # Like kubectl rollout undo, this copies the template of the previous ReplicaSet.
   - {task: undo, patch: {kind: Deployment, name: web, patch: {spec: {template: {spec: {containers: [{name: web, image: "nginx:1.26"}]}}}}}}
 answers: {serving: 3, kept: 3}

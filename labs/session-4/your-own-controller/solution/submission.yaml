@@ -2,7 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: your-own-controller
-# What controller.sh does, by hand. The uid of the Website is kept in the answer `who` until the question is answered.
+# These steps do the work of controller.sh by hand. The uid of the Website is kept in the answer `who` until the question is
+# answered.
 steps:
   - task: run
     apply: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 2}}}
@@ -39,6 +40,6 @@ steps:
   - answer: {id: who, value: garbage-collector}
 equivalent:
   - mutants: [step-3.apply.manifest.spec.template.spec.containers.0.image]
-    because: {en: Any image that runs will do., ko: 실행되는 이미지라면 무엇이든 됩니다.}
+    because: {en: Any image that starts successfully will do., ko: 실행되는 이미지라면 무엇이든 됩니다.}
   - mutants: [step-1.apply.manifest.spec.replicas]
     because: {en: The Website is scaled later., ko: Website의 레플리카 수는 나중에 바뀝니다.}

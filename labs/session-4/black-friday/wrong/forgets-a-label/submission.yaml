@@ -2,7 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: black-friday
-# Believes that the label of the shop makes a pod belong to it. The ReplicaSet looks for its own label, too, and creates another pod.
+# Believes that the shop's label is enough to make a pod belong to it. The ReplicaSet also selects its own label, so it creates
+# another pod.
 steps:
   - {task: queue, start: controllerManager}
   - fastForward: 1m

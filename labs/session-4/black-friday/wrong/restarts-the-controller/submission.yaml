@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: black-friday
-# Believes that a restart makes the controller manager faster. It costs time, and the queue is as long as before.
+# Believes that a restart makes the controller manager faster. The restart takes time, and the queue is as long as before.
 steps:
   - {task: queue, start: controllerManager}
   - fastForward: 1m

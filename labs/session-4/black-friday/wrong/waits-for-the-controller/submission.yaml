@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: black-friday
-# Takes the 4 seconds of one request for the time of one shop, and believes that only the controller can create the pods.
+# Mistakes the 4 seconds per request for the time per shop, and believes that only the controller can create the pods.
 steps:
   - {task: queue, start: controllerManager}
   - fastForward: 10m

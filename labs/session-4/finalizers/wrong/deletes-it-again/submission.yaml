@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: finalizers
-# Believes that another delete helps. The Database is marked for deletion already.
+# Believes that deleting it again helps. The Database is already marked for deletion.
 steps:
   - delete: {kind: Deployment, namespace: shop, name: web, propagation: Foreground}
   - fastForward: 70s

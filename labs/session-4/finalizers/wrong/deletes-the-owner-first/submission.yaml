@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: finalizers
-# A plain delete: the Deployment goes at once, and the garbage collector follows.
+# Uses a plain delete: the Deployment is removed immediately, and the garbage collector deletes the rest.
 steps:
   - delete: {kind: Deployment, namespace: shop, name: web}
   - fastForward: 70s

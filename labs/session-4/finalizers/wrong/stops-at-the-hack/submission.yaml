@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: finalizers
-# The namespace is gone from the list, so all seems well.
+# Stops as soon as the namespace is no longer listed.
 steps:
   - delete: {kind: Deployment, namespace: shop, name: web, propagation: Foreground}
   - fastForward: 70s

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: level-not-edge
-# Believes that the controllers make up for each change: 4 pods for the 7, 3 for the 5, 2 for the deleted ones.
+# Believes that the controllers replay each change: 4 pods for scaling to 7, 3 for scaling to 5, and 2 for the deleted ones.
 steps:
   - stop: controllerManager
   - scale: {kind: Deployment, name: web, replicas: 7}

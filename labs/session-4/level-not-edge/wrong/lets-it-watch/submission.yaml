@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: level-not-edge
-# The controller manager runs all the time, and follows each change.
+# Leaves the controller manager running, so it follows each change.
 steps:
   - scale: {kind: Deployment, name: web, replicas: 7}
   - wait: 10s

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: quarantine
-# Believes that the ReplicaSet deletes the pod that was added last, or the one that is sick, and that nothing is left to do.
+# Believes that the ReplicaSet deletes the pod that was added last, or the faulty one, and that nothing is left to do.
 steps:
   - {task: isolate, patch: {kind: Pod, name: web-2, patch: {metadata: {labels: {app: sick}}}}}
   - {task: return, patch: {kind: Pod, name: web-2, patch: {metadata: {labels: {app: web}}}}}

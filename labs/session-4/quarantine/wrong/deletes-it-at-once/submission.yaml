@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: quarantine
-# Believes that a pod can only be taken from its users by deleting it. The evidence is gone.
+# Believes that deleting a pod is the only way to take it out of service. The evidence is gone.
 steps:
   - {task: isolate, delete: {kind: Pod, name: web-2}}
 answers: {}

@@ -2,7 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: rollout-and-undo
-# Believes that all old pods are stopped before the new ones run, so that nobody is served, and that the undo starts four new ones.
+# Believes that all old pods are stopped before the new ones run, so that the service is down, and that the undo starts four new
+# pods.
 steps:
   - patch: {kind: Deployment, name: web, patch: {spec: {template: {spec: {containers: [{name: web, image: "nginx:1.72"}]}}}}}
   - fastForward: 15m

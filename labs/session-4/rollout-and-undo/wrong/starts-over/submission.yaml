@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: rollout-and-undo
-# Deletes the Deployment and creates the old version anew. Nobody is served meanwhile, and the history is gone.
+# Deletes the Deployment and recreates the old version. The service is down in the meantime, and the history is lost.
 steps:
   - patch: {kind: Deployment, name: web, patch: {spec: {template: {spec: {containers: [{name: web, image: "nginx:1.72"}]}}}}}
   - fastForward: 15m

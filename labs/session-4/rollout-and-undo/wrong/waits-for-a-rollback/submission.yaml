@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: rollout-and-undo
-# Believes that the missed deadline makes Kubernetes return to the last good version.
+# Believes that Kubernetes rolls back to the last good version when the deadline is missed.
 steps:
   - patch: {kind: Deployment, name: web, patch: {spec: {template: {spec: {containers: [{name: web, image: "nginx:1.72"}]}}}}}
   - fastForward: 15m

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: thirteen-arrows
-# Believes that the Deployment controller has seen the change, and has not acted yet.
+# Believes that the Deployment controller has seen the change but has not acted yet.
 steps:
   - fault: {id: apart, partition: "controllerManager | scheduler | kubelet/worker1 | kubelet/worker2"}
   - create:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: your-own-controller
-# Believes that the Deployment belongs to the Website because it has its name.
+# Believes that the Deployment belongs to the Website because they have the same name.
 steps:
   - task: run
     apply: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 2}}}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: your-own-controller
-# Scales what the controller manages. The controller would change it back.
+# Scales the Deployment, which the controller manages. The controller would change it back.
 steps:
   - task: run
     apply: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 2}}}
