@@ -5,14 +5,14 @@ metadata: {name: a-node-dies, number: "5.7"}
 title: {en: "A node dies: 5 s, 40 s, 5 min", ko: "노드 장애 타임라인: 5초, 40초, 5분"}
 minutes: 20
 objectives:
-  - en: You can tell the three clocks of a node failure apart, and name the component that each belongs to.
+  - en: You can distinguish the three timers of a node failure, and name the component that each belongs to.
     ko: 노드 장애의 세 시계를 구분하고, 각각이 어느 컴포넌트의 것인지 말할 수 있습니다.
-  - en: You can explain why a pod on a dead node stays Terminating.
+  - en: You can explain why a pod on a dead node stays in Terminating.
     ko: 죽은 노드의 Pod가 왜 Terminating으로 남는지 설명할 수 있습니다.
 cluster:
   etcd: {members: 1}
   apiServer: {}
-  # The textbook's number. The default has been 50s since 1.32.
+  # This is the textbook's number. The default has been 50s since 1.32.
   controllerManager: {flags: {node-monitor-grace-period: 40s}}
   scheduler: {}
   nodes: {count: 3}
@@ -37,13 +37,13 @@ setup:
       atMost: 60s
 tasks:
   - id: power-off
-    title: {en: Pull the plug of worker2, ko: worker2의 전원 끄기}
+    title: {en: Pull the plug on worker2, ko: worker2의 전원 끄기}
     hints:
       - afterFailed: not-ready
-        en: "labkit fault power-off node/worker2, then labkit clock +45s. Nobody tells the control plane; it has to miss the heartbeats."
+        en: "Run `labkit fault power-off node/worker2`, and then `labkit clock +45s`. Nothing notifies the control plane, so it has to notice the missing heartbeats."
         ko: "labkit fault power-off node/worker2 다음에 labkit clock +45s를 실행하세요. 아무도 알려 주지 않으므로 컨트롤 플레인은 하트비트가 없다는 것을 스스로 알아채야 합니다."
       - afterFailed: not-ready-after
-        en: "Count from the last heartbeat, not from the power-off: kubectl -n kube-node-lease get lease worker2 -o yaml shows renewTime."
+        en: "Count from the last heartbeat, not from the power failure. `kubectl -n kube-node-lease get lease worker2 -o yaml` shows it as renewTime."
         ko: "전원이 꺼진 때가 아니라 마지막 하트비트부터 셉니다. kubectl -n kube-node-lease get lease worker2 -o yaml의 renewTime을 보세요."
     checks:
       - id: not-ready
@@ -53,7 +53,7 @@ tasks:
           cel: "node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'Unknown' && c.reason == 'NodeStatusUnknown')"
           objects: {node: {kind: Node, name: worker2}}
       - id: not-ready-after
-        title: {en: Seconds of silence until it was believed, ko: 소식이 끊긴 뒤 고장으로 판단하기까지의 시간(초)}
+        title: {en: Seconds from the last heartbeat until the node was NotReady, ko: 소식이 끊긴 뒤 고장으로 판단하기까지의 시간(초)}
         points: 3
         after: [not-ready]
         live: true
@@ -69,17 +69,17 @@ tasks:
     title: {en: Wait for the eviction, ko: 축출 기다리기}
     hints:
       - afterFailed: terminating
-        en: "Each pod tolerates the taint for tolerationSeconds. Let that time pass: labkit clock +5m. Is worker2 Ready again? Then switch it off once more, and wait for 6 minutes."
+        en: "Each pod tolerates the taint for tolerationSeconds. Advance the clock by that much with `labkit clock +5m`. If worker2 is Ready again, power it off once more and advance the clock by 6 minutes."
         ko: "각 Pod는 tolerationSeconds만큼 테인트를 견딥니다. 그만큼 시간을 앞으로 돌리세요: labkit clock +5m. worker2가 다시 Ready인가요? 그렇다면 전원을 한 번 더 끄고 시간을 6분 앞으로 돌리세요."
       - afterFailed: evicted-after
-        en: "The pod was marked at the lastTransitionTime of its condition DisruptionTarget. Its deletionTimestamp is 30 seconds later: that is the end of its grace period."
+        en: "The pod was marked at the lastTransitionTime of its DisruptionTarget condition. Its deletionTimestamp is 30 seconds later, at the end of its grace period."
         ko: "Pod에 삭제 표시가 붙은 시각은 DisruptionTarget 컨디션의 lastTransitionTime입니다. deletionTimestamp는 유예 시간이 끝나는 때라서 30초 늦습니다."
       - afterFailed: replaced
-        en: "Three pods have to run on the other nodes. Give the new one some time: labkit clock +20s"
+        en: "Three pods must be running on the other nodes. Give the new one some time: labkit clock +20s"
         ko: "다른 노드에서 Pod 세 개가 실행되어야 합니다. 새 Pod가 시작될 때까지 기다리세요: labkit clock +20s"
     checks:
       - id: terminating
-        title: {en: The pod on worker2 is marked for deletion and stays, ko: worker2의 Pod가 삭제 표시된 채 남아 있다}
+        title: {en: The pod on worker2 is marked for deletion but still exists, ko: worker2의 Pod가 삭제 표시된 채 남아 있다}
         points: 2
         cel:
           cel: "pods.exists(p, p.spec.nodeName == 'worker2' && has(p.metadata.deletionTimestamp))"
@@ -98,17 +98,17 @@ tasks:
               node: {kind: Node, name: worker2}
               pods: {kind: Pod, labelSelector: app=web, fieldSelector: spec.nodeName=worker2}
       - id: replaced
-        title: {en: A replacement runs on another node, ko: 대체 Pod가 다른 노드에서 실행된다}
+        title: {en: A replacement is running on another node, ko: 대체 Pod가 다른 노드에서 실행된다}
         points: 3
         eventually: 60s
         cel:
           cel: "pods.filter(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp) && p.spec.nodeName != 'worker2').size() == 3"
           objects: {pods: {kind: Pod, labelSelector: app=web}}
   - id: come-back
-    title: {en: Give it its power back, ko: 전원 다시 켜기}
+    title: {en: Power the node back on, ko: 전원 다시 켜기}
     hints:
       - afterFailed: gone
-        en: "labkit fault heal, then give the kubelet some seconds: it finds the pod marked, and no container of it."
+        en: "Run `labkit fault heal`, and give the kubelet a few seconds to notice that the pod is marked for deletion and has no running containers."
         ko: "labkit fault heal을 실행하고, kubelet이 다시 시작하도록 labkit clock +20s로 시간을 앞으로 돌리세요. kubelet은 삭제 표시된 Pod를 발견하지만 컨테이너는 없습니다."
     checks:
       - id: gone

@@ -14,7 +14,7 @@ cluster:
   apiServer: {}
   controllerManager: {}
   scheduler: {}
-  # The kubelet keeps 100Mi of the memory for itself, so 8Gi are left for pods.
+  # The kubelet reserves 100Mi of memory, which leaves 8Gi for pods.
   nodes: {count: 3, cpu: "4", memory: 8292Mi}
   metricsServer: {}
   images:
@@ -80,23 +80,23 @@ tasks:
     title: {en: Work out the scheduler's choice, ko: 스케줄러의 선택 계산하기}
     hints:
       - afterFailed: placed
-        en: "The Deployment web has no replica yet: kubectl scale deployment web --replicas=1"
+        en: "The web Deployment has no replicas yet: kubectl scale deployment web --replicas=1"
         ko: "Deployment web에는 아직 레플리카가 없습니다: kubectl scale deployment web --replicas=1"
       - afterFailed: filtered
-        en: "Add up what the pods on each worker request. On which one is less than 1 CPU left of the 4?"
+        en: "Add up what the pods on each worker request. Which worker has less than 1 of its 4 CPUs left?"
         ko: "워커마다 Pod들이 요청한 CPU를 더해 보세요. CPU 4개 가운데 남은 것이 1개가 안 되는 워커는 어디인가요?"
       - afterFailed: worker1
-        en: "Did you count what the pods request, not what they use? The new pod counts, too."
+        en: "Did you count what the pods request, rather than what they use? The new pod counts, too."
         ko: "사용량이 아니라 요청량으로 계산했나요? 새 Pod의 요청량도 더해야 합니다."
       - afterFailed: worker1
-        en: "video requests 1 CPU and web another one, so 2 of 4 CPUs are left: 50 %. Do the same for the memory."
+        en: "video requests 1 CPU and web requests 1 more, so 2 of the 4 CPUs are left, which is 50%. Do the same for the memory."
         ko: "video가 CPU 1개, web이 1개를 요청하므로 4개 가운데 2개, 즉 50%가 남습니다. 메모리도 똑같이 계산하세요."
       - afterFailed: worker2
-        en: "report requests 2 CPUs and web another one, so 1 of 4 CPUs is left. How many percent is that? Do the same for the memory."
+        en: "report requests 2 CPUs and web requests 1 more, so 1 of the 4 CPUs is left. What percentage is that? Do the same for the memory."
         ko: "report가 2 CPU, web이 1 CPU를 요청하므로 4 CPU 가운데 1 CPU가 남습니다. 몇 퍼센트인가요? 메모리도 똑같이 계산하세요."
     checks:
       - id: placed
-        title: {en: The scheduler has placed the pod of web, ko: 스케줄러가 web의 Pod를 배정했다}
+        title: {en: The scheduler has placed the web pod, ko: 스케줄러가 web의 Pod를 배정했다}
         points: 2
         eventually: 30s
         cel:
@@ -118,20 +118,20 @@ tasks:
     title: {en: Tell the scheduler the truth, ko: 스케줄러에게 사실대로 알리기}
     hints:
       - afterFailed: honest
-        en: "kubectl top pods shows what video uses. Its Deployment should request about as much: kubectl set resources deployment video --requests=cpu=3900m"
+        en: "`kubectl top pods` shows how much video uses. Its Deployment should request about as much: kubectl set resources deployment video --requests=cpu=3900m"
         ko: "video가 실제로 쓰는 양은 kubectl top pods에 나옵니다. Deployment가 그만큼 요청해야 합니다: kubectl set resources deployment video --requests=cpu=3900m"
       - afterFailed: quiet-worker
-        en: "Is the pod of video Pending? Then web still takes its place on worker1. Scale web to 0, and when video runs, to 1 again."
+        en: "If the video pod is Pending, web is still taking up its room on worker1. Scale web to 0, and back to 1 once video is running."
         ko: "video의 Pod가 Pending인가요? 그렇다면 web이 아직 worker1의 자리를 차지하고 있습니다. web을 0으로 줄였다가, video가 실행되면 다시 1로 늘리세요."
     checks:
       - id: honest
-        title: {en: The Deployment video requests the CPU that it uses, ko: Deployment video가 실제로 쓰는 만큼의 CPU를 요청한다}
+        title: {en: The video Deployment requests as much CPU as it uses, ko: Deployment video가 실제로 쓰는 만큼의 CPU를 요청한다}
         points: 2
         cel:
           cel: "video != null && has(video.spec.template.spec.containers[0].resources.requests) && video.spec.template.spec.containers[0].resources.requests.cpu.matches('^(3[5-9][0-9][0-9]m|3[.][5-9][0-9]*|4|4000m)$')"
           objects: {video: {kind: Deployment, name: video}}
       - id: quiet-worker
-        title: {en: "web runs on the quiet worker2, and video runs, too", ko: "web은 한가한 worker2에서 실행되고, video도 worker1에서 실행된다"}
+        title: {en: "web is running on the idle worker2, and video is running, too", ko: "web은 한가한 worker2에서 실행되고, video도 worker1에서 실행된다"}
         points: 3
         after: [honest]
         eventually: 60s

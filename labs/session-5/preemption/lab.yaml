@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Lab
 metadata: {name: preemption, number: "5.4"}
-title: {en: "Three places, four pods", ko: "자리는 셋, Pod는 넷"}
+title: {en: "Three slots, four pods", ko: "자리는 셋, Pod는 넷"}
 minutes: 15
 objectives:
   - en: You can explain why a running pod is stopped to make room for another one.
@@ -18,7 +18,7 @@ cluster:
   nodes: {count: 3, cpu: "2"}
 submission: {allow: [create, apply, delete, patch, scale, fault, heal, stop, start, wait, fastForward, answer]}
 setup:
-  # The scheduler stops the youngest pod first. So payments, the oldest, is the last victim.
+  # The scheduler preempts the youngest pod first. So payments, the oldest, is the last victim.
   - apply:
       manifest:
         - apiVersion: apps/v1
@@ -73,16 +73,16 @@ tasks:
     title: {en: Give every pod a priority, ko: 모든 Pod에 우선순위 주기}
     hints:
       - afterFailed: stopped
-        en: "If the pod of test is Pending, look at its priority. A pod gets it when it is created. By then, the class normal has to exist, and to be the global default. If the pod is older than the class, scale test to 0 and then to 1 again."
+        en: "If the test pod is Pending, look at its priority. A pod gets its priority when it is created. At that point, the normal class must exist and be the global default. If the pod is older than the class, scale test to 0 and then back to 1."
         ko: "test의 Pod가 Pending이라면 우선순위를 확인하세요. 우선순위는 Pod가 만들어질 때 정해지므로, 그 전에 클래스 normal이 기본값(global default)으로 있어야 합니다. Pod가 클래스보다 먼저 만들어졌다면 test를 0으로 줄였다가 다시 1로 늘리세요."
       - afterFailed: stopped
-        en: "If the class does not exist, `kubectl create priorityclass normal --value=1000 --global-default`. Then `kubectl scale deployment test --replicas=0`, and the same with `--replicas=1`"
+        en: "If the class does not exist, run `kubectl create priorityclass normal --value=1000 --global-default`. Then run `kubectl scale deployment test --replicas=0`, followed by the same command with `--replicas=1`."
         ko: "클래스가 아직 없으면 `kubectl create priorityclass normal --value=1000 --global-default`를 실행하세요. 그런 다음 `kubectl scale deployment test --replicas=0`을 실행하고 `--replicas=1`로 한 번 더 실행하세요."
       - afterFailed: victims
-        en: "Each line of `kubectl get events --field-selector reason=Preempted` is one pod that was stopped."
+        en: "Each line of `kubectl get events --field-selector reason=Preempted` is one preempted pod."
         ko: "`kubectl get events --field-selector reason=Preempted`의 한 줄이 종료된 Pod 하나입니다."
       - afterFailed: by
-        en: "The event about payments says on which node it was. Which pod runs there now?"
+        en: "The event for payments shows which node it was on. Which pod is running there now?"
         ko: "payments의 이벤트에 어느 노드였는지 나옵니다. 지금 그 노드에서는 어느 Pod가 실행되고 있나요?"
     checks:
       - id: stopped
@@ -93,17 +93,17 @@ tasks:
           cel: "preempted.exists(e, e.involvedObject.name.startsWith('payments-'))"
           objects: {preempted: &preempted {kind: Event, fieldSelector: reason=Preempted}}
       - id: victims
-        title: {en: You counted the pods that this has cost, ko: 그 때문에 종료된 Pod의 수를 셌다}
+        title: {en: You counted the preempted pods, ko: 그 때문에 종료된 Pod의 수를 셌다}
         points: 2
         after: [stopped]
         answer: {id: victims, equals: {cel: preempted.size(), objects: {preempted: *preempted}}}
       - id: by
-        title: {en: You found out who has taken the lost place, ko: 빼앗긴 자리를 누가 차지했는지 알아냈다}
+        title: {en: You found out which program took over the node, ko: 빼앗긴 자리를 누가 차지했는지 알아냈다}
         points: 3
         after: [stopped]
         answer:
           id: by
-          # The event names the uid of the pod that needed the place.
+          # The event contains the UID of the preempting pod.
           oneOf:
             cel: >-
               ['test', 'mail', 'search', 'payments'].filter(app, preempted.exists(e, e.involvedObject.name.startsWith('payments-')
@@ -113,34 +113,34 @@ tasks:
             objects:
               preempted: *preempted
               pods: {kind: Pod}
-              # Names the pods that are gone.
+              # These events identify the pods that no longer exist.
               scheduled: {kind: Event, fieldSelector: reason=Scheduled}
   - id: patient
     title: {en: Let the test wait, ko: 테스트를 기다리게 하기}
     hints:
       - afterFailed: back
-        en: "Three nodes have room for three pods, and test can wait. Has it stopped others again? Then look at the column PREEMPTIONPOLICY of `kubectl get priorityclasses`."
+        en: "The three nodes have room for three pods, and test can wait. If it has preempted other pods again, look at the PREEMPTIONPOLICY column of `kubectl get priorityclasses`."
         ko: "노드 세 대에는 Pod 세 개가 들어가고, 기다려도 되는 것은 test입니다. test가 또 다른 Pod를 밀어냈나요? 그렇다면 `kubectl get priorityclasses`의 PREEMPTIONPOLICY 열을 확인하세요."
       - afterFailed: back
-        en: "`kubectl scale deployment test --replicas=0`, then `labkit clock +10s`"
+        en: "Run `kubectl scale deployment test --replicas=0`, and then `labkit clock +10s`."
         ko: "`kubectl scale deployment test --replicas=0` 다음에 `labkit clock +10s`"
       - afterFailed: waits
-        en: "The pod of test needs a class with a value above 1000 and with --preemption-policy=Never. `kubectl get priorityclasses` shows both. Neither can be changed later: delete the class and create it again. If the pod runs instead of waiting, scale test to 0 until the others run."
+        en: "The test pod needs a class with a value above 1000 and with `--preemption-policy=Never`. `kubectl get priorityclasses` shows both. Neither can be changed later, so delete the class and recreate it. If the pod is running instead of waiting, scale test to 0 until the others are running."
         ko: "test의 Pod에는 값이 1000보다 크고 --preemption-policy=Never인 클래스가 필요합니다. `kubectl get priorityclasses`로 둘 다 확인할 수 있습니다. 나중에 바꿀 수는 없으니 클래스를 지우고 다시 만드세요. Pod가 기다리지 않고 실행 중이라면 다른 Pod가 모두 실행될 때까지 test를 0으로 줄여 두세요."
       - afterFailed: waits
-        en: "If the pod runs, it was there before payments. Scale test to 0, wait until payments runs, and scale test to 1 again."
+        en: "If the pod is running, it was created before payments. Scale test to 0, wait until payments is running, and scale test back to 1."
         ko: "test의 Pod가 실행 중이라면 payments보다 먼저 들어간 것입니다. test를 0으로 줄이고, payments가 실행되면 다시 1로 늘리세요."
     checks:
       - id: back
-        title: {en: "payments, search and mail run again", ko: "payments, search, mail이 모두 다시 실행된다"}
+        title: {en: "payments, search and mail are running again", ko: "payments, search, mail이 모두 다시 실행된다"}
         points: 3
         eventually: 30s
         cel:
-          # The pods from before the accident had the priority 0.
+          # The pods from before the incident had priority 0.
           cel: "['payments', 'search', 'mail'].all(app, pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && p.spec.priority >= 1000))"
           objects: {pods: &pods {kind: Pod, labelSelector: "app in (payments, search, mail, test)"}}
       - id: waits
-        title: {en: "The pod of test has a higher priority than others, and waits", ko: "test의 Pod가 우선순위가 더 높은데도 기다린다"}
+        title: {en: "The test pod has a higher priority than the others, but is waiting", ko: "test의 Pod가 우선순위가 더 높은데도 기다린다"}
         points: 4
         after: [back]
         eventually: 30s

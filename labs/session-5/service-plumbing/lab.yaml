@@ -2,16 +2,16 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Lab
 metadata: {name: service-plumbing, number: "5.8"}
-title: {en: An address that nobody has, ko: 아무도 갖지 않은 주소}
+title: {en: An address that no machine has, ko: 아무도 갖지 않은 주소}
 minutes: 15
 objectives:
   - en: You can explain how a request to a service's address reaches a pod.
     ko: Service의 주소로 보낸 요청이 어떻게 Pod에 도착하는지 설명할 수 있습니다.
-  - en: You can explain why a service works on one node and not on another.
+  - en: You can explain why a service can work on one node but not on another.
     ko: Service가 왜 어떤 노드에서는 되고 다른 노드에서는 안 되는지 설명할 수 있습니다.
 cluster:
   etcd: {members: 1}
-  # One check looks for addresses of the past. The API server would let etcd forget them after some minutes.
+  # One check looks for earlier addresses, which compaction would discard after a few minutes.
   apiServer: {flags: {etcd-compaction-interval: "0"}}
   controllerManager: {}
   scheduler: {}
@@ -72,24 +72,24 @@ tasks:
     title: {en: Kill kube-proxy on worker1, ko: worker1의 kube-proxy 죽이기}
     hints:
       - afterFailed: cut-off
-        en: "Without kube-proxy, the rules of worker1 stay as they are. So they become wrong only when something else changes."
+        en: "Without kube-proxy, the rules on worker1 stay as they are. They only become wrong when something else changes."
         ko: "kube-proxy가 없으면 worker1의 규칙은 그대로 남습니다. 그러니 다른 무언가가 바뀌어야 규칙이 틀리게 됩니다."
       - afterFailed: cut-off
-        en: "First `labkit fault kill kubeProxy/worker1`, then `kubectl rollout restart deployment cart`, then `labkit clock +20s`. The pod shop1 has to exist on worker1."
+        en: "Run `labkit fault kill kubeProxy/worker1`, then `kubectl rollout restart deployment cart`, and then `labkit clock +20s`. The shop1 pod must exist on worker1."
         ko: "먼저 `labkit fault kill kubeProxy/worker1`, 다음에 `kubectl rollout restart deployment cart`, 그다음에 `labkit clock +20s`를 실행하세요. Pod shop1이 worker1에 있어야 합니다."
       - afterFailed: gone
-        en: "`labkit explain packet shop1 cart:80` prints the rules. The last rule says where the packet goes instead of the service's address. If you have started kube-proxy again, it has corrected the rules: kill it, and restart cart once more."
+        en: "`labkit explain packet shop1 cart:80` prints the rules. The last rule shows the address that replaces the service's address. If you have restarted kube-proxy, it has corrected the rules, so kill it and restart cart once more."
         ko: "`labkit explain packet shop1 cart:80`을 실행하면 규칙이 나옵니다. 마지막 규칙에 패킷이 Service의 주소 대신 어디로 가는지 적혀 있습니다. kube-proxy를 이미 다시 시작했다면 규칙이 고쳐진 것입니다. kube-proxy를 죽이고 cart를 한 번 더 재시작하세요."
       - afterFailed: gone
-        en: "It is the address after --to-destination. If a pod of cart has it (`kubectl get pods -o wide`), kube-proxy runs again on worker1: kill it, and restart cart once more."
+        en: "It is the address after --to-destination. If a cart pod has that address (see `kubectl get pods -o wide`), kube-proxy is running on worker1 again. Kill it, and restart cart once more."
         ko: "--to-destination 뒤의 주소입니다. `kubectl get pods -o wide`에서 cart의 Pod가 그 주소를 갖고 있다면 worker1의 kube-proxy가 다시 실행 중인 것입니다. kube-proxy를 죽이고 cart를 한 번 더 재시작하세요."
     checks:
       - id: cut-off
-        title: {en: The shop on worker1 has lost cart, ko: worker1의 shop1이 cart에 연결하지 못했다}
+        title: {en: The shop on worker1 can no longer reach cart, ko: worker1의 shop1이 cart에 연결하지 못했다}
         points: 4
         eventually: 20s
         cel:
-          # Without any pod of cart, the message would be "Connection refused". One or two timeouts are normal while cart restarts.
+          # If cart had no pods, the message would be "Connection refused". One or two timeouts are normal while cart restarts.
           cel: "failures.exists(f, f.message.contains('timed out') && f.count >= 3)"
           objects: {failures: &failures {kind: Event, fieldSelector: "involvedObject.name=shop1,reason=Unhealthy"}}
       - id: gone
@@ -108,17 +108,17 @@ tasks:
             history: {cart: /registry/services/endpoints/default/cart}
             objects: {pods: {kind: Pod, labelSelector: app=cart}}
   - id: repair
-    title: {en: Connect the shop again, ko: 다시 연결하기}
+    title: {en: Reconnect the shop, ko: 다시 연결하기}
     hints:
       - afterFailed: reaches
-        en: "cart is fine, and so is the shop. Who would have to correct the rules of worker1?"
+        en: "cart is fine, and so is the shop. Which component has to correct the rules on worker1?"
         ko: "cart도 shop1도 멀쩡합니다. worker1의 규칙은 누가 고쳐야 할까요?"
       - afterFailed: reaches
-        en: "`labkit fault start kubeProxy/worker1`. If you have deleted the pod shop1, create it again on worker1, with its readiness probe; `labkit reset` does all of this for you."
+        en: "Run `labkit fault start kubeProxy/worker1`. If you deleted the shop1 pod, recreate it on worker1 with its readiness probe, or run `labkit reset` to start over."
         ko: "`labkit fault start kubeProxy/worker1`을 실행하세요. Pod shop1을 지웠다면 readiness 프로브까지 넣어 worker1에 다시 만드세요. `labkit reset`으로 처음부터 다시 시작해도 됩니다."
     checks:
       - id: reaches
-        title: {en: The shop on worker1 reaches cart again, ko: worker1의 shop1이 다시 cart에 연결된다}
+        title: {en: The shop on worker1 can reach cart again, ko: worker1의 shop1이 다시 cart에 연결된다}
         points: 4
         eventually: 30s
         cel:

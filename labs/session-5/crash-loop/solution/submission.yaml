@@ -24,5 +24,5 @@ answers: {exit-code: 0, sent: 11, longest-pause: 300}
 equivalent:
   - mutants: [step-1.create.manifest.spec.containers.0.image]
     because:
-      en: The program is echo, and other images have it, too.
+      en: The pod only runs echo, which other images have, too.
       ko: 실행되는 프로그램은 echo이고, 다른 이미지에도 echo가 있습니다.

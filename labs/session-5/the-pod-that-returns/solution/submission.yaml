@@ -5,7 +5,7 @@ lab: the-pod-that-returns
 steps:
   - {task: delete, delete: {kind: Pod, name: sale-worker1}}
   - wait: 2s
-  # What `kubectl debug node/worker1` creates.
+  # The pod that `kubectl debug node/worker1` creates.
   - task: stop
     create:
       manifest:
@@ -27,5 +27,5 @@ answers:
 equivalent:
   - mutants: [step-3.create.manifest.spec.containers.0.image]
     because:
-      en: The program is rm, and other images have it, too.
+      en: The pod only runs rm, which other images have, too.
       ko: 실행되는 프로그램은 rm이고, 다른 이미지에도 rm이 있습니다.

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: a-node-dies
-# Leaves the machine without power: nobody can say that its containers are gone.
+# Leaves the machine powered off, so its kubelet cannot confirm that the containers have stopped.
 steps:
   - {task: power-off, fault: {id: dead, powerOff: node/worker2}}
   - fastForward: 45s

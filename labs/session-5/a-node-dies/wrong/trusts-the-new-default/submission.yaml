@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: a-node-dies
-# Answers with the default instead of what this cluster does.
+# Answers with the default instead of this cluster's setting.
 steps:
   - {task: power-off, fault: {id: dead, powerOff: node/worker2}}
   - fastForward: 45s

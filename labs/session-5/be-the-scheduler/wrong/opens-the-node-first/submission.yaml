@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: be-the-scheduler
-# Believes that a cordoned node takes no pod, and opens it before the binding.
+# Believes that a cordoned node accepts no pods, and uncordons it before the binding.
 steps:
   - {task: one-pod, patch: {kind: Node, name: worker3, patch: {spec: {unschedulable: false}}}}
   - request:

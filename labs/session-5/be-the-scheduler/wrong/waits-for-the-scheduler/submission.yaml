@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: be-the-scheduler
-# Believes that the default scheduler takes the other pods, too, once the node is open and time has passed.
+# Believes that the default scheduler eventually picks up the other pods, once the node is uncordoned.
 steps:
   - task: one-pod
     request:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: crash-loop
-# Expects that the program ran once, and stops the pod instead of choosing a policy.
+# Assumes that the program ran once, and deletes the pod instead of choosing a policy.
 steps:
   - task: coffee
     create:

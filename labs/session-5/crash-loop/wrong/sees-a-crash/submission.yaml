@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: crash-loop
-# Reads a crash into the status, takes RESTARTS for the number of runs, and creates the same pod again.
+# Infers a crash from the status, mistakes RESTARTS for the number of runs, and recreates the same pod.
 steps:
   - task: coffee
     create:

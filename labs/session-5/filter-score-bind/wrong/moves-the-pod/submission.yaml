@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: filter-score-bind
-# Expects that web leaves worker1 by itself once video requests more. It stays, and video is Pending.
+# Expects web to leave worker1 on its own once video requests more. It stays, and video is Pending.
 steps:
   - {task: predict, scale: {kind: Deployment, name: web, replicas: 1}}
   - task: repair

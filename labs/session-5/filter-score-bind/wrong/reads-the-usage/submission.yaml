@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: filter-score-bind
-# Works with the numbers of kubectl top: worker1 is full, worker2 is nearly empty.
+# Uses the numbers from kubectl top, according to which worker1 is full and worker2 is nearly empty.
 steps:
   - {task: predict, scale: {kind: Deployment, name: web, replicas: 1}}
   - {task: repair, scale: {kind: Deployment, name: web, replicas: 0}}

@@ -2,7 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: pending-detective
-# Creates the pods again without what they ask for. All of them run: backup and shop on the wrong disks, orders without its data.
+# Recreates the pods without their requirements. All of them run, but backup and shop are on the wrong disks, and orders has no
+# data.
 steps:
   - {task: server, patch: {kind: Node, name: worker4, patch: {spec: {unschedulable: false}}}}
   - {task: taint, delete: {kind: Pod, name: backup, gracePeriodSeconds: 0}}

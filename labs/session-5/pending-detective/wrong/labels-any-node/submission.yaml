@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: pending-detective
-# Takes a label for a wish and not for a fact: gives disk=ssd to the new server, which has no SSD.
+# Treats a label as if it changed the hardware: gives disk=ssd to the new server, which has no SSD.
 steps:
   - {task: server, patch: {kind: Node, name: worker4, patch: {spec: {unschedulable: false}}}}
   - {task: taint, patch: {kind: Node, name: worker3, patch: {spec: {taints: null}}}}

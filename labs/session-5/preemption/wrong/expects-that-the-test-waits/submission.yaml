@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: preemption
-# Believes that a full cluster lets a new pod wait, and takes the test away.
+# Believes that a new pod waits when the cluster is full, and removes the test.
 steps:
   - task: default
     create:

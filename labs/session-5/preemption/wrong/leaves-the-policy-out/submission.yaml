@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: preemption
-# Leaves out --preemption-policy=Never. The pod of test stops another one again.
+# Leaves out --preemption-policy=Never. The test pod preempts another pod again.
 steps:
   - task: default
     create:

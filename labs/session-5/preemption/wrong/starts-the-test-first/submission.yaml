@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: preemption
-# Believes that a new default class changes the pods that exist already.
+# Believes that a new default class affects existing pods.
 steps:
   - {task: default, scale: {kind: Deployment, name: test, replicas: 1}}
   - wait: 5s

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: service-plumbing
-# Believes that requests pass through kube-proxy, so that its death cuts the connection at once.
+# Believes that requests pass through kube-proxy, so that killing it cuts the connection immediately.
 steps:
   - {task: kill, fault: {id: proxy, kill: kubeProxy/worker1}}
   - wait: 1m

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: service-plumbing
-# Takes the shop for the culprit, because only its pod is not ready. A new pod meets the same old rules.
+# Blames the shop, because only its pod is not ready. A new pod is subject to the same stale rules.
 steps:
   - {task: kill, fault: {id: proxy, kill: kubeProxy/worker1}}
   - patch:

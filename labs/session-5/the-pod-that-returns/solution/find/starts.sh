@@ -1,2 +1,2 @@
-# Each container of the shop is one start.
+# Each shop container counts as one start.
 labkit node worker1 -- 'crictl ps -a | grep -c shop'

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: the-pod-that-returns
-# Believes that each deletion ends the container, and that only force is missing.
+# Believes that each deletion stops the container, and that forcing the deletion will work.
 steps:
   - {task: delete, delete: {kind: Pod, name: sale-worker1}}
   - wait: 5s

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: the-pod-that-returns
-# Wants to drive the pod away from its node, and looks at the files only. A static pod tolerates every such taint.
+# Tries to evict the pod with a taint, and only looks at the files. A static pod tolerates every such taint.
 steps:
   - {task: delete, delete: {kind: Pod, name: sale-worker1}}
   - task: stop
