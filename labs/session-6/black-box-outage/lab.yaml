@@ -7,7 +7,7 @@ minutes: 35
 objectives:
   - en: You can follow a request from the customer to the container, and find where it stops.
     ko: 고객의 요청을 컨테이너까지 따라가며 어디서 멈추는지 찾을 수 있습니다.
-  - en: You can repair a cluster without doing new damage.
+  - en: You can repair a cluster without causing further damage.
     ko: 다른 것을 망가뜨리지 않고 클러스터를 고칠 수 있습니다.
 cluster:
   etcd: {members: 1}
@@ -106,75 +106,76 @@ setup:
 tasks:
   - id: repair
     title: {en: Bring the shop back, ko: 쇼핑몰 살리기}
-    # `labkit check` shows the first hint of a check that fails. So the hints about causes belong to no check.
+    # `labkit check` shows the first hint of a failing check. That is why the hints about causes are not attached to any check.
     hints:
       - afterFailed: answers
-        en: "Be the customer, and read the message word by word: kubectl exec customer -- wget -T 2 -O - http://shop.store. Then ask who should have done what did not happen."
+        en: "Send the customer's request, and read the error message carefully: `kubectl exec customer -- wget -T 2 -O - http://shop.store`. Then work out which step did not happen, and which component is responsible for it."
         ko: "고객이 되어 메시지를 한 단어씩 읽어 보세요: kubectl exec customer -- wget -T 2 -O - http://shop.store. 일어나지 않은 일은 누가 했어야 할까요?"
       - afterFailed: answers
-        en: "Has the message changed since your last repair? Then you are one step further. Each cause hides the next one."
+        en: "If the message has changed since your last repair, you are one step further. Each cause hides the next one."
         ko: "고친 뒤에 메시지가 달라졌나요? 그렇다면 한 걸음 더 나아간 것입니다. 원인 하나가 다음 원인을 가리고 있습니다."
       - untilPassed: repair-1
-        en: "bad address means that nobody has translated the name shop.store. Who does this in a cluster?"
+        en: "\"bad address\" means that the name shop.store could not be resolved. Which component resolves names in a cluster?"
         ko: "bad address는 아무도 shop.store라는 이름을 주소로 바꿔 주지 않았다는 뜻입니다. 클러스터에서는 누가 이 일을 하나요?"
       - untilPassed: repair-1
-        en: "kubectl get deployments -n kube-system. Add its name to your answer."
+        en: "Find the component with `kubectl get deployments -n kube-system`. Add its name to your answer."
         ko: "kubectl get deployments -n kube-system을 실행하고, 그 이름을 답에 추가하세요."
       - afterFailed: repair-1
-        en: "CoreDNS needs pods: kubectl scale deployment coredns -n kube-system --replicas=2. If they stay Pending, look for the next cause."
+        en: "CoreDNS needs pods: `kubectl scale deployment coredns -n kube-system --replicas=2`. If they stay Pending, look for the next cause."
         ko: "CoreDNS에는 Pod가 필요합니다: kubectl scale deployment coredns -n kube-system --replicas=2. Pod가 계속 Pending이라면 다음 원인을 찾으세요."
       - untilPassed: repair-2
-        en: "New pods stay Pending, and kubectl describe shows no events. So nobody has even looked for a node."
+        en: "New pods stay Pending, and `kubectl describe` shows no events. So nothing has even tried to find a node for them."
         ko: "새 Pod가 계속 Pending인데 kubectl describe에 이벤트도 없습니다. 노드를 찾아본 프로그램조차 없다는 뜻입니다."
       - untilPassed: repair-2
-        en: "The scheduler looks for nodes. kubectl get pods -n kube-system shows how it is, and kubectl logs says why."
+        en: "Finding nodes is the scheduler's job. `kubectl get pods -n kube-system` shows its status, and `kubectl logs` shows the reason."
         ko: "노드를 찾는 것은 스케줄러입니다. 상태는 kubectl get pods -n kube-system에, 이유는 kubectl logs에 나옵니다."
       - afterFailed: repair-2
-        en: "A flag has a typing error. It is in a file on the node master, below /etc/kubernetes/manifests. A pod can correct it, as in lab 1.3."
+        en: "There is a typo in a flag. It is in a file under /etc/kubernetes/manifests on the master node. You can correct it from a pod, as in lab 1.3."
         ko: "플래그에 오타가 있습니다. 노드 master의 /etc/kubernetes/manifests 아래에 있는 파일입니다. 실습 1.3처럼 Pod로 고칠 수 있습니다."
       - afterFailed: repair-2
         en: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/elekt/elect/ /host/etc/kubernetes/manifests/kube-scheduler.yaml"
         ko: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/elekt/elect/ /host/etc/kubernetes/manifests/kube-scheduler.yaml"
       - untilPassed: repair-3
-        en: "The shop wants two pods, and there is none. Somebody refuses to create them: kubectl get events -n store"
+        en: "The shop should have two pods, but it has none. Something is rejecting them: kubectl get events -n store"
         ko: "쇼핑몰은 Pod 두 개를 원하는데 하나도 없습니다. 누군가 생성을 거부하고 있습니다: kubectl get events -n store"
       - untilPassed: repair-3
-        en: "exceeded quota: the next word is the name of the quota."
+        en: "The word after \"exceeded quota\" is the name of the quota."
         ko: "exceeded quota 바로 뒤에 나오는 단어가 쿼터의 이름입니다."
       - afterFailed: repair-3
-        en: "Somebody forgot a digit. kubectl get quota savings -n store -o yaml has a note about what was meant. If the quota is gone, create it again: kubectl create quota savings -n store --hard=pods=10"
+        en: "Somebody forgot a digit. `kubectl get quota savings -n store -o yaml` shows a note with the intended value. If the quota is gone, recreate it: kubectl create quota savings -n store --hard=pods=10"
         ko: "누군가 숫자 하나를 빠뜨렸습니다. kubectl get quota savings -n store -o yaml을 보면 원래 값이 메모로 남아 있습니다. 쿼터를 지웠다면 다시 만드세요: kubectl create quota savings -n store --hard=pods=10"
       - afterFailed: repair-3
-        en: "kubectl patch quota savings -n store -p '{\"spec\": {\"hard\": {\"pods\": \"10\"}}}', then kubectl rollout restart deployment shop -n store"
+        en: "Run `kubectl patch quota savings -n store -p '{\"spec\": {\"hard\": {\"pods\": \"10\"}}}'`, and then `kubectl rollout restart deployment shop -n store`."
         ko: "kubectl patch quota savings -n store -p '{\"spec\": {\"hard\": {\"pods\": \"10\"}}}' 다음에 kubectl rollout restart deployment shop -n store를 실행하세요."
       - untilPassed: repair-4
-        en: "Why does no node take the pods of the shop? kubectl get events -n store, then kubectl get nodes"
+        en: "Why does no node accept the shop's pods? Run `kubectl get events -n store`, and then `kubectl get nodes`."
         ko: "쇼핑몰의 Pod를 왜 어느 노드도 받지 않을까요? kubectl get events -n store 다음에 kubectl get nodes를 실행하세요."
       - afterFailed: repair-4
-        en: "labkit node worker2 -- systemctl status kubelet. What should run there, and does not?"
+        en: "Run `labkit node worker2 -- systemctl status kubelet`. What should be running there, but is not?"
         ko: "labkit node worker2 -- systemctl status kubelet을 실행해 보세요. 무엇이 실행되고 있어야 하나요?"
       - afterFailed: repair-4
-        en: "labkit fault start kubelet/worker2, then labkit clock +20s"
+        en: "Run `labkit fault start kubelet/worker2`, and then `labkit clock +20s`."
         ko: "labkit fault start kubelet/worker2 다음에 labkit clock +20s를 실행하세요."
       - afterFailed: blog
-        en: "The blog was down for a moment. That cannot be undone: labkit reset begins anew."
+        en: "The blog was down for a moment. This cannot be undone, so run `labkit reset` to start over."
         ko: "블로그가 잠시 멈췄습니다. 이미 일어난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요."
       - afterFailed: rules
-        en: "The quota savings has to exist, with a limit of 10 pods at most, and the shop has to want two pods on a node with an SSD. Only worker2 has one, whatever a label says. If the quota is gone, create it again: kubectl create quota savings -n store --hard=pods=10"
+        en: "The savings quota must exist with a limit of at most 10 pods, and the shop must request two pods on a node with an SSD. Only worker2 has one, whatever the labels say. If the quota is gone, recreate it: kubectl create quota savings -n store --hard=pods=10"
         ko: "쿼터 savings가 Pod를 10개 이하로 제한하고 있어야 하고, 쇼핑몰은 SSD가 있는 노드에 Pod 두 개를 원해야 합니다. 레이블에 뭐라고 쓰여 있든 SSD는 worker2에만 있습니다. 쿼터를 지웠다면 다시 만드세요: kubectl create quota savings -n store --hard=pods=10"
     checks:
       - id: answers
-        title: {en: Customers reach the shop, ko: 고객이 쇼핑몰에 연결된다}
+        title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
         points: 10
         eventually: 60s
         condition: {of: {kind: Pod, name: customer}, type: Ready}
-      # A student sees what a repair expects only after naming its cause. An answer may have four names at most, in any order.
+      # A student sees the expected result of a repair only after naming its cause. An answer can have at most four names, in any
+      # order.
       - id: cause-1
         title: {en: You named the first cause, ko: 첫 번째 원인을 밝혔다}
         points: 2
         answer: {id: causes, oneOf: "answers.causes.matches('^[^,]*(,[^,]*){0,3}$') && answers.causes.matches('(?i)dns') ? [answers.causes] : []"}
       - id: repair-1
-        title: {en: You removed the first cause, ko: 첫 번째 원인을 없앴다}
+        title: {en: You fixed the first cause, ko: 첫 번째 원인을 없앴다}
         points: 3
         after: [cause-1]
         eventually: 60s
@@ -184,7 +185,7 @@ tasks:
         points: 2
         answer: {id: causes, oneOf: "answers.causes.matches('^[^,]*(,[^,]*){0,3}$') && answers.causes.matches('(?i)scheduler') ? [answers.causes] : []"}
       - id: repair-2
-        title: {en: You removed the second cause, ko: 두 번째 원인을 없앴다}
+        title: {en: You fixed the second cause, ko: 두 번째 원인을 없앴다}
         points: 3
         after: [cause-2]
         eventually: 60s
@@ -194,7 +195,7 @@ tasks:
         points: 2
         answer: {id: causes, oneOf: "answers.causes.matches('^[^,]*(,[^,]*){0,3}$') && answers.causes.matches('(?i)savings|quota') ? [answers.causes] : []"}
       - id: repair-3
-        title: {en: You removed the third cause, ko: 세 번째 원인을 없앴다}
+        title: {en: You fixed the third cause, ko: 세 번째 원인을 없앴다}
         points: 3
         after: [cause-3]
         eventually: 60s
@@ -204,13 +205,13 @@ tasks:
         points: 2
         answer: {id: causes, oneOf: "answers.causes.matches('^[^,]*(,[^,]*){0,3}$') && answers.causes.matches('(?i)worker2|kubelet') ? [answers.causes] : []"}
       - id: repair-4
-        title: {en: You removed the fourth cause, ko: 네 번째 원인을 없앴다}
+        title: {en: You fixed the fourth cause, ko: 네 번째 원인을 없앴다}
         points: 3
         after: [cause-4]
         eventually: 60s
         condition: {of: {kind: Node, name: worker2}, type: Ready}
       - id: blog
-        title: {en: The blog was online all the time, ko: 블로그가 한 번도 멈추지 않았다}
+        title: {en: The blog stayed online the whole time, ko: 블로그가 한 번도 멈추지 않았다}
         points: 2
         after: [answers]
         throughout: task
@@ -218,7 +219,7 @@ tasks:
           cel: "blog != null && has(blog.status.readyReplicas) && blog.status.readyReplicas == 1"
           objects: {blog: {kind: Deployment, name: blog}}
       - id: rules
-        title: {en: The rules of the shop still apply, ko: 쇼핑몰의 규칙이 그대로 지켜진다}
+        title: {en: The shop's constraints still apply, ko: 쇼핑몰의 규칙이 그대로 지켜진다}
         points: 3
         after: [answers]
         cel:

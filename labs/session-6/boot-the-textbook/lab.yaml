@@ -18,7 +18,7 @@ cluster:
   nodes: {count: 1}
 submission: {allow: [create, apply, replace, delete, patch, scale, fault, heal, stop, start, wait, fastForward, answer]}
 setup:
-  # It looks wrong, but 10.96.0.0/12 ends with 10.111.255.255.
+  # This address looks wrong, but 10.96.0.0/12 ends at 10.111.255.255.
   - create:
       manifest:
         apiVersion: v1
@@ -59,16 +59,16 @@ tasks:
     title: {en: Compare the cluster with the plan, ko: 도면과 비교하기}
     hints:
       - afterFailed: defects
-        en: "Two lines are fine, and two are not. An address looks wrong, but is not: 10.96.0.0/12 goes up to 10.111.255.255."
+        en: "Two lines are fine, and two are not. One address looks wrong but is valid, because 10.96.0.0/12 goes up to 10.111.255.255."
         ko: "두 줄은 도면과 같고 두 줄은 다릅니다. 틀려 보이지만 맞는 주소가 하나 있습니다. 10.96.0.0/12는 10.111.255.255까지입니다."
       - afterFailed: defects
-        en: "The column NODE shows where etcd runs. And what does the API server's certificate say about the name k8s-api.example.com?"
+        en: "The NODE column shows where etcd runs. Also check whether the API server's certificate is valid for the name k8s-api.example.com."
         ko: "etcd가 어디서 실행되는지는 NODE 열에 나옵니다. 그리고 API 서버의 인증서에는 k8s-api.example.com이라는 이름이 있나요?"
       - afterFailed: defects
         en: "labkit answer defects etcd,names"
         ko: "labkit answer defects etcd,names"
       - afterFailed: address
-        en: "The error message for 10.0.0.100 lists the addresses that the certificate has. One of them begins with 10.96."
+        en: "The error message for 10.0.0.100 lists the addresses in the certificate. One of them begins with 10.96."
         ko: "10.0.0.100에 대한 오류 메시지에 인증서의 주소가 모두 나옵니다. 그중 하나가 10.96으로 시작합니다."
     checks:
       - id: defects
@@ -83,28 +83,28 @@ tasks:
     title: {en: Pull the plug, ko: 플러그 뽑기}
     hints:
       - afterFailed: servers
-        en: "Does `kubectl` not answer? `labkit fault heal` gives the machine its power back. Then count the API servers: kubectl get pods -n kube-system -o wide"
+        en: "If `kubectl` gets no response, power the machine back on with `labkit fault heal`. Then count the API servers: kubectl get pods -n kube-system -o wide"
         ko: "`kubectl`이 응답하지 않나요? `labkit fault heal`로 머신의 전원을 다시 켜세요. 그런 다음 API 서버가 몇 개인지 세어 보세요: kubectl get pods -n kube-system -o wide"
       - afterFailed: servers
-        en: "The kubelet reads the directory /etc/kubernetes/manifests. On master2 and master3, three files are somewhere else. Compare the names of the directories letter by letter."
+        en: "The kubelet reads the /etc/kubernetes/manifests directory. On master2 and master3, three files are in the wrong place. Compare the names of the directories letter by letter."
         ko: "kubelet은 /etc/kubernetes/manifests 디렉터리를 읽습니다. master2와 master3에는 파일 세 개가 다른 곳에 있습니다. 디렉터리 이름을 한 글자씩 비교해 보세요."
       - afterFailed: servers
-        en: "kubectl debug node/master2 --profile=general --image=busybox -- sh -c 'mv /host/etc/kubernetes/manifest/* /host/etc/kubernetes/manifests/'. Then the same for master3, and labkit clock +60s"
+        en: "Run `kubectl debug node/master2 --profile=general --image=busybox -- sh -c 'mv /host/etc/kubernetes/manifest/* /host/etc/kubernetes/manifests/'`. Then do the same for master3, and run `labkit clock +60s`."
         ko: "kubectl debug node/master2 --profile=general --image=busybox -- sh -c 'mv /host/etc/kubernetes/manifest/* /host/etc/kubernetes/manifests/'를 실행하세요. master3에도 똑같이 하고 labkit clock +60s를 실행하세요."
       - afterFailed: survives
-        en: "Is master1 off, and does the shop run? Then give the cluster time to notice: labkit clock +60s. If not: labkit fault power-off node/master1, labkit clock +10s, kubectl create deployment shop --image=nginx, labkit clock +60s"
+        en: "If master1 is off and the shop is running, give the cluster time to notice with `labkit clock +60s`. Otherwise, run `labkit fault power-off node/master1`, `labkit clock +10s`, `kubectl create deployment shop --image=nginx` and `labkit clock +60s`, in this order."
         ko: "master1이 꺼져 있고 쇼핑몰이 실행 중인가요? 그렇다면 클러스터가 알아챌 시간을 주세요: labkit clock +60s. 아니라면: labkit fault power-off node/master1, labkit clock +10s, kubectl create deployment shop --image=nginx, labkit clock +60s"
     checks:
       - id: servers
-        title: {en: master2 and master3 have an API server, ko: master2와 master3에 API 서버가 있다}
+        title: {en: master2 and master3 each run an API server, ko: master2와 master3에 API 서버가 있다}
         points: 4
         eventually: 30s
         cel:
-          # This is also true before the builder comes, who brings the service prices.
+          # This is also true before the setup has run, so the check also requires the prices service that the setup creates.
           cel: "prices != null && ['10.0.0.2', '10.0.0.3'].all(address, servers.endpoints.exists(e, address in e.addresses))"
           objects: {servers: {kind: EndpointSlice, name: kubernetes}, prices: {kind: Service, name: prices}}
       - id: survives
-        title: {en: The shop runs while master1 has no power, ko: master1의 전원이 꺼져 있어도 쇼핑몰이 실행된다}
+        title: {en: The shop is running while master1 is powered off, ko: master1의 전원이 꺼져 있어도 쇼핑몰이 실행된다}
         points: 5
         after: [servers]
         eventually: 60s

@@ -5,7 +5,7 @@ metadata: {name: drain-with-a-budget, number: "6.5"}
 title: {en: Drain with a budget, ko: PDB를 지키며 노드 비우기}
 minutes: 15
 objectives:
-  - en: You can explain why kubectl drain sometimes never ends, and how to help it without an outage.
+  - en: You can explain why kubectl drain sometimes never finishes, and how to unblock it without an outage.
     ko: kubectl drain이 왜 끝나지 않을 때가 있는지, 서비스를 끊지 않고 어떻게 풀 수 있는지 설명할 수 있습니다.
   - en: You can take a node out of service and put it back.
     ko: 노드를 서비스에서 뺐다가 다시 넣을 수 있습니다.
@@ -40,19 +40,19 @@ setup:
       atMost: 60s
 tasks:
   - id: drain
-    title: {en: Empty worker1, ko: worker1 비우기}
+    title: {en: Drain worker1, ko: worker1 비우기}
     hints:
       - afterFailed: empty
-        en: "kubectl get poddisruptionbudgets: how many disruptions does the budget allow? And how many pods would have to be ready for it to allow one?"
+        en: "According to `kubectl get poddisruptionbudgets`, how many disruptions does the budget allow? How many pods would have to be ready for it to allow one?"
         ko: "kubectl get poddisruptionbudgets를 보세요. 지금 허용되는 중단은 몇 개인가요? 하나를 허용하려면 Pod가 몇 개 준비되어 있어야 하나요?"
       - afterFailed: empty
-        en: "Give the Deployment a third replica, and drain again: kubectl scale deployment shop --replicas=3, then kubectl drain worker1"
+        en: "Give the Deployment a third replica and drain again: run `kubectl scale deployment shop --replicas=3`, and then `kubectl drain worker1`."
         ko: "Deployment의 레플리카를 세 개로 늘리고 다시 드레인하세요: kubectl scale deployment shop --replicas=3 다음에 kubectl drain worker1"
       - afterFailed: budget
-        en: "The budget belongs to the team that runs the shop. Leave it as it was: labkit reset begins anew."
+        en: "The budget belongs to the team that runs the shop. Do not change it. Run `labkit reset` to start over."
         ko: "이 PDB는 쇼핑몰 팀의 것입니다. 그대로 두어야 합니다. labkit reset으로 새로 시작하세요."
       - afterFailed: available
-        en: "For a moment fewer than two pods were ready. That cannot be undone: labkit reset begins anew. Add a pod before you remove one."
+        en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset` to start over. Add a pod before you remove one."
         ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요. Pod를 없애기 전에 먼저 하나를 늘리세요."
     checks:
       - id: empty
@@ -70,7 +70,7 @@ tasks:
         after: [empty]
         resource: {of: {kind: PodDisruptionBudget, name: shop}, object: {spec: {minAvailable: 2}}}
       - id: available
-        title: {en: At least two pods of the shop were ready all the time, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
+        title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 5
         after: [empty]
         throughout: task
@@ -81,13 +81,13 @@ tasks:
     title: {en: Put worker1 back into service, ko: worker1을 다시 서비스에 넣기}
     hints:
       - afterFailed: spread
-        en: "Is worker1 open again? kubectl uncordon worker1. Pods that run on worker2 stay there. Only new pods can go to worker1."
+        en: "If worker1 is still cordoned, run `kubectl uncordon worker1`. Pods that are running on worker2 stay there. Only new pods can be scheduled to worker1."
         ko: "worker1의 cordon을 풀었나요? kubectl uncordon worker1. worker2에서 실행 중인 Pod는 그대로 남습니다. worker1에는 새 Pod만 들어갈 수 있습니다."
       - afterFailed: spread
-        en: "Scale the Deployment up by one. When the new pod is ready on worker1, scale it down to 2."
+        en: "Scale the Deployment up by one. When the new pod is ready on worker1, scale the Deployment down to 2."
         ko: "Deployment의 레플리카를 하나 늘리세요. worker1에 새 Pod가 준비되면 2개로 줄이세요."
       - afterFailed: available
-        en: "For a moment fewer than two pods were ready. That cannot be undone: labkit reset begins anew."
+        en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset` to start over."
         ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요."
     checks:
       - id: spread
@@ -95,7 +95,7 @@ tasks:
         points: 3
         eventually: 60s
         cel:
-          # The lab begins like this, too. So the pod on worker1 has to be younger than the Deployment.
+          # The lab also starts in this state. So the pod on worker1 has to be younger than the Deployment.
           cel: >-
             shop != null && shop.spec.replicas == 2 && pods.size() == 2 && pods.all(p, p.status.phase == 'Running')
             && pods.exists(p, p.spec.nodeName == 'worker2')
@@ -105,7 +105,7 @@ tasks:
             shop: {kind: Deployment, name: shop}
             pods: {kind: Pod, labelSelector: app=shop}
       - id: available
-        title: {en: At least two pods of the shop were ready all the time, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
+        title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 2
         after: [spread]
         throughout: task

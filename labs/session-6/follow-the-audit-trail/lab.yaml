@@ -7,7 +7,7 @@ minutes: 15
 objectives:
   - en: You can find out from the audit log who changed an object.
     ko: 감사 로그에서 누가 오브젝트를 바꿨는지 찾을 수 있습니다.
-  - en: You can connect a request with the revision that it wrote to etcd, and with what a node did because of it.
+  - en: You can link a request to the revision that it wrote to etcd, and to the actions that a node took as a result.
     ko: 요청 하나를, 그 요청으로 생긴 etcd 리비전과 노드가 한 일에 연결할 수 있습니다.
 cluster:
   etcd: {members: 1}
@@ -49,16 +49,16 @@ tasks:
         en: "kubectl delete pod web"
         ko: "kubectl delete pod web"
       - afterFailed: request
-        en: "The log has a line for each request to delete a pod. Yours has your user, kubernetes-admin, the code 200, and the field auditID."
+        en: "The log has a line for each request to delete a pod. Your line has the user kubernetes-admin and the code 200. Read its auditID field."
         ko: "로그의 한 줄이 Pod를 지우는 요청 하나입니다. 사용자가 kubernetes-admin이고 code가 200인 줄이 여러분의 요청이며, 그 줄의 auditID가 답입니다."
       - afterFailed: revision
-        en: "labkit explain request AUDIT-ID, with the ID of your own request. Look at the line storage."
+        en: "Run `labkit explain request AUDIT-ID` with the ID of your own request. Look at the storage line."
         ko: "labkit explain request AUDIT-ID를 여러분이 보낸 요청의 ID로 실행하고, `저장` 줄을 보세요."
       - afterFailed: remover
-        en: "The log has a second request to delete the pod. Whose is it?"
+        en: "The log has a second request to delete the pod. Who sent it?"
         ko: "로그에는 이 Pod를 지우는 요청이 하나 더 있습니다. 누가 보냈나요?"
       - afterFailed: operation
-        en: "Compare the times: labkit node worker1 -- 'journalctl -u kubelet | grep default/web'. What did the kubelet log when your request had just been answered?"
+        en: "Compare the timestamps in the output of `labkit node worker1 -- 'journalctl -u kubelet | grep default/web'`. What did the kubelet log right after your request completed?"
         ko: "시각을 비교하세요: labkit node worker1 -- 'journalctl -u kubelet | grep default/web'. 여러분의 요청이 처리된 직후에 kubelet은 무엇을 기록했나요?"
     checks:
       - id: deleted
@@ -91,7 +91,7 @@ tasks:
         after: [deleted]
         answer:
           id: remover
-          # With --force, the first request has removed the pod itself.
+          # With --force, the first request itself removes the pod.
           oneOf: >-
             requests.filter(r, r.verb == 'delete' && !r.user.startsWith('system:'))[0].writes.size() > 1
             ? ['kubernetes-admin'] : ['system:node:worker1', 'worker1', 'kubelet']

@@ -4,7 +4,7 @@ kind: Submission
 lab: black-box-outage
 steps:
   - scale: {kind: Deployment, namespace: kube-system, name: coredns, replicas: 2}
-  # What `kubectl debug node/master` creates.
+  # The pod that `kubectl debug node/master` creates.
   - create:
       manifest:
         apiVersion: v1
@@ -26,9 +26,9 @@ answers: {causes: "coredns,kube-scheduler,savings,worker2"}
 equivalent:
   - mutants: [step-1.scale.replicas]
     because:
-      en: One pod of CoreDNS is enough to answer, and more are fine, too.
+      en: One CoreDNS pod is enough, and more are fine, too.
       ko: CoreDNS의 Pod는 하나면 충분하고, 더 많아도 괜찮습니다.
   - mutants: [step-2.create.manifest.spec.containers.0.image]
     because:
-      en: The program is sed, and other images have it, too.
+      en: The pod only runs sed, which other images have, too.
       ko: 실행되는 프로그램은 sed이고, 다른 이미지에도 sed가 있습니다.

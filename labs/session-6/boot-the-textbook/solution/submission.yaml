@@ -3,7 +3,7 @@ apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: boot-the-textbook
 steps:
-  # What `kubectl debug node/master2` and `kubectl debug node/master3` create.
+  # The pods that `kubectl debug node/master2` and `kubectl debug node/master3` create.
   - task: plug
     create:
       manifest:
@@ -25,7 +25,7 @@ steps:
           metadata: {name: node-debugger-master3}
           spec: {nodeName: master3, restartPolicy: Never, tolerations: *all, containers: *debugger, volumes: *host}
   - wait: 20s
-  # Before the power fails: until etcd has a leader again, it writes nothing.
+  # This comes before the power failure, because etcd accepts no writes until it has a leader again.
   - create:
       manifest:
         apiVersion: apps/v1
@@ -41,7 +41,7 @@ answers: {defects: [etcd, names], address: 10.96.0.1}
 equivalent:
   - mutants: [step-1.create.manifest.0.spec.containers.0.image]
     because:
-      en: The program is mv, and other images have it, too.
+      en: The pods only run mv, which other images have, too.
       ko: 실행되는 프로그램은 mv이고, 다른 이미지에도 mv가 있습니다.
   - mutants: [step-3.create.manifest.spec.template.spec.containers.0.image]
     because:

@@ -2,8 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: drain-with-a-budget
-# kubectl drain cordons the node and evicts its pods by their names, which differ from run to run. A step can delete the
-# pods of a node without their names.
+# kubectl drain cordons the node and evicts its pods by name, but the names differ from run to run. A step can delete the pods on a
+# node without naming them.
 steps:
   - {task: drain, patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: true}}}}
   - scale: {kind: Deployment, name: shop, replicas: 3}
@@ -19,5 +19,5 @@ answers: {}
 equivalent:
   - mutants: [step-2.scale.replicas]
     because:
-      en: Two more pods keep the shop available as well as one more.
+      en: Two extra pods keep the shop available just as well as one.
       ko: Pod를 두 개 늘려도 하나 늘린 것과 마찬가지로 쇼핑몰이 유지됩니다.

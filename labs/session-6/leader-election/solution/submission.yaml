@@ -27,7 +27,7 @@ answers:
 equivalent:
   - mutants: [step-2.create.manifest.spec.replicas, step-5.scale.replicas]
     because:
-      en: Two leaders create too many pods for any number.
+      en: Two leaders create too many pods regardless of the replica count.
       ko: 몇 개로 바꾸든 두 리더는 Pod를 너무 많이 만듭니다.
   - mutants: [step-2.create.manifest.spec.template.spec.containers.0.image]
     because:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: black-box-outage
-# Deletes the quota instead of correcting it. The shop answers, but nothing limits it any more.
+# Deletes the quota instead of correcting it. The shop responds, but it no longer has a limit.
 steps:
   - scale: {kind: Deployment, namespace: kube-system, name: coredns, replicas: 2}
   - create:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: black-box-outage
-# Repairs what `kubectl get pods` shows in red, and goes home.
+# Repairs only the failure that `kubectl get pods` shows, and stops there.
 steps:
   - create:
       manifest:

@@ -2,9 +2,9 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: boot-the-textbook
-# Takes 10.108.7.20 for an address outside of 10.96.0.0/12, and sees three API servers, which is proof enough.
+# Believes that 10.108.7.20 is outside 10.96.0.0/12, and accepts three API servers as proof without testing a failure.
 steps:
-  # What `kubectl debug node/master2` and `kubectl debug node/master3` create.
+  # The pods that `kubectl debug node/master2` and `kubectl debug node/master3` create.
   - task: plug
     create:
       manifest:

@@ -4,7 +4,7 @@ kind: Submission
 lab: boot-the-textbook
 # Repairs the first machine on which the files are missing, and forgets the other one.
 steps:
-  # What `kubectl debug node/master2` creates.
+  # The pod that `kubectl debug node/master2` creates.
   - task: plug
     create:
       manifest:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: break-a-certificate
-# Believes that the message of kubectl is about kubectl's own certificate, and that of the scheduler about the server's.
+# Believes that kubectl's error is about its own certificate, and that the scheduler's error is about the server's certificate.
 steps:
   - {task: expire, fastForward: 366d}
   - {task: renew, node: {name: master, command: [kubeadm certs renew all]}}

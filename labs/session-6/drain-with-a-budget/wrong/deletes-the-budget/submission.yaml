@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: drain-with-a-budget
-# Takes the budget for the fault. The drain ends, and so does half of the shop.
+# Mistakes the budget for the problem. The drain finishes, but takes down half of the shop.
 steps:
   - {task: drain, delete: {kind: PodDisruptionBudget, name: shop}}
   - patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: true}}}

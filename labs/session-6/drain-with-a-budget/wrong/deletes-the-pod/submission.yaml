@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: drain-with-a-budget
-# Believes that the budget also guards against kubectl delete, and that pods return to worker1 by themselves.
+# Believes that the budget also protects against kubectl delete, and that pods return to worker1 on their own.
 steps:
   - {task: drain, patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: true}}}}
   - delete: {kind: Pod, fieldSelector: spec.nodeName=worker1}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: drain-with-a-budget
-# Expects that a replacement starts on worker2 as soon as worker1 is cordoned.
+# Expects a replacement to start on worker2 as soon as worker1 is cordoned.
 steps:
   - {task: drain, patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: true}}}}
   - wait: 10m

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: follow-the-audit-trail
-# Reads only the last line of the log, which is the request of the kubelet.
+# Reads only the last line of the log, which is the kubelet's request.
 steps:
   - delete: {kind: Pod, name: web}
   - wait: 5s

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: leader-election
-# Believes that one of the two others takes over at once.
+# Believes that one of the other two takes over immediately.
 steps:
   - fault: {id: frozen, pause: controllerManager/leader}
   - create:

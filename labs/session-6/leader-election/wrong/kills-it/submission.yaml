@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: leader-election
-# Kills the leader instead of freezing it. A process that starts again knows that it does not lead.
+# Kills the leader instead of freezing it. A restarted process knows that it is not the leader.
 steps:
   - fault: {id: frozen, kill: controllerManager/leader}
   - create:

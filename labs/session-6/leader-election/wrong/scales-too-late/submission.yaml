@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: leader-election
-# The old leader has given up by then.
+# Scales only after the old leader has given up.
 steps:
   - fault: {id: frozen, pause: controllerManager/leader}
   - create:
