@@ -9,9 +9,14 @@ use serde_json::json;
 use crate::page::{AuthorPage, CoursePage};
 use crate::templates::Templates;
 
-/// Chapters of labkit for students: how to play a lab, references, and how to submit.
-const STUDENT_CHAPTERS: [&str; 4] =
-    ["using/student.md", "labs/index.md", "reference/submission.md", "reference/kubectl.md"];
+/// The chapters that students of any course need: installation, the student guide and references.
+const STUDENT_CHAPTERS: [&str; 5] = [
+    "using/install.md",
+    "using/student.md",
+    "labs/index.md",
+    "reference/submission.md",
+    "reference/kubectl.md",
+];
 
 /// The lab used in the examples of labkit's chapters.
 const EXAMPLE_LAB: &str = "kill-the-leader";
