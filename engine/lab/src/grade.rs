@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use labkit_cluster::Cluster;
-use labkit_sim::{Pace, Seed, World};
+use labkit_sim::{Pace, Record, Seed, World};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
@@ -60,7 +60,25 @@ pub fn grade_with_history(
     submission: &Submission,
     options: &GradeOptions,
 ) -> (Report, Option<StoreHistory>) {
-    let kept = Mutex::new(None);
+    let (report, recording) = grade_and_record(lab, submission, options);
+    (report, recording.store)
+}
+
+/// The messages and writes of a graded run.
+#[derive(Debug, Default)]
+pub struct Recording {
+    pub trace: Vec<Record>,
+    /// `None` if etcd could not be read at the end.
+    pub store: Option<StoreHistory>,
+}
+
+/// Grades a submission and also returns the recording of the run.
+pub fn grade_and_record(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+) -> (Report, Recording) {
+    let kept = Mutex::default();
     let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
     (report, kept.into_inner().expect("no panic happens under this lock"))
 }
@@ -80,7 +98,7 @@ fn grade_with(
     submission: &Submission,
     options: &GradeOptions,
     until: Duration,
-    history: Option<&Mutex<Option<StoreHistory>>>,
+    recording: Option<&Mutex<Recording>>,
 ) -> Report {
     let (drawn, variants) = lab.draw_variants(Seed(options.seed));
     // The live run's random seed is used again, so that generated names refer to the same objects.
@@ -88,7 +106,7 @@ fn grade_with(
     let graded = catch_unwind(AssertUnwindSafe(|| {
         labkit_sim::run(Pace::Virtual, chance, |world| {
             let (drawn, variants) = (drawn.clone(), variants.clone());
-            async move { play(world, drawn, variants, submission, options, until, history).await }
+            async move { play(world, drawn, variants, submission, options, until, recording).await }
         })
     }));
     let graded = if options.trusted { graded } else { graded.map(Report::shortened) };
@@ -177,7 +195,7 @@ async fn play(
     submission: &Submission,
     options: &GradeOptions,
     until: Duration,
-    history: Option<&Mutex<Option<StoreHistory>>>,
+    recording: Option<&Mutex<Recording>>,
 ) -> Report {
     let mut report = empty(&lab, options.seed, &options.submission);
     if let Some(played) = &submission.played {
@@ -197,10 +215,11 @@ async fn play(
     }
     complete_report(&run, &mut report, json!(variants));
     report.bugs.extend(run.heal_all().await);
-    if let Some(kept) = history {
+    if let Some(kept) = recording {
+        let trace = world.trace().records();
         // The history is read after all faults are healed: etcd cannot answer without a majority.
-        let found = store_history::history(&run).await;
-        *kept.lock().expect("no panic happens under this lock") = found;
+        let store = store_history::history(&run).await;
+        *kept.lock().expect("no panic happens under this lock") = Recording { trace, store };
     }
     report
 }

@@ -3,6 +3,7 @@
 mod access;
 mod bad_input;
 mod course;
+mod digests;
 mod lint;
 mod live;
 mod nodes;
