@@ -22,6 +22,7 @@ mod new_course;
 mod pack;
 mod raft;
 mod readmes;
+mod released;
 mod reports;
 mod resume;
 mod running_lab;

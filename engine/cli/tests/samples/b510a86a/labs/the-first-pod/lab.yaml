@@ -1,0 +1,82 @@
+# yaml-language-server: $schema=../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Lab
+metadata: {name: the-first-pod, number: "1.1"}
+title: {en: The first pod, ko: 첫 번째 Pod}
+minutes: 10
+objectives:
+  - en: You can say on which machine each program of a cluster runs.
+    ko: 클러스터의 각 프로그램이 어느 머신에서 실행되는지 말할 수 있습니다.
+  - en: You can explain how a control plane starts that itself runs in pods, and who restarts it.
+    ko: Pod로 실행되는 컨트롤 플레인이 어떻게 시작되고 누가 재시작하는지 설명할 수 있습니다.
+cluster:
+  etcd: {members: 1}
+  apiServer: {}
+  controllerManager: {}
+  scheduler: {}
+  controlPlane: {}
+  nodes: {count: 2}
+  network: {}
+submission: {allow: [create, apply, delete, patch, scale, fault, heal, stop, start, wait, fastForward, answer]}
+tasks:
+  - id: map
+    title: {en: Find everybody, ko: 모두 찾아보기}
+    hints:
+      - afterFailed: everywhere
+        en: "The column NODE of `kubectl get pods -n kube-system -o wide` shows where each pod runs. One program is there three times."
+        ko: "`kubectl get pods -n kube-system -o wide`의 NODE 열에 Pod가 실행되는 노드가 나옵니다. 세 번 나오는 프로그램이 하나 있습니다."
+      - afterFailed: missing
+        en: "Strike out each of the six names that begins the name of a pod. One is left."
+        ko: "프로그램 여섯 개 가운데 Pod 이름의 앞부분에 나오는 것을 하나씩 지워 보세요. 하나가 남습니다."
+      - afterFailed: missing
+        en: "The one that starts the containers of its machine: labkit node worker1 -- systemctl status kubelet"
+        ko: "자기 머신의 컨테이너를 시작하는 프로그램입니다: labkit node worker1 -- systemctl status kubelet"
+      - afterFailed: range
+        en: "kubectl get node worker2 -o jsonpath='{.spec.podCIDR}'. A range ends with its length, such as /24."
+        ko: "kubectl get node worker2 -o jsonpath='{.spec.podCIDR}'. 범위는 /24처럼 길이까지 써야 합니다."
+    checks:
+      - id: everywhere
+        title: {en: You know which program has a pod on each node, ko: 모든 노드에 Pod가 있는 프로그램을 안다}
+        points: 2
+        answer: {id: everywhere, oneOf: "['kube-proxy', 'kubeProxy', 'kubeproxy']"}
+      - id: missing
+        title: {en: You know which program is not in a pod, ko: Pod로 실행되지 않는 프로그램을 안다}
+        points: 3
+        answer: {id: missing, equals: "'kubelet'"}
+      - id: range
+        title: {en: You found the addresses for the pods of worker2, ko: worker2의 Pod가 받는 주소 범위를 찾았다}
+        points: 2
+        answer:
+          id: range
+          equals: {cel: node.spec.podCIDR, objects: {node: {kind: Node, name: worker2}}}
+  - id: first
+    title: {en: Kill the API server, ko: API 서버 죽이기}
+    hints:
+      - afterFailed: files
+        en: "A pod that was made from a file belongs to a node, and not to a ReplicaSet or a DaemonSet."
+        ko: "파일로 만든 Pod의 소유자는 ReplicaSet이나 DaemonSet이 아니라 노드입니다."
+      - afterFailed: files
+        en: "Count the lines of `labkit node master -- ls /etc/kubernetes/manifests`."
+        ko: "`labkit node master -- ls /etc/kubernetes/manifests`가 출력한 줄을 세어 보세요."
+      - afterFailed: restarted
+        en: "If you have killed it already, give its kubelet some time to report: labkit clock +15s"
+        ko: "이미 죽였다면 kubelet이 보고할 때까지 기다리세요: labkit clock +15s"
+      - afterFailed: restarted
+        en: "Deleting the pod does not end the program. Kill the program itself: labkit fault kill apiServer"
+        ko: "Pod를 지워도 프로그램은 끝나지 않습니다. 프로그램을 직접 죽이세요: labkit fault kill apiServer"
+    checks:
+      - id: files
+        title: {en: You counted the pods that were made from files, ko: 파일로 만든 Pod의 수를 셌다}
+        points: 3
+        answer:
+          id: files
+          equals:
+            cel: "pods.filter(p, has(p.metadata.annotations) && 'kubernetes.io/config.mirror' in p.metadata.annotations).size()"
+            objects: {pods: {kind: Pod, namespace: kube-system}}
+      - id: restarted
+        title: {en: "The API server was killed, and runs again", ko: "API 서버가 죽었다가 다시 실행된다"}
+        points: 5
+        eventually: 60s
+        cel:
+          cel: "server != null && has(server.status.containerStatuses) && server.status.containerStatuses[0].restartCount > 0 && server.status.containerStatuses[0].ready"
+          objects: {server: {kind: Pod, namespace: kube-system, name: kube-apiserver-master}}

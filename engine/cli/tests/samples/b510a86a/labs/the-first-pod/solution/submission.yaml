@@ -1,0 +1,7 @@
+# yaml-language-server: $schema=../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: the-first-pod
+steps:
+  - {task: first, fault: {id: crash, kill: apiServer/0}}
+answers: {everywhere: kube-proxy, missing: kubelet, range: 10.244.2.0/24, files: 4}
