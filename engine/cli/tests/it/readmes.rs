@@ -1,5 +1,6 @@
-//! Runs the commands in the README of each lab, in both languages, in a real shell with the real clients. A student who
-//! follows the page and answers correctly must get full marks, in the running lab and in grading.
+//! Runs the commands in the README of each lab in a real shell with the real clients. A student who follows the page and
+//! answers correctly must get full marks, in the running lab and in grading. `lint` checks that the Korean page
+//! has the same commands.
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -142,7 +143,7 @@ fn blocks(page: &str) -> Vec<String> {
     fenced.filter_map(|block| block.strip_prefix('\n')).map(str::to_owned).collect()
 }
 
-fn follow_readme(lab: &Path, page: &str) {
+fn follow_readme(lab: &Path) {
     let read = |file: &str| std::fs::read_to_string(lab.join(file)).unwrap();
     let solution: Value = serde_yaml::from_str(&read("solution/submission.yaml")).unwrap();
     let name = lab.file_name().unwrap().to_str().unwrap();
@@ -150,7 +151,7 @@ fn follow_readme(lab: &Path, page: &str) {
     let (ready, _) = start(&home, name);
     let answers = solution["answers"].clone();
     let mut play = Walkthrough { home, ready, solution: lab.join("solution"), answers, watching: Vec::new() };
-    for block in blocks(&read(page)) {
+    for block in blocks(&read("README.md")) {
         play.run_block(&block);
         // A student needs some time to read.
         std::thread::sleep(Duration::from_secs(3));
@@ -158,30 +159,21 @@ fn follow_readme(lab: &Path, page: &str) {
     play.submit_and_compare(name);
 }
 
-/// Number of labs that are played at the same time. Most of the time they wait.
-const CONCURRENT: usize = 4;
-
-/// Follows the README of every lab in a session.
+/// Follows the README of every lab in a session. The labs run at the same time, because they wait most of the time.
 #[track_caller]
-fn follow_session(session: &str, page: &str) {
+fn follow_session(session: &str) {
     if !(has("kubectl") && has("etcdctl")) {
         return;
     }
-    let folder = course_folder();
-    let labs: Vec<String> =
-        sessions().into_iter().filter(|(id, _)| id == session).flat_map(|(_, labs)| labs).collect();
-    let mut failed = Vec::new();
-    for labs in labs.chunks(CONCURRENT) {
-        std::thread::scope(|scope| {
-            let play = |lab: &String| {
-                let (thread, lab) = (std::thread::Builder::new().name(lab.clone()), folder.join(lab));
-                thread.spawn_scoped(scope, move || follow_readme(&lab, page)).unwrap()
-            };
-            let plays: Vec<_> = labs.iter().map(|lab| (lab, play(lab))).collect();
-            failed.extend(plays.into_iter().filter_map(|(lab, play)| play.join().is_err().then_some(lab)));
-        });
-    }
-    assert_eq!(failed, Vec::<&String>::new(), "the messages of these labs are above");
+    let labs = sessions().into_iter().filter(|(id, _)| id == session).flat_map(|(_, labs)| labs);
+    let play = |lab: String| {
+        let (thread, folder) = (std::thread::Builder::new().name(lab.clone()), course_folder().join(&lab));
+        (lab, thread.spawn(move || follow_readme(&folder)).unwrap())
+    };
+    let plays: Vec<_> = labs.map(play).collect();
+    let failed: Vec<String> =
+        plays.into_iter().filter_map(|(lab, play)| play.join().is_err().then_some(lab)).collect();
+    assert_eq!(failed, [""; 0], "the messages of these labs are above");
 }
 
 fn course_folder() -> PathBuf {
@@ -199,33 +191,20 @@ fn sessions() -> Vec<(String, Vec<String>)> {
 }
 
 macro_rules! test_sessions {
-    ($($session:literal: $english:ident, $korean:ident;)*) => {
+    ($($test:ident)*) => {
         $(
             #[test]
-            fn $english() {
-                follow_session($session, "README.md");
-            }
-
-            #[test]
-            fn $korean() {
-                follow_session($session, "README.ko.md");
+            fn $test() {
+                follow_session(&stringify!($test).replace('_', "-"));
             }
         )*
 
         #[test]
         fn every_session_has_a_test() {
-            let tested = [$($session),*];
             let all: Vec<String> = sessions().into_iter().map(|(id, _)| id).collect();
-            assert_eq!(all, tested);
+            assert_eq!(all, [$(stringify!($test).replace('_', "-")),*]);
         }
     };
 }
 
-test_sessions! {
-    "session-1": session_1, session_1_in_korean;
-    "session-2": session_2, session_2_in_korean;
-    "session-3": session_3, session_3_in_korean;
-    "session-4": session_4, session_4_in_korean;
-    "session-5": session_5, session_5_in_korean;
-    "session-6": session_6, session_6_in_korean;
-}
+test_sessions!(session_1 session_2 session_3 session_4 session_5 session_6);
