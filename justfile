@@ -5,7 +5,7 @@ default:
 
 # Formatting, lints, workflows, fresh schemas and generated files. Writes nothing.
 check:
-    ./tests/check
+    .ci/check
     cargo run --quiet -p labkit-cli -- schema --check
 
 # What `check` complains of and a machine can mend.
@@ -16,7 +16,7 @@ fix:
 
 # Compiles the .proto files of etcd and Kubernetes. Commit what it writes.
 protos:
-    cargo run --quiet --manifest-path tests/protos/Cargo.toml --target-dir target/protos
+    cargo run --quiet --manifest-path .ci/protos/Cargo.toml --target-dir target/protos
 
 # The whole suite, as CI runs it; or the tests whose name contains FILTER.
 test *FILTER:
@@ -44,11 +44,11 @@ book:
 
 # One binary with course, schemas and book in it: dist/labkit.
 dist:
-    ./tests/dist
+    .ci/dist
 
 # Measures the store beside a real etcd, the API server, clusters, the course and the parts, and writes the book's page on performance.
 bench *NAMES:
-    ./tests/bench {{NAMES}}
+    .ci/bench {{NAMES}}
 
 # Fuzzes one of the targets in tests/fuzz/fuzz_targets for a while. Wants cargo-fuzz and a C++ compiler. The stable
 # compiler does, because it is told to take the flags of a nightly one.
@@ -70,4 +70,4 @@ soak: && heal
     LABKIT_SEEDS=1000 cargo test --release --workspace --test it -- a_class
     LABKIT_PLAYS=300 cargo test --release --package labkit-lab --test it -- random_play
     LABKIT_SEEDS=1000 cargo test --release --workspace --test it -- etcd::invariant_
-    ./tests/install
+    .ci/install

@@ -48,7 +48,7 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - run: ./tests/dist
+      - run: ./.ci/dist
       - run: |
           mv dist/labkit "$NAME"
           gh release create "$TAG" --verify-tag --generate-notes || true
