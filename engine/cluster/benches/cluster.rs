@@ -1,5 +1,5 @@
-//! Measures whole clusters: rollouts, scheduling, and the cost of many nodes and pods. The clusters run in virtual time,
-//! so the figures are the time that the work takes, without waiting for image pulls or timers.
+//! Measures whole clusters: boot, rollouts, scheduling, and the cost of many nodes and pods. The clusters run in virtual
+//! time, so the figures are the time that the work takes, without waiting for image pulls or timers.
 
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -11,8 +11,8 @@ use labkit_sim::{Pace, World, run};
 use serde_json::{Value, json};
 
 /// Each scenario runs in a process of its own, so that the memory is its own. The number is the memory that it needs, in GB.
-const SCENARIOS: [(&str, usize); 4] =
-    [("rollout", 1), ("scheduling", 1), ("running 100 1000", 1), ("running 5000 150000", 18)];
+const SCENARIOS: [(&str, usize); 5] =
+    [("lab", 1), ("rollout", 1), ("scheduling", 1), ("running 100 1000", 1), ("running 5000 150000", 18)];
 
 /// Number of pods in each Deployment of a large cluster, and of Deployments in each namespace.
 const REPLICAS: usize = 100;
@@ -24,6 +24,7 @@ const RUNS: usize = 5;
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).filter(|word| word != "--bench").collect();
     match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        ["lab"] => lab(),
         ["rollout"] => rollout(),
         ["scheduling"] => scheduling(),
         ["running", nodes, pods] => running(nodes.parse().unwrap(), pods.parse().unwrap()),
@@ -38,6 +39,19 @@ fn main() {
             }
         }
     }
+}
+
+/// Boots the cluster of a typical lab, and lets it idle.
+fn lab() {
+    run(Pace::Virtual, 1, async |world| {
+        let spec = ClusterSpec::whole(3, 3);
+        let mut cluster = None;
+        let took = timed(async { cluster = Some(Cluster::boot(&world, &spec).await.unwrap()) }).await;
+        row("3 etcd members and 3 nodes ready", &format!("{} ms", took.as_millis()), "");
+        let took = timed(tokio::time::sleep(Duration::from_secs(300))).await;
+        row("  five idle minutes", &format!("{} ms", took.as_millis()), "");
+        row("  memory", &format!("{} MB", resident_kilobytes() / 1024), "");
+    })
 }
 
 fn rollout() {
