@@ -7,12 +7,17 @@ use std::time::Duration;
 
 use labkit_cluster::{Cluster, ClusterSpec, ServeOptions, ServedEndpoints};
 use labkit_sim::{Pace, World, run};
+use nix::sys::signal::{Signal, killpg};
+use nix::unistd::Pid;
 use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, Command};
 
 /// Timeout for a client.
 const CLIENT_MAX: Duration = Duration::from_secs(60);
+
+/// Exit code of a shell command that was stopped, as in `timeout(1)`.
+const TIMED_OUT: i32 = 124;
 
 /// A running cluster, and a folder with the files that clients need.
 #[derive(Debug)]
@@ -93,7 +98,13 @@ impl LiveCluster {
     /// Runs kubectl on a terminal and types `typed`. All output is in `stdout`.
     pub async fn kubectl_on_a_terminal(&self, arguments: &str, typed: &str) -> ClientOutput {
         let mut command = Command::new("script");
-        command.args(["-qec", &format!("kubectl {arguments}"), "/dev/null"]);
+        let line = format!("kubectl {arguments}");
+        // util-linux and BSD have different versions of `script`.
+        if cfg!(target_os = "linux") {
+            command.args(["-qec", &line, "/dev/null"]);
+        } else {
+            command.args(["-q", "/dev/null", "sh", "-c", &line]);
+        }
         command.env("KUBECONFIG", self.folder.path().join("kubeconfig")).env("HOME", self.folder.path());
         run_with_input(command, typed).await
     }
@@ -112,13 +123,21 @@ impl LiveCluster {
 
     /// Runs a shell command in the folder of the kubeconfig. `stop_after` ends commands that do not end by themselves.
     pub async fn shell(&self, line: &str, stop_after: Option<Duration>) -> ClientOutput {
-        let mut command = Command::new("timeout");
-        let patience = stop_after.unwrap_or(CLIENT_MAX);
-        command.arg(patience.as_secs().to_string()).args(["sh", "-c", line]);
+        let mut command = Command::new("sh");
+        command.args(["-c", line]).process_group(0).kill_on_drop(true);
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         command.current_dir(self.folder.path()).env("HOME", self.folder.path()).env("TZ", "UTC");
         command.env("KUBECONFIG", self.folder.path().join("kubeconfig"));
         command.env_remove("KUBE_EDITOR").env_remove("EDITOR");
-        finish_within(command, patience + CLIENT_MAX).await
+        let child = command.spawn().expect("the shell starts");
+        let group = Pid::from_raw(child.id().expect("it is running").cast_signed());
+        let mut output = std::pin::pin!(child.wait_with_output());
+        if let Ok(output) = tokio::time::timeout(stop_after.unwrap_or(CLIENT_MAX), &mut output).await {
+            return printed(output.expect("it ran"));
+        }
+        // The group may have ended just now.
+        let _ = killpg(group, Signal::SIGKILL);
+        ClientOutput { code: TIMED_OUT, ..printed(output.await.expect("it ran")) }
     }
 
     /// Starts kubectl and returns its output line by line, for `--watch`.
@@ -174,13 +193,9 @@ impl LiveCluster {
     }
 }
 
-async fn finish(command: Command) -> ClientOutput {
-    finish_within(command, CLIENT_MAX).await
-}
-
-async fn finish_within(mut command: Command, patience: Duration) -> ClientOutput {
+async fn finish(mut command: Command) -> ClientOutput {
     let output = command.stdin(Stdio::null()).kill_on_drop(true).output();
-    printed(tokio::time::timeout(patience, output).await.expect("the client ends").expect("it starts"))
+    printed(tokio::time::timeout(CLIENT_MAX, output).await.expect("the client ends").expect("it starts"))
 }
 
 /// Runs a client with `stdin` as its input.
@@ -189,7 +204,8 @@ async fn run_with_input(mut command: Command, stdin: &str) -> ClientOutput {
     let mut child = command.spawn().expect("the client starts");
     let mut writer = child.stdin.take().expect("it is piped");
     let feeding = async {
-        let _it_may_not_read = writer.write_all(stdin.as_bytes()).await;
+        // The client may exit without reading its input.
+        let _ = writer.write_all(stdin.as_bytes()).await;
         drop(writer);
     };
     let both = async { tokio::join!(feeding, child.wait_with_output()).1 };
