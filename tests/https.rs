@@ -84,6 +84,11 @@ impl Https {
         body: &[u8],
     ) -> io::Result<Answer> {
         self.request(method, target, headers, body).await?;
+        self.answer().await
+    }
+
+    /// Reads the next response.
+    pub async fn answer(&mut self) -> io::Result<Answer> {
         let (code, head) = self.head().await?;
         let mut answer = Answer { code, head, body: Vec::new() };
         if answer.header("transfer-encoding") == Some("chunked") {

@@ -1,12 +1,13 @@
 //! Sends invalid and incomplete requests over TLS. The server must refuse or drop them and keep serving other clients.
 
+use std::io::ErrorKind;
 use std::time::Duration;
 
 use labkit_cluster::ClusterSpec;
 use labkit_cluster::spec::{ApiServerSpec, EtcdSpec};
 use labkit_tests::https::Endpoint;
 use labkit_tests::live::with_cluster;
-use tokio::io::AsyncWriteExt;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
@@ -62,15 +63,17 @@ fn half_open_connections_do_not_block_others() {
             }
             open.push(silent);
         }
-        let mut halves = Vec::new();
-        for number in 0..40 {
+        let head = format!("POST {CONFIG_MAPS} HTTP/1.1\r\nhost: x\r\ncontent-length: 1000\r\n");
+        let stall = async |sent: &str| {
             let mut client = endpoint.connect().await.unwrap();
-            let head = format!("POST {CONFIG_MAPS} HTTP/1.1\r\nhost: x\r\ncontent-length: 1000\r\n");
-            let sent = if number % 2 == 0 { head } else { format!("{head}\r\n{{\"metadata\":") };
             client.write(sent.as_bytes()).await.unwrap();
-            halves.push(client);
+            client
+        };
+        let (mut without_head, mut without_body) = (vec![stall("").await], Vec::new());
+        for _ in 0..20 {
+            without_head.push(stall(&head).await);
+            without_body.push(stall(&format!("{head}\r\n{{\"metadata\":")).await);
         }
-        let mut idle = endpoint.connect().await.unwrap();
         let mut client = endpoint.connect().await.unwrap();
         let body = br#"{"metadata":{"name":"a"}}"#;
         assert_eq!(client.send("POST", CONFIG_MAPS, &JSON, body).await.unwrap().code, 201);
@@ -81,11 +84,20 @@ fn half_open_connections_do_not_block_others() {
         assert!(live.world.clock().elapsed() - before >= Duration::from_secs(120));
         let mut client = endpoint.connect().await.unwrap();
         assert_eq!(client.send("GET", CONFIG_MAPS, &[], b"").await.unwrap().code, 200);
-        assert!(idle.send("GET", CONFIG_MAPS, &[], b"").await.is_err(), "who says nothing is hung up on");
-        let patience = "request did not complete within requested timeout - context deadline exceeded";
-        let answer =
-            halves[1].send("GET", "/", &[], b"").await.map(|answer| answer.json()["message"].to_string());
-        assert!(answer.is_err() || answer.is_ok_and(|message| message.contains(patience)));
+        for mut stream in open {
+            assert_eq!(stream.read(&mut [0]).await.unwrap(), 0, "an unfinished handshake is closed");
+        }
+        for mut client in without_head {
+            assert_eq!(client.answer().await.unwrap_err().kind(), ErrorKind::UnexpectedEof);
+        }
+        for mut client in without_body {
+            let answer = client.answer().await.unwrap();
+            assert_eq!(answer.code, 504);
+            assert_eq!(
+                answer.json()["message"],
+                "Timeout: request did not complete within requested timeout - context deadline exceeded"
+            );
+        }
     });
 }
 
