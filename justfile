@@ -3,7 +3,7 @@
 default:
     @just --list --unsorted
 
-# Formatting, lints, workflows, fresh schemas and generated files. Writes nothing.
+# Formatting, lints, scripts, workflows, fresh schemas and generated files. Writes nothing.
 check:
     .ci/check
     cargo run --quiet -p labkit-cli -- schema --check
@@ -42,11 +42,15 @@ start NAME:
 book:
     cargo run --release -- book build
 
-# One binary with course, schemas and book in it: dist/labkit.
+# Builds and tests the files of a release in dist/: the binary, its Python wheel, and checksums.
 dist:
     .ci/dist
 
-# Measures the store beside a real etcd, the API server, clusters, the course and the parts, and writes the book's page on performance.
+# Installs labkit into a temporary folder and tests it there: from WHEEL, or else with `cargo install --git`.
+install *WHEEL:
+    .ci/install {{WHEEL}}
+
+# Runs benchmarks: etcd, api, cluster and course, or those in NAMES. `build` times the first build.
 bench *NAMES:
     .ci/bench {{NAMES}}
 
