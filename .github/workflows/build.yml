@@ -1,4 +1,5 @@
-# Tests on Linux and macOS. A tag such as v1.2.0 also makes a release with one binary for each.
+# Runs the tests on Linux, and builds and tests the binary and the wheel of each system. A tag such as v1.2.0 also
+# attaches these files to a release.
 name: build
 
 on:
@@ -13,16 +14,12 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 
+env:
+  RUSTUP_TOOLCHAIN: 1.95.0
+
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - {system: ubuntu-latest, run: ./.ci/run}
-          # The clients that macOS lacks are named and their tests skipped.
-          - {system: macos-latest, run: ./tests/run}
-    runs-on: ${{ matrix.system }}
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:
       contents: read
@@ -30,30 +27,60 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - run: ${{ matrix.run }}
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --component clippy,rustfmt
+      - run: .ci/runner
+      - run: .ci/run
 
-  binary:
-    if: startsWith(github.ref, 'refs/tags/v')
-    needs: test
+  dist:
+    name: dist (${{ matrix.system }})
     strategy:
+      fail-fast: false
       matrix:
         include:
-          - {system: ubuntu-latest, name: labkit-linux-x86_64}
-          - {system: macos-latest, name: labkit-macos-arm64}
-    runs-on: ${{ matrix.system }}
-    timeout-minutes: 60
+          - {system: linux-x86_64, runner: ubuntu-24.04}
+          - {system: linux-arm64, runner: ubuntu-24.04-arm}
+          - {system: macos-arm64, runner: macos-15}
+          - {system: macos-x86_64, runner: macos-15-intel}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
     permissions:
-      contents: write
+      contents: read
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - run: ./.ci/dist
-      - run: |
-          mv dist/labkit "$NAME"
-          gh release create "$TAG" --verify-tag --generate-notes || true
-          gh release upload "$TAG" "$NAME" --clobber
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+      - name: Build, install the wheel, start a lab, check, grade, and build the book
+        run: .ci/dist
+      - run: mv dist/labkit "dist/labkit-$SYSTEM"
         env:
+          SYSTEM: ${{ matrix.system }}
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: ${{ matrix.system }}
+          path: dist/labkit-*
+          if-no-files-found: error
+          retention-days: 7
+
+  release:
+    if: startsWith(github.ref, 'refs/tags/v')
+    needs: [test, dist]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          merge-multiple: true
+      - name: Check that the tag matches the version
+        run: |
+          chmod +x labkit-linux-x86_64
+          diff <(echo "labkit ${GITHUB_REF_NAME#v}") <(./labkit-linux-x86_64 --version)
+      - name: Create the release
+        run: |
+          sha256sum labkit-* >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes labkit-* SHA256SUMS
+        env:
+          GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
-          NAME: ${{ matrix.name }}
-          TAG: ${{ github.ref_name }}
