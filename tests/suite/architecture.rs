@@ -7,7 +7,7 @@ use std::path::Path;
 /// Each crate with its dependencies, in the order of the layers.
 const LAYERS: &[(&str, &[&str])] = &[
     ("sim", &[]),
-    ("api", &[]),
+    ("api", &["sim"]),
     ("etcd", &["sim"]),
     ("client", &["api", "sim"]),
     ("pki", &["sim"]),

@@ -2,7 +2,8 @@
 //! the flags.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+
+use labkit_sim::duration::parse_duration;
 
 use super::output::Failure;
 use crate::client::Client;
@@ -152,10 +153,8 @@ impl Args {
             client = client.at(members?);
         }
         if let Some(timeout) = self.text("command-timeout") {
-            let deadline = go_duration(timeout).ok_or_else(|| {
-                Failure::new(format!(
-                    "invalid argument {timeout:?} for \"--command-timeout\" flag: time: invalid duration {timeout:?}"
-                ))
+            let deadline = parse_duration(timeout).map_err(|why| {
+                Failure::new(format!("invalid argument {timeout:?} for \"--command-timeout\" flag: {why}"))
             })?;
             client = client.with_deadline(deadline);
         }
@@ -184,45 +183,9 @@ fn host_of(endpoint: &str) -> &str {
     rest.split_once(':').map_or(rest, |(host, _)| host)
 }
 
-/// Parses a duration such as `5s`, `1m30s` or `500ms`.
-fn go_duration(text: &str) -> Option<Duration> {
-    let mut rest = text;
-    let mut total = Duration::ZERO;
-    while !rest.is_empty() {
-        let digits = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;
-        let number: f64 = rest[..digits].parse().ok()?;
-        let letters = rest[digits..].find(|c: char| c.is_ascii_digit()).unwrap_or(rest.len() - digits);
-        let seconds = match &rest[digits..digits + letters] {
-            "h" => 3600.0,
-            "m" => 60.0,
-            "s" => 1.0,
-            "ms" => 1e-3,
-            _ => return None,
-        };
-        total += Duration::try_from_secs_f64(number * seconds).ok()?;
-        rest = &rest[digits + letters..];
-    }
-    (!text.is_empty()).then_some(total)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[track_caller]
-    fn check_duration(text: &str, millis: Option<u64>) {
-        assert_eq!(go_duration(text), millis.map(Duration::from_millis), "{text}");
-    }
-
-    #[test]
-    fn durations_are_parsed_as_in_go() {
-        check_duration("5s", Some(5000));
-        check_duration("1m30s", Some(90_000));
-        check_duration("1.5s", Some(1500));
-        check_duration("500ms", Some(500));
-        check_duration("5", None);
-        check_duration("", None);
-    }
 
     #[test]
     fn the_host_of_an_endpoint_is_its_member() {

@@ -1,5 +1,6 @@
 //! `endpoint status`, `endpoint health` and `member list`.
 
+use labkit_sim::duration::format_duration;
 use serde_json::{Value, json};
 
 use super::args::{Args, Format};
@@ -110,7 +111,7 @@ pub(super) async fn health(client: &Client, args: &Args) -> Result<String, Failu
         let began = client.cluster().world.clock().elapsed();
         // As in upstream, any response to a linearizable read proves that the member can reach a quorum.
         let read: Result<_, EtcdError> = client.range(RangeRequest::key("health")).await;
-        let took = print::human_duration(client.cluster().world.clock().elapsed() - began);
+        let took = format_duration(client.cluster().world.clock().elapsed() - began);
         let line = match read {
             Ok(_) => format!("{endpoint} is healthy: successfully committed proposal: took = {took}\n"),
             Err(error) => {

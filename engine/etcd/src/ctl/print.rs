@@ -1,7 +1,6 @@
 //! Output formats that several commands use.
 
 use std::fmt::Write;
-use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -120,31 +119,16 @@ pub(super) fn human_bytes(bytes: i64) -> String {
     }
 }
 
-/// Formats a duration like Go: `1.223034ms`, `2.5s`, `0s`.
-pub(super) fn human_duration(duration: Duration) -> String {
-    let nanos = duration.as_nanos();
-    let (value, unit) = match nanos {
-        0 => return "0s".to_owned(),
-        1..1_000 => return format!("{nanos}ns"),
-        1_000..1_000_000 => (nanos as f64 / 1e3, "µs"),
-        1_000_000..1_000_000_000 => (nanos as f64 / 1e6, "ms"),
-        _ => (nanos as f64 / 1e9, "s"),
-    };
-    format!("{value}{unit}")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn sizes_and_durations_are_formatted_as_in_go() {
+    fn sizes_are_formatted_as_in_go() {
         assert_eq!(
             [20_480, 24_576, 1_310_720, 999, 0].map(human_bytes),
             ["20 kB", "25 kB", "1.3 MB", "999 B", "0 B"]
         );
-        let nanos = [0, 12_500, 1_223_034, 2_500_000_000].map(|n| human_duration(Duration::from_nanos(n)));
-        assert_eq!(nanos, ["0s", "12.5µs", "1.223034ms", "2.5s"]);
     }
 
     #[test]
