@@ -14,18 +14,17 @@ use tokio::time::Instant;
 
 use crate::client::{Client, Error};
 use crate::events::{EventRecorder, EventType, reference};
-use crate::metrics::{Metric, MetricKind};
+use crate::metrics::Metric;
 use crate::typed::Api;
 
 /// A candidate waits between 1.0 and 2.2 retry periods, so that candidates do not retry at the same time.
 const JITTER_FACTOR: f64 = 1.2;
 
-static STATUS: Metric = Metric {
-    name: "leader_election_master_status",
-    help: "1 if this process holds the lease, otherwise 0.",
-    kind: MetricKind::Gauge,
-    labels: &["name"],
-};
+static STATUS: Metric = Metric::gauge(
+    "leader_election_master_status",
+    &["name"],
+    "1 if this process holds the lease, otherwise 0.",
+);
 
 /// Configuration of a leader election.
 #[derive(Debug, Clone, PartialEq, Eq)]

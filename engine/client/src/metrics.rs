@@ -1,10 +1,12 @@
 //! The metrics of one process, in Prometheus' text format. Counterpart: `component-base/metrics`.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::sync::{Arc, Mutex};
 
+use labkit_sim::prometheus::{self, number};
 use tokio::time::Instant;
+
+type LabelNames = &'static [&'static str];
 
 /// The description of a metric.
 #[derive(Debug)]
@@ -13,7 +15,7 @@ pub struct Metric {
     pub help: &'static str,
     pub kind: MetricKind,
     /// The names of the labels, sorted. Their values are passed in this order.
-    pub labels: &'static [&'static str],
+    pub labels: LabelNames,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -154,23 +156,19 @@ impl Metrics {
     /// Returns the body of `/metrics`.
     pub fn text(&self) -> String {
         let Some(families) = &self.0 else { return String::new() };
-        let mut text = String::new();
-        for Family { metric, series } in families.lock().expect("no panic happens under this lock").values() {
-            let Metric { name, help, kind, .. } = metric;
-            let kind = match kind {
-                MetricKind::Counter => "counter",
-                MetricKind::Histogram { .. } | MetricKind::HistogramWithBounds(_) => "histogram",
-                MetricKind::Gauge | MetricKind::TimersTotal | MetricKind::TimersMax => "gauge",
-            };
-            let _writing_to_a_string_cannot_fail =
-                writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}");
-            series.iter().for_each(|series| series.write(metric, &mut text));
-        }
-        text
+        families.lock().expect("no panic happens under this lock").values().map(Family::text).collect()
     }
 }
 
 impl Metric {
+    pub const fn counter(name: &'static str, labels: LabelNames, help: &'static str) -> Metric {
+        Metric { name, help, kind: MetricKind::Counter, labels }
+    }
+
+    pub const fn gauge(name: &'static str, labels: LabelNames, help: &'static str) -> Metric {
+        Metric { name, help, kind: MetricKind::Gauge, labels }
+    }
+
     /// Returns the upper bounds of a histogram's buckets.
     fn bounds(&self) -> impl Iterator<Item = f64> {
         let (listed, first, factor, buckets) = match self.kind {
@@ -183,48 +181,31 @@ impl Metric {
     }
 }
 
-impl Series {
-    fn write(&self, metric: &Metric, text: &mut String) {
-        let mut line = |suffix: &str, bound: Option<String>, value: f64| {
-            let own = metric.labels.iter().zip(&self.labels).map(|(name, value)| format!("{name}={value:?}"));
-            let labels: Vec<String> = own.chain(bound.map(|bound| format!("le={bound:?}"))).collect();
-            let labels = if labels.is_empty() { String::new() } else { format!("{{{}}}", labels.join(",")) };
-            let _writing_to_a_string_cannot_fail =
-                writeln!(text, "{}{suffix}{labels} {}", metric.name, number(value));
-        };
-        let ages = self.timers.iter().map(|started| started.elapsed());
-        match metric.kind {
-            MetricKind::Counter | MetricKind::Gauge => line("", None, self.value),
-            MetricKind::TimersTotal => line("", None, ages.sum::<std::time::Duration>().as_secs_f64()),
-            MetricKind::TimersMax => line("", None, ages.max().unwrap_or_default().as_secs_f64()),
+impl Family {
+    fn text(&self) -> prometheus::Family {
+        let &Metric { name, help, kind, labels } = self.metric;
+        let head = match kind {
+            MetricKind::Counter => prometheus::Family::counter,
+            MetricKind::Gauge | MetricKind::TimersTotal | MetricKind::TimersMax => prometheus::Family::gauge,
             MetricKind::Histogram { .. } | MetricKind::HistogramWithBounds(_) => {
-                let mut count = 0;
-                for (bound, own) in
-                    metric.bounds().map(bound_label).chain(["+Inf".to_owned()]).zip(&self.buckets)
-                {
-                    count += own;
-                    line("_bucket", Some(bound), count as f64);
-                }
-                line("_sum", None, self.value);
-                line("_count", None, count as f64);
+                prometheus::Family::histogram
             }
-        }
-    }
-}
-
-/// Formats a number as Go does: small ones have an exponent of two digits.
-fn number(value: f64) -> String {
-    match format!("{value:e}").split_once("e-") {
-        Some((digits, exponent)) if value.abs() < 1e-4 => format!("{digits}e-{exponent:0>2}"),
-        _ => value.to_string(),
-    }
-}
-
-/// Formats the label `le`. Queries compare it as text, so large bounds have Go's exponent, too.
-fn bound_label(bound: f64) -> String {
-    match format!("{bound:e}").split_once('e') {
-        Some((digits, exponent)) if bound >= 1e6 => format!("{digits}e+{exponent:0>2}"),
-        _ => number(bound),
+        };
+        let bounds: Vec<f64> = self.metric.bounds().collect();
+        self.series.iter().fold(head(name, help), |text, series| {
+            let labels: Vec<_> =
+                labels.iter().copied().zip(series.labels.iter().map(String::as_str)).collect();
+            let ages = series.timers.iter().map(Instant::elapsed);
+            let value = match kind {
+                MetricKind::Counter | MetricKind::Gauge => series.value,
+                MetricKind::TimersTotal => ages.sum::<std::time::Duration>().as_secs_f64(),
+                MetricKind::TimersMax => ages.max().unwrap_or_default().as_secs_f64(),
+                MetricKind::Histogram { .. } | MetricKind::HistogramWithBounds(_) => {
+                    return text.buckets(&labels, &bounds, &series.buckets, number(series.value));
+                }
+            };
+            text.sample(&labels, number(value))
+        })
     }
 }
 
@@ -247,11 +228,5 @@ mod tests {
                         sizes_bucket{of=\"a\",le=\"2\"} 2\nsizes_bucket{of=\"a\",le=\"+Inf\"} 3\n\
                         sizes_sum{of=\"a\"} 9.5\nsizes_count{of=\"a\"} 3\n";
         assert_eq!(metrics.text(), expected);
-    }
-
-    #[test]
-    fn small_numbers_have_an_exponent() {
-        assert_eq!([0.0, 1e-8, 0.0001, 16.384].map(number), ["0", "1e-08", "0.0001", "16.384"]);
-        assert_eq!([0.005, 1e5, 1e6].map(bound_label), ["0.005", "100000", "1e+06"]);
     }
 }

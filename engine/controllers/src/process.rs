@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_client::{Client, Elector, LeaderElection, Metric, MetricKind, Metrics};
+use labkit_client::{Client, Elector, LeaderElection, Metric, Metrics};
 use tokio::task::JoinHandle;
 
 use crate::config::ControllerManagerConfig;
@@ -12,12 +12,11 @@ use crate::list::{CONTROLLERS, Controller};
 
 const NAME: &str = "kube-controller-manager";
 
-static RUNNING: Metric = Metric {
-    name: "running_managed_controllers",
-    help: "1 if this process runs the controller, otherwise 0.",
-    kind: MetricKind::Gauge,
-    labels: &["manager", "name"],
-};
+static RUNNING: Metric = Metric::gauge(
+    "running_managed_controllers",
+    &["manager", "name"],
+    "1 if this process runs the controller, otherwise 0.",
+);
 
 /// Runs the controller manager in the caller's component. Never returns.
 ///

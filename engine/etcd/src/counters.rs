@@ -1,9 +1,12 @@
 //! Counters and histograms of a member, for `/metrics`.
 
 use std::collections::BTreeMap;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
+
+#[cfg(feature = "grpc")]
+use labkit_sim::prometheus::{Family, Labels};
 
 #[derive(Debug, Default)]
 pub(crate) struct Counter(AtomicU64);
@@ -45,24 +48,14 @@ impl Histogram {
         self.first_bound * (1 << bucket)
     }
 
-    /// Writes the histogram in Prometheus' text format. `labels` is empty or ends with a comma.
+    /// Adds the histogram to a metric, as one series.
     #[cfg(feature = "grpc")]
-    pub fn write(&self, name: &str, labels: &str, out: &mut String) {
-        use std::fmt::Write as _;
-        let mut count = 0;
-        for (bucket, own) in self.counts.iter().enumerate() {
-            count += own.load(Ordering::Relaxed);
-            let bound = match bucket + 1 == self.counts.len() {
-                true => "+Inf".to_owned(),
-                false => self.bound(bucket).as_secs_f64().to_string(),
-            };
-            // Writing to a string cannot fail.
-            let _ = writeln!(out, "{name}_bucket{{{labels}le=\"{bound}\"}} {count}");
-        }
-        let sum = Duration::from_nanos(self.sum_nanos.load(Ordering::Relaxed)).as_secs_f64();
-        let labels = labels.trim_end_matches(',');
-        let labels = if labels.is_empty() { String::new() } else { format!("{{{labels}}}") };
-        let _ = write!(out, "{name}_sum{labels} {sum}\n{name}_count{labels} {count}\n");
+    pub fn add_to(&self, family: Family, labels: Labels<'_>) -> Family {
+        let bounds: Vec<f64> =
+            (0..self.counts.len() - 1).map(|bucket| self.bound(bucket).as_secs_f64()).collect();
+        let counts: Vec<u64> = self.counts.iter().map(|count| count.load(Ordering::Relaxed)).collect();
+        let sum = Duration::from_nanos(self.sum_nanos.load(Ordering::Relaxed));
+        family.buckets(labels, &bounds, &counts, sum.as_secs_f64())
     }
 }
 
@@ -73,22 +66,15 @@ pub(crate) fn sync_histogram() -> Histogram {
 
 /// Round-trip times of a member's messages to each peer, with bounds from 0.1 ms to 3.2768 s.
 #[derive(Debug, Default)]
-pub(crate) struct RoundTrips(Mutex<BTreeMap<u64, Arc<Histogram>>>);
+pub(crate) struct RoundTrips(Mutex<BTreeMap<u64, Histogram>>);
 
 impl RoundTrips {
     pub fn observe(&self, peer: u64, took: Duration) {
-        let new = || Arc::new(Histogram::new(Duration::from_micros(100), 16));
+        let new = || Histogram::new(Duration::from_micros(100), 16);
         self.locked().entry(peer).or_insert_with(new).observe(took);
     }
 
-    #[cfg(feature = "grpc")]
-    pub fn write(&self, name: &str, out: &mut String) {
-        for (peer, histogram) in self.locked().iter() {
-            histogram.write(name, &format!("To=\"{peer:x}\","), out);
-        }
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<u64, Arc<Histogram>>> {
+    pub fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<u64, Histogram>> {
         self.0.lock().expect("no panic happens under this lock")
     }
 }
@@ -143,7 +129,7 @@ pub(crate) struct Counters {
     pub send_failures: PeerCounters,
     /// Calls that clients made over gRPC.
     #[cfg(feature = "grpc")]
-    pub calls: Arc<crate::grpc::calls::Calls>,
+    pub calls: std::sync::Arc<crate::grpc::calls::Calls>,
 }
 
 #[cfg(all(test, feature = "grpc"))]
@@ -156,9 +142,8 @@ mod tests {
         for millis in [0, 1, 2, 3, 1000] {
             histogram.observe(Duration::from_millis(millis));
         }
-        let mut out = String::new();
-        histogram.write("took", "To=\"a\",", &mut out);
-        let lines: Vec<&str> = out.lines().collect();
+        let out = String::from_iter([histogram.add_to(Family::histogram("took", ""), &[("To", "a")])]);
+        let lines: Vec<&str> = out.lines().skip(2).collect();
         assert_eq!(
             lines,
             [

@@ -9,24 +9,18 @@ const fn doubling(first: f64, buckets: usize) -> MetricKind {
     MetricKind::Histogram { first, factor: 2.0, buckets }
 }
 
-pub(crate) static PENDING_PODS: Metric = Metric {
-    name: "scheduler_pending_pods",
-    help: "Pods that wait for a node, by queue.",
-    kind: MetricKind::Gauge,
-    labels: &["queue"],
-};
-pub(crate) static INCOMING_PODS: Metric = Metric {
-    name: "scheduler_queue_incoming_pods_total",
-    help: "Pods that entered a queue, by the event that moved them.",
-    kind: MetricKind::Counter,
-    labels: &["event", "queue"],
-};
-static ATTEMPTS: Metric = Metric {
-    name: "scheduler_schedule_attempts_total",
-    help: "Attempts to schedule a pod, by their result.",
-    kind: MetricKind::Counter,
-    labels: &["profile", "result"],
-};
+pub(crate) static PENDING_PODS: Metric =
+    Metric::gauge("scheduler_pending_pods", &["queue"], "Pods that wait for a node, by queue.");
+pub(crate) static INCOMING_PODS: Metric = Metric::counter(
+    "scheduler_queue_incoming_pods_total",
+    &["event", "queue"],
+    "Pods that entered a queue, by the event that moved them.",
+);
+static ATTEMPTS: Metric = Metric::counter(
+    "scheduler_schedule_attempts_total",
+    &["profile", "result"],
+    "Attempts to schedule a pod, by their result.",
+);
 static ATTEMPT_DURATION: Metric = Metric {
     name: "scheduler_scheduling_attempt_duration_seconds",
     help: "How long an attempt took, with its binding.",
@@ -51,12 +45,8 @@ static EXTENSION_POINT_DURATION: Metric = Metric {
     kind: doubling(0.0001, 12),
     labels: &["extension_point", "profile", "status"],
 };
-static PREEMPTION_ATTEMPTS: Metric = Metric {
-    name: "scheduler_preemption_attempts_total",
-    help: "Searches for pods to preempt.",
-    kind: MetricKind::Counter,
-    labels: &[],
-};
+static PREEMPTION_ATTEMPTS: Metric =
+    Metric::counter("scheduler_preemption_attempts_total", &[], "Searches for pods to preempt.");
 static PREEMPTION_VICTIMS: Metric = Metric {
     name: "scheduler_preemption_victims",
     help: "How many pods a preemption chose.",

@@ -11,7 +11,7 @@
 //! - [`disk`]: [`Disk`], files that survive a kill. A power loss discards data that was not synced.
 //! - [`trace`]: [`Trace`], the ordered record of all messages. Diagrams and checks are based on it.
 //! - [`watch`]: a channel for the newest value that wakes its receivers in a fixed order.
-//! - [`duration`]: durations in Go's format.
+//! - [`duration`]: durations in Go's format. [`prometheus`]: the text of `/metrics`.
 //!
 //! Invariants: a world runs on one thread, on a current-thread runtime. Virtual pace uses neither the host's clock nor
 //! other threads. Faults act on links, components, disks and clocks. Components contain no code for faults.
@@ -22,6 +22,7 @@ pub mod disk;
 pub mod duration;
 pub mod log;
 pub mod network;
+pub mod prometheus;
 pub mod seed;
 pub mod tasks;
 pub mod trace;

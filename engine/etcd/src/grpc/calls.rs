@@ -2,7 +2,6 @@
 //! registers, and of `v3rpc/interceptor.go`.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -12,6 +11,7 @@ use bytes::Bytes;
 use hyper::Response;
 use hyper::body::{Frame, SizeHint};
 use hyper::header::HeaderMap;
+use labkit_sim::prometheus::Family;
 use tonic::body::Body;
 use tonic::{Code, Status};
 
@@ -163,48 +163,37 @@ impl Calls {
         *clients.entry((version.to_owned(), stream)).or_default() += 1;
     }
 
-    /// Writes `etcd_server_client_requests_total` in Prometheus' text format.
-    pub fn write_clients(&self, out: &mut String) {
+    /// Returns `etcd_server_client_requests_total`, which appears with the first call.
+    pub fn by_client(&self) -> Option<Family> {
         let clients = self.clients.lock().expect("no panic happens under this lock");
-        if clients.is_empty() {
-            return;
-        }
-        let name = "etcd_server_client_requests_total";
-        write_head(out, name, "The total number of client requests per client version.");
+        let help = "The total number of client requests per client version.";
+        let mut family = Family::counter("etcd_server_client_requests_total", help);
         for ((version, stream), count) in clients.iter() {
             let kind = if *stream { "stream" } else { "unary" };
-            let version = version.replace(['\\', '"', '\n'], "?");
-            let _ = writeln!(out, "{name}{{client_api_version=\"{version}\",type=\"{kind}\"}} {count}");
+            let version = version.replace(['\\', '"', '\n', '\t'], "?");
+            family = family.sample(&[("client_api_version", &version), ("type", kind)], count);
         }
+        (!clients.is_empty()).then_some(family)
     }
 
-    /// Writes the metrics `grpc_server_...` in Prometheus' text format. `methods` has the service, name and type of each.
-    pub fn write(&self, out: &mut String, methods: &[(&str, &str, &str)]) {
+    /// Returns the metrics `grpc_server_...`. `methods` has the service, name and type of each.
+    pub fn by_method(&self, methods: &[(&str, &str, &str)]) -> [Family; 2] {
         let help = "Total number of RPCs completed on the server, regardless of success or failure.";
-        write_head(out, "grpc_server_handled_total", help);
-        for (index, (service, method, kind)) in methods.iter().enumerate() {
-            for (code, count) in CODES.iter().zip(&self.handled[index]) {
+        let mut handled = Family::counter("grpc_server_handled_total", help);
+        let mut started =
+            Family::counter("grpc_server_started_total", "Total number of RPCs started on the server.");
+        for (index, &(service, method, kind)) in methods.iter().enumerate() {
+            let labels = [("grpc_method", method), ("grpc_service", service), ("grpc_type", kind)];
+            started = started.sample(&labels, self.started[index].load(Ordering::Relaxed));
+            for (code, count) in CODES.into_iter().zip(&self.handled[index]) {
                 let count = count.load(Ordering::Relaxed);
                 if count > 0 {
-                    let labels = format!(
-                        "grpc_code=\"{code}\",grpc_method=\"{method}\",grpc_service=\"{service}\",grpc_type=\"{kind}\""
-                    );
-                    let _ = writeln!(out, "grpc_server_handled_total{{{labels}}} {count}");
+                    handled = handled.sample(&[&[("grpc_code", code)], &labels[..]].concat(), count);
                 }
             }
         }
-        write_head(out, "grpc_server_started_total", "Total number of RPCs started on the server.");
-        for (index, (service, method, kind)) in methods.iter().enumerate() {
-            let count = self.started[index].load(Ordering::Relaxed);
-            let labels = format!("grpc_method=\"{method}\",grpc_service=\"{service}\",grpc_type=\"{kind}\"");
-            let _ = writeln!(out, "grpc_server_started_total{{{labels}}} {count}");
-        }
+        [handled, started]
     }
-}
-
-fn write_head(out: &mut String, name: &str, help: &str) {
-    // Writing to a string cannot fail.
-    let _ = write!(out, "# HELP {name} {help}\n# TYPE {name} counter\n");
 }
 
 #[cfg(test)]
@@ -219,8 +208,7 @@ mod tests {
         }
         calls.note_client(&"x".repeat(1000), true);
         calls.note_client("a\"b\n", true);
-        let mut out = String::new();
-        calls.write_clients(&mut out);
+        let out = String::from_iter(calls.by_client());
         assert!(out.lines().count() < 70, "{out}");
         assert!(out.contains("{client_api_version=\"unknown\",type=\"stream\"} 2"), "{out}");
     }

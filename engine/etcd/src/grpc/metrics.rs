@@ -1,77 +1,51 @@
 //! The body of `/metrics`, with etcd's names.
 
-use std::fmt::Write as _;
-
 use labkit_sim::ComponentState;
+use labkit_sim::prometheus::Family;
 
 use super::Endpoint;
-use crate::counters::{Counter, Counters};
+use crate::counters::{Counter, Counters, PeerCounters};
 use crate::server::{self, VERSION};
 
 pub(super) fn text(endpoint: &Endpoint) -> String {
-    let (mut out, counters) = (String::new(), &endpoint.member.counters);
-    write_gauges(endpoint, &mut out);
-    write_counters(counters, &mut out);
-    for (name, label, by_peer, help) in [
-        (
-            "etcd_network_peer_sent_bytes_total",
-            "To",
-            &counters.bytes_sent,
-            "Bytes of changes sent to a follower.",
-        ),
-        (
-            "etcd_network_peer_received_bytes_total",
-            "From",
-            &counters.bytes_received,
-            "Bytes of changes received from a leader.",
-        ),
-        (
-            "etcd_network_peer_sent_failures_total",
-            "To",
-            &counters.send_failures,
-            "Messages that did not reach a follower.",
-        ),
-    ] {
-        head(&mut out, name, "counter", help);
-        for (peer, count) in by_peer.locked().iter() {
-            let _writing_to_a_string_cannot_fail = writeln!(out, "{name}{{{label}=\"{peer:x}\"}} {count}");
-        }
-    }
-    for (name, histogram, help) in [
-        ("etcd_disk_wal_fsync_duration_seconds", endpoint.member.syncs(), "How long syncs of the log took."),
-        (
-            "etcd_debugging_snap_save_total_duration_seconds",
-            Some(&counters.snapshot_saves.0),
-            "How long it took to write a snapshot to the disk.",
-        ),
-    ] {
-        if let Some(histogram) = histogram {
-            head(&mut out, name, "histogram", help);
-            histogram.write(name, "", &mut out);
-        }
-    }
-    let name = "etcd_network_peer_round_trip_time_seconds";
-    head(&mut out, name, "histogram", "How long a follower took to answer.");
-    counters.round_trips.write(name, &mut out);
-    counters.calls.write_clients(&mut out);
-    counters.calls.write(&mut out, &super::methods::labels());
+    let (member, counted) = (&endpoint.member, &endpoint.member.counters);
+    let mut all = gauges(endpoint);
+    all.extend(counters(counted));
+    all.extend(of_peers(counted));
+    let syncs = Family::histogram("etcd_disk_wal_fsync_duration_seconds", "How long syncs of the log took.");
+    all.extend(member.syncs().map(|histogram| histogram.add_to(syncs, &[])));
+    let help = "How long it took to write a snapshot to the disk.";
+    let saves = Family::histogram("etcd_debugging_snap_save_total_duration_seconds", help);
+    all.push(counted.snapshot_saves.0.add_to(saves, &[]));
+    all.extend(counted.calls.by_client());
+    all.extend(counted.calls.by_method(&super::methods::labels()));
     // Prometheus' library sorts the metrics by name.
-    let mut metrics: Vec<&str> = out.split("# HELP ").skip(1).collect();
-    metrics.sort_unstable();
-    metrics.into_iter().flat_map(|metric| ["# HELP ", metric]).collect()
+    all.sort_unstable();
+    all.into_iter().collect()
 }
 
-fn head(out: &mut String, name: &str, kind: &str, help: &str) {
-    let _writing_to_a_string_cannot_fail = writeln!(out, "# HELP {name} {help}\n# TYPE {name} {kind}");
+fn of_peers(all: &Counters) -> [Family; 4] {
+    let counter = |name: &str, label: &str, by_peer: &PeerCounters, help: &str| {
+        let family = Family::counter(&format!("etcd_network_peer_{name}_total"), help);
+        let add = |family: Family, (peer, count): (&u64, &usize)| {
+            family.sample(&[(label, &format!("{peer:x}"))], count)
+        };
+        by_peer.locked().iter().fold(family, add)
+    };
+    let mut round_trips =
+        Family::histogram("etcd_network_peer_round_trip_time_seconds", "How long a follower took to answer.");
+    for (peer, histogram) in all.round_trips.locked().iter() {
+        round_trips = histogram.add_to(round_trips, &[("To", &format!("{peer:x}"))]);
+    }
+    [
+        counter("sent_bytes", "To", &all.bytes_sent, "Bytes of changes sent to a follower."),
+        counter("received_bytes", "From", &all.bytes_received, "Bytes of changes received from a leader."),
+        counter("sent_failures", "To", &all.send_failures, "Messages that did not reach a follower."),
+        round_trips,
+    ]
 }
 
-/// Writes a metric with one series. `series` is its name, with or without labels.
-fn write(out: &mut String, series: &str, kind: &str, value: u64, help: &str) {
-    head(out, series.split('{').next().unwrap_or(series), kind, help);
-    let _writing_to_a_string_cannot_fail = writeln!(out, "{series} {value}");
-}
-
-fn write_gauges(endpoint: &Endpoint, out: &mut String) {
+fn gauges(endpoint: &Endpoint) -> Vec<Family> {
     let Endpoint { cluster, member, .. } = endpoint;
     let status = server::status(member);
     let committed = member.commit_index().max(status.raft_applied_index);
@@ -79,12 +53,16 @@ fn write_gauges(endpoint: &Endpoint, out: &mut String) {
     let unsigned = |number: i64| u64::try_from(number).unwrap_or(0);
     let leads = status.leader == member.id && member.component.state() == ComponentState::Running;
     let minor = VERSION.rsplit_once('.').map_or(VERSION, |(minor, _)| minor);
-    let mut gauge = |series: &str, value: u64, help: &str| write(out, series, "gauge", value, help);
-    gauge(
-        &format!("etcd_cluster_version{{cluster_version=\"{minor}\"}}"),
-        1,
-        "The cluster's version, as a label.",
-    );
+    let info = |name: &str, label: &str, value: &str, help: &str| {
+        Family::gauge(name, help).sample(&[(label, value)], 1)
+    };
+    let mut all = vec![
+        info("etcd_cluster_version", "cluster_version", minor, "The cluster's version, as a label."),
+        info("etcd_server_id", "server_id", &format!("{:x}", member.id), "The member's id, as a label."),
+        info("etcd_server_version", "server_version", VERSION, "The member's version, as a label."),
+    ];
+    let mut gauge =
+        |name: &str, value: u64, help: &str| all.push(Family::gauge(name, help).sample(&[], value));
     let (compacted, revision) = (unsigned(state.store.compact_revision()), unsigned(state.store.revision()));
     gauge(
         "etcd_debugging_mvcc_compact_revision",
@@ -102,7 +80,6 @@ fn write_gauges(endpoint: &Endpoint, out: &mut String) {
         "The size of the database without its free space.",
     );
     gauge("etcd_server_has_leader", (status.leader != 0).into(), "1 if the member knows a leader, else 0.");
-    gauge(&format!("etcd_server_id{{server_id=\"{:x}\"}}", member.id), 1, "The member's id, as a label.");
     gauge("etcd_server_is_leader", leads.into(), "1 if the member is the leader, else 0.");
     gauge("etcd_server_is_learner", status.is_learner.into(), "1 if the member is a learner, else 0.");
     gauge(
@@ -114,16 +91,14 @@ fn write_gauges(endpoint: &Endpoint, out: &mut String) {
     gauge("etcd_server_proposals_pending", state.pending() as u64, "Proposals that wait for their result.");
     let quota = unsigned(cluster.config.quota_backend_bytes);
     gauge("etcd_server_quota_backend_bytes", quota, "The size at which the database accepts no more writes.");
-    gauge(
-        &format!("etcd_server_version{{server_version=\"{VERSION}\"}}"),
-        1,
-        "The member's version, as a label.",
-    );
+    all
 }
 
-fn write_counters(all: &Counters, out: &mut String) {
-    let mut counter =
-        |name: &str, counter: &Counter, help: &str| write(out, name, "counter", counter.get(), help);
+fn counters(all: &Counters) -> Vec<Family> {
+    let mut families = Vec::new();
+    let mut counter = |name: &str, counter: &Counter, help: &str| {
+        families.push(Family::counter(name, help).sample(&[], counter.get()));
+    };
     counter("etcd_debugging_lease_granted_total", &all.leases_granted, "Leases that were granted.");
     counter(
         "etcd_debugging_lease_revoked_total",
@@ -154,6 +129,7 @@ fn write_counters(all: &Counters, out: &mut String) {
         &all.slow_reads,
         "Linearizable reads that waited over 500 ms.",
     );
+    families
 }
 
 #[cfg(test)]
