@@ -16,12 +16,14 @@
 //! - [`int_or_string`]: fields with a number or a percentage.
 //! - [`cron_schedule`]: [`CronSchedule`], the schedule of a CronJob.
 //! - [`duration`]: durations in kubectl's and in Go's format.
+//! - [`cidr`]: address ranges.
 //! - [`names`]: generated names and pod template hashes.
 //! - [`validation`]: validation of names, labels and ports, with upstream's messages.
 //! - [`merge_keys`]: `<<` in YAML.
 //! - [`version`]: the Kubernetes version of the control plane.
 
 pub mod canonical;
+pub mod cidr;
 pub mod cron_schedule;
 pub mod duration;
 pub mod int_or_string;

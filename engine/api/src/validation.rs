@@ -199,31 +199,17 @@ fn is_key_byte(byte: u8) -> bool {
 
 /// An address range.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Cidr {
-    address: std::net::IpAddr,
-    bits: u8,
-}
+pub struct Cidr(ipnet::IpNet);
 
 /// Parses `10.9.8.0/24`. Leading zeros are not allowed.
 pub fn cidr(text: &str) -> Option<Cidr> {
-    let (address, bits) = text.split_once('/')?;
-    let address: std::net::IpAddr = address.parse().ok()?;
-    let bits: u8 = bits.parse().ok().filter(|_| bits.bytes().all(|byte| byte.is_ascii_digit()))?;
-    (bits <= if address.is_ipv4() { 32 } else { 128 }).then_some(Cidr { address, bits })
+    crate::cidr::parse(text).map(Cidr)
 }
 
 impl Cidr {
     /// Whether the other range contains this one and is larger.
     pub fn is_strictly_within(&self, other: &Cidr) -> bool {
-        let number = |cidr: &Cidr| match cidr.address {
-            std::net::IpAddr::V4(address) => u128::from(address.to_bits()) << 96,
-            std::net::IpAddr::V6(address) => address.to_bits(),
-        };
-        let shift = 128 - u32::from(other.bits);
-        let start = |cidr: &Cidr| number(cidr).checked_shr(shift).unwrap_or_default();
-        self.address.is_ipv4() == other.address.is_ipv4()
-            && self.bits > other.bits
-            && start(self) == start(other)
+        other.0.contains(&self.0) && self.0.prefix_len() > other.0.prefix_len()
     }
 }
 
@@ -310,8 +296,5 @@ mod tests {
         assert!(within("fd00::/64", "fd00::/8"));
         assert!(!within("10.0.0.0/8", "10.0.0.0/8") && !within("11.0.0.0/16", "10.0.0.0/8"));
         assert!(!within("fd00::/64", "0.0.0.0/0"));
-        for text in ["", "10.0.0.0", "10.0.0.0/33", "1.2.3/8", "10.0.0.0/+8", "fd00::/129", "x/8"] {
-            assert_eq!(cidr(text), None, "{text}");
-        }
     }
 }

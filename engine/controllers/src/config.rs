@@ -1,8 +1,8 @@
 //! Configuration of the controller manager, with the defaults of kube-controller-manager 1.36.
 
-use std::net::Ipv4Addr;
-use std::str::FromStr;
 use std::time::Duration;
+
+use ipnet::Ipv4Net;
 
 /// Controllers that run only if `--controllers` names them.
 const OFF_BY_DEFAULT: [&str; 2] = ["bootstrap-signer-controller", "token-cleaner-controller"];
@@ -58,7 +58,7 @@ pub struct ControllerManagerConfig {
     /// Whether nodes without a pod range get one of `cluster_cidr`.
     pub allocate_node_cidrs: bool,
     /// Range of all pods.
-    pub cluster_cidr: Option<Ipv4Range>,
+    pub cluster_cidr: Option<Ipv4Net>,
     /// Length of the prefix of a node's pod range.
     pub node_cidr_mask_size: u8,
     /// Interval between checks of the nodes' health.
@@ -78,30 +78,6 @@ pub struct ControllerManagerConfig {
     pub unhealthy_zone_threshold: f64,
     /// Number of terminated pods that may exist before the oldest are deleted.
     pub terminated_pod_gc_threshold: usize,
-}
-
-/// A range of IPv4 addresses, such as `10.244.0.0/16`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Ipv4Range {
-    pub network: Ipv4Addr,
-    /// Length of the prefix.
-    pub bits: u8,
-}
-
-impl FromStr for Ipv4Range {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Ipv4Range, String> {
-        let parsed = text.split_once('/').and_then(|(network, bits)| {
-            Some((
-                network.parse::<Ipv4Addr>().ok()?,
-                bits.parse().ok().filter(|bits| (1..=32).contains(bits))?,
-            ))
-        });
-        let (network, bits) = parsed.ok_or_else(|| format!("invalid CIDR address: {text}"))?;
-        let network = u32::from(network) >> (32 - u32::from(bits)) << (32 - u32::from(bits));
-        Ok(Ipv4Range { network: network.into(), bits })
-    }
 }
 
 impl Default for ControllerManagerConfig {

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 use std::time::Duration;
 
+use ipnet::Ipv4Net;
+use labkit_api::cidr;
 use labkit_api::duration::parse_duration;
 
 use crate::config::ControllerManagerConfig;
@@ -76,9 +78,7 @@ impl ControllerManagerConfig {
             "disable-force-detach-on-timeout" => self.disable_force_detach_on_timeout = text.boolean()?,
             "cluster-signing-duration" => self.cluster_signing_duration = text.period()?,
             "allocate-node-cidrs" => self.allocate_node_cidrs = text.boolean()?,
-            "cluster-cidr" => {
-                self.cluster_cidr = Some(value.parse().map_err(|why: String| text.invalid(&why))?)
-            }
+            "cluster-cidr" => self.cluster_cidr = Some(text.range()?),
             "node-cidr-mask-size" | "node-cidr-mask-size-ipv4" => {
                 self.node_cidr_mask_size = text.prefix_length()?;
             }
@@ -132,6 +132,11 @@ impl Flag<'_> {
             0 => Err(self.invalid("must be greater than zero")),
             count => Ok(count),
         }
+    }
+
+    fn range(&self) -> Result<Ipv4Net, String> {
+        let range = cidr::parse_v4(self.value).filter(|range| range.prefix_len() > 0);
+        range.ok_or_else(|| self.invalid(&format!("invalid CIDR address: {}", self.value)))
     }
 
     fn prefix_length(&self) -> Result<u8, String> {

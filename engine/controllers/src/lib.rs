@@ -68,6 +68,6 @@ mod worker;
 mod write_status;
 mod written;
 
-pub use config::{ControllerManagerConfig, Ipv4Range};
+pub use config::ControllerManagerConfig;
 pub use list::controller_names;
 pub use process::run;

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::{Mutex, MutexGuard};
 
+use ipnet::Ipv4Net;
 use k8s_openapi::api::core::v1::Node;
-use labkit_api::ObjectKey;
+use labkit_api::{ObjectKey, cidr};
 use labkit_client::{Change, EventType, Store, WorkQueue, reference};
 use serde_json::json;
 
-use crate::config::Ipv4Range;
 use crate::context::Context;
 use crate::objects::{key, name};
 use crate::worker::{ReconcileError, for_each_change, run_workers};
@@ -86,7 +86,7 @@ impl NodeRanges {
 /// The cluster's range, divided into one block per node.
 #[derive(Debug)]
 struct Blocks {
-    range: Ipv4Range,
+    range: Ipv4Net,
     /// Length of a block's prefix.
     bits: u8,
     /// Number of the block that is tried next.
@@ -96,12 +96,12 @@ struct Blocks {
 }
 
 impl Blocks {
-    fn new(range: Ipv4Range, bits: u8) -> Blocks {
+    fn new(range: Ipv4Net, bits: u8) -> Blocks {
         Blocks { range, bits, next: 0, nodes: BTreeMap::new() }
     }
 
     fn count(&self) -> u32 {
-        1_u32.checked_shl(u32::from(self.bits.saturating_sub(self.range.bits))).unwrap_or(0)
+        1_u32.checked_shl(u32::from(self.bits.saturating_sub(self.range.prefix_len()))).unwrap_or(0)
     }
 
     fn size(&self) -> u32 {
@@ -120,14 +120,14 @@ impl Blocks {
         };
         self.next = (block + 1) % count;
         self.nodes.insert(node.to_owned(), block);
-        let first = u32::from(self.range.network) + block * self.size();
+        let first = u32::from(self.range.network()) + block * self.size();
         Some(format!("{}/{}", Ipv4Addr::from(first), self.bits))
     }
 
     /// Records the range of a node. A range outside the cluster's is ignored.
     fn occupy(&mut self, node: &str, range: &str) {
-        let Ok(used) = range.parse::<Ipv4Range>() else { return };
-        let offset = u32::from(used.network).checked_sub(u32::from(self.range.network));
+        let Some(used) = cidr::parse_v4(range) else { return };
+        let offset = u32::from(used.network()).checked_sub(u32::from(self.range.network()));
         if let Some(block) = offset.map(|offset| offset / self.size()).filter(|block| *block < self.count()) {
             self.nodes.insert(node.to_owned(), block);
         }

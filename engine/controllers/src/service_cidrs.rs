@@ -5,9 +5,10 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ipnet::IpNet;
 use k8s_openapi::api::networking::v1::{IPAddress, ServiceCIDR};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
-use labkit_api::ObjectKey;
+use labkit_api::{ObjectKey, cidr};
 use labkit_client::{Store, WorkQueue};
 
 use crate::context::Context;
@@ -130,10 +131,10 @@ async fn set_ready(
 
 /// Whether the range can be deleted: another range contains it, or every used address in it is also in another range.
 fn can_be_deleted(range: &ServiceCIDR, ranges: &[Arc<ServiceCIDR>], addresses: &[Arc<IPAddress>]) -> bool {
-    let others: Vec<Cidr> =
+    let others: Vec<IpNet> =
         ranges.iter().filter(|other| name(&***other) != name(range)).flat_map(|other| cidrs(other)).collect();
     let own = cidrs(range);
-    if own.iter().all(|own| others.iter().any(|other| other.bits <= own.bits && other.contains(own.base))) {
+    if own.iter().all(|own| others.iter().any(|other| other.contains(own))) {
         return true;
     }
     let of_services = addresses.iter().filter(|address| {
@@ -141,35 +142,17 @@ fn can_be_deleted(range: &ServiceCIDR, ranges: &[Arc<ServiceCIDR>], addresses: &
         labels.and_then(|labels| labels.get(MANAGED_BY.0)).is_some_and(|by| by == MANAGED_BY.1)
     });
     let mut used = of_services.filter_map(|address| name(&**address).parse::<IpAddr>().ok());
-    let is_in = |cidrs: &[Cidr], ip: IpAddr| cidrs.iter().any(|cidr| cidr.contains(ip));
+    let is_in = |cidrs: &[IpNet], ip: IpAddr| cidrs.iter().any(|cidr| cidr.contains(&ip));
     !used.any(|ip| is_in(&own, ip) && !is_in(&others, ip))
 }
 
-/// An address range such as `10.96.0.0/12`.
-#[derive(Debug, Clone, Copy)]
-struct Cidr {
-    base: IpAddr,
-    bits: u32,
-}
-
-fn cidrs(range: &ServiceCIDR) -> Vec<Cidr> {
-    let parse = |text: &String| {
-        let (base, bits) = text.split_once('/')?;
-        Some(Cidr { base: base.parse().ok()?, bits: bits.parse().ok()? })
-    };
-    range.spec.iter().flat_map(|spec| spec.cidrs.iter().flatten()).filter_map(parse).collect()
-}
-
-impl Cidr {
-    fn contains(self, ip: IpAddr) -> bool {
-        let leading = |a: u128, b: u128, width: u32| (a ^ b) >> (width - self.bits.min(width)) == 0;
-        match (self.base, ip) {
-            _ if self.bits == 0 => self.base.is_ipv4() == ip.is_ipv4(),
-            (IpAddr::V4(base), IpAddr::V4(ip)) => leading(u32::from(base).into(), u32::from(ip).into(), 32),
-            (IpAddr::V6(base), IpAddr::V6(ip)) => leading(base.into(), ip.into(), 128),
-            _ => false,
-        }
-    }
+fn cidrs(range: &ServiceCIDR) -> Vec<IpNet> {
+    range
+        .spec
+        .iter()
+        .flat_map(|spec| spec.cidrs.iter().flatten())
+        .filter_map(|text| cidr::parse(text))
+        .collect()
 }
 
 #[cfg(test)]

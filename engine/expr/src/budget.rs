@@ -176,7 +176,7 @@ fn size(value: &Value) -> u64 {
         Value::Optional(Some(value)) => return size(value),
         Value::Ip(address) if address.is_ipv4() => 4,
         Value::Ip(_) => 16,
-        Value::Cidr(cidr) => usize::from(cidr.length).div_ceil(8),
+        Value::Cidr(cidr) => usize::from(cidr.prefix_len()).div_ceil(8),
         _ => 1,
     };
     size as u64

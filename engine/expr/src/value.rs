@@ -10,7 +10,6 @@ use jiff::SignedDuration;
 use serde_json::Value as Json;
 
 use crate::library::authorizer::{Answer, Question, Stage};
-use crate::library::cidrs::Cidr;
 use crate::library::formats::Format;
 use crate::library::quantities::Amount;
 use crate::library::semver::Version;
@@ -40,7 +39,7 @@ pub enum Value {
     Type(&'static str),
     Url(Arc<Url>),
     Ip(IpAddr),
-    Cidr(Cidr),
+    Cidr(ipnet::IpNet),
     Quantity(Arc<Amount>),
     Semver(Arc<Version>),
     Format(&'static Format),

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
+use ipnet::Ipv4Net;
 use labkit_client::HostPort;
 use sha2::{Digest, Sha512};
 
 use crate::iptables::{Match, Rule, Table, Target};
-use crate::packet::{Cidr, Protocol};
+use crate::packet::Protocol;
 
 /// Name of the pod network, from which portmap makes the names of its chains.
 const NETWORK: &str = "cbr0";
@@ -37,8 +38,9 @@ pub(crate) fn add_rules(nat: &mut Table, pods: &BTreeMap<String, PodPorts>) {
         for port in &pod.ports {
             let Some((protocol, from, to)) = numbers_of(port) else { continue };
             numbers.entry(protocol).or_default().push(from);
-            let address = port.ip.parse().ok().filter(|_| !port.has_any_address()).map(Cidr::of);
-            let matches = |source: Option<Cidr>| {
+            let address =
+                port.ip.parse::<Ipv4Addr>().ok().filter(|_| !port.has_any_address()).map(Ipv4Net::from);
+            let matches = |source: Option<Ipv4Net>| {
                 let source = source.map(|range| Match::Source { range, is_negated: false });
                 let own =
                     [source, address.map(Match::Destination), Some(Match::Protocol(protocol, Some(from)))];
@@ -46,7 +48,7 @@ pub(crate) fn add_rules(nat: &mut Table, pods: &BTreeMap<String, PodPorts>) {
             };
             // Masquerade packets from the pod itself and from the node's loopback address, so that replies can return.
             for source in [pod.address, Ipv4Addr::LOCALHOST] {
-                nat.append(&chain, Rule::new(matches(Some(Cidr::of(source))), Target::Jump(mark.to_owned())));
+                nat.append(&chain, Rule::new(matches(Some(source.into())), Target::Jump(mark.to_owned())));
             }
             nat.append(&chain, Rule::new(matches(None), Target::Dnat(pod.address, to)));
         }

@@ -1,7 +1,7 @@
 //! The network of a cluster as data: the rules of each node, the route of a packet through them, and DNS names. No real
 //! packet is sent: a connection and its content are one request, which the rules route to its destination.
 //!
-//! - [`packet`]: [`Packet`], [`Protocol`] and [`Cidr`]. [`message`]: what processes send each other.
+//! - [`packet`]: [`Packet`], [`Protocol`] and [`parse_range`]. [`message`]: what processes send each other.
 //! - [`iptables`], [`ipvs`] and [`nftables`]: rules, their text, and the way of a packet through them. `passage`: that
 //!   packet.
 //! - [`kernel`]: [`Kernel`], the state of a node that outlives its processes. `host_ports`: its rules for host ports.
@@ -34,7 +34,7 @@ pub use kernel::Kernel;
 pub use kube_proxy::{ProxyMode, run_kube_proxy};
 pub use load_balancers::run_service_controller;
 pub use message::{ConnectError, Message, Reply};
-pub use packet::{Cidr, Packet, Protocol};
+pub use packet::{Cidr, Packet, Protocol, parse_range};
 pub use passage::{Origin, Outcome, RuleStep, Walk};
 pub use policy::run_policy_agent;
 pub use route::{Place, Route, Sender, Topology, route};

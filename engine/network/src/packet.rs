@@ -3,6 +3,7 @@
 use std::fmt;
 use std::net::Ipv4Addr;
 
+use ipnet::Ipv4Net;
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -24,17 +25,10 @@ pub struct Packet {
     pub port: u16,
 }
 
-/// An IPv4 address range such as `10.244.0.0/16`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Cidr {
-    network: u32,
-    bits: u32,
-}
-
 /// An entry of a set that packets are looked up in. A field without a value matches every packet.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Pattern {
-    pub source: Option<Cidr>,
+    pub source: Option<Ipv4Net>,
     pub destination: Option<Ipv4Addr>,
     pub port: Option<(Protocol, u16)>,
 }
@@ -49,7 +43,7 @@ impl Pattern {
     }
 
     pub fn matches(&self, packet: &Packet) -> bool {
-        self.source.is_none_or(|range| range.contains(packet.source))
+        self.source.is_none_or(|range| range.contains(&packet.source))
             && self.destination.is_none_or(|address| address == packet.destination)
             && self.port.is_none_or(|port| port == (packet.protocol, packet.port))
     }
@@ -78,32 +72,22 @@ impl fmt::Display for Protocol {
     }
 }
 
-impl Cidr {
-    /// Parses a range. An address without a length is a range of one address.
-    pub fn parse(text: &str) -> Option<Cidr> {
-        let (address, bits) = text.split_once('/').unwrap_or((text, "32"));
-        let bits: u32 = bits.parse().ok().filter(|bits| *bits <= 32)?;
-        let address = u32::from(address.parse::<Ipv4Addr>().ok()?);
-        Some(Cidr { network: address & Cidr::mask(bits), bits })
-    }
+/// Parses a range such as `10.244.0.0/16`. An address without a length is a range of one address.
+pub fn parse_range(text: &str) -> Option<Ipv4Net> {
+    labkit_api::cidr::parse_v4(text).or_else(|| text.parse::<Ipv4Addr>().ok().map(Ipv4Net::from))
+}
 
-    /// Returns the range that contains only this address.
-    pub fn of(address: Ipv4Addr) -> Cidr {
-        Cidr { network: address.into(), bits: 32 }
+/// The result of [`parse_range`], for crates that do not depend on `ipnet`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Cidr(Ipv4Net);
+
+impl Cidr {
+    pub fn parse(text: &str) -> Option<Cidr> {
+        parse_range(text).map(Cidr)
     }
 
     pub fn contains(self, address: Ipv4Addr) -> bool {
-        u32::from(address) & Cidr::mask(self.bits) == self.network
-    }
-
-    fn mask(bits: u32) -> u32 {
-        u32::MAX.checked_shl(32 - bits).unwrap_or(0)
-    }
-}
-
-impl fmt::Display for Cidr {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", Ipv4Addr::from(self.network), self.bits)
+        self.0.contains(&address)
     }
 }
 
@@ -112,15 +96,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_range_contains_the_addresses_of_its_network() {
-        let contains = |range: &str, address: &str| {
-            Cidr::parse(range).map(|range| range.contains(address.parse().unwrap()))
-        };
-        assert_eq!(contains("10.244.0.0/16", "10.244.3.7"), Some(true));
-        assert_eq!(contains("10.244.0.0/16", "10.245.0.1"), Some(false));
-        assert_eq!(contains("0.0.0.0/0", "8.8.8.8"), Some(true));
-        assert_eq!(contains("10.0.0.11", "10.0.0.12"), Some(false));
-        assert_eq!(contains("10.0.0.0/33", "10.0.0.0"), None);
-        assert_eq!(Cidr::parse("10.244.1.9/24").unwrap().to_string(), "10.244.1.0/24");
+    fn an_address_is_a_range_of_one_address() {
+        assert_eq!(parse_range("10.0.0.11").unwrap().to_string(), "10.0.0.11/32");
+        assert_eq!(parse_range("10.244.1.9/24").unwrap().to_string(), "10.244.1.0/24");
+        assert_eq!(parse_range("10.0.0.0/33"), None);
     }
 }

@@ -1,6 +1,6 @@
 //! Ranges of IP addresses. Counterpart: `cidr.go` in Kubernetes' library.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use ipnet::IpNet;
 
 use crate::failure::Failure;
 use crate::library::addresses;
@@ -8,56 +8,33 @@ use crate::value::Value;
 
 const PARSE_ERROR: &str = "network address parse error during conversion from string";
 
-/// An address with the length of its prefix. The bits after the prefix need not be zero.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Cidr {
-    pub(crate) address: IpAddr,
-    pub(crate) length: u8,
-}
-
-impl Cidr {
-    fn masked(self) -> Cidr {
-        let mask = !u128::MAX.checked_shr(self.length.into()).unwrap_or(0);
-        let address = match self.address {
-            IpAddr::V4(four) => Ipv4Addr::from_bits(four.to_bits() & (mask >> 96) as u32).into(),
-            IpAddr::V6(six) => Ipv6Addr::from_bits(six.to_bits() & mask).into(),
-        };
-        Cidr { address, ..self }
-    }
-
-    fn contains(self, address: IpAddr) -> bool {
-        Cidr { address, ..self }.masked() == self.masked()
-    }
-}
-
 pub(super) fn call(name: &str, arguments: &[Value]) -> Result<Value, Failure> {
     use Value::{Bool, Ip, String};
-    let covers = |cidr: &Cidr, other: Cidr| Bool(cidr.length <= other.length && cidr.contains(other.address));
     Ok(match (name, arguments) {
         ("cidr", [String(text)]) => Value::Cidr(parse(text)?),
         ("isCIDR", [String(text)]) => Bool(parse(text).is_ok()),
-        ("ip", [Value::Cidr(cidr)]) => Ip(cidr.address),
-        ("prefixLength", [Value::Cidr(cidr)]) => Value::Int(cidr.length.into()),
-        ("masked", [Value::Cidr(cidr)]) => Value::Cidr(cidr.masked()),
-        ("containsIP", [Value::Cidr(cidr), Ip(address)]) => Bool(cidr.contains(*address)),
+        ("ip", [Value::Cidr(cidr)]) => Ip(cidr.addr()),
+        ("prefixLength", [Value::Cidr(cidr)]) => Value::Int(cidr.prefix_len().into()),
+        ("masked", [Value::Cidr(cidr)]) => Value::Cidr(cidr.trunc()),
+        ("containsIP", [Value::Cidr(cidr), Ip(address)]) => Bool(cidr.contains(address)),
         // Upstream reports an invalid address as "no such overload".
         ("containsIP", [Value::Cidr(cidr), String(text)]) => {
-            Bool(cidr.contains(addresses::parse(text).map_err(Failure::NoSuchOverload)?))
+            Bool(cidr.contains(&addresses::parse(text).map_err(Failure::NoSuchOverload)?))
         }
-        ("containsCIDR", [Value::Cidr(cidr), Value::Cidr(other)]) => covers(cidr, *other),
-        ("containsCIDR", [Value::Cidr(cidr), String(text)]) => covers(cidr, parse(text)?),
+        ("containsCIDR", [Value::Cidr(cidr), Value::Cidr(other)]) => Bool(cidr.contains(other)),
+        ("containsCIDR", [Value::Cidr(cidr), String(text)]) => Bool(cidr.contains(&parse(text)?)),
         _ => return Err(Failure::NotInLibrary),
     })
 }
 
-fn parse(text: &str) -> Result<Cidr, String> {
+fn parse(text: &str) -> Result<IpNet, String> {
     let cidr = parse_prefix(text)
         .map_err(|why| format!("{PARSE_ERROR}: {PARSE_ERROR}: netip.ParsePrefix({text:?}): {why}"))?;
-    addresses::refuse_mapped(cidr.address, text).map_err(|why| format!("{PARSE_ERROR}: {why}"))?;
+    addresses::refuse_mapped(cidr.addr(), text).map_err(|why| format!("{PARSE_ERROR}: {why}"))?;
     Ok(cidr)
 }
 
-fn parse_prefix(text: &str) -> Result<Cidr, String> {
+fn parse_prefix(text: &str) -> Result<IpNet, String> {
     let (written, bits) = text.rsplit_once('/').ok_or("no '/'")?;
     let address = addresses::parse_any(written)?;
     if written.contains('%') {
@@ -65,9 +42,8 @@ fn parse_prefix(text: &str) -> Result<Cidr, String> {
     }
     let length = bits.parse::<u64>().ok().filter(|length| length.to_string() == bits);
     let length = length.ok_or_else(|| format!("bad bits after slash: {bits:?}"))?;
-    let length =
-        u8::try_from(length).ok().filter(|length| *length <= if address.is_ipv4() { 32 } else { 128 });
-    Ok(Cidr { address, length: length.ok_or("prefix length out of range")? })
+    let cidr = u8::try_from(length).ok().and_then(|length| IpNet::new(address, length).ok());
+    Ok(cidr.ok_or("prefix length out of range")?)
 }
 
 #[cfg(test)]

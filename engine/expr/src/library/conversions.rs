@@ -89,7 +89,7 @@ pub(super) fn to_string(value: &Value) -> Result<String, Failure> {
             .map_err(|_| "invalid UTF-8 in bytes, cannot convert to string")?,
         Value::Duration(nanos) => format!("{}s", *nanos as f64 / 1e9),
         Value::Ip(address) => address.to_string(),
-        Value::Cidr(cidr) => format!("{}/{}", cidr.address, cidr.length),
+        Value::Cidr(cidr) => cidr.to_string(),
         _ => return Err(Failure::NotInLibrary),
     })
 }

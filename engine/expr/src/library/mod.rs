@@ -6,7 +6,7 @@
 
 mod addresses;
 pub(crate) mod authorizer;
-pub(crate) mod cidrs;
+mod cidrs;
 pub(crate) mod conversions;
 pub(crate) mod formats;
 mod formatting;

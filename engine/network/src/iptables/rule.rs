@@ -3,7 +3,9 @@
 use std::fmt::{self, Write as _};
 use std::net::Ipv4Addr;
 
-use crate::packet::{Cidr, Pattern, Protocol};
+use ipnet::Ipv4Net;
+
+use crate::packet::{Pattern, Protocol};
 
 /// The bit of a packet's mark that requests a new source address.
 const MASQUERADE_MARK: &str = "0x4000/0x4000";
@@ -19,11 +21,11 @@ pub struct Rule {
 pub enum Match {
     /// `-s`, or `! -s`.
     Source {
-        range: Cidr,
+        range: Ipv4Net,
         is_negated: bool,
     },
     /// `-d`.
-    Destination(Cidr),
+    Destination(Ipv4Net),
     /// `-p`, and `--dport` if there is a port.
     Protocol(Protocol, Option<u16>),
     /// `-p`, and one of several ports.
@@ -43,7 +45,7 @@ pub enum Match {
     LocalSource,
     /// The source is neither a pod nor the node itself.
     ExternalSource {
-        pods: Cidr,
+        pods: Ipv4Net,
     },
     /// The packet is marked for a new source address, or it is not.
     Marked(bool),

@@ -50,8 +50,8 @@ impl Tables {
 fn matches(one: &Match, passage: &mut Passage<'_>) -> bool {
     let packet = passage.packet;
     match one {
-        Match::Source { range, is_negated } => range.contains(packet.source) != *is_negated,
-        Match::Destination(range) => range.contains(packet.destination),
+        Match::Source { range, is_negated } => range.contains(&packet.source) != *is_negated,
+        Match::Destination(range) => range.contains(&packet.destination),
         Match::Protocol(protocol, port) => {
             *protocol == packet.protocol && port.is_none_or(|port| port == packet.port)
         }
@@ -61,7 +61,7 @@ fn matches(one: &Match, passage: &mut Passage<'_>) -> bool {
         Match::Comment(_) => true,
         Match::LocalDestination => passage.is_local(packet.destination),
         Match::LocalSource => passage.is_local(packet.source),
-        Match::ExternalSource { pods } => !pods.contains(packet.source) && !passage.is_local(packet.source),
+        Match::ExternalSource { pods } => !pods.contains(&packet.source) && !passage.is_local(packet.source),
         Match::Marked(wanted) => passage.is_marked == *wanted,
         Match::State(state) => *state == "NEW",
         Match::Random { of } => passage.rng.gen_range(0..*of) == 0,

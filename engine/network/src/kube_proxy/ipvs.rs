@@ -4,6 +4,8 @@
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
+use ipnet::Ipv4Net;
+
 use super::endpoints::Selection;
 use super::iptables::{
     FIREWALL, FORWARD, MARK, POSTROUTING, SERVICES, add_forwarding_rules, add_nat_rules, comment, jump,
@@ -12,7 +14,7 @@ use super::service_port::{ServicePort, cluster_cidr};
 use crate::iptables::{Match, Rule, Table, Target};
 use crate::ipvs::VirtualServer;
 use crate::kernel::ProxyRules;
-use crate::packet::{Cidr, Pattern, Protocol};
+use crate::packet::{Pattern, Protocol, parse_range};
 
 pub(super) const FILTER: &str = "KUBE-IPVS-FILTER";
 const NODE_PORT: &str = "KUBE-NODE-PORT";
@@ -163,8 +165,8 @@ impl IpSets {
             for range in &port.source_ranges {
                 self.add(SOURCE_CIDR, Pattern { source: Some(*range), ..entry });
             }
-            if port.source_ranges.iter().any(|range| range.contains(node)) {
-                self.add(SOURCE_IP, Pattern { source: Some(Cidr::of(*address)), ..entry });
+            if port.source_ranges.iter().any(|range| range.contains(&node)) {
+                self.add(SOURCE_IP, Pattern { source: Some(Ipv4Net::from(*address)), ..entry });
             }
         }
         let sets = NODE_PORTS.iter().find(|(protocol, ..)| *protocol == port.protocol);
@@ -194,7 +196,7 @@ impl IpSets {
     fn write_nat(&self, nat: &mut Table) {
         self.write(nat, POSTROUTING, LOOP_BACK, &[], Target::Masquerade { is_random: false });
         add_nat_rules(nat);
-        let loopback = Cidr::parse("127.0.0.0/8").expect("the range is valid");
+        let loopback = parse_range("127.0.0.0/8").expect("the range is valid");
         nat.append(
             SERVICES,
             Rule::new([Match::Source { range: loopback, is_negated: false }], Target::Return),

@@ -21,6 +21,7 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use ipnet::Ipv4Net;
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use k8s_openapi::api::networking::v1::ServiceCIDR;
@@ -31,7 +32,7 @@ pub use self::mode::ProxyMode;
 pub(crate) use self::service_port::SERVICE_NAME;
 use self::service_port::{ServicePort, health_checks, service_ports};
 use crate::kernel::{Kernel, ProxyRules};
-use crate::packet::{Cidr, Protocol};
+use crate::packet::{Protocol, parse_range};
 
 /// Minimum time between two writes of the rules (`minSyncPeriod`).
 const SYNC_PERIOD_MIN: Duration = Duration::from_secs(1);
@@ -91,14 +92,14 @@ impl Drop for Listeners<'_> {
     }
 }
 
-fn service_ranges(ranges: &Informer<ServiceCIDR>) -> Vec<Cidr> {
+fn service_ranges(ranges: &Informer<ServiceCIDR>) -> Vec<Ipv4Net> {
     let ranges = ranges.store().list();
     let texts = ranges.iter().filter_map(|range| range.spec.as_ref()?.cidrs.as_ref()).flatten();
-    texts.filter_map(|text| Cidr::parse(text)).collect()
+    texts.filter_map(|text| parse_range(text)).collect()
 }
 
 /// Returns the rules of a mode for the node with this address. `ranges` are those of cluster IPs.
-fn rules(mode: ProxyMode, ports: &[ServicePort], node: Ipv4Addr, ranges: Vec<Cidr>) -> ProxyRules {
+fn rules(mode: ProxyMode, ports: &[ServicePort], node: Ipv4Addr, ranges: Vec<Ipv4Net>) -> ProxyRules {
     let mut rules = ProxyRules::default();
     match mode {
         ProxyMode::Iptables => rules.iptables = iptables::tables(ports, node),

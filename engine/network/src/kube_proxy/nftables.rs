@@ -3,11 +3,13 @@
 
 use std::net::Ipv4Addr;
 
+use ipnet::Ipv4Net;
+
 use super::chain_names;
 use super::endpoints::Selection;
 use super::service_port::{Endpoint, ServicePort, cluster_cidr};
 use crate::nftables::{BaseChain, Chain, Element, Key, Rule, Set, Statement, Table, Verdict};
-use crate::packet::{Cidr, Pattern};
+use crate::packet::Pattern;
 use crate::passage::Hook;
 
 const CLUSTER_IPS: &str = "cluster-ips";
@@ -67,7 +69,7 @@ const BASE_CHAINS: [(&str, Hook, i32, &[&str]); 8] = [
 ];
 
 /// Returns the table of the node with this address. `ranges` are those of cluster IPs.
-pub(super) fn table(ports: &[ServicePort], node: Ipv4Addr, ranges: Vec<Cidr>) -> Table {
+pub(super) fn table(ports: &[ServicePort], node: Ipv4Addr, ranges: Vec<Ipv4Net>) -> Table {
     let mut table = Table::default();
     for (name, key, is_map, comment) in SETS {
         let (name, comment, elements) = (name.to_owned(), Some(comment), Vec::new());
@@ -105,7 +107,7 @@ pub(super) fn table(ports: &[ServicePort], node: Ipv4Addr, ranges: Vec<Cidr>) ->
 }
 
 /// Adds the chains that do not depend on services.
-fn add_top_level_chains(table: &mut Table, ranges: Vec<Cidr>) {
+fn add_top_level_chains(table: &mut Table, ranges: Vec<Ipv4Net>) {
     let to = |set: &str| Statement::InSet(Key::Destination, set.to_owned());
     let by_address = |map| rule(vec![Statement::VerdictMap(Key::DestinationAndPort, map)]);
     let by_node_port = |map| rule(vec![to(NODE_PORT_IPS), Statement::VerdictMap(Key::Port, map)]);

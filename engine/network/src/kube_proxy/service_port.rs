@@ -5,11 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 
+use ipnet::Ipv4Net;
 use k8s_openapi::api::core::v1::{Service, ServicePort as PortSpec};
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 
 use crate::health_check::HealthCheck;
-use crate::packet::{Cidr, Pattern, Protocol};
+use crate::packet::{Pattern, Protocol, parse_range};
 
 /// The label that names an endpoint slice's service.
 pub(crate) const SERVICE_NAME: &str = "kubernetes.io/service-name";
@@ -31,7 +32,7 @@ pub(super) struct ServicePort {
     pub external_ips: Vec<Ipv4Addr>,
     pub load_balancer_ips: Vec<Ipv4Addr>,
     /// The clients that may use the addresses of the load balancer. All may if there is no range.
-    pub source_ranges: Vec<Cidr>,
+    pub source_ranges: Vec<Ipv4Net>,
     pub health_check_node_port: Option<u16>,
     /// How long a client keeps its endpoint (`sessionAffinity: ClientIP`).
     pub affinity_seconds: Option<u32>,
@@ -67,9 +68,10 @@ impl ServicePort {
 
     /// Returns the sources that pass the firewall. A node may send from the load balancer's own address, so that one is
     /// allowed if the node is.
-    pub fn allowed_sources(&self, node: Ipv4Addr) -> Vec<Cidr> {
-        let allows_node = self.source_ranges.iter().any(|range| range.contains(node));
-        let own = self.load_balancer_ips.iter().filter(|_| allows_node).map(|address| Cidr::of(*address));
+    pub fn allowed_sources(&self, node: Ipv4Addr) -> Vec<Ipv4Net> {
+        let allows_node = self.source_ranges.iter().any(|range| range.contains(&node));
+        let own =
+            self.load_balancer_ips.iter().filter(|_| allows_node).map(|address| Ipv4Net::from(*address));
         self.source_ranges.iter().copied().chain(own).collect()
     }
 
@@ -86,13 +88,13 @@ impl Endpoint {
 
     /// Matches packets from the endpoint to itself.
     pub fn hairpin(&self, protocol: Protocol) -> Pattern {
-        let (source, destination) = (Some(Cidr::of(self.address)), Some(self.address));
+        let (source, destination) = (Some(Ipv4Net::from(self.address)), Some(self.address));
         Pattern { source, destination, port: Some((protocol, self.port)) }
     }
 }
 
-pub(super) fn cluster_cidr() -> Cidr {
-    Cidr::parse(CLUSTER_CIDR).expect("the range is valid")
+pub(super) fn cluster_cidr() -> Ipv4Net {
+    parse_range(CLUSTER_CIDR).expect("the range is valid")
 }
 
 /// Returns the health checks by their node port. A pod counts once, however many ports it has.
@@ -181,7 +183,7 @@ fn service_port(
         node_port: number(port.node_port),
         external_ips: addresses(spec.external_ips.as_deref().unwrap_or_default()),
         load_balancer_ips: addresses(&ingress),
-        source_ranges: ranges.filter_map(|range| Cidr::parse(range.trim())).collect(),
+        source_ranges: ranges.filter_map(|range| parse_range(range.trim())).collect(),
         health_check_node_port: number(spec.health_check_node_port),
         affinity_seconds: has_affinity.then(|| u32::try_from(timeout).unwrap_or_default()),
         is_internal_local: is_local(&spec.internal_traffic_policy),

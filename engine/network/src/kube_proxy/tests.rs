@@ -17,7 +17,7 @@ const OUTSIDE: &str = "198.51.100.7";
 
 fn kernel(mode: ProxyMode, port: &ServicePort) -> Kernel {
     let kernel = Kernel::new(Seed(1), "worker1", NODE);
-    let ranges = vec![Cidr::parse("172.30.0.0/16").unwrap()];
+    let ranges = vec![parse_range("172.30.0.0/16").unwrap()];
     kernel.restore(rules(mode, std::slice::from_ref(port), NODE, ranges));
     kernel
 }
@@ -88,7 +88,7 @@ fn the_modes_differ_for_addresses_without_a_service() {
 
 #[test]
 fn source_ranges_restrict_only_the_address_of_the_load_balancer() {
-    let port = ServicePort { source_ranges: vec![Cidr::parse("198.51.100.0/24").unwrap()], ..balanced(true) };
+    let port = ServicePort { source_ranges: vec![parse_range("198.51.100.0/24").unwrap()], ..balanced(true) };
     check(&port, OUTSIDE, "192.0.2.1:80", ["10.0.0.11 > 10.180.0.4"; 3]);
     check(&port, POD, "192.0.2.1:80", ["Dropped"; 3]);
     check(&port, "10.0.0.11", "192.0.2.1:80", ["Dropped"; 3]);

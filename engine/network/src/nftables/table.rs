@@ -2,7 +2,9 @@
 
 use std::net::SocketAddrV4;
 
-use crate::packet::{Cidr, Pattern, Protocol};
+use ipnet::Ipv4Net;
+
+use crate::packet::{Pattern, Protocol};
 use crate::passage::Hook;
 
 /// Sets and chains are in the order of their creation, in which `nft` lists them.
@@ -74,10 +76,10 @@ pub(crate) enum Statement {
     IsMarked,
     IsFromNode,
     Source {
-        ranges: Vec<Cidr>,
+        ranges: Vec<Ipv4Net>,
         is_negated: bool,
     },
-    Destination(Vec<Cidr>),
+    Destination(Vec<Ipv4Net>),
     InSet(Key, String),
     /// Takes the verdict from a map.
     VerdictMap(Key, &'static str),

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
+use ipnet::Ipv4Net;
 use jiff::Timestamp;
 
 use super::table::{BaseChain, Chain, Element, Key, Rule, Set, Statement, Table, Verdict};
-use crate::packet::{Cidr, Pattern};
+use crate::packet::Pattern;
 use crate::passage::RecentSources;
 
 pub const TABLE_NAME: &str = "kube-proxy";
@@ -178,7 +179,7 @@ fn random(kind: &str, choices: Vec<String>) -> String {
 }
 
 /// Returns one range, or several as an anonymous set.
-fn ranges(all: &[Cidr]) -> String {
+fn ranges(all: &[Ipv4Net]) -> String {
     let texts: Vec<String> = all.iter().map(|range| range.to_string().replace("/32", "")).collect();
     if let [one] = texts.as_slice() { one.clone() } else { format!("{{ {} }}", texts.join(", ")) }
 }

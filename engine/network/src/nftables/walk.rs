@@ -2,10 +2,10 @@
 
 use std::net::SocketAddrV4;
 
+use ipnet::Ipv4Net;
 use rand::Rng as _;
 
 use super::table::{Chain, Element, Rule, Statement, Table, Verdict};
-use crate::packet::Cidr;
 use crate::passage::{Hook, Outcome, Passage};
 
 /// The name of nftables in a [`RuleStep`](crate::RuleStep).
@@ -93,7 +93,7 @@ impl Table {
 
     fn matches(&self, condition: &Statement, passage: &Passage<'_>) -> bool {
         let packet = &passage.packet;
-        let contain = |ranges: &[Cidr], address| ranges.iter().any(|range| range.contains(address));
+        let contain = |ranges: &[Ipv4Net], address| ranges.iter().any(|range| range.contains(&address));
         match condition {
             Statement::HasNewDestination => passage.has_new_destination,
             Statement::IsMarked => passage.is_marked,

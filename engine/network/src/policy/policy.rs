@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use ipnet::Ipv4Net;
 use k8s_openapi::api::networking::v1::{NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1 as meta;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use labkit_api::LabelSelector;
 
 use super::policy_set::{Direction, PodFacts};
-use crate::packet::{Cidr, Packet, Protocol};
+use crate::packet::{Packet, Protocol, parse_range};
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Policy {
@@ -35,8 +36,8 @@ enum Peer {
         pods: LabelSelector,
     },
     Range {
-        range: Cidr,
-        except: Vec<Cidr>,
+        range: Ipv4Net,
+        except: Vec<Ipv4Net>,
     },
 }
 
@@ -105,7 +106,7 @@ impl Policy {
     fn is_peer(&self, peer: &Peer, other: &OtherSide<'_>) -> bool {
         match peer {
             Peer::Range { range, except } => {
-                range.contains(other.address) && !except.iter().any(|range| range.contains(other.address))
+                range.contains(&other.address) && !except.iter().any(|range| range.contains(&other.address))
             }
             Peer::Pods { namespaces, pods } => other.pod.is_some_and(|pod| {
                 let has_namespace = match namespaces {
@@ -131,8 +132,8 @@ impl Peer {
     /// Returns `None` only for a range that the API server rejects.
     fn new(peer: &NetworkPolicyPeer) -> Option<Peer> {
         if let Some(block) = &peer.ip_block {
-            let except = block.except.iter().flatten().filter_map(|range| Cidr::parse(range)).collect();
-            return Some(Peer::Range { range: Cidr::parse(&block.cidr)?, except });
+            let except = block.except.iter().flatten().filter_map(|range| parse_range(range)).collect();
+            return Some(Peer::Range { range: parse_range(&block.cidr)?, except });
         }
         let namespaces = peer.namespace_selector.as_ref().map(|given| selector(Some(given)));
         Some(Peer::Pods { namespaces, pods: selector(peer.pod_selector.as_ref()) })

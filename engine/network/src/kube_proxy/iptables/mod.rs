@@ -3,11 +3,13 @@
 
 use std::net::Ipv4Addr;
 
+use ipnet::Ipv4Net;
+
 use super::chain_names;
 use super::endpoints::Selection;
 use super::service_port::{Endpoint, ServicePort, cluster_cidr};
 use crate::iptables::{Match, Rule, Table, Tables, Target};
-use crate::packet::{Cidr, Protocol};
+use crate::packet::Protocol;
 
 pub(super) const SERVICES: &str = "KUBE-SERVICES";
 const EXTERNAL_SERVICES: &str = "KUBE-EXTERNAL-SERVICES";
@@ -224,7 +226,7 @@ impl<'a> ServiceRules<'a> {
     fn write_endpoint(&self, nat: &mut Table, endpoint: &Endpoint) {
         let (chain, name) = (self.endpoint_chain(endpoint), comment(&self.port.name));
         // Hairpin traffic: a pod that reaches itself through the service must be masqueraded, so that replies return.
-        let own = Match::Source { range: Cidr::of(endpoint.address), is_negated: false };
+        let own = Match::Source { range: Ipv4Net::from(endpoint.address), is_negated: false };
         nat.append(&chain, Rule::new([own, name.clone()], jump(MARK)));
         let record = self.port.affinity_seconds.map(|_| Match::RecordRecent { list: chain.clone() });
         let matches = [name].into_iter().chain(record).chain([Match::Protocol(self.port.protocol, None)]);
@@ -247,7 +249,7 @@ impl<'a> ServiceRules<'a> {
     /// Matches packets to the service's port at this address.
     fn to(&self, address: Ipv4Addr, text: &str) -> [Match; 3] {
         let ServicePort { protocol, port, .. } = self.port;
-        [Match::Destination(Cidr::of(address)), comment(text), Match::Protocol(*protocol, Some(*port))]
+        [Match::Destination(Ipv4Net::from(address)), comment(text), Match::Protocol(*protocol, Some(*port))]
     }
 }
 

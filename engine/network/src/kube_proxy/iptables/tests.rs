@@ -3,6 +3,7 @@
 use super::*;
 use crate::iptables::TableName;
 use crate::kube_proxy::service_port::examples::{NODE, endpoint, port};
+use crate::packet::parse_range;
 
 fn tables(ports: &[ServicePort]) -> Tables {
     super::tables(ports, NODE)
@@ -98,7 +99,7 @@ fn endpoints_that_are_being_deleted_are_the_last_resort() {
 fn a_load_balancer_has_a_firewall_and_a_health_check() {
     let balanced = ServicePort {
         load_balancer_ips: vec![Ipv4Addr::new(5, 6, 7, 8)],
-        source_ranges: vec![Cidr::parse("203.0.113.0/25").unwrap()],
+        source_ranges: vec![parse_range("203.0.113.0/25").unwrap()],
         health_check_node_port: Some(30000),
         ..port(5, vec![endpoint(3, false)])
     };
