@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::schema::{Field, Key, Shape, Type, TypeId};
+use super::schema::{DEDUCED, Field, Key, Shape, Type};
 
 /// The structure of a field in a custom resource.
 #[derive(Debug, Clone, PartialEq)]
@@ -46,7 +46,7 @@ impl FieldSchema {
 fn leaked_shape(shape: &FieldShape, is_root: bool) -> Shape {
     match shape {
         FieldShape::Leaf => Shape::Leaf,
-        FieldShape::Unknown if is_root => Shape::Struct(TypeId::UNKNOWN),
+        FieldShape::Unknown if is_root => Shape::Struct(&DEDUCED),
         FieldShape::Unknown => Shape::Unknown,
         FieldShape::Metadata => Shape::metadata(),
         FieldShape::Set => Shape::Set,
@@ -59,7 +59,7 @@ fn leaked_shape(shape: &FieldShape, is_root: bool) -> Shape {
                 .iter()
                 .map(|(name, default)| Key { name: name.clone().leak(), default: default.clone() });
             let item = match leaked_shape(item, false) {
-                Shape::Struct(id) => Some(id),
+                Shape::Struct(of) => Some(of),
                 _ => None,
             };
             Shape::List(keys.collect::<Vec<Key>>().leak(), item)
@@ -77,7 +77,7 @@ fn leaked_shape(shape: &FieldShape, is_root: bool) -> Shape {
             };
             let fields = fields.iter().filter(|(_, shape)| **shape != FieldShape::Leaf).map(field).collect();
             let others = if *is_open { Shape::Unknown } else { Shape::Leaf };
-            Shape::Struct(TypeId::Custom(Box::leak(Box::new(Type { fields, others }))))
+            Shape::Struct(Box::leak(Box::new(Type { fields, others })))
         }
     }
 }

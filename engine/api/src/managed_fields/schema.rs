@@ -1,16 +1,12 @@
-//! The structure of built-in kinds: which lists and maps have individually managed elements. The data in `schema.txt`
-//! comes from upstream's OpenAPI extensions `x-kubernetes-list-type`, `x-kubernetes-list-map-keys` and
-//! `x-kubernetes-map-type`.
-//!
-//! Format of `schema.txt`: one type per line, below its API version, with its fields that are not atomic. `a=Type` is
-//! an object, `a={}` a map, `a=[]` a set, and `a=[key,key:default]Type` a list of objects with these keys. `a!=` marks
-//! a field that Go always writes, so that it is never added or removed on its own.
+//! The structure of objects: which lists and maps have individually managed elements. For built-in kinds it follows
+//! from the options in `proto/`.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
+use std::sync::{LazyLock, Mutex, PoisonError};
 
 use serde_json::{Map, Value};
 
+use crate::protobuf::schema::{self, Cardinality, Struct};
 use crate::resource::GroupVersionKind;
 
 /// The structure of a field.
@@ -18,22 +14,15 @@ use crate::resource::GroupVersionKind;
 pub(super) enum Shape {
     /// A value that is managed as a whole.
     Leaf,
-    Struct(TypeId),
+    Struct(&'static Type),
     Map,
     /// A map whose values are not atomic.
     MapOf(&'static Shape),
     Set,
     /// A list of objects with these keys. Without a type the elements are atomic.
-    List(&'static [Key], Option<TypeId>),
+    List(&'static [Key], Option<&'static Type>),
     /// The schema is unknown. Objects are treated as maps with unknown values, and all other values as a whole.
     Unknown,
-}
-
-#[derive(Debug, Clone, Copy)]
-pub(super) enum TypeId {
-    /// Index of a line in `schema.txt`.
-    BuiltIn(usize),
-    Custom(&'static Type),
 }
 
 /// The fields of a type that are not atomic.
@@ -57,63 +46,33 @@ pub(super) struct Key {
     pub default: Option<Value>,
 }
 
-struct Schema {
-    types: Vec<Type>,
-    ids: BTreeMap<String, TypeId>,
-}
+/// The type of an object whose structure is deduced from its values.
+pub(super) static DEDUCED: LazyLock<Type> = LazyLock::new(|| {
+    let metadata = Field { shape: Shape::metadata(), is_always_present: true };
+    Type { fields: BTreeMap::from([("metadata", metadata)]), others: Shape::Unknown }
+});
 
-/// The type whose fields are all atomic.
-const PLAIN: TypeId = TypeId::BuiltIn(0);
-
-static SCHEMA: LazyLock<Schema> = LazyLock::new(|| Schema::parse(include_str!("schema.txt")));
-
-impl Schema {
-    fn parse(text: &'static str) -> Schema {
-        let mut version = "";
-        let mut rows = Vec::new();
-        for line in text.lines() {
-            match line.strip_prefix("  ").map(|row| row.split_once(' ').unwrap_or((row, ""))) {
-                Some((name, fields)) => rows.push((version, format!("{version}.{name}"), fields)),
-                None => version = line,
+impl Field {
+    /// Returns `None` if the field is atomic.
+    fn of(field: &'static schema::Field) -> Option<Field> {
+        let options = &field.options;
+        let inner = || field.inner().filter(|inner| !inner.options().atomic_struct).map(Type::of);
+        let (shape, is_always_present) = match field.cardinality {
+            Cardinality::One => (Shape::Struct(inner()?), !field.is_pointer),
+            Cardinality::Map if !options.atomic => (Shape::Map, false),
+            Cardinality::List if options.list_type == "set" => (Shape::Set, options.always),
+            Cardinality::List if !options.list_map_keys.is_empty() => {
+                (Shape::List(Key::parse(&options.list_map_keys), inner()), options.always)
             }
-        }
-        let number =
-            |(index, (_, name, _)): (usize, &(_, String, _))| (name.clone(), TypeId::BuiltIn(index + 2));
-        let ids: BTreeMap<String, TypeId> = rows.iter().enumerate().map(number).collect();
-        let plain = Type { fields: BTreeMap::new(), others: Shape::Leaf };
-        let metadata = Shape::Struct(ids["meta/v1.ObjectMeta"]);
-        let metadata = BTreeMap::from([("metadata", Field { shape: metadata, is_always_present: true })]);
-        let unknown = Type { fields: metadata, others: Shape::Unknown };
-        let mut types = vec![plain, unknown];
-        types.extend(rows.iter().map(|(version, _, fields)| Schema::row(&ids, version, fields)));
-        Schema { types, ids }
-    }
-
-    fn row(ids: &BTreeMap<String, TypeId>, version: &str, fields: &'static str) -> Type {
-        let find = |name: &str| {
-            let full = match name.split_once('.') {
-                Some((package, name)) => format!("{package}/v1.{name}"),
-                None => format!("{version}.{name}"),
-            };
-            ids.get(&full).copied().unwrap_or(PLAIN)
+            Cardinality::Map | Cardinality::List => return None,
         };
-        let field = |(name, what): (&'static str, &'static str)| {
-            let shape = match what.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
-                Some(("", _)) => Shape::Set,
-                Some((keys, item)) => Shape::List(Key::parse(keys), (!item.is_empty()).then(|| find(item))),
-                None if what == "{}" => Shape::Map,
-                None => Shape::Struct(find(what)),
-            };
-            (name.trim_end_matches('!'), Field { shape, is_always_present: name.ends_with('!') })
-        };
-        let fields = fields.split(' ').filter_map(|word| word.split_once('=')).map(field).collect();
-        Type { fields, others: Shape::Leaf }
+        Some(Field { shape, is_always_present })
     }
 }
 
 impl Key {
     fn parse(keys: &'static str) -> &'static [Key] {
-        let key = |key: &'static str| match key.split_once(':') {
+        let key = |key: &'static str| match key.split_once('=') {
             Some((name, default)) => Key { name, default: Some(Value::from(default)) },
             None => Key { name: key, default: None },
         };
@@ -121,53 +80,59 @@ impl Key {
     }
 }
 
-impl TypeId {
-    /// The type of an object whose kind is not in `schema.txt`.
-    pub(super) const UNKNOWN: TypeId = TypeId::BuiltIn(1);
-
-    fn of(self) -> &'static Type {
-        match self {
-            TypeId::BuiltIn(number) => &SCHEMA.types[number],
-            TypeId::Custom(own) => own,
+impl Type {
+    /// Returns the shared instance for a message.
+    fn of(message: &'static Struct) -> &'static Type {
+        static TYPES: Mutex<BTreeMap<&str, &Type>> = Mutex::new(BTreeMap::new());
+        let types = || TYPES.lock().unwrap_or_else(PoisonError::into_inner);
+        let name = message.name();
+        if let Some(known) = types().get(name) {
+            return known;
         }
+        let made: &Type = if message.options().deduced {
+            &DEDUCED
+        } else {
+            let fields =
+                message.fields().iter().filter_map(|(name, field)| Some((name.as_str(), Field::of(field)?)));
+            Box::leak(Box::new(Type { fields: fields.collect(), others: Shape::Leaf }))
+        };
+        types().entry(name).or_insert(made)
     }
 
     /// Returns the fields that the object always has. They are added and removed only together with the object.
-    pub(super) fn always_present(self) -> impl Iterator<Item = &'static str> {
-        self.of().fields.iter().filter(|(_, field)| field.is_always_present).map(|(name, _)| *name)
+    pub(super) fn always_present(&self) -> impl Iterator<Item = &'static str> {
+        self.fields.iter().filter(|(_, field)| field.is_always_present).map(|(name, _)| *name)
     }
 
-    pub(super) fn is_always_present(self, name: &str) -> bool {
-        self.of().fields.get(name).is_some_and(|field| field.is_always_present)
+    pub(super) fn is_always_present(&self, name: &str) -> bool {
+        self.fields.get(name).is_some_and(|field| field.is_always_present)
     }
 }
 
 impl Shape {
     /// Returns the structure of a kind's objects.
     pub(super) fn of(gvk: &GroupVersionKind) -> Shape {
-        let package = gvk.group.split('.').next().filter(|package| !package.is_empty()).unwrap_or("core");
-        let name = format!("{package}/{}.{}", gvk.version, gvk.kind);
-        Shape::Struct(SCHEMA.ids.get(&name).copied().unwrap_or(TypeId::UNKNOWN))
+        Shape::Struct(Struct::of_kind(gvk).map_or_else(|| &*DEDUCED, Type::of))
     }
 
     /// Returns the structure of `metadata`.
     pub(super) fn metadata() -> Shape {
-        Shape::Struct(SCHEMA.ids["meta/v1.ObjectMeta"])
+        Shape::Struct(Type::of(Struct::named("meta.v1.ObjectMeta")))
     }
 
     /// Returns the structure of a field.
     pub(super) fn field(self, name: &str) -> Shape {
         match self {
-            Shape::Struct(id) => id.of().fields.get(name).map_or(id.of().others, |field| field.shape),
+            Shape::Struct(of) => of.fields.get(name).map_or(of.others, |field| field.shape),
             Shape::MapOf(value) => *value,
             Shape::Unknown => Shape::Unknown,
             _ => Shape::Leaf,
         }
     }
 
-    pub(super) fn struct_type(self) -> Option<TypeId> {
+    pub(super) fn struct_type(self) -> Option<&'static Type> {
         match self {
-            Shape::Struct(id) => Some(id),
+            Shape::Struct(of) => Some(of),
             _ => None,
         }
     }
@@ -189,7 +154,7 @@ impl Shape {
     /// Returns the structure of a list's elements.
     pub(super) fn item(self) -> Shape {
         match self {
-            Shape::List(_, Some(id)) => Shape::Struct(id),
+            Shape::List(_, Some(of)) => Shape::Struct(of),
             _ => Shape::Leaf,
         }
     }
@@ -237,8 +202,11 @@ mod tests {
     }
 
     #[test]
-    fn every_type_that_a_line_names_is_well_formed() {
-        assert!(SCHEMA.ids.len() > 100);
-        assert!(SCHEMA.ids.contains_key("autoscaling/v2.HorizontalPodAutoscaler"));
+    fn fields_that_go_always_writes_are_always_present() {
+        let has =
+            |group, kind, path, name| at(group, kind, path).struct_type().unwrap().is_always_present(name);
+        assert!(has("", "Pod", &[], "spec") && has("", "Pod", &["spec"], "containers"));
+        assert!(has("storage.k8s.io", "CSINode", &["spec"], "drivers"));
+        assert!(!has("", "Pod", &["spec"], "volumes") && !has("", "Pod", &["spec"], "affinity"));
     }
 }

@@ -1,15 +1,13 @@
-//! The fields of each kind and their types, read from the protobuf descriptors. Counterpart: strict decoding in
+//! Checks a JSON object against the schema of its kind. Counterpart: strict decoding in
 //! `k8s.io/apimachinery/pkg/runtime/serializer/json`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
-use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value};
 
-use super::json::{INLINE, schema_or};
-use super::{omitted, texts};
+use super::schema::{Cardinality, Element, Field, Struct};
+use super::texts;
 use crate::resource::GroupVersionKind;
 
 /// Maximum number of unknown fields in an error message.
@@ -53,141 +51,13 @@ pub fn prune_unknown(gvk: &GroupVersionKind, object: &mut Value) -> Result<Vec<S
         return Err(error.into());
     };
     let meta = ["apiVersion", "kind"].map(|name| (name, fields.shift_remove(name)));
-    let pruned = prune(&kind, fields, &Path::ROOT, &mut unknown);
+    let pruned = prune(kind, fields, &Path::ROOT, &mut unknown);
     for (index, (name, value)) in meta.into_iter().enumerate() {
         if let Some(value) = value {
             fields.shift_insert(index.min(fields.len()), name.to_owned(), value);
         }
     }
     pruned.map(|()| unknown)
-}
-
-/// A kind and its fields.
-type KnownKind = (GroupVersionKind, Arc<Struct>);
-
-/// The JSON fields of a message. They are computed at the first use.
-struct Struct {
-    descriptor: MessageDescriptor,
-    fields: OnceLock<BTreeMap<String, Field>>,
-}
-
-struct Field {
-    cardinality: Cardinality,
-    element: Element,
-    /// Go's name of the element's type: `int32`, `string`, `v1.PodSpec`.
-    go: String,
-    /// Whether Go omits the field if it is empty.
-    is_omitted: bool,
-}
-
-#[derive(Clone, Copy, PartialEq)]
-enum Cardinality {
-    One,
-    List,
-    Map,
-}
-
-enum Element {
-    Struct(Arc<Struct>),
-    Bool,
-    Integer,
-    Text,
-    /// Base64-encoded bytes.
-    Bytes,
-    Time,
-    Quantity,
-    TextOrNumber,
-    Texts,
-    Number,
-    /// A JSON schema or an alternative to it, such as a boolean. Upstream decodes this value separately and does not
-    /// report unknown fields in it.
-    SchemaOr(Arc<Struct>),
-    Any,
-}
-
-impl Struct {
-    /// Returns the fields of a kind, or `None` if it is not in `proto/`.
-    fn of_kind(gvk: &GroupVersionKind) -> Option<Arc<Struct>> {
-        static KINDS: LazyLock<Mutex<BTreeMap<String, Vec<KnownKind>>>> = LazyLock::new(Mutex::default);
-        let mut kinds = KINDS.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((_, known)) =
-            kinds.get(&gvk.kind).and_then(|known| known.iter().find(|(known, _)| known == gvk))
-        {
-            return Some(known.clone());
-        }
-        let made = super::descriptor(gvk).map(Struct::of)?;
-        kinds.entry(gvk.kind.clone()).or_default().push((gvk.clone(), made.clone()));
-        Some(made)
-    }
-
-    /// Returns the shared instance for a message. Instances are shared because messages can be recursive.
-    fn of(descriptor: MessageDescriptor) -> Arc<Struct> {
-        static STRUCTS: LazyLock<Mutex<BTreeMap<String, Arc<Struct>>>> = LazyLock::new(Mutex::default);
-        let mut structs = STRUCTS.lock().unwrap_or_else(PoisonError::into_inner);
-        let made = structs.entry(descriptor.full_name().to_owned());
-        made.or_insert_with(|| Arc::new(Struct { descriptor, fields: OnceLock::new() })).clone()
-    }
-
-    fn fields(&self) -> &BTreeMap<String, Field> {
-        self.fields.get_or_init(|| {
-            let mut fields = BTreeMap::new();
-            collect(&self.descriptor, &mut fields);
-            fields
-        })
-    }
-}
-
-/// Collects the fields of a message, including those of inlined messages.
-fn collect(descriptor: &MessageDescriptor, fields: &mut BTreeMap<String, Field>) {
-    let inline = |field: &FieldDescriptor| {
-        if INLINE.contains(&field.name()) { field.kind().as_message().cloned() } else { None }
-    };
-    for field in descriptor.fields().filter(|field| inline(field).is_none()) {
-        fields.entry(field.json_name().to_owned()).or_insert_with(|| Field::of(&field));
-    }
-    descriptor.fields().filter_map(|field| inline(&field)).for_each(|part| collect(&part, fields));
-}
-
-impl Field {
-    fn of(field: &FieldDescriptor) -> Field {
-        if field.is_map() {
-            let entries = field.kind();
-            let entry = entries.as_message().expect("the entries of a map are messages");
-            let value = Field::of(&entry.map_entry_value_field());
-            return Field { cardinality: Cardinality::Map, is_omitted: omitted::when_empty(field), ..value };
-        }
-        let (element, go) = match field.kind() {
-            Kind::Bool => (Element::Bool, "bool".to_owned()),
-            Kind::Int32 => (Element::Integer, "int32".to_owned()),
-            Kind::Int64 => (Element::Integer, "int64".to_owned()),
-            Kind::Double => (Element::Number, "float64".to_owned()),
-            Kind::String => (Element::Text, "string".to_owned()),
-            Kind::Bytes => (Element::Bytes, "[]uint8".to_owned()),
-            Kind::Message(inner) => {
-                let go = format!("v1.{}", inner.name());
-                // Messages that are not encoded as a JSON object with their fields.
-                let element = match inner.full_name() {
-                    "meta.v1.Time" | "meta.v1.MicroTime" => Element::Time,
-                    "meta.v1.Quantity" => Element::Quantity,
-                    "meta.v1.IntOrString" => Element::TextOrNumber,
-                    "authentication.v1.ExtraValue"
-                    | "authorization.v1.ExtraValue"
-                    | "certificates.v1.ExtraValue" => Element::Texts,
-                    "meta.v1.FieldsV1" | "meta.v1.RawExtension" | "apiextensions.v1.JSON" => Element::Any,
-                    name if schema_or(name).is_some() => {
-                        let schema = inner.get_field_by_name("schema").expect("it may be a schema").kind();
-                        let schema = schema.as_message().expect("a schema is a message").clone();
-                        Element::SchemaOr(Struct::of(schema))
-                    }
-                    _ => Element::Struct(Struct::of(inner)),
-                };
-                (element, go)
-            }
-            other => (Element::Any, format!("{other:?}")),
-        };
-        let cardinality = if field.is_list() { Cardinality::List } else { Cardinality::One };
-        Field { cardinality, element, go, is_omitted: omitted::when_empty(field) }
-    }
 }
 
 /// A path within an object, linked from the innermost step outwards. It is formatted only for error messages.

@@ -35,8 +35,8 @@ pub(super) fn object(message: &DynamicMessage) -> Result<Map<String, Value>, Str
     Ok(fields)
 }
 
-/// Whether the field is a pointer in Go, so that a zero is different from an unset field. See `proto/meta.proto`.
-fn is_pointer(field: &FieldDescriptor) -> bool {
+/// Whether the field is a pointer in Go, so that a zero is different from an unset field. See `proto/options.proto`.
+pub(super) fn is_pointer(field: &FieldDescriptor) -> bool {
     field.field_descriptor_proto().proto3_optional()
 }
 

@@ -8,8 +8,8 @@ mod encode;
 mod fields;
 mod internal;
 mod json;
-mod omitted;
 mod response;
+pub(crate) mod schema;
 mod texts;
 
 use std::sync::LazyLock;
@@ -134,8 +134,13 @@ fn descriptor(gvk: &GroupVersionKind) -> Option<MessageDescriptor> {
 
 /// Whether the message is an API object: it has metadata and is not a template.
 fn is_kind(message: &MessageDescriptor) -> bool {
-    const TEMPLATES: [&str; 4] =
-        ["JobTemplateSpec", "PersistentVolumeClaimTemplate", "PodTemplateSpec", "ResourceClaimTemplateSpec"];
+    const TEMPLATES: [&str; 5] = [
+        "AnyObject",
+        "JobTemplateSpec",
+        "PersistentVolumeClaimTemplate",
+        "PodTemplateSpec",
+        "ResourceClaimTemplateSpec",
+    ];
     message.get_field_by_name("metadata").is_some() && !TEMPLATES.contains(&message.name())
 }
 
