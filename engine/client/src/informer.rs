@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use labkit_api::{GroupVersionKind, Object, ObjectKey, Resource};
 use labkit_sim::watch;
-use labkit_sim::{RecordId, caused_by, log_error};
+use labkit_sim::{RecordId, log_error};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use tokio::sync::mpsc;
@@ -222,7 +222,7 @@ impl Shared {
         let mut state = self.locked();
         for (key, entry) in &state.objects {
             let new = Some(entry.object.clone());
-            let _receiver_is_here = sender.send(Change { key: key.clone(), old: None, new, cause: None });
+            let _ = sender.send(Change { key: key.clone(), old: None, new, cause: None });
         }
         state.subscribers.push(sender);
         receiver
@@ -375,9 +375,4 @@ impl Reflector {
 fn head(json: &[u8]) -> Result<(ObjectKey, String), Error> {
     let Head { metadata } = parse(json)?;
     Ok((ObjectKey { namespace: metadata.namespace, name: metadata.name }, metadata.resource_version))
-}
-
-/// Runs `future` with this change as its cause in the trace.
-pub async fn caused_by_change<K, F: Future>(change: &Change<K>, future: F) -> F::Output {
-    caused_by(change.cause, future).await
 }

@@ -98,7 +98,7 @@ pub struct Caller(Arc<OnceLock<String>>);
 impl Caller {
     /// Stores the user's name. Only the first call has an effect.
     pub fn set_user(&self, user: &str) {
-        let _stays = self.0.set(user.to_owned());
+        let _ = self.0.set(user.to_owned());
     }
 }
 
@@ -239,7 +239,8 @@ impl Link {
         let handled = caused_by(Some(id), async {
             let handled = server.spawn(async move {
                 let Ok(response) = transport.oneshot(request).await;
-                let _the_client_may_be_gone = answer.send(response);
+                // The client may be gone.
+                let _ = answer.send(response);
             });
             handled.abort_handle()
         });

@@ -22,7 +22,8 @@ pub(crate) async fn run(context: Context) {
         let now = context.now();
         for request in requests.list().into_iter().filter(|request| is_old(request, now)) {
             let api = context.client.api::<CertificateSigningRequest>();
-            let _the_next_round_retries = api.delete("", name(&*request), &DeleteOptions::default()).await;
+            // If this fails, the next round tries again.
+            let _ = api.delete("", name(&*request), &DeleteOptions::default()).await;
         }
     }
 }

@@ -45,14 +45,15 @@ impl Collector {
     async fn collect(&mut self) {
         let pods = self.pods.list();
         for pod in surplus_terminated(&pods, self.context.config.terminated_pod_gc_threshold) {
-            let _the_next_round_retries = self.remove(pod, None).await;
+            // A removal that fails is repeated in the next round.
+            let _ = self.remove(pod, None).await;
         }
         let gone = self.nodes_gone(&pods).await;
         for pod in pods.iter().filter(|pod| gone.contains(node_name(pod))) {
-            let _the_next_round_retries = self.remove(pod, Some("PodGC: node no longer exists")).await;
+            let _ = self.remove(pod, Some("PodGC: node no longer exists")).await;
         }
         for pod in pods.iter().filter(|pod| is_being_deleted(&***pod) && self.has_no_kubelet(pod)) {
-            let _the_next_round_retries = self.remove(pod, None).await;
+            let _ = self.remove(pod, None).await;
         }
     }
 

@@ -75,13 +75,6 @@ impl Watcher {
             }
         })
     }
-
-    /// Requests the progress of the watch. The member sends a response without events; the watch has received
-    /// everything up to the revision in its header.
-    pub fn request_progress(&self) {
-        // `next` detects a broken stream.
-        let _ = self.stream.commands.send(Command::Progress);
-    }
 }
 
 /// Waits until the member is lost: its stream is silent, and it does not respond to a ping.

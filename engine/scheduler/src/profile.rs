@@ -63,11 +63,9 @@ impl Profile {
 
     fn scores(&self) -> Vec<(&'static dyn ScorePlugin, i64)> {
         let weighted = SCORES.iter().zip(&self.weights).filter(|(_, weight)| **weight > 0);
-        let plugin =
-            |plugin: &'static dyn ScorePlugin| match self.packs && plugin.name() == MOST_ALLOCATED.name() {
-                true => MOST_ALLOCATED,
-                false => plugin,
-            };
+        let plugin = |plugin: &'static dyn ScorePlugin| {
+            if self.packs && plugin.name() == MOST_ALLOCATED.name() { MOST_ALLOCATED } else { plugin }
+        };
         weighted.map(|((one, _), weight)| (plugin(*one), *weight)).collect()
     }
 

@@ -353,7 +353,8 @@ impl Scheduler {
                 }
                 Err(message) => {
                     attempt.binding_failed();
-                    let _the_scheduler_may_be_gone = failed.send(FailedBinding { queued, volumes, message });
+                    // The scheduler may be gone.
+                    let _ = failed.send(FailedBinding { queued, volumes, message });
                 }
             }
         });
@@ -398,7 +399,7 @@ impl Scheduler {
             recorder.event(&reference(&*pod), EventType::Warning, reason, &message).await;
             let Some(patch) = patch else { return };
             let ObjectKey { namespace, name } = key_of(&pod);
-            let _best_effort = client.api::<Pod>().patch(&namespace, &name, Some("status"), patch).await;
+            let _ = client.api::<Pod>().patch(&namespace, &name, Some("status"), patch).await;
         });
     }
 }

@@ -108,10 +108,11 @@ impl Clock {
     /// fault. The offset survives a restart of the component, like the clock of a real machine.
     pub fn set_skew(&self, component: &str, skew: SignedDuration) {
         let mut skews = self.skews();
-        match skew.is_zero() {
-            true => skews.remove(component),
-            false => skews.insert(component.to_owned(), skew),
-        };
+        if skew.is_zero() {
+            skews.remove(component);
+        } else {
+            skews.insert(component.to_owned(), skew);
+        }
         self.inner.skewed.store(!skews.is_empty(), Ordering::Relaxed);
     }
 
@@ -160,11 +161,11 @@ impl Clock {
         if self.inner.is_accelerated.load(Ordering::Relaxed) {
             return tokio::time::sleep(by).await;
         }
-        let _one_at_a_time = self.inner.forwarding.lock().await;
+        let _forwarding = self.inner.forwarding.lock().await;
         let stop = self.stop().take();
         match (self.inner.pace, stop) {
             (_, Some(stop)) => {
-                let _frozen_again_even_if_dropped = FreezeOnDrop(self);
+                let _freeze = FreezeOnDrop(self);
                 // The timer must be set before the clock is released. Otherwise the clock would jump past it.
                 tokio::join!(biased; tokio::time::sleep(by), stop.release());
             }
@@ -172,7 +173,7 @@ impl Clock {
             (Pace::Wall, None) => {
                 self.wait_until_no_external_requests().await;
                 tokio::time::pause();
-                let _resumed_even_if_dropped = ResumeOnDrop;
+                let _resume = ResumeOnDrop;
                 tokio::time::sleep(by).await;
             }
         }
@@ -190,15 +191,15 @@ impl Clock {
         self.wait_until_no_external_requests().await;
         self.inner.is_accelerated.store(true, Ordering::Relaxed);
         tokio::time::pause();
-        let _resumed_even_if_dropped = ResumeOnDrop;
-        let _calm_even_if_dropped = EndAccelerationOnDrop(self);
+        let _resume = ResumeOnDrop;
+        let _acceleration = EndAccelerationOnDrop(self);
         work.await
     }
 
     /// Stops the time for all components, in wall pace. Requests are still processed, but no timer fires. Returns false
     /// in virtual pace, or if the clock is frozen already.
     pub async fn freeze(&self) -> bool {
-        let _not_while_forwarding = self.inner.forwarding.lock().await;
+        let _forwarding = self.inner.forwarding.lock().await;
         if self.inner.pace == Pace::Virtual || self.is_frozen() {
             return false;
         }
@@ -211,7 +212,7 @@ impl Clock {
 
     /// Resumes a frozen clock. Returns false if the clock was not frozen.
     pub async fn thaw(&self) -> bool {
-        let _not_while_forwarding = self.inner.forwarding.lock().await;
+        let _forwarding = self.inner.forwarding.lock().await;
         let Some(stop) = self.stop().take() else { return false };
         tokio::time::resume();
         stop.release().await;

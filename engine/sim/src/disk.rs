@@ -245,11 +245,6 @@ impl Disk {
         from.take_while(|name| name.starts_with(prefix)).cloned().collect()
     }
 
-    /// Total size of all files in bytes.
-    pub fn used_bytes(&self) -> u64 {
-        self.locked().files.values().map(|file| file.length as u64).sum()
-    }
-
     /// Fault: loses power and keeps the first half of each file's unsynced data.
     pub fn power_loss(&self) {
         self.power_loss_with(Unsynced::Torn);
@@ -415,7 +410,7 @@ mod tests {
             disk
         };
         let whole = b"0a=value;valuevalue.";
-        assert_eq!((written().read("log"), written().used_bytes()), (whole.to_vec(), 20));
+        assert_eq!(written().read("log"), whole);
         for offset in 0..whole.len() {
             let disk = written();
             let mut rotten = whole.to_vec();

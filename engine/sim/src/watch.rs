@@ -15,7 +15,6 @@ struct Shared<T> {
     /// Incremented with every change.
     version: AtomicU64,
     senders: AtomicUsize,
-    receivers: AtomicUsize,
     changed: Notify,
 }
 
@@ -62,7 +61,6 @@ impl<T> Sender<T> {
                 value: RwLock::new(value),
                 version: AtomicU64::new(0),
                 senders: AtomicUsize::new(1),
-                receivers: AtomicUsize::new(0),
                 changed: Notify::new(),
             }),
         }
@@ -70,16 +68,11 @@ impl<T> Sender<T> {
 
     /// Returns a receiver that has seen the current value.
     pub fn subscribe(&self) -> Receiver<T> {
-        self.shared.receivers.fetch_add(1, Ordering::Relaxed);
         Receiver { shared: self.shared.clone(), version: self.shared.version.load(Ordering::Acquire) }
     }
 
     pub fn borrow(&self) -> Ref<'_, T> {
         Ref(self.shared.value.read().expect(POISONED))
-    }
-
-    pub fn receiver_count(&self) -> usize {
-        self.shared.receivers.load(Ordering::Relaxed)
     }
 
     /// Stores a value and wakes the receivers. Returns the previous one.
@@ -177,14 +170,7 @@ impl<T> Receiver<T> {
 
 impl<T> Clone for Receiver<T> {
     fn clone(&self) -> Receiver<T> {
-        self.shared.receivers.fetch_add(1, Ordering::Relaxed);
         Receiver { shared: self.shared.clone(), version: self.version }
-    }
-}
-
-impl<T> Drop for Receiver<T> {
-    fn drop(&mut self) {
-        self.shared.receivers.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
@@ -212,10 +198,9 @@ mod tests {
                 });
             }
             tokio::time::sleep(Duration::from_millis(1)).await;
-            assert_eq!((sender.send_replace(7), sender.receiver_count()), (0, 50));
+            assert_eq!(sender.send_replace(7), 0);
             tokio::time::sleep(Duration::from_millis(1)).await;
             assert_eq!(*woken.lock().unwrap(), (0..50).map(|number| (number, 7)).collect::<Vec<_>>());
-            assert_eq!(sender.receiver_count(), 0);
         });
     }
 

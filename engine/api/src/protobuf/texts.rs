@@ -60,9 +60,8 @@ pub(super) fn check_time(text: &str) -> Result<(), String> {
     let mut rest = text;
     for part in ["2006", "-", "01", "-", "02", "T", "15", ":", "04", ":", "05"] {
         let is_number = part.as_bytes()[0].is_ascii_digit();
-        let fits = rest.get(..part.len()).is_some_and(|found| match is_number {
-            true => found.bytes().all(|byte| byte.is_ascii_digit()),
-            false => found == part,
+        let fits = rest.get(..part.len()).is_some_and(|found| {
+            if is_number { found.bytes().all(|byte| byte.is_ascii_digit()) } else { found == part }
         });
         if !fits {
             return refuse(rest, part);

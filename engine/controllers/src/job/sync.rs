@@ -128,9 +128,10 @@ impl Jobs {
 
     /// Sets the condition Suspended. The deadline of a resumed job starts again.
     fn update_suspension(&self, job: &Job, spec: &JobSpec, status: &mut JobStatus, now: Timestamp) {
-        let (value, reason, event, message) = match is_suspended(spec) {
-            true => ("True", "JobSuspended", "Suspended", "Job suspended"),
-            false => ("False", "JobResumed", "Resumed", "Job resumed"),
+        let (value, reason, event, message) = if is_suspended(spec) {
+            ("True", "JobSuspended", "Suspended", "Job suspended")
+        } else {
+            ("False", "JobResumed", "Resumed", "Job resumed")
         };
         let wanted = JobCondition { status: value.to_owned(), ..condition(SUSPENDED, reason, message, now) };
         if conditions::set(status, wanted) {

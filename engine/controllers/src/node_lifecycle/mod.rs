@@ -113,7 +113,8 @@ impl NodeLifecycle {
                 "RegisteredNode",
                 format!("Registered Node {} in Controller", name(&*node)),
             );
-            let _retried_by_next_health_check = self.mark_reachable(&node).await;
+            // If this fails, the next health check tries again.
+            let _ = self.mark_reachable(&node).await;
         }
         let checks = join_all(nodes.iter().map(|node| self.check_node(node))).await;
         let mut counts: BTreeMap<String, (usize, usize)> = BTreeMap::new();
@@ -221,8 +222,8 @@ impl NodeLifecycle {
             _ => (UNREACHABLE, NOT_READY),
         };
         if taints::has(node, other, NO_EXECUTE) {
-            let _retried_by_next_health_check =
-                self.swap(name(node), &[taint(wanted, NO_EXECUTE)], &[taint(other, NO_EXECUTE)]).await;
+            // If this fails, the next health check tries again.
+            let _ = self.swap(name(node), &[taint(wanted, NO_EXECUTE)], &[taint(other, NO_EXECUTE)]).await;
         } else if !taints::has(node, wanted, NO_EXECUTE) {
             self.state().zones.add(zones::key(node), name(node), &self.context.config);
             self.taint_queued.notify_one();
@@ -253,8 +254,8 @@ impl NodeLifecycle {
                     Some("Unknown") => (UNREACHABLE, NOT_READY),
                     _ => continue,
                 };
-                let _retried_by_next_health_check =
-                    self.swap(&node, &[taint(wanted, NO_EXECUTE)], &[taint(other, NO_EXECUTE)]).await;
+                // If this fails, the next health check tries again.
+                let _ = self.swap(&node, &[taint(wanted, NO_EXECUTE)], &[taint(other, NO_EXECUTE)]).await;
             }
             match next {
                 None => self.taint_queued.notified().await,
@@ -319,7 +320,8 @@ impl NodeLifecycle {
             Disruption::Began => {
                 for node in nodes {
                     let fresh = self.nodes.get(&key(&**node)).unwrap_or_else(|| node.clone());
-                    let _taints_stay_at_worst = self.mark_reachable(&fresh).await;
+                    // If this fails, the taints stay.
+                    let _ = self.mark_reachable(&fresh).await;
                 }
             }
             Disruption::Ended => {

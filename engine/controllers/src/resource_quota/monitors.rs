@@ -82,7 +82,7 @@ impl Monitors {
                 let informer = self.context.informers.dynamic(&resource);
                 let mut informers = self.informers.lock().expect("no panic happens under this lock");
                 if informers.insert(name.clone(), informer.clone()).is_none() {
-                    let _the_controller_has_the_receiver = self.started.send((name, informer.clone()));
+                    let _ = self.started.send((name, informer.clone()));
                 }
                 informer
             }

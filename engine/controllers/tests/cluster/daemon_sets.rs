@@ -47,8 +47,8 @@ async fn bind(client: Client) {
         let body = json!({"apiVersion": "v1", "kind": "Binding", "metadata": {"name": change.key.name},
             "target": {"apiVersion": "v1", "kind": "Node", "name": node}});
         let (namespace, name, resource) = (&change.key.namespace, &change.key.name, Pod::resource());
-        let _the_pod_may_be_gone =
-            client.create_subresource(&resource, namespace, name, "binding", body).await;
+        // The pod may be gone.
+        let _ = client.create_subresource(&resource, namespace, name, "binding", body).await;
     }
 }
 

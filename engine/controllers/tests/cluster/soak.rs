@@ -39,7 +39,8 @@ async fn step(
         5 => {
             if let Some(pod) = cluster.pods().await.first() {
                 let (pods, options) = (cluster.client.api::<Pod>(), DeleteOptions::default());
-                let _it_may_be_gone = pods.delete("default", &name(pod), &options).await;
+                // The pod may be gone.
+                let _ = pods.delete("default", &name(pod), &options).await;
             }
         }
         6 => {

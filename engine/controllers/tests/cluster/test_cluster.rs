@@ -255,7 +255,8 @@ async fn schedule(client: Client) {
             "target": {"apiVersion": "v1", "kind": "Node", "name": node}});
         let (namespace, name, resource) = (&change.key.namespace, &change.key.name, Pod::resource());
         let bind = client.create_subresource(&resource, namespace, name, "binding", body);
-        let _the_pod_may_be_gone = labkit_sim::caused_by(change.cause, bind).await;
+        // The pod may be gone.
+        let _ = labkit_sim::caused_by(change.cause, bind).await;
     }
 }
 
@@ -322,7 +323,8 @@ async fn start(client: Client, change: Change<Pod>, ip: String) {
     let patch = json!({"status": status});
     let api = client.api::<Pod>();
     let patched = api.patch(&change.key.namespace, &change.key.name, Some("status"), patch);
-    let _the_pod_may_be_gone = labkit_sim::caused_by(change.cause, patched).await;
+    // The pod may be gone.
+    let _ = labkit_sim::caused_by(change.cause, patched).await;
 }
 
 async fn stop(client: Client, change: Change<Pod>) {
@@ -332,5 +334,6 @@ async fn stop(client: Client, change: Change<Pod>) {
     let options = DeleteOptions { grace_period_seconds: Some(0), uid, ..DeleteOptions::default() };
     let api = client.api::<Pod>();
     let deleted = api.delete(&change.key.namespace, &change.key.name, &options);
-    let _the_pod_may_be_gone = labkit_sim::caused_by(change.cause, deleted).await;
+    // The pod may be gone.
+    let _ = labkit_sim::caused_by(change.cause, deleted).await;
 }

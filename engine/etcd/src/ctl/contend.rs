@@ -168,7 +168,7 @@ impl Contender {
     /// process.
     pub fn save_key(&self, files: &Disk, file: &str) {
         // If the disk is full, the key is not stored. The contender then loses its lock when the lease expires.
-        let _noted = files.replace(file, self.key.clone().into_bytes());
+        let _ = files.replace(file, self.key.clone().into_bytes());
     }
 
     /// Gives up the lock or candidacy of a stopped process, as etcdctl does after an interrupt. The key is deleted

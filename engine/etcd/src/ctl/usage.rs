@@ -80,9 +80,10 @@ fn suggestions(word: &str) -> String {
     names.retain(|name| *name != word && (name.starts_with(word) || strsim::levenshtein(name, word) <= 2));
     names.sort_unstable();
     names.dedup();
-    match names.is_empty() {
-        true => String::new(),
-        false => format!("\n\nDid you mean this?\n\t{}\n", names.join("\n\t")),
+    if names.is_empty() {
+        String::new()
+    } else {
+        format!("\n\nDid you mean this?\n\t{}\n", names.join("\n\t"))
     }
 }
 
@@ -108,7 +109,7 @@ fn refused(error: &str, usage: &str) -> CtlOutput {
 fn usage(command: Option<&Command>, words: &[&str]) -> String {
     let mut text = String::new();
     let mut put = |line: &str| {
-        let _a_string_takes_everything = writeln!(text, "{line}");
+        let _ = writeln!(text, "{line}");
     };
     let name = command.map(|command| command.words.join(" "));
     if let Some((name, arguments, about)) = ABOUT.iter().find(|(known, ..)| Some(*known) == name.as_deref()) {

@@ -329,12 +329,13 @@ fn failure(status: &Status, member: &Remote) -> (EtcdError, bool) {
         return (EtcdError::ConnectionLost, true);
     };
     let reason = causes(&*connect.0).last().map_or_else(String::new, ToString::to_string);
-    let error = match reason.contains("refused") {
-        true => EtcdError::Refused { member: format!("tcp {}", member.url) },
-        false => EtcdError::Other {
+    let error = if reason.contains("refused") {
+        EtcdError::Refused { member: format!("tcp {}", member.url) }
+    } else {
+        EtcdError::Other {
             code: Code::Unavailable,
             message: format!("connection error: desc = \"transport: {reason}\""),
-        },
+        }
     };
     (error, false)
 }

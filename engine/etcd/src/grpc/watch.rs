@@ -330,10 +330,7 @@ impl Listener for ClientStream {
         }
         let (of, message) = batch.message.get_or_init(|| (watch_id, framed_with(&beginning, events)));
         let message = if *of == watch_id { message.clone() } else { framed_with(&beginning, events) };
-        match self.write(&mut state, message) {
-            true => Delivery::Accepted,
-            false => Delivery::Closed,
-        }
+        if self.write(&mut state, message) { Delivery::Accepted } else { Delivery::Closed }
     }
 
     fn send_response(&self, response: api::WatchResponse) {

@@ -276,12 +276,6 @@ impl Store {
         }
     }
 
-    /// Number of stored versions.
-    #[cfg(test)]
-    pub fn dump_len(&self) -> usize {
-        self.dump().len()
-    }
-
     pub fn restore(dump: Dump) -> Store {
         let mut store = Store::new(0);
         store.leases = dump.leases;

@@ -296,14 +296,14 @@ fn a_failing_transaction_changes_nothing() {
 fn compaction_removes_old_versions() {
     let mut store = store();
     apply(&mut store, "put a 1; put a 2; put b 1; del b; put c 1");
-    let before = store.dump_len();
+    let before = store.dump().len();
     assert_eq!(store.compact(7), Err(EtcdError::FutureRevision));
     apply(&mut store, "compact 5");
     assert_eq!(store.compact(5), Err(EtcdError::Compacted));
     assert_eq!(store.compact(4), Err(EtcdError::Compacted));
-    assert_eq!((before, store.dump_len()), (5, 2), "a=2 and c=1 are left");
+    assert_eq!((before, store.dump().len()), (5, 2), "a=2 and c=1 are left");
     apply(&mut store, "put a 3; compact 7");
-    assert_eq!(store.dump_len(), 2);
+    assert_eq!(store.dump().len(), 2);
 }
 
 #[test]

@@ -84,9 +84,10 @@ async fn check_is_new(
     // An initial member with a wrong flag also has this member on its list, but its cluster never starts.
     let peer = members.iter().find(|(_, urls)| urls.contains(&url)).map_or(0, |(id, _)| *id);
     let was_added = members.iter().any(|(_, urls)| urls_text(urls) == own);
-    match was_added && Transport::has_started(urls, peer, tls).await == Some(true) {
-        true => Err(ProcessError::AddedToOtherCluster { url, cluster_id: theirs }),
-        false => Ok(()),
+    if was_added && Transport::has_started(urls, peer, tls).await == Some(true) {
+        Err(ProcessError::AddedToOtherCluster { url, cluster_id: theirs })
+    } else {
+        Ok(())
     }
 }
 

@@ -113,9 +113,10 @@ impl RestoredMembership {
         let mut files = files.map_err(|error| io_error("read", folder, error))?;
         files.retain(|file| file.extension().is_some_and(|extension| extension == "wal"));
         let [file] = files.as_slice() else {
-            return Err(match files.is_empty() {
-                true => unreadable(folder, "there is no log"),
-                false => RestoredError::WrittenByEtcd(folder.to_owned()),
+            return Err(if files.is_empty() {
+                unreadable(folder, "there is no log")
+            } else {
+                RestoredError::WrittenByEtcd(folder.to_owned())
             });
         };
         let bytes = fs::read(file).map_err(|error| io_error("read", file, error))?;
@@ -154,9 +155,10 @@ impl RestoredMembership {
             }
         }
         let identity = identity.ok_or("the log does not contain its member's id")?;
-        match members.contains_key(&identity.member_id) {
-            true => Ok(Some(RestoredMembership { identity, members })),
-            false => Err("the log does not contain its own member"),
+        if members.contains_key(&identity.member_id) {
+            Ok(Some(RestoredMembership { identity, members }))
+        } else {
+            Err("the log does not contain its own member")
         }
     }
 }

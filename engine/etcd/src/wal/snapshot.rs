@@ -234,9 +234,10 @@ pub(super) fn open(file: &str, mut bytes: Vec<u8>) -> Result<Snapshot, WalError>
     let cut_short = || corrupt(bytes.len(), "the snapshot is cut short");
     let Some(rest) = bytes.strip_prefix(MAGIC) else {
         let is_ours = bytes.len() > MAGIC.len() && bytes.starts_with(MAGIC_PREFIX);
-        return Err(match is_ours {
-            true => WalError::OtherVersion { file: file.to_owned() },
-            false => corrupt(0, "not a snapshot"),
+        return Err(if is_ours {
+            WalError::OtherVersion { file: file.to_owned() }
+        } else {
+            corrupt(0, "not a snapshot")
         });
     };
     let (checksum, checked) = rest.split_first_chunk().ok_or_else(cut_short)?;

@@ -46,9 +46,10 @@ pub(super) fn parse(text: &str) -> Result<IpAddr, String> {
 }
 
 pub(super) fn refuse_mapped(address: IpAddr, text: &str) -> Result<IpAddr, String> {
-    match address.to_canonical() == address {
-        true => Ok(address),
-        false => Err(format!("IPv4-mapped IPv6 address {text:?} is not allowed")),
+    if address.to_canonical() == address {
+        Ok(address)
+    } else {
+        Err(format!("IPv4-mapped IPv6 address {text:?} is not allowed"))
     }
 }
 

@@ -47,9 +47,10 @@ pub(crate) fn key(value: &Value) -> Result<Value, Failure> {
 }
 
 pub(crate) fn insert_new(map: &mut Map, name: &Value, value: &Value) -> Result<(), Failure> {
-    match map.insert(key(name)?, value.clone()) {
-        true => Ok(()),
-        false => Err(format!("insert failed: key {} already exists", name.to_text()).into()),
+    if map.insert(key(name)?, value.clone()) {
+        Ok(())
+    } else {
+        Err(format!("insert failed: key {} already exists", name.to_text()).into())
     }
 }
 

@@ -82,9 +82,10 @@ impl Domain<'_> {
                 }
             }
         }
-        match records.is_empty() && relative(&name, self.name).is_none() {
-            true => Answer::error(ResponseCode::NxDomain),
-            false => Answer { code: ResponseCode::NoError, records, ttl: 0 },
+        if records.is_empty() && relative(&name, self.name).is_none() {
+            Answer::error(ResponseCode::NxDomain)
+        } else {
+            Answer { code: ResponseCode::NoError, records, ttl: 0 }
         }
     }
 

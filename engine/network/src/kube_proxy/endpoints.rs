@@ -20,9 +20,12 @@ impl<'a> Selection<'a> {
         // does not apply to clients within the cluster.
         let uses_cluster = !port.is_internal_local || is_accessible;
         let uses_local = port.is_internal_local || port.is_external_local && is_accessible;
-        let select = |is_used: bool, is_eligible: &dyn Fn(&Endpoint) -> bool| match is_used {
-            true => usable(port.endpoints.iter().filter(|endpoint| is_eligible(endpoint))),
-            false => Vec::new(),
+        let select = |is_used: bool, is_eligible: &dyn Fn(&Endpoint) -> bool| {
+            if is_used {
+                usable(port.endpoints.iter().filter(|endpoint| is_eligible(endpoint)))
+            } else {
+                Vec::new()
+            }
         };
         Selection {
             cluster: select(uses_cluster, &|_| true),

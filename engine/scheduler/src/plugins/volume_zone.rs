@@ -72,9 +72,10 @@ impl NodeFilter for Vec<Place<'_>> {
             let own = node.label(place.label).or_else(|| node.label(place.current_label));
             own.is_some_and(|own| place.values.split("__").any(|value| value == own))
         };
-        match self.iter().all(matches) {
-            true => Ok(()),
-            false => Err(Rejection::unresolvable("node(s) had no available volume zone")),
+        if self.iter().all(matches) {
+            Ok(())
+        } else {
+            Err(Rejection::unresolvable("node(s) had no available volume zone"))
         }
     }
 }

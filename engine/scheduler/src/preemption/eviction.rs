@@ -22,7 +22,7 @@ pub(crate) async fn evict(
     for other in &behind {
         let patch = json!({"status": {"nominatedNodeName": null}});
         let (namespace, name) = (&other.key.namespace, &other.key.name);
-        let _best_effort = pods.patch(namespace, name, Some("status"), patch).await;
+        let _ = pods.patch(namespace, name, Some("status"), patch).await;
     }
     for victim in candidate.victims.iter().filter(|victim| !victim.is_terminating()) {
         // After an error the pod is tried again, and finds its victims again.

@@ -240,9 +240,10 @@ impl<'a> ServiceRules<'a> {
     /// Returns the comment and the target of rules for addresses without a usable endpoint.
     fn refusal(&self) -> (String, Target) {
         let name = &self.port.name;
-        match self.selection.has_any {
-            true => (format!("{name} has no local endpoints"), Target::Drop),
-            false => (format!("{name} has no endpoints"), Target::Reject),
+        if self.selection.has_any {
+            (format!("{name} has no local endpoints"), Target::Drop)
+        } else {
+            (format!("{name} has no endpoints"), Target::Reject)
         }
     }
 
