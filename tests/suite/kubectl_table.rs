@@ -107,7 +107,6 @@ fn check(name: &str) {
         let flags = &mut spec.api_server.as_mut().unwrap().flags;
         flags.insert("authorization-mode".to_owned(), "Node,RBAC".to_owned());
     }
-    let bless = std::env::var_os("LABKIT_BLESS").is_some();
     with_cluster(spec, |live| async move {
         let mut wrong = Vec::new();
         for row in &mut table.rows {
@@ -119,9 +118,7 @@ fn check(name: &str) {
                 (row.code, row.out, row.err) = found;
             }
         }
-        if bless {
-            std::fs::write(&path, serde_yaml::to_string(&table).unwrap()).unwrap();
-        } else {
+        if !labkit_sim::testing::bless(&path, serde_yaml::to_string(&table).unwrap()) {
             assert!(wrong.is_empty(), "{} rows differ:\n{}", wrong.len(), wrong.join("\n\n"));
         }
     });

@@ -226,13 +226,10 @@ mod tests {
     #[track_caller]
     fn check(name: &str, language: Language, content: &str) {
         let actual = expanded(language, content).unwrap();
-        let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("testdata/{name}.html"));
-        if std::env::var_os("LABKIT_BLESS").is_some() {
-            std::fs::write(&path, &actual).unwrap();
-        }
-        let golden =
-            std::fs::read_to_string(&path).unwrap_or_else(|_| panic!("no {}: bless it", path.display()));
-        assert_eq!(actual, golden, "{}", path.display());
+        labkit_sim::testing::check_golden(
+            format!("{}/testdata/{name}.html", env!("CARGO_MANIFEST_DIR")),
+            &actual,
+        );
     }
 
     #[test]

@@ -33,8 +33,6 @@ pub mod duration;
 mod export;
 pub mod faults;
 pub mod files;
-#[cfg(test)]
-mod golden;
 pub mod grade;
 mod identity;
 pub mod kubeadm;

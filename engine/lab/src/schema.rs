@@ -86,7 +86,6 @@ mod tests {
 
     use super::*;
     use crate::document::KOREAN;
-    use crate::golden;
 
     fn texts(schema: &Value, found: &mut BTreeSet<String>) {
         if let Some(text) = schema.get("description").and_then(Value::as_str) {
@@ -126,8 +125,8 @@ mod tests {
     #[test]
     fn the_schemas_in_the_repository_are_up_to_date() {
         for (name, schema) in schemas() {
-            golden::check(
-                &format!("{}/../../schemas/{name}", env!("CARGO_MANIFEST_DIR")),
+            labkit_sim::testing::check_golden(
+                format!("{}/../../schemas/{name}", env!("CARGO_MANIFEST_DIR")),
                 &schema_text(&schema),
             );
         }

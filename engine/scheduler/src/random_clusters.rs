@@ -15,11 +15,6 @@ use crate::testing::{State, node, node_info, plugins, pod};
 
 const TOPOLOGIES: [&str; 2] = ["kubernetes.io/hostname", "zone"];
 
-/// Number of random clusters, from `LABKIT_SEEDS`.
-fn seeds() -> u64 {
-    std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(100)
-}
-
 #[derive(Debug)]
 struct ModelNode {
     name: String,
@@ -177,7 +172,7 @@ fn random_cluster(seed: u64) -> (Vec<ModelNode>, ModelPod) {
 
 #[test]
 fn the_same_nodes_are_feasible_as_in_the_model() {
-    for seed in 0..seeds() {
+    for seed in 0..labkit_sim::testing::seeds(100) {
         let (nodes, new) = random_cluster(seed);
         let state = State::of(nodes.iter().map(real_node).collect::<Vec<_>>());
         let pod = PodInfo::new(Arc::new(real_pod(&new)));
@@ -197,7 +192,7 @@ fn the_same_nodes_are_feasible_as_in_the_model() {
 
 #[test]
 fn a_pod_fits_without_its_victims_and_needs_each_of_them() {
-    for seed in 0..seeds() {
+    for seed in 0..labkit_sim::testing::seeds(100) {
         let (mut nodes, mut new) = random_cluster(seed);
         // The pods that it must be near could be victims themselves.
         new.near = None;

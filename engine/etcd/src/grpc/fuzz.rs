@@ -40,12 +40,11 @@ mod tests {
     #[test]
     fn decoding_any_bytes_as_a_transaction_does_not_panic() {
         let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fuzz/corpus/txn");
-        if std::env::var_os("LABKIT_BLESS").is_some() {
-            std::fs::create_dir_all(&corpus).unwrap();
-            for (name, depth) in [("flat", 0), ("nested", 3), ("deep", 60)] {
-                let bytes = pb::TxnRequest::from(nested(depth)).encode_to_vec();
-                std::fs::write(corpus.join(name), bytes).unwrap();
-            }
+        for (name, depth) in [("flat", 0), ("nested", 3), ("deep", 60)] {
+            labkit_sim::testing::bless(
+                corpus.join(name),
+                pb::TxnRequest::from(nested(depth)).encode_to_vec(),
+            );
         }
         let mut files: Vec<_> =
             std::fs::read_dir(&corpus).unwrap().map(|file| file.unwrap().path()).collect();

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use labkit_sim::testing::bless;
 use labkit_sim::{Hang, Unsynced};
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
 use openraft::{CommittedLeaderId, EntryPayload, Vote};
@@ -450,34 +451,30 @@ fn corpus(target: &str) -> PathBuf {
 /// Replays the inputs of the fuzz targets. `LABKIT_BLESS=1` writes the initial corpus.
 #[test]
 fn reading_the_fuzz_corpus_does_not_panic() {
-    if std::env::var_os("LABKIT_BLESS").is_some() {
-        let (disk, ends) = small_log();
-        let (_, bytes) = files(&disk).remove(0);
-        let mut flipped = bytes.clone();
-        flipped[ends[2] + 20] ^= 1;
-        for (name, content) in [
-            ("whole", bytes.as_slice()),
-            ("torn", &bytes[..bytes.len() - 3]),
-            ("flipped", &flipped),
-            ("garbage", b"\xff\xff\xff\xff no log at all"),
-            ("empty", b""),
-        ] {
-            std::fs::create_dir_all(corpus("wal")).unwrap();
-            std::fs::write(corpus("wal").join(name), [&[0], content].concat()).unwrap();
-        }
-        std::fs::write(corpus("wal").join("sealed"), sealed(&bodies(&bytes))).unwrap();
-        let snapshot = small_snapshot();
-        for (name, content) in [
-            ("whole", snapshot.as_slice()),
-            ("cut", &snapshot[..30]),
-            ("garbage", b"LABSNAP1 no snapshot"),
-            ("empty", b""),
-        ] {
-            std::fs::create_dir_all(corpus("snapshot")).unwrap();
-            std::fs::write(corpus("snapshot").join(name), [&[0], content].concat()).unwrap();
-        }
-        std::fs::write(corpus("snapshot").join("sealed"), [&[1], &snapshot[12..]].concat()).unwrap();
+    let (disk, ends) = small_log();
+    let (_, bytes) = files(&disk).remove(0);
+    let mut flipped = bytes.clone();
+    flipped[ends[2] + 20] ^= 1;
+    for (name, content) in [
+        ("whole", bytes.as_slice()),
+        ("torn", &bytes[..bytes.len() - 3]),
+        ("flipped", &flipped),
+        ("garbage", b"\xff\xff\xff\xff no log at all"),
+        ("empty", b""),
+    ] {
+        bless(corpus("wal").join(name), [&[0], content].concat());
     }
+    bless(corpus("wal").join("sealed"), sealed(&bodies(&bytes)));
+    let snapshot = small_snapshot();
+    for (name, content) in [
+        ("whole", snapshot.as_slice()),
+        ("cut", &snapshot[..30]),
+        ("garbage", b"LABSNAP1 no snapshot"),
+        ("empty", b""),
+    ] {
+        bless(corpus("snapshot").join(name), [&[0], content].concat());
+    }
+    bless(corpus("snapshot").join("sealed"), [&[1], &snapshot[12..]].concat());
     let mut read = [0; 2];
     for (target, fuzz) in [fuzz::segment as fn(&[u8]), fuzz::snapshot].into_iter().enumerate() {
         for input in std::fs::read_dir(corpus(["wal", "snapshot"][target])).unwrap() {

@@ -25,8 +25,7 @@ use labkit_sim::{Pace, RuleId, World};
 
 /// Seeds with which a property is tested. `LABKIT_SEEDS` sets their number; the default is 20.
 fn seeds() -> std::ops::Range<u64> {
-    let count = std::env::var("LABKIT_SEEDS").ok().and_then(|count| count.parse().ok()).unwrap_or(20);
-    0..count
+    0..labkit_sim::testing::seeds(20)
 }
 
 /// Runs `body` in a world with virtual time. Fails if a component panicked.

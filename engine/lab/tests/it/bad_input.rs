@@ -63,13 +63,10 @@ fn each_bad_file_gives_the_expected_report() {
         for (language, golden) in
             [(Language::En, format!("{name}.txt")), (Language::Ko, format!("{name}.ko.txt"))]
         {
-            let golden = case.with_file_name(golden);
-            let report = render_plain(&problems, language);
-            if std::env::var_os("LABKIT_BLESS").is_some() {
-                std::fs::write(&golden, &report).unwrap();
-            }
-            let expected = std::fs::read_to_string(&golden).unwrap_or_default();
-            assert_eq!(report, expected, "{name} in {language}");
+            labkit_sim::testing::check_golden(
+                case.with_file_name(golden),
+                &render_plain(&problems, language),
+            );
         }
     }
 }

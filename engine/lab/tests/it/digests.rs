@@ -50,9 +50,7 @@ fn digests(lab: &LabFolder) -> String {
 fn the_solutions_have_their_recorded_digests() {
     let found: String = crate::labs().iter().map(digests).collect();
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/testdata/digests.txt");
-    if std::env::var_os("LABKIT_BLESS").is_some() {
-        std::fs::write(path, &found).unwrap();
-    }
+    labkit_sim::testing::bless(path, &found);
     let expected = std::fs::read_to_string(path).unwrap();
     let changed: Vec<&str> = found.lines().filter(|line| !expected.contains(line)).collect();
     assert_eq!(changed, [""; 0]);
