@@ -53,8 +53,12 @@ fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 
 /// Returns the complete files in the member's folder `of`, oldest first. Their extension is the name of the folder.
 fn complete(folder: &TempDir, of: &str) -> Vec<PathBuf> {
-    let files = files(&folder.path().join("member").join(of)).into_keys();
-    files.filter(|path| path.extension().is_some_and(|extension| extension == of)).collect()
+    // Only names are read, because a running member may rename or remove a file at any time.
+    let entries = std::fs::read_dir(folder.path().join("member").join(of)).unwrap();
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.retain(|path| path.extension().is_some_and(|extension| extension == of));
+    paths.sort();
+    paths
 }
 
 fn newest(folder: &TempDir, of: &str) -> PathBuf {
