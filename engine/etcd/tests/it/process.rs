@@ -66,12 +66,8 @@ impl Founders {
             initial_cluster: self.peers.clone(),
             initial_cluster_token: "test".to_owned(),
             joins: false,
-            etcd: EtcdConfig {
-                heartbeat_interval: Duration::from_millis(20),
-                election_timeout: Duration::from_millis(200),
-                snapshot_count: 50,
-                ..EtcdConfig::default()
-            },
+            // With a shorter election timeout, a busy machine would cause elections that the tests do not expect.
+            etcd: EtcdConfig { snapshot_count: 50, ..EtcdConfig::default() },
             peer_tls: self.tls.clone(),
         }
     }
@@ -315,11 +311,13 @@ fn a_member_joins_and_another_one_is_removed() {
         let refused = founders.try_start(&world, config(&founders), unasked).await.unwrap_err();
         assert!(matches!(refused, ProcessError::NotAdded(_)), "{refused}");
         // etcd requires that all members were connected for five seconds before the membership grows.
-        tokio::time::sleep(Duration::from_secs(5)).await;
-        let added = client
-            .change_members(MemberChange::Add { peer_urls: urls.clone(), learner: true })
-            .await
-            .unwrap();
+        let add = || MemberChange::Add { peer_urls: urls.clone(), learner: true };
+        let added = loop {
+            match client.change_members(add()).await {
+                Err(EtcdError::Unhealthy) => tokio::time::sleep(Duration::from_millis(100)).await,
+                added => break added.unwrap(),
+            }
+        };
         let m4 = founders.try_start(&world, config(&founders), listener).await.unwrap();
         assert_eq!(m4.member_id(), added.id);
         while client.change_members(MemberChange::Promote { id: added.id }).await.is_err() {
