@@ -68,12 +68,12 @@ fn a_cron_job_creates_a_job_at_each_scheduled_time() {
             (None, "2026-01-01T00:06:00Z".to_owned())
         );
         assert!(status.last_successful_time.is_some());
-        let created = cluster.events("SuccessfulCreate").await;
+        let created = cluster.messages("SuccessfulCreate").await;
         assert!(created.contains(&format!("Created job tick-{}", START + 2)), "{created:?}");
         let completed = format!("Saw completed job: tick-{}, condition: Complete", START + 4);
-        assert!(cluster.events("SawCompletedJob").await.contains(&completed));
+        assert!(cluster.messages("SawCompletedJob").await.contains(&completed));
         for reason in ["UnexpectedJob", "MissingJob", "FailedCreate"] {
-            assert_eq!(cluster.events(reason).await, [""; 0]);
+            assert_eq!(cluster.messages(reason).await, [""; 0]);
         }
     });
 }
@@ -103,7 +103,7 @@ fn a_forbidden_concurrent_job_starts_after_the_active_one() {
         sleep_until(&cluster, 3, 30).await;
         assert_eq!(jobs(&cluster).await, [1]);
         assert_eq!(
-            cluster.events("JobAlreadyActive").await,
+            cluster.messages("JobAlreadyActive").await,
             ["Not starting job because prior execution is running and concurrency policy is Forbid"]
         );
         end_pods(&cluster, 0).await;
@@ -123,7 +123,7 @@ fn a_new_job_can_replace_the_active_one() {
             assert_eq!(status(&cluster).await.active.unwrap().len(), 1);
         }
         assert_eq!(cluster.pods().await.len(), 1);
-        assert_eq!(cluster.events("FailedDelete").await, [""; 0]);
+        assert_eq!(cluster.messages("FailedDelete").await, [""; 0]);
     });
 }
 
@@ -143,7 +143,7 @@ fn only_the_newest_finished_jobs_are_kept() {
         }
         sleep_until(&cluster, 6, 30).await;
         assert_eq!(jobs(&cluster).await, [3, 5, 6]);
-        assert_eq!(cluster.events("FailedDelete").await, [""; 0]);
+        assert_eq!(cluster.messages("FailedDelete").await, [""; 0]);
     });
 }
 

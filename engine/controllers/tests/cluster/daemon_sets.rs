@@ -22,7 +22,7 @@ async fn start_agents(cluster: &TestCluster, nodes: usize, more: Value) {
         let nodes = cluster.list_in::<Node>("").await;
         nodes.iter().all(|node| node.spec.as_ref().is_none_or(|spec| spec.taints.is_none()))
     };
-    cluster.until(MINUTE, "the nodes have no taints", all_ready).await;
+    cluster.within(MINUTE, "the nodes have no taints", all_ready).await;
     let template = json!({
         "metadata": {"labels": {"app": "agent"}}, "spec": {"containers": [{"name": "c", "image": "agent:1"}]},
     });
@@ -65,7 +65,7 @@ async fn until_running(cluster: &TestCluster, nodes: &[usize], with_image: &str)
         nodes.sort();
         nodes == expected && pods.iter().all(|pod| is_ready(pod) && image(pod) == with_image)
     };
-    cluster.until(2 * MINUTE, &format!("{with_image} runs on {expected:?}"), holds).await;
+    cluster.within(2 * MINUTE, &format!("{with_image} runs on {expected:?}"), holds).await;
 }
 
 async fn status(cluster: &TestCluster) -> DaemonSetStatus {
@@ -93,7 +93,7 @@ fn each_node_runs_one_pod() {
             "numberReady": 3, "observedGeneration": 1, "updatedNumberScheduled": 3,
         });
         assert_eq!(json!(status(&cluster).await), expected);
-        let created = cluster.events("SuccessfulCreate").await;
+        let created = cluster.messages("SuccessfulCreate").await;
         assert_eq!(created.len(), 3);
         assert!(created.iter().all(|message| message.starts_with("Created pod: agent-")), "{created:?}");
         let before = cluster.get::<DaemonSet>("agent").await;
@@ -222,7 +222,7 @@ fn failed_pods_are_replaced_after_a_growing_delay() {
         }
         let waits: Vec<Duration> = times.windows(2).map(|pair| pair[1] - pair[0]).collect();
         assert!(waits[4] > Duration::from_secs(6) && waits[4] > waits[2] && waits[2] > waits[0], "{waits:?}");
-        let events = cluster.events("FailedDaemonPod").await;
+        let events = cluster.messages("FailedDaemonPod").await;
         assert_eq!(events.len(), 5);
         assert!(events[0].starts_with("Found failed daemon pod default/agent-"), "{events:?}");
         assert!(events[0].ends_with(" on node worker1, will try to kill it"), "{events:?}");
@@ -264,7 +264,7 @@ fn an_update_waits_for_min_ready_seconds() {
         until_running(&cluster, &[1, 2], "agent:1").await;
         let all_available = || async { status(&cluster).await.number_available == Some(2) };
         let ready = cluster.world.clock().elapsed();
-        let available = cluster.until(MINUTE, "both are available", all_available).await;
+        let available = cluster.within(MINUTE, "both are available", all_available).await;
         assert!(available - ready >= Duration::from_secs(28), "after {:?}", available - ready);
         cluster.patch::<DaemonSet>("agent", set_image("agent:2")).await;
         tokio::time::sleep(Duration::from_secs(25)).await;
@@ -289,7 +289,7 @@ fn a_delayed_watch_causes_no_duplicate_pods() {
         tokio::time::sleep(2 * MINUTE).await;
         cluster.world.network().remove(slow);
         until_running(&cluster, &[1, 2, 3], "agent:1").await;
-        assert_eq!(cluster.events("SuccessfulCreate").await.len(), 3);
-        assert_eq!(cluster.events("SuccessfulDelete").await, Vec::<String>::new());
+        assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 3);
+        assert_eq!(cluster.messages("SuccessfulDelete").await, Vec::<String>::new());
     });
 }

@@ -42,10 +42,10 @@ fn a_deployment_creates_available_pods() {
         let status = web.status.unwrap();
         assert_eq!((status.ready_replicas, status.unavailable_replicas), (Some(3), None));
         assert_eq!(
-            cluster.events("ScalingReplicaSet").await,
+            cluster.messages("ScalingReplicaSet").await,
             [format!("Scaled up replica set {set} from 0 to 3")]
         );
-        let created = cluster.events("SuccessfulCreate").await;
+        let created = cluster.messages("SuccessfulCreate").await;
         assert_eq!(created.len(), 3);
         assert!(
             created.iter().all(|message| message.starts_with(&format!("Created pod: {set}-"))),
@@ -115,15 +115,15 @@ fn scaling_creates_no_new_replica_set() {
         assert_eq!(sets.len(), 1);
         let set = name(&sets[0]);
         let expected = ["from 0 to 3", "from 3 to 5", "from 5 to 1"];
-        let events = cluster.events("ScalingReplicaSet").await;
+        let events = cluster.messages("ScalingReplicaSet").await;
         for (event, expected) in events.iter().zip(expected) {
             assert!(event.contains(&set) && event.ends_with(expected), "{event}");
         }
         assert_eq!(events.len(), 3);
         cluster
-            .until(Duration::from_secs(10), "the rest is gone", || async { cluster.pods().await.len() == 1 })
+            .within(Duration::from_secs(10), "the rest is gone", || async { cluster.pods().await.len() == 1 })
             .await;
-        assert_eq!(cluster.events("SuccessfulDelete").await.len(), 4);
+        assert_eq!(cluster.messages("SuccessfulDelete").await.len(), 4);
     });
 }
 
@@ -219,7 +219,7 @@ fn a_failing_update_keeps_old_pods_and_exceeds_its_deadline() {
         let started = cluster.world.clock().elapsed();
         cluster.patch::<Deployment>("web", set_image("bad")).await;
         let exceeded = cluster
-            .until(Duration::from_secs(700), "the deadline is exceeded", || async {
+            .within(Duration::from_secs(700), "the deadline is exceeded", || async {
                 condition(&cluster.get::<Deployment>("web").await.unwrap(), "Progressing").1
                     == "ProgressDeadlineExceeded"
             })
@@ -262,7 +262,7 @@ fn a_paused_deployment_scales_but_does_not_roll_out() {
         cluster.patch::<Deployment>("web", set_image("nginx:2")).await;
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 3}})).await;
         cluster
-            .until(Duration::from_secs(30), "three pods of the old template", || async {
+            .within(Duration::from_secs(30), "three pods of the old template", || async {
                 cluster.ready_pods().await == 3
             })
             .await;
@@ -288,7 +288,7 @@ fn old_replica_sets_beyond_the_history_limit_are_deleted() {
         }
         cluster.available("web", 1).await;
         cluster
-            .until(Duration::from_secs(10), "one old replica set is left", || async {
+            .within(Duration::from_secs(10), "one old replica set is left", || async {
                 cluster.replica_sets().await.len() == 2
             })
             .await;
@@ -314,7 +314,7 @@ fn a_restarted_controller_acts_on_the_latest_spec() {
         cluster.manager();
         cluster.available("web", 5).await;
         assert_eq!(cluster.pods().await.len(), 5);
-        assert_eq!(cluster.events("SuccessfulCreate").await.len(), 3 + 4);
+        assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 3 + 4);
         assert_eq!(cluster.replica_sets().await.len(), 1);
     });
 }
@@ -329,7 +329,7 @@ fn a_pod_is_available_after_min_ready_seconds() {
         let started = cluster.world.clock().elapsed();
         cluster.create::<Deployment>(object).await;
         let ready = cluster
-            .until(Duration::from_secs(30), "two are ready", || async { cluster.ready_pods().await == 2 })
+            .within(Duration::from_secs(30), "two are ready", || async { cluster.ready_pods().await == 2 })
             .await;
         assert!(ready - started < Duration::from_secs(3));
         let available = cluster.available("web", 2).await;
@@ -356,7 +356,7 @@ fn a_hundred_pods_are_created_in_batches() {
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 0}})).await;
         cluster.available("web", 0).await;
         cluster
-            .until(Duration::from_secs(10), "all are gone", || async { cluster.pods().await.is_empty() })
+            .within(Duration::from_secs(10), "all are gone", || async { cluster.pods().await.is_empty() })
             .await;
     });
 }

@@ -21,7 +21,7 @@ async fn status(cluster: &TestCluster) -> PodDisruptionBudgetStatus {
 async fn wait_for_counts(cluster: &TestCluster, expected: [i32; 4]) {
     let what = format!("healthy, desired, expected and allowed are {expected:?}");
     cluster
-        .until(Duration::from_secs(30), &what, || async {
+        .within(Duration::from_secs(30), &what, || async {
             let budget: PodDisruptionBudget = cluster.get("web").await.unwrap();
             let status = budget.status.unwrap_or_default();
             let counts = [
@@ -48,8 +48,8 @@ fn a_budget_counts_the_healthy_pods() {
         cluster.nodes(2).await;
         create_budget(&cluster, json!({"minAvailable": 2})).await;
         cluster
-            .until(Duration::from_secs(5), "the budget has no pods", || async {
-                cluster.events("NoPods").await.contains(&"No matching pods found".to_owned())
+            .within(Duration::from_secs(5), "the budget has no pods", || async {
+                cluster.messages("NoPods").await.contains(&"No matching pods found".to_owned())
             })
             .await;
         wait_for_counts(&cluster, [0, 2, 0, 0]).await;
@@ -84,7 +84,7 @@ fn a_percentage_is_relative_to_the_replicas_of_the_deployment() {
         });
         cluster.create::<Pod>(pod).await;
         cluster
-            .until(Duration::from_secs(30), "the number of pods is unknown", || async {
+            .within(Duration::from_secs(30), "the number of pods is unknown", || async {
                 reason(&cluster).await.1 == "SyncFailed"
             })
             .await;
@@ -92,7 +92,7 @@ fn a_percentage_is_relative_to_the_replicas_of_the_deployment() {
         assert_eq!(failed.disruptions_allowed, Some(0));
         let message = "configmaps does not implement the scale subresource";
         assert_eq!(failed.conditions.unwrap()[0].message, message);
-        let events = cluster.events("CalculateExpectedPodCountFailed").await;
+        let events = cluster.messages("CalculateExpectedPodCountFailed").await;
         assert_eq!(events[0], format!("Failed to calculate the number of expected pods: {message}"));
     });
 }
@@ -118,7 +118,7 @@ fn an_eviction_counts_at_once() {
         assert_eq!(evict(pods[0].clone()).await, 201);
         assert_eq!(evict(pods[1].clone()).await, 429);
         cluster
-            .until(Duration::from_secs(30), "the evicted pod is replaced", || async {
+            .within(Duration::from_secs(30), "the evicted pod is replaced", || async {
                 cluster.get::<Pod>(&pods[0]).await.is_none() && cluster.ready_pods().await == 2
             })
             .await;
@@ -149,7 +149,7 @@ fn a_stale_disruption_target_is_reset_after_two_minutes() {
         tokio::time::sleep(Duration::from_secs(115)).await;
         assert_eq!(target().await, "True");
         cluster
-            .until(Duration::from_secs(10), "the condition is reset", || async { target().await == "False" })
+            .within(Duration::from_secs(10), "the condition is reset", || async { target().await == "False" })
             .await;
     });
 }

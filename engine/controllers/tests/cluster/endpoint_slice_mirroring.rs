@@ -19,7 +19,7 @@ async fn addresses(cluster: &TestCluster) -> Vec<String> {
 
 async fn wait_for(cluster: &TestCluster, expected: &[&str]) {
     let what = format!("the addresses are {expected:?}");
-    cluster.until(Duration::from_secs(20), &what, || async { addresses(cluster).await == expected }).await;
+    cluster.within(Duration::from_secs(20), &what, || async { addresses(cluster).await == expected }).await;
 }
 
 #[test]

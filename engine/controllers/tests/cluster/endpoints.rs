@@ -35,14 +35,14 @@ fn endpoint_slices_contain_the_ready_pods() {
         });
         cluster.create::<Service>(service).await;
         cluster
-            .until(Duration::from_secs(5), "there is an empty slice", || async {
+            .within(Duration::from_secs(5), "there is an empty slice", || async {
                 slices(&cluster).await.len() == 1
             })
             .await;
         cluster.deployment("web", 3).await;
         cluster.available("web", 3).await;
         cluster
-            .until(Duration::from_secs(5), "three endpoints", || async { ready(&cluster).await == 3 })
+            .within(Duration::from_secs(5), "three endpoints", || async { ready(&cluster).await == 3 })
             .await;
         let found = slices(&cluster).await;
         assert_eq!(found.len(), 1);
@@ -57,14 +57,14 @@ fn endpoint_slices_contain_the_ready_pods() {
         assert!(endpoint.node_name.as_deref().unwrap().starts_with("worker"));
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 1}})).await;
         cluster
-            .until(Duration::from_secs(10), "one endpoint", || async {
+            .within(Duration::from_secs(10), "one endpoint", || async {
                 let slices = slices(&cluster).await;
                 ready(&cluster).await == 1 && slices[0].endpoints.iter().flatten().count() == 1
             })
             .await;
         cluster.delete::<Service>("web", None).await;
         cluster
-            .until(Duration::from_secs(10), "no slice is left", || async {
+            .within(Duration::from_secs(10), "no slice is left", || async {
                 slices(&cluster).await.is_empty()
             })
             .await;

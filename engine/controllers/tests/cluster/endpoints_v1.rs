@@ -25,7 +25,7 @@ async fn addresses(cluster: &TestCluster) -> Option<[Vec<EndpointAddress>; 2]> {
 async fn wait_for_addresses(cluster: &TestCluster, ready: usize, not_ready: usize) {
     let what = format!("{ready} ready and {not_ready} other addresses");
     cluster
-        .until(Duration::from_secs(10), &what, || async {
+        .within(Duration::from_secs(10), &what, || async {
             addresses(cluster).await.is_some_and(|lists| lists.map(|list| list.len()) == [ready, not_ready])
         })
         .await;
@@ -93,7 +93,7 @@ fn endpoints_exist_as_long_as_their_service() {
         wait_for_addresses(&cluster, 0, 0).await;
         cluster.delete::<Service>("web", None).await;
         cluster
-            .until(Duration::from_secs(10), "the endpoints are gone", || async {
+            .within(Duration::from_secs(10), "the endpoints are gone", || async {
                 cluster.get::<Endpoints>("web").await.is_none()
             })
             .await;

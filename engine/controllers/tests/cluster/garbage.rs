@@ -20,7 +20,7 @@ fn background_deletion_deletes_the_owner_before_its_dependents() {
         cluster.delete::<Deployment>("web", None).await;
         assert!(cluster.get::<Deployment>("web").await.is_none());
         cluster
-            .until(Duration::from_secs(30), "all is gone", || async {
+            .within(Duration::from_secs(30), "all is gone", || async {
                 cluster.replica_sets().await.is_empty() && cluster.pods().await.is_empty()
             })
             .await;
@@ -35,7 +35,7 @@ fn foreground_deletion_deletes_the_owner_last() {
         let web: Deployment = cluster.get("web").await.unwrap();
         assert_eq!(web.metadata.finalizers, Some(vec!["foregroundDeletion".to_owned()]));
         cluster
-            .until(Duration::from_secs(30), "the deployment is gone", || async {
+            .within(Duration::from_secs(30), "the deployment is gone", || async {
                 let gone = cluster.get::<Deployment>("web").await.is_none();
                 assert!(!gone || cluster.replica_sets().await.is_empty(), "its replica set goes before it");
                 gone
@@ -51,7 +51,7 @@ fn orphan_deletion_keeps_the_dependents() {
         deploy_web(&cluster).await;
         cluster.delete::<Deployment>("web", Some("Orphan")).await;
         cluster
-            .until(Duration::from_secs(30), "the deployment is gone", || async {
+            .within(Duration::from_secs(30), "the deployment is gone", || async {
                 cluster.get::<Deployment>("web").await.is_none()
             })
             .await;
@@ -76,7 +76,7 @@ fn an_object_with_a_missing_owner_is_deleted() {
         let secret = json!({"metadata": {"name": "lost", "namespace": "default", "ownerReferences": owners}});
         cluster.create::<Secret>(secret).await;
         cluster
-            .until(Duration::from_secs(10), "the secret is gone", || async {
+            .within(Duration::from_secs(10), "the secret is gone", || async {
                 cluster.get::<Secret>("lost").await.is_none()
             })
             .await;
@@ -98,13 +98,13 @@ fn an_object_stays_while_one_of_its_owners_exists() {
         cluster.create::<Secret>(secret).await;
         cluster.delete::<ConfigMap>("a", None).await;
         cluster
-            .until(Duration::from_secs(10), "one owner is left", || async {
+            .within(Duration::from_secs(10), "one owner is left", || async {
                 cluster.get::<Secret>("shared").await.unwrap().metadata.owner_references.unwrap().len() == 1
             })
             .await;
         cluster.delete::<ConfigMap>("b", None).await;
         cluster
-            .until(Duration::from_secs(10), "the secret is gone", || async {
+            .within(Duration::from_secs(10), "the secret is gone", || async {
                 cluster.get::<Secret>("shared").await.is_none()
             })
             .await;
@@ -134,7 +134,7 @@ fn an_object_of_any_kind_is_deleted_with_its_owner() {
         let path = format!("{roles}/owner");
         cluster.client.raw(http::Method::DELETE, &path, None).await.unwrap();
         cluster
-            .until(Duration::from_secs(10), "the owned role is gone", || async {
+            .within(Duration::from_secs(10), "the owned role is gone", || async {
                 let path = format!("{roles}/owned");
                 cluster.client.raw(http::Method::GET, &path, None).await.unwrap().0 == 404
             })
@@ -165,7 +165,7 @@ fn objects_that_own_each_other_can_be_deleted() {
             }
             cluster.delete::<ConfigMap>("a", Some(policy)).await;
             cluster
-                .until(Duration::from_secs(30), "both are gone", || async {
+                .within(Duration::from_secs(30), "both are gone", || async {
                     cluster.get::<ConfigMap>("a").await.is_none()
                         && cluster.get::<ConfigMap>("b").await.is_none()
                 })
@@ -185,11 +185,11 @@ fn an_owner_in_another_namespace_is_ignored_with_an_event() {
         let secret = json!({"metadata": {"name": "lost", "namespace": "default", "ownerReferences": owners}});
         cluster.create::<Secret>(secret).await;
         cluster
-            .until(Duration::from_secs(10), "the secret is gone", || async {
+            .within(Duration::from_secs(10), "the secret is gone", || async {
                 cluster.get::<Secret>("lost").await.is_none()
             })
             .await;
-        let events = cluster.events("OwnerRefInvalidNamespace").await;
+        let events = cluster.messages("OwnerRefInvalidNamespace").await;
         assert!(events[0].ends_with("does not exist in namespace \"default\""), "{events:?}");
     });
 }
@@ -211,7 +211,7 @@ fn pods_of_a_deleted_node_are_deleted_after_the_quarantine() {
         let deleted_at = cluster.world.clock().elapsed();
         cluster.client.api::<Node>().delete("", "worker2", &Default::default()).await.unwrap();
         let gone_at = cluster
-            .until(Duration::from_secs(90), "the pod is gone", || async {
+            .within(Duration::from_secs(90), "the pod is gone", || async {
                 cluster.get::<Pod>(&name(&on_it[0])).await.is_none()
             })
             .await;

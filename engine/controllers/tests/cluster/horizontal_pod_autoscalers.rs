@@ -88,17 +88,17 @@ fn without_metrics_only_the_minimum_and_the_maximum_hold() {
         cluster.deployment("web", 1).await;
         autoscale(&cluster, web(), json!({})).await;
         let two = || async { replicas(&cluster).await == 2 };
-        cluster.until(Duration::from_secs(17), "there are two replicas", two).await;
+        cluster.within(Duration::from_secs(17), "there are two replicas", two).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         let event = "New size: 2; reason: Current number of replicas below Spec.MinReplicas";
-        assert_eq!(cluster.events("SuccessfulRescale").await, [event]);
+        assert_eq!(cluster.messages("SuccessfulRescale").await, [event]);
         tokio::time::sleep(Duration::from_secs(20)).await;
         let why = "failed to get cpu utilization: unable to get metrics for resource cpu: unable to fetch metrics from \
                    resource metrics API: the server could not find the requested resource (get pods.metrics.k8s.io)";
         let (status, reason, message) = condition(&cluster, "ScalingActive").await;
         assert_eq!((status.as_str(), reason.as_str()), ("False", "FailedGetResourceMetric"));
         assert_eq!(message, format!("the HPA was unable to compute the replica count: {why}"));
-        assert_eq!(cluster.events("FailedGetResourceMetric").await, [why]);
+        assert_eq!(cluster.messages("FailedGetResourceMetric").await, [why]);
         assert_eq!(replicas(&cluster).await, 2);
     });
 }
@@ -116,7 +116,7 @@ fn replicas_follow_the_usage_of_memory() {
         let metric = json!({"type": "Resource", "resource": {"name": "memory", "target": target}});
         autoscale(&cluster, web(), json!({"metrics": [metric]})).await;
         let four = || async { replicas(&cluster).await == 4 };
-        cluster.until(Duration::from_secs(20), "the replicas have doubled", four).await;
+        cluster.within(Duration::from_secs(20), "the replicas have doubled", four).await;
         cluster.available("web", 4).await;
         use_memory(&cluster, "50Mi").await;
         tokio::time::sleep(Duration::from_secs(30)).await;
@@ -130,7 +130,7 @@ fn replicas_follow_the_usage_of_memory() {
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert_eq!(condition(&cluster, "AbleToScale").await.1, "ScaleDownStabilized");
         let two = || async { replicas(&cluster).await == 2 };
-        let scaled = cluster.until(Duration::from_secs(300), "the minimum is reached", two).await;
+        let scaled = cluster.within(Duration::from_secs(300), "the minimum is reached", two).await;
         let after = (scaled - low_since).as_secs();
         assert!((270..=320).contains(&after), "after {after} s");
         let (status, reason, _) = condition(&cluster, "ScalingLimited").await;
@@ -169,7 +169,7 @@ fn a_missing_target_is_reported() {
         autoscale(&cluster, web(), json!({})).await;
         tokio::time::sleep(Duration::from_secs(17)).await;
         let why = "deployments/scale.apps \"web\" not found";
-        assert_eq!(cluster.events("FailedGetScale").await, [why]);
+        assert_eq!(cluster.messages("FailedGetScale").await, [why]);
         let (status, reason, message) = condition(&cluster, "AbleToScale").await;
         assert_eq!((status.as_str(), reason.as_str()), ("False", "FailedGetScale"));
         assert_eq!(

@@ -161,7 +161,7 @@ fn workloads_whose_pods_are_refused_back_off() {
         async |cluster| {
             assert_eq!(cluster.pods().await.len(), 0);
             assert!(
-                cluster.events("FailedCreate").await.iter().any(|event| event.contains("exceeded quota"))
+                cluster.messages("FailedCreate").await.iter().any(|event| event.contains("exceeded quota"))
             );
         },
     );
@@ -319,7 +319,7 @@ fn claims_that_are_refused_or_never_bound_cause_bounded_work() {
         },
         async |cluster| {
             assert!(
-                cluster.events("FailedBinding").await.iter().any(|event| event.contains("exceeded quota"))
+                cluster.messages("FailedBinding").await.iter().any(|event| event.contains("exceeded quota"))
             );
         },
     );

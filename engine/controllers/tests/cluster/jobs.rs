@@ -53,7 +53,7 @@ async fn active_pods(cluster: &TestCluster) -> Vec<Pod> {
 async fn pods(cluster: &TestCluster, count: usize) -> Vec<Pod> {
     let what = format!("{count} pods are active");
     cluster
-        .until(Duration::from_secs(60), &what, || async { active_pods(cluster).await.len() == count })
+        .within(Duration::from_secs(60), &what, || async { active_pods(cluster).await.len() == count })
         .await;
     tokio::time::sleep(Duration::from_millis(500)).await;
     let mut pods = active_pods(cluster).await;
@@ -77,7 +77,7 @@ fn condition(status: &JobStatus, condition_type: &str) -> Option<JobCondition> {
 async fn finished(cluster: &TestCluster, condition_type: &str) -> (String, String, JobStatus) {
     let what = format!("the job is {condition_type}");
     cluster
-        .until(Duration::from_secs(90), &what, || async {
+        .within(Duration::from_secs(90), &what, || async {
             condition(&status(cluster).await, condition_type).is_some()
         })
         .await;
@@ -111,8 +111,8 @@ fn a_job_runs_until_it_has_its_completions() {
         let finalizers = cluster.pods().await.into_iter().flat_map(|pod| pod.metadata.finalizers);
         assert_eq!(finalizers.flatten().count(), 0, "all pods are counted");
         tokio::time::sleep(Duration::from_secs(5)).await;
-        assert_eq!(cluster.events("SuccessfulCreate").await.len(), 3);
-        assert_eq!(cluster.events("Completed").await, ["Job completed"]);
+        assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 3);
+        assert_eq!(cluster.messages("Completed").await, ["Job completed"]);
     });
 }
 
@@ -149,7 +149,7 @@ fn failed_pods_are_replaced_after_a_growing_back_off() {
         assert_eq!((status.failed, status.completion_time), (Some(3), None));
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert_eq!(cluster.pods().await.len(), 3);
-        assert_eq!(cluster.events("BackoffLimitExceeded").await, [message]);
+        assert_eq!(cluster.messages("BackoffLimitExceeded").await, [message]);
     });
 }
 
@@ -165,7 +165,7 @@ fn a_job_fails_at_its_deadline() {
         assert_eq!(reason, "DeadlineExceeded");
         assert_eq!((status.active, status.ready, status.failed), (None, Some(0), Some(2)));
         assert!(cluster.pods().await.is_empty());
-        assert_eq!(cluster.events("SuccessfulDelete").await.len(), 2);
+        assert_eq!(cluster.messages("SuccessfulDelete").await.len(), 2);
     });
 }
 
@@ -320,8 +320,8 @@ fn a_suspended_job_has_no_pods() {
         assert!(resumed.start_time.is_some());
         end(&cluster, pod, 0).await;
         finished(&cluster, "Complete").await;
-        assert_eq!(cluster.events("Suspended").await, ["Job suspended"]);
-        assert_eq!(cluster.events("Resumed").await, ["Job resumed"]);
+        assert_eq!(cluster.messages("Suspended").await, ["Job suspended"]);
+        assert_eq!(cluster.messages("Resumed").await, ["Job resumed"]);
     });
 }
 
@@ -339,7 +339,7 @@ fn matching_orphans_are_adopted_and_other_pods_released() {
         start(&cluster, json!({"manualSelector": true, "selector": selector, "template": template})).await;
         let owner = |pod: &Pod| Some(pod.metadata.owner_references.as_ref()?.first()?.name.clone());
         cluster
-            .until(Duration::from_secs(10), "the pod is adopted", || async {
+            .within(Duration::from_secs(10), "the pod is adopted", || async {
                 owner(&cluster.get::<Pod>("bare").await.unwrap()).is_some()
             })
             .await;
@@ -362,7 +362,7 @@ fn the_pods_of_a_deleted_job_are_deleted() {
         end(&cluster, &pods(&cluster, 3).await[0], 1).await;
         cluster.delete::<Job>("sum", Some("Background")).await;
         cluster
-            .until(Duration::from_secs(30), "no pod is left", || async { cluster.pods().await.is_empty() })
+            .within(Duration::from_secs(30), "no pod is left", || async { cluster.pods().await.is_empty() })
             .await;
     });
 }
@@ -406,7 +406,7 @@ fn a_finished_job_is_deleted_after_its_ttl() {
         tokio::time::sleep(Duration::from_secs(27)).await;
         assert!(cluster.get::<Job>("sum").await.is_some());
         cluster
-            .until(Duration::from_secs(10), "the job and its pod are gone", || async {
+            .within(Duration::from_secs(10), "the job and its pod are gone", || async {
                 cluster.get::<Job>("sum").await.is_none() && cluster.pods().await.is_empty()
             })
             .await;

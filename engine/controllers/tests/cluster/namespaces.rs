@@ -32,7 +32,7 @@ fn a_namespace_is_deleted_with_its_content() {
         cluster.create::<Deployment>(web).await;
         cluster.create::<ConfigMap>(json!({"metadata": {"name": "config", "namespace": "shop"}})).await;
         cluster
-            .until(Duration::from_secs(30), "two pods run", || async {
+            .within(Duration::from_secs(30), "two pods run", || async {
                 cluster.list_in::<Pod>("shop").await.len() == 2
             })
             .await;
@@ -47,7 +47,7 @@ fn a_namespace_is_deleted_with_its_content() {
             Some("Terminating")
         );
         let gone = cluster
-            .until(Duration::from_secs(60), "the namespace is gone", || async {
+            .within(Duration::from_secs(60), "the namespace is gone", || async {
                 cluster.get::<Namespace>("shop").await.is_none()
             })
             .await;
@@ -80,7 +80,7 @@ fn a_finalizer_blocks_the_deletion_and_the_status_reports_it() {
         let free = json!({"metadata": {"finalizers": null}});
         cluster.client.api::<ConfigMap>().patch("shop", "held", None, free).await.unwrap();
         cluster
-            .until(Duration::from_secs(30), "the namespace is gone", || async {
+            .within(Duration::from_secs(30), "the namespace is gone", || async {
                 cluster.get::<Namespace>("shop").await.is_none()
             })
             .await;
@@ -102,7 +102,7 @@ fn other_objects_stay_until_all_pods_are_deleted() {
         let free = json!({"metadata": {"finalizers": null}});
         cluster.client.api::<Pod>().patch("shop", "held", None, free).await.unwrap();
         cluster
-            .until(Duration::from_secs(60), "the namespace is gone", || async {
+            .within(Duration::from_secs(60), "the namespace is gone", || async {
                 cluster.get::<Namespace>("shop").await.is_none()
             })
             .await;
@@ -139,7 +139,7 @@ fn an_unavailable_api_group_blocks_the_deletion_and_the_status_reports_it() {
         );
         cluster.client.delete(&resource, "", "v1.example.com", &DeleteOptions::default()).await.unwrap();
         cluster
-            .until(Duration::from_secs(120), "the namespace is gone", || async {
+            .within(Duration::from_secs(120), "the namespace is gone", || async {
                 cluster.get::<Namespace>("shop").await.is_none()
             })
             .await;
@@ -151,11 +151,11 @@ fn the_default_service_account_is_recreated() {
     run(3, |cluster| async move {
         cluster.manager();
         let account = || async { cluster.get::<ServiceAccount>("default").await };
-        cluster.until(Duration::from_secs(5), "there is one", || async { account().await.is_some() }).await;
+        cluster.within(Duration::from_secs(5), "there is one", || async { account().await.is_some() }).await;
         let first = account().await.unwrap().metadata.uid;
         cluster.delete::<ServiceAccount>("default", None).await;
         cluster
-            .until(Duration::from_secs(5), "there is another", || async {
+            .within(Duration::from_secs(5), "there is another", || async {
                 account().await.is_some_and(|account| account.metadata.uid != first)
             })
             .await;

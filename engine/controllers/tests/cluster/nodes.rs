@@ -42,7 +42,7 @@ fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minu
         let victim = name(cluster.pods().await.iter().find(|pod| on("worker2")(pod)).unwrap());
         let died = cluster.world.clock().elapsed();
         let unknown = cluster
-            .until(Duration::from_secs(60), "worker2 is unknown", || async {
+            .within(Duration::from_secs(60), "worker2 is unknown", || async {
                 ready(&node(&cluster, "worker2").await).status == "Unknown"
             })
             .await;
@@ -59,18 +59,18 @@ fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minu
         assert_eq!(found, both, "at the same look");
         assert!(!is_ready(&cluster.get::<Pod>(&victim).await.unwrap()));
         assert_eq!(
-            cluster.events("NodeNotReady").await,
+            cluster.messages("NodeNotReady").await,
             ["Node worker2 status is now: NodeNotReady", "Node is not ready"]
         );
         let evicted = cluster
-            .until(Duration::from_secs(400), "the pod is deleted", || async {
+            .within(Duration::from_secs(400), "the pod is deleted", || async {
                 cluster.get::<Pod>(&victim).await.unwrap().metadata.deletion_timestamp.is_some()
             })
             .await;
         let after = (evicted - unknown).as_secs_f64();
         assert!((299.5..=300.5).contains(&after), "evicted after {after} s");
         assert_eq!(
-            cluster.events("TaintManagerEviction").await,
+            cluster.messages("TaintManagerEviction").await,
             [format!("Marking for deletion Pod default/{victim}")]
         );
         let pod: Pod = cluster.get(&victim).await.unwrap();
@@ -78,7 +78,7 @@ fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minu
         let target = conditions.iter().find(|condition| condition.type_ == "DisruptionTarget").unwrap();
         assert_eq!(target.reason.as_deref(), Some("DeletionByTaintManager"));
         cluster
-            .until(Duration::from_secs(10), "the replacement is ready", || async {
+            .within(Duration::from_secs(10), "the replacement is ready", || async {
                 cluster.ready_pods().await == 3
             })
             .await;
@@ -89,12 +89,12 @@ fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minu
         );
         cluster.kubelet(2).await;
         cluster
-            .until(Duration::from_secs(30), "the old pod is gone", || async {
+            .within(Duration::from_secs(30), "the old pod is gone", || async {
                 cluster.get::<Pod>(&victim).await.is_none()
             })
             .await;
         cluster
-            .until(Duration::from_secs(30), "worker2 has no taints", || async {
+            .within(Duration::from_secs(30), "worker2 has no taints", || async {
                 taints(&node(&cluster, "worker2").await).is_empty()
             })
             .await;
@@ -112,21 +112,21 @@ fn a_node_that_recovers_in_time_keeps_its_pods() {
         kubelets[1].kill().await;
         let victim = name(cluster.pods().await.iter().find(|pod| on("worker2")(pod)).unwrap());
         cluster
-            .until(Duration::from_secs(60), "worker2 has both taints", || async {
+            .within(Duration::from_secs(60), "worker2 has both taints", || async {
                 taints(&node(&cluster, "worker2").await).len() == 2
             })
             .await;
         tokio::time::sleep(Duration::from_secs(200)).await;
         cluster.kubelet(2).await;
         cluster
-            .until(Duration::from_secs(30), "worker2 has no taints", || async {
+            .within(Duration::from_secs(30), "worker2 has no taints", || async {
                 taints(&node(&cluster, "worker2").await).is_empty()
             })
             .await;
         tokio::time::sleep(Duration::from_secs(300)).await;
         assert!(cluster.get::<Pod>(&victim).await.unwrap().metadata.deletion_timestamp.is_none());
         assert_eq!(
-            cluster.events("TaintManagerEviction").await,
+            cluster.messages("TaintManagerEviction").await,
             [format!("Cancelling deletion of Pod default/{victim}")]
         );
     });
@@ -162,7 +162,7 @@ fn a_manual_no_execute_taint_evicts_pods_at_once() {
         let taint = json!({"spec": {"taints": [{"key": "maintenance", "effect": "NoExecute"}]}});
         cluster.patch::<Node>("worker1", taint).await;
         cluster
-            .until(Duration::from_secs(10), "all pods are on worker2", || async {
+            .within(Duration::from_secs(10), "all pods are on worker2", || async {
                 let pods = cluster.pods().await;
                 pods.len() == 2 && pods.iter().all(|pod| on("worker2")(pod) && is_ready(pod))
             })
@@ -176,23 +176,23 @@ fn a_new_node_has_an_event_and_a_cordon_becomes_a_taint() {
         cluster.manager();
         cluster.nodes(1).await;
         cluster
-            .until(Duration::from_secs(10), "worker1 is registered", || async {
-                !cluster.events("RegisteredNode").await.is_empty()
+            .within(Duration::from_secs(10), "worker1 is registered", || async {
+                !cluster.messages("RegisteredNode").await.is_empty()
             })
             .await;
         assert_eq!(
-            cluster.events("RegisteredNode").await,
+            cluster.messages("RegisteredNode").await,
             ["Node worker1 event: Registered Node worker1 in Controller"]
         );
         cluster.patch::<Node>("worker1", json!({"spec": {"unschedulable": true}})).await;
         cluster
-            .until(Duration::from_secs(5), "the taint is there", || async {
+            .within(Duration::from_secs(5), "the taint is there", || async {
                 taints(&node(&cluster, "worker1").await) == ["node.kubernetes.io/unschedulable:NoSchedule"]
             })
             .await;
         cluster.patch::<Node>("worker1", json!({"spec": {"unschedulable": false}})).await;
         cluster
-            .until(Duration::from_secs(5), "the taint is gone", || async {
+            .within(Duration::from_secs(5), "the taint is gone", || async {
                 taints(&node(&cluster, "worker1").await).is_empty()
             })
             .await;
@@ -217,7 +217,7 @@ fn each_node_gets_a_part_of_the_clusters_pod_range() {
         cluster.create::<Node>(json!({"metadata": {"name": "c"}})).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         assert_eq!(range("c").await, None);
-        assert_eq!(cluster.events("CIDRNotAvailable").await[0], "Node c status is now: CIDRNotAvailable");
+        assert_eq!(cluster.messages("CIDRNotAvailable").await[0], "Node c status is now: CIDRNotAvailable");
         cluster.client.api::<Node>().delete("", "a", &Default::default()).await.unwrap();
         tokio::time::sleep(Duration::from_secs(1)).await;
         assert_eq!(range("c").await.as_deref(), Some("10.244.0.0/24"));

@@ -48,18 +48,18 @@ async fn claim_phase(cluster: &TestCluster, name: &str) -> String {
 
 async fn wait_for_volume(cluster: &TestCluster, name: &str, phase: &str) {
     let what = format!("the volume {name} is {phase}");
-    cluster.until(WAIT, &what, || async { volume_phase(cluster, name).await == phase }).await;
+    cluster.within(WAIT, &what, || async { volume_phase(cluster, name).await == phase }).await;
 }
 
 pub async fn wait_for_claim(cluster: &TestCluster, name: &str, phase: &str) {
     let what = format!("the claim {name} is {phase}");
-    cluster.until(WAIT, &what, || async { claim_phase(cluster, name).await == phase }).await;
+    cluster.within(WAIT, &what, || async { claim_phase(cluster, name).await == phase }).await;
 }
 
 pub async fn wait_for_event(cluster: &TestCluster, reason: &str, message: &str) {
     let what = format!("there is an event {reason}: {message}");
-    let has_event = || async { cluster.events(reason).await.iter().any(|event| event.contains(message)) };
-    cluster.until(WAIT, &what, has_event).await;
+    let has_event = || async { cluster.messages(reason).await.iter().any(|event| event.contains(message)) };
+    cluster.within(WAIT, &what, has_event).await;
 }
 
 #[test]
@@ -240,7 +240,7 @@ fn a_deleted_claim_exists_until_its_pod_is_gone() {
                 "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "mine"}}]},
         });
         cluster.create::<Pod>(pod).await;
-        cluster.until(WAIT, "the pod is ready", || async { cluster.ready_pods().await == 1 }).await;
+        cluster.within(WAIT, "the pod is ready", || async { cluster.ready_pods().await == 1 }).await;
         cluster.delete::<PersistentVolumeClaim>("mine", None).await;
         let api = cluster.client.api::<PersistentVolume>();
         api.delete("", "v", &DeleteOptions::default()).await.unwrap();

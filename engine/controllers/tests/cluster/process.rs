@@ -30,7 +30,7 @@ fn a_standby_takes_over_without_duplicate_writes() {
             cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 3}})).await;
             let died = cluster.world.clock().elapsed();
             let taken = cluster
-                .until(Duration::from_secs(30), "the other leads", || async {
+                .within(Duration::from_secs(30), "the other leads", || async {
                     lease(&cluster).await.spec.unwrap().holder_identity.as_deref() == Some("master1_uuid")
                 })
                 .await;
@@ -39,8 +39,8 @@ fn a_standby_takes_over_without_duplicate_writes() {
             assert!((13.0..=23.8).contains(&after), "taken over after {after} s");
             assert_eq!(lease(&cluster).await.spec.unwrap().lease_transitions, Some(1));
             cluster.available("web", 3).await;
-            assert_eq!(cluster.events("SuccessfulCreate").await.len(), 3);
-            let events = cluster.events("LeaderElection").await;
+            assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 3);
+            let events = cluster.messages("LeaderElection").await;
             assert_eq!(events, ["master0_uuid became leader", "master1_uuid became leader"]);
         });
     }
@@ -56,7 +56,7 @@ fn a_partitioned_leader_stops_and_rejoins_the_election() {
         let groups = vec![["controllerManager/0".to_owned()].into(), ["apiServer/0".to_owned()].into()];
         let cut = cluster.world.network().add(labkit_sim::Rule::Partition { groups });
         cluster
-            .until(Duration::from_secs(30), "the other leads", || async {
+            .within(Duration::from_secs(30), "the other leads", || async {
                 lease(&cluster).await.spec.unwrap().holder_identity.as_deref() == Some("master1_uuid")
             })
             .await;
@@ -65,7 +65,7 @@ fn a_partitioned_leader_stops_and_rejoins_the_election() {
         cluster.available("web", 2).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert_eq!(lease(&cluster).await.spec.unwrap().holder_identity.as_deref(), Some("master1_uuid"));
-        assert_eq!(cluster.events("SuccessfulCreate").await.len(), 2);
+        assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 2);
     });
 }
 
@@ -78,7 +78,7 @@ fn a_disabled_controller_does_not_run() {
         cluster.deployment("web", 2).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert!(cluster.replica_sets().await.is_empty());
-        assert!(!cluster.events("RegisteredNode").await.is_empty());
+        assert!(!cluster.messages("RegisteredNode").await.is_empty());
     });
 }
 
@@ -134,6 +134,9 @@ fn a_partitioned_manager_catches_up_after_it_reconnects() {
         cluster.world.network().remove(cut);
         tokio::time::sleep(Duration::from_secs(60)).await;
         cluster.available("web", 4).await;
-        assert!(cluster.events("NodeNotReady").await.is_empty(), "it did not hear, but did not judge either");
+        assert!(
+            cluster.messages("NodeNotReady").await.is_empty(),
+            "it did not hear, but did not judge either"
+        );
     });
 }

@@ -8,7 +8,7 @@ use crate::test_cluster::{TestCluster, name, run};
 async fn wait_for_ready_pods(cluster: &TestCluster, pods: usize) {
     let what = format!("{pods} pods are ready and no others are left");
     cluster
-        .until(Duration::from_secs(30), &what, || async {
+        .within(Duration::from_secs(30), &what, || async {
             cluster.ready_pods().await == pods
                 && cluster.pods().await.iter().filter(|pod| owner(pod).is_some()).count() == pods
         })
@@ -29,12 +29,12 @@ fn a_deleted_pod_is_replaced() {
         let victim = name(&cluster.pods().await[0]);
         cluster.delete::<Pod>(&victim, None).await;
         cluster
-            .until(Duration::from_secs(30), "the pod is gone", || async {
+            .within(Duration::from_secs(30), "the pod is gone", || async {
                 cluster.get::<Pod>(&victim).await.is_none()
             })
             .await;
         wait_for_ready_pods(&cluster, 3).await;
-        assert_eq!(cluster.events("SuccessfulCreate").await.len(), 4);
+        assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 4);
     });
 }
 
@@ -48,14 +48,14 @@ fn a_pod_that_no_longer_matches_is_released_and_replaced() {
         let freed = name(&cluster.pods().await[0]);
         cluster.patch::<Pod>(&freed, json!({"metadata": {"labels": {"app": "debug"}}})).await;
         cluster
-            .until(Duration::from_secs(30), "three pods are ready", || async {
+            .within(Duration::from_secs(30), "three pods are ready", || async {
                 cluster.ready_pods().await == 3
             })
             .await;
         assert_eq!(owner(&cluster.get::<Pod>(&freed).await.unwrap()), None);
         cluster.patch::<Pod>(&freed, json!({"metadata": {"labels": {"app": "web"}}})).await;
         cluster
-            .until(Duration::from_secs(30), "one is too many", || async { cluster.pods().await.len() == 2 })
+            .within(Duration::from_secs(30), "one is too many", || async { cluster.pods().await.len() == 2 })
             .await;
         assert!(cluster.pods().await.iter().all(|pod| owner(pod).is_some()));
     });
@@ -79,7 +79,7 @@ fn an_orphan_that_matches_is_adopted() {
         cluster.create::<k8s_openapi::api::apps::v1::ReplicaSet>(set).await;
         wait_for_ready_pods(&cluster, 2).await;
         assert_eq!(owner(&cluster.get::<Pod>("bare").await.unwrap()).as_deref(), Some("web"));
-        assert_eq!(cluster.events("SuccessfulCreate").await.len(), 1);
+        assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 1);
     });
 }
 
@@ -97,7 +97,7 @@ fn a_delayed_watch_causes_no_duplicate_pods() {
         tokio::time::sleep(Duration::from_secs(120)).await;
         cluster.world.network().remove(slow);
         wait_for_ready_pods(&cluster, 5).await;
-        assert_eq!(cluster.events("SuccessfulCreate").await.len(), 5);
-        assert_eq!(cluster.events("SuccessfulDelete").await.len(), 0);
+        assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 5);
+        assert_eq!(cluster.messages("SuccessfulDelete").await.len(), 0);
     });
 }

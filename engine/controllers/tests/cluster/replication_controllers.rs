@@ -22,7 +22,7 @@ fn is_owned(pod: &Pod) -> bool {
 async fn wait_for_replicas(cluster: &TestCluster, replicas: i32) {
     let what = format!("the status has {replicas} available replicas");
     cluster
-        .until(Duration::from_secs(30), &what, || async {
+        .within(Duration::from_secs(30), &what, || async {
             let web: ReplicationController = cluster.get("web").await.unwrap();
             let status = web.status.unwrap_or_default();
             let counts = [status.fully_labeled_replicas, status.ready_replicas, status.available_replicas];
@@ -44,23 +44,23 @@ fn a_replication_controller_replaces_a_deleted_pod() {
         let deleted = name(&cluster.pods().await[0]);
         cluster.delete::<Pod>(&deleted, None).await;
         cluster
-            .until(Duration::from_secs(30), "two other pods are ready", || async {
+            .within(Duration::from_secs(30), "two other pods are ready", || async {
                 cluster.ready_pods().await == 2 && cluster.get::<Pod>(&deleted).await.is_none()
             })
             .await;
         cluster.patch::<ReplicationController>("web", json!({"spec": {"replicas": 1}})).await;
         wait_for_replicas(&cluster, 1).await;
-        let created = cluster.events("SuccessfulCreate").await;
+        let created = cluster.messages("SuccessfulCreate").await;
         assert_eq!(created.len(), 3);
         assert!(created.iter().all(|message| message.starts_with("Created pod: web-")), "{created:?}");
-        assert_eq!(cluster.events("SuccessfulDelete").await.len(), 1);
+        assert_eq!(cluster.messages("SuccessfulDelete").await.len(), 1);
         let events: Vec<Event> = cluster.list().await;
         let of_web = events.iter().find(|event| event.reason.as_deref() == Some("SuccessfulCreate")).unwrap();
         let source = of_web.source.as_ref().and_then(|source| source.component.as_deref());
         assert_eq!(source, Some("replication-controller"));
         cluster.delete::<ReplicationController>("web", None).await;
         let is_clean = || async { cluster.pods().await.is_empty() };
-        cluster.until(Duration::from_secs(30), "its pods are deleted, too", is_clean).await;
+        cluster.within(Duration::from_secs(30), "its pods are deleted, too", is_clean).await;
     });
 }
 
@@ -77,10 +77,10 @@ fn a_replication_controller_adopts_and_releases_pods() {
         cluster.create::<ReplicationController>(controller(1)).await;
         wait_for_replicas(&cluster, 1).await;
         assert!(is_owned(&cluster.get::<Pod>("bare").await.unwrap()));
-        assert!(cluster.events("SuccessfulCreate").await.is_empty());
+        assert!(cluster.messages("SuccessfulCreate").await.is_empty());
         cluster.patch::<Pod>("bare", json!({"metadata": {"labels": {"app": "debug"}}})).await;
         cluster
-            .until(Duration::from_secs(30), "the pod is released and replaced", || async {
+            .within(Duration::from_secs(30), "the pod is released and replaced", || async {
                 cluster.ready_pods().await == 2 && !is_owned(&cluster.get::<Pod>("bare").await.unwrap())
             })
             .await;
@@ -103,14 +103,14 @@ fn a_quota_causes_a_failure_condition_until_it_allows_the_pods() {
             conditions.into_iter().find(|condition| condition.type_ == "ReplicaFailure")
         };
         cluster
-            .until(Duration::from_secs(30), "there is a failure", || async { failure().await.is_some() })
+            .within(Duration::from_secs(30), "there is a failure", || async { failure().await.is_some() })
             .await;
         let condition = failure().await.unwrap();
         assert_eq!((condition.status.as_str(), condition.reason.as_deref()), ("True", Some("FailedCreate")));
         assert!(condition.message.unwrap().contains("exceeded quota: q, requested: pods=1"));
         cluster.patch::<ReplicationController>("web", json!({"spec": {"replicas": 1}})).await;
         cluster
-            .until(Duration::from_secs(30), "the failure is gone", || async { failure().await.is_none() })
+            .within(Duration::from_secs(30), "the failure is gone", || async { failure().await.is_none() })
             .await;
         wait_for_replicas(&cluster, 1).await;
     });

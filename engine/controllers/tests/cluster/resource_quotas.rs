@@ -78,7 +78,7 @@ fn the_status_has_the_usage_of_all_limited_resources() {
         wait_for_usage(&cluster, "all", &status("1", "0", "0", "0", "0", "2Gi", "1")).await;
         cluster.patch::<ResourceQuota>("all", json!({"spec": {"hard": {"pods": "1"}}})).await;
         cluster
-            .until(Duration::from_secs(5), "the status has the new limit", || async {
+            .within(Duration::from_secs(5), "the status has the new limit", || async {
                 let status = cluster.get::<ResourceQuota>("all").await.unwrap().status.unwrap();
                 status.hard.unwrap()["pods"].0 == "1"
             })

@@ -48,7 +48,7 @@ fn enough_pods_stay_available_while_watch_events_are_late() {
             }
             let what = format!("seed {seed}: the update is complete");
             cluster
-                .until(Duration::from_secs(600), &what, || async {
+                .within(Duration::from_secs(600), &what, || async {
                     let status = cluster.get::<Deployment>("web").await.unwrap().status.unwrap_or_default();
                     status.updated_replicas == Some(replicas) && status.replicas == Some(replicas)
                 })

@@ -23,7 +23,7 @@ fn a_range_in_use_is_not_deleted() {
             condition.map(|condition| (condition.status, condition.reason)).unwrap_or_default()
         };
         cluster
-            .until(Duration::from_secs(10), "the range is ready", || async { ready().await.0 == "True" })
+            .within(Duration::from_secs(10), "the range is ready", || async { ready().await.0 == "True" })
             .await;
         let service = json!({"metadata": {"name": "a", "namespace": "default"}, "spec": {"clusterIP": "10.0.0.7", "ports": [{"port": 80}]}});
         cluster.create::<Service>(service).await;
@@ -33,7 +33,7 @@ fn a_range_in_use_is_not_deleted() {
         assert_eq!(ready().await, ("False".to_owned(), "Terminating".to_owned()));
         cluster.client.api::<Service>().delete("default", "a", &DeleteOptions::default()).await.unwrap();
         cluster
-            .until(Duration::from_secs(30), "the range is gone", || async {
+            .within(Duration::from_secs(30), "the range is gone", || async {
                 cluster.get::<ServiceCIDR>("more").await.is_none()
             })
             .await;

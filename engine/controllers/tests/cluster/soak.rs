@@ -98,12 +98,12 @@ fn the_desired_state_is_reached_despite_faults() {
                 step(&cluster, &mut rng, &mut managers, &mut desired).await;
             }
             let what = format!("seed {seed}: {} of version {}", desired.replicas, desired.version);
-            cluster.until(Duration::from_secs(240), &what, || is_desired_state(&cluster, &desired)).await;
+            cluster.within(Duration::from_secs(240), &what, || is_desired_state(&cluster, &desired)).await;
             cluster.available("web", desired.replicas).await;
             cluster.delete::<Deployment>("web", Some("Foreground")).await;
             let what = format!("seed {seed}: nothing is left");
             cluster
-                .until(Duration::from_secs(240), &what, || async {
+                .within(Duration::from_secs(240), &what, || async {
                     let pods = cluster.pods().await;
                     cluster.replica_sets().await.is_empty()
                         && pods.iter().all(|pod| pod.metadata.owner_references.is_none())

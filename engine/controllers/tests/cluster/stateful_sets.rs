@@ -35,7 +35,7 @@ async fn until_ready(cluster: &TestCluster, pods: usize) {
         let present = cluster.pods().await;
         present.len() == pods && present.iter().all(is_ready)
     };
-    cluster.until(MINUTE, &what, holds).await;
+    cluster.within(MINUTE, &what, holds).await;
 }
 
 async fn status(cluster: &TestCluster) -> StatefulSetStatus {
@@ -56,7 +56,7 @@ async fn until_images(cluster: &TestCluster, expected: &[&str]) {
         let pods = cluster.pods().await;
         pods.iter().all(is_ready) && pods.iter().map(image).collect::<Vec<_>>() == expected
     };
-    cluster.until(MINUTE, &format!("the pods have the images {expected:?}"), holds).await;
+    cluster.within(MINUTE, &format!("the pods have the images {expected:?}"), holds).await;
 }
 
 async fn names<K: labkit_client::Kind>(cluster: &TestCluster) -> Vec<String> {
@@ -91,8 +91,8 @@ fn pods_are_created_in_order_and_deleted_in_reverse_order() {
         cluster.patch::<StatefulSet>("web", json!({"spec": {"replicas": 1}})).await;
         until_ready(&cluster, 1).await;
         let message = |verb: &str, pod: i32| format!("{verb} Pod web-{pod} in StatefulSet web successful");
-        assert_eq!(cluster.events("SuccessfulCreate").await, [4, 5, 6].map(|pod| message("create", pod)));
-        assert_eq!(cluster.events("SuccessfulDelete").await, [6, 5].map(|pod| message("delete", pod)));
+        assert_eq!(cluster.messages("SuccessfulCreate").await, [4, 5, 6].map(|pod| message("create", pod)));
+        assert_eq!(cluster.messages("SuccessfulDelete").await, [6, 5].map(|pod| message("delete", pod)));
     });
 }
 
@@ -106,7 +106,7 @@ fn the_next_pod_waits_until_the_one_before_is_available() {
         assert_eq!((waiting.ready_replicas, waiting.available_replicas), (Some(1), Some(0)));
         until_ready(&cluster, 2).await;
         let all_available = || async { status(&cluster).await.available_replicas == Some(2) };
-        cluster.until(MINUTE, "both are available", all_available).await;
+        cluster.within(MINUTE, "both are available", all_available).await;
     });
 }
 
@@ -163,7 +163,7 @@ fn a_rolling_update_stops_at_the_partition() {
         assert_eq!(complete.current_revision, canary.update_revision);
         let deleted = ["web-2", "web-1", "web-0"];
         let deleted = deleted.map(|pod| format!("delete Pod {pod} in StatefulSet web successful"));
-        assert_eq!(cluster.events("SuccessfulDelete").await, deleted);
+        assert_eq!(cluster.messages("SuccessfulDelete").await, deleted);
     });
 }
 
@@ -221,7 +221,7 @@ fn a_failed_pod_is_created_again_with_the_same_name() {
             let pod = cluster.get::<Pod>("web-0").await;
             pod.is_some_and(|pod| pod.metadata.uid != before.metadata.uid && is_ready(&pod))
         };
-        cluster.until(MINUTE, "web-0 is replaced", replaced).await;
+        cluster.within(MINUTE, "web-0 is replaced", replaced).await;
         assert_eq!(names::<Pod>(&cluster).await, ["web-0", "web-1"]);
     });
 }
@@ -237,7 +237,7 @@ fn pods_of_a_deleted_set_are_adopted_by_a_new_one() {
         let before = uids().await;
         cluster.delete::<StatefulSet>("web", Some("Orphan")).await;
         let gone = || async { cluster.get::<StatefulSet>("web").await.is_none() };
-        cluster.until(MINUTE, "the set is gone", gone).await;
+        cluster.within(MINUTE, "the set is gone", gone).await;
         let set = create_web(&cluster, json!({"replicas": 2})).await;
         tokio::time::sleep(Duration::from_secs(10)).await;
         assert_eq!(uids().await, before);
@@ -264,7 +264,7 @@ fn each_pod_keeps_its_claim() {
     run(9, |cluster| async move {
         start_web(&cluster, with_claims(2, "Retain", "Retain"), 2).await;
         assert_eq!(names::<PersistentVolumeClaim>(&cluster).await, ["data-web-0", "data-web-1"]);
-        let created = cluster.events("SuccessfulCreate").await;
+        let created = cluster.messages("SuccessfulCreate").await;
         assert_eq!(created[0], "create Claim data-web-0 Pod web-0 in StatefulSet web success");
         let pod = cluster.get::<Pod>("web-1").await.unwrap();
         let volume = pod.spec.unwrap().volumes.unwrap().into_iter().find(|volume| volume.name == "data");
@@ -287,12 +287,12 @@ fn claims_are_deleted_as_the_retention_policy_says() {
             let cluster = &cluster;
             move || async move { cluster.list::<PersistentVolumeClaim>().await.len() == claims }
         };
-        cluster.until(MINUTE, "the claim of web-2 is deleted", left(2)).await;
+        cluster.within(MINUTE, "the claim of web-2 is deleted", left(2)).await;
         assert_eq!(names::<PersistentVolumeClaim>(&cluster).await, ["data-web-0", "data-web-1"]);
         cluster.patch::<StatefulSet>("web", json!({"spec": {"replicas": 3}})).await;
         until_ready(&cluster, 3).await;
         cluster.delete::<StatefulSet>("web", None).await;
-        cluster.until(MINUTE, "all claims are deleted", left(0)).await;
+        cluster.within(MINUTE, "all claims are deleted", left(0)).await;
     });
 }
 
@@ -304,7 +304,7 @@ fn an_unchanged_set_causes_no_writes() {
         let versions = || async {
             let set = cluster.get::<StatefulSet>("web").await.unwrap().metadata.resource_version;
             let claims = cluster.list::<PersistentVolumeClaim>().await;
-            (set, claims, cluster.pods().await, cluster.events("SuccessfulUpdate").await)
+            (set, claims, cluster.pods().await, cluster.messages("SuccessfulUpdate").await)
         };
         let before = versions().await;
         tokio::time::sleep(10 * MINUTE).await;

@@ -1,6 +1,9 @@
 //! A cluster for tests: etcd, API server and controller managers, with a simple scheduler and simple kubelets.
 
-use std::future::Future;
+#[expect(dead_code, reason = "these tests create pods through controllers")]
+#[path = "../../../../tests/test_cluster.rs"]
+mod shared;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,33 +11,22 @@ use k8s_openapi::api::apps::v1::{Deployment, ReplicaSet};
 use k8s_openapi::api::coordination::v1::Lease;
 use k8s_openapi::api::core::v1::{Event, Node, Pod};
 use labkit_api::UserInfo;
-use labkit_apiserver::testing::{self, TestApiServer};
 use labkit_client::{Change, Client, DeleteOptions, Informer, Kind, ListParams};
 use labkit_controllers::ControllerManagerConfig;
-use labkit_sim::{Component, World};
+use labkit_sim::Component;
 use serde_json::{Value, json};
 
 /// Time that a container takes to start or to stop.
 const STEP: Duration = Duration::from_secs(1);
 
-#[derive(Clone)]
-pub struct TestCluster {
-    pub world: World,
-    pub client: Client,
-    api_server: TestApiServer,
-}
+pub type TestCluster = shared::TestCluster<()>;
 
-/// Number of seeds to test, from `LABKIT_SEEDS`.
 pub fn seeds() -> u64 {
-    std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(6)
+    labkit_sim::testing::seeds(6)
 }
 
-/// Starts etcd and the API server in virtual time, then runs the test.
 pub fn run<F: Future>(seed: u64, test: impl FnOnce(TestCluster) -> F) -> F::Output {
-    testing::run(seed, |api_server| async move {
-        test(TestCluster { world: api_server.world.clone(), client: api_server.client.clone(), api_server })
-            .await
-    })
+    shared::run(seed, test)
 }
 
 impl TestCluster {
@@ -42,12 +34,15 @@ impl TestCluster {
         self.api_server.client_of(component, UserInfo::new(user, &[]), user)
     }
 
+    fn component_of(&self, name: &str, user: &str) -> (Component, Client) {
+        self.component(name, UserInfo::new(user, &[]), user)
+    }
+
     /// Starts a controller manager as the component `controllerManager/<index>`.
     pub fn manager_with(&self, index: u8, config: ControllerManagerConfig) -> Component {
         let name = format!("controllerManager/{index}");
         let config = ControllerManagerConfig { identity: format!("master{index}_uuid"), ..config };
-        let component = self.world.component(&name);
-        let client = self.client_of(&name, "kube-controller-manager");
+        let (component, client) = self.component_of(&name, "kube-controller-manager");
         component.spawn(labkit_controllers::run(client, config));
         component
     }
@@ -66,16 +61,14 @@ impl TestCluster {
         for index in 1..=nodes {
             kubelets.push(self.kubelet(index).await);
         }
-        let component = self.world.component("scheduler/0");
-        let client = self.client_of("scheduler/0", "kube-scheduler");
+        let (component, client) = self.component_of("scheduler/0", "kube-scheduler");
         component.spawn(schedule(client));
         kubelets
     }
 
     pub async fn kubelet(&self, index: usize) -> Component {
         let name = format!("worker{index}");
-        let component = self.world.component(&format!("kubelet/{name}"));
-        let client = self.client_of(&format!("kubelet/{name}"), "kubelet");
+        let (component, client) = self.component_of(&format!("kubelet/{name}"), "kubelet");
         let annotations = json!({"volumes.kubernetes.io/controller-managed-attach-detach": "true"});
         let labels = json!({"kubernetes.io/hostname": name});
         let node = json!({"metadata": {"name": name, "labels": labels, "annotations": annotations}});
@@ -91,11 +84,7 @@ impl TestCluster {
     }
 
     pub async fn get<K: Kind>(&self, name: &str) -> Option<K> {
-        let namespace = match K::resource().scope {
-            labkit_api::Scope::Namespaced => "default",
-            labkit_api::Scope::Cluster => "",
-        };
-        match self.client.api::<K>().get(namespace, name).await {
+        match self.client.api::<K>().get(namespace::<K>(), name).await {
             Ok(object) => Some(object),
             Err(error) if error.is_not_found() => None,
             Err(error) => panic!("{error}"),
@@ -103,11 +92,7 @@ impl TestCluster {
     }
 
     pub async fn patch<K: Kind>(&self, name: &str, patch: Value) -> K {
-        let namespace = match K::resource().scope {
-            labkit_api::Scope::Namespaced => "default",
-            labkit_api::Scope::Cluster => "",
-        };
-        self.client.api::<K>().patch(namespace, name, None, patch).await.unwrap()
+        self.client.api::<K>().patch(namespace::<K>(), name, None, patch).await.unwrap()
     }
 
     pub async fn delete<K: Kind>(&self, name: &str, propagation: Option<&str>) {
@@ -144,7 +129,7 @@ impl TestCluster {
     }
 
     /// Returns the messages of events with this reason, ordered by their last write.
-    pub async fn events(&self, reason: &str) -> Vec<String> {
+    pub async fn messages(&self, reason: &str) -> Vec<String> {
         let mut events: Vec<Event> = self.list_in("default").await;
         events.extend(self.list_in::<Event>("kube-system").await);
         events.sort_by_key(|event| {
@@ -155,13 +140,13 @@ impl TestCluster {
     }
 
     /// Waits in virtual time until `holds` returns true. Returns the time since the start of the simulation.
-    pub async fn until<F: Future<Output = bool>>(
+    pub async fn within<F: Future<Output = bool>>(
         &self,
-        within: Duration,
+        limit: Duration,
         what: &str,
         holds: impl Fn() -> F,
     ) -> Duration {
-        let deadline = self.world.clock().elapsed() + within;
+        let deadline = self.world.clock().elapsed() + limit;
         loop {
             if holds().await {
                 return self.world.clock().elapsed();
@@ -170,14 +155,14 @@ impl TestCluster {
                 let pods: Vec<String> = self.pods().await.iter().map(summary).collect();
                 let sets: Vec<String> =
                     self.replica_sets().await.iter().map(|set| set.metadata.name.clone().unwrap()).collect();
-                panic!("not within {within:?}: {what}\npods {pods:#?}\nreplica sets {sets:?}");
+                panic!("not within {limit:?}: {what}\npods {pods:#?}\nreplica sets {sets:?}");
             }
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
 
     pub async fn available(&self, name: &str, replicas: i32) -> Duration {
-        self.until(Duration::from_secs(60), &format!("{name} has {replicas} available"), || async {
+        self.within(Duration::from_secs(60), &format!("{name} has {replicas} available"), || async {
             let Some(deployment) = self.get::<Deployment>(name).await else { return false };
             let status = deployment.status.unwrap_or_default();
             let counts = [status.replicas, status.updated_replicas, status.available_replicas];
@@ -186,6 +171,11 @@ impl TestCluster {
         })
         .await
     }
+}
+
+/// Returns the namespace in which the tests keep objects of this kind.
+fn namespace<K: Kind>() -> &'static str {
+    if K::resource().scope == labkit_api::Scope::Namespaced { "default" } else { "" }
 }
 
 pub fn typed<K: Kind>(value: Value) -> K {

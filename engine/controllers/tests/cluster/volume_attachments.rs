@@ -104,12 +104,12 @@ fn a_volume_follows_its_pods_from_node_to_node() {
         attach(&cluster).await;
         assert_eq!(listing_nodes(&cluster).await, ["worker1"]);
         assert_eq!(
-            cluster.events("SuccessfulAttachVolume").await,
+            cluster.messages("SuccessfulAttachVolume").await,
             ["AttachVolume.Attach succeeded for volume \"v\" "]
         );
         create_pod(&cluster, "b", "worker2").await;
         let multi_attach = "Multi-Attach error for volume \"v\" Volume is already used by pod(s) a";
-        assert_eq!(cluster.events("FailedAttachVolume").await, [multi_attach]);
+        assert_eq!(cluster.messages("FailedAttachVolume").await, [multi_attach]);
         cluster.delete::<Pod>("a", None).await;
         sleep(5).await;
         assert_eq!(listing_nodes(&cluster).await, [""; 0]);
@@ -144,7 +144,7 @@ fn a_pod_gets_an_event_if_the_attacher_is_silent_or_fails() {
             format!("timed out waiting for external-attacher of {DRIVER} CSI driver to attach volume disk-1");
         let expected = [&timeout, "no such disk"]
             .map(|why| format!("AttachVolume.Attach failed for volume \"v\" : {why}"));
-        assert_eq!(cluster.events("FailedAttachVolume").await, expected);
+        assert_eq!(cluster.messages("FailedAttachVolume").await, expected);
     });
 }
 

@@ -79,12 +79,12 @@ fn a_provisioned_volume_grows_and_others_wait_for_their_resizer() {
         create_claim(&cluster, "external", json!({})).await;
         assert_eq!(expand(&cluster, "own").await, ["5Gi", "5Gi"]);
         assert_eq!(
-            cluster.events("VolumeResizeSuccessful").await,
+            cluster.messages("VolumeResizeSuccessful").await,
             ["ExpandVolume succeeded for volume default/own"]
         );
         assert_eq!(expand(&cluster, "external").await, ["2Gi", "2Gi"]);
         assert_eq!(
-            cluster.events("ExternalExpanding").await,
+            cluster.messages("ExternalExpanding").await,
             ["waiting for an external controller to expand this PVC"]
         );
     });

@@ -1,26 +1,25 @@
 //! A cluster for tests: etcd, API server, scheduler and nodes.
 
+#[path = "../../../../tests/test_cluster.rs"]
+mod shared;
+
 use std::collections::BTreeMap;
-use std::future::Future;
 use std::net::Ipv4Addr;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
-use k8s_openapi::api::core::v1::{Event, Pod};
+use k8s_openapi::api::core::v1::{ConfigMap, Event, Node, Pod, Secret, ServiceAccount};
 use labkit_api::{Object, ObjectKey, UserInfo};
-use labkit_apiserver::testing::{self, TestApiServer};
-use labkit_client::{Body, Client, DeleteOptions, Kind, ListParams, Output, Session};
+use labkit_client::{Body, DeleteOptions, Kind, Output, Session};
 use labkit_node::{Catalogue, Image, LogOptions, Machine, NodeConfig, SessionOptions};
 use labkit_scheduler::{Decisions, SchedulerConfig};
-use labkit_sim::{Payload, Record, World};
+use labkit_sim::{Payload, Record};
 use serde_json::{Value, json};
 
-#[derive(Clone)]
-pub struct TestCluster {
-    pub world: World,
-    pub client: Client,
-    pub decisions: Decisions,
-    api_server: TestApiServer,
+pub type TestCluster = shared::TestCluster<Nodes>;
+
+#[derive(Clone, Default)]
+pub struct Nodes {
+    decisions: Decisions,
     machines: Arc<Mutex<BTreeMap<String, Machine>>>,
 }
 
@@ -36,15 +35,7 @@ pub fn run_with<F: Future>(
     images: BTreeMap<String, Image>,
     test: impl FnOnce(TestCluster) -> F,
 ) -> F::Output {
-    testing::run(seed, |api_server| async move {
-        let (world, client) = (api_server.world.clone(), api_server.client.clone());
-        let cluster = TestCluster {
-            world,
-            client,
-            decisions: Decisions::default(),
-            api_server,
-            machines: Arc::default(),
-        };
+    shared::run(seed, |cluster: TestCluster| async move {
         cluster.start_scheduler();
         for number in 1..=nodes {
             cluster.add_machine(number, &images);
@@ -61,11 +52,10 @@ pub fn run_with<F: Future>(
 
 impl TestCluster {
     fn start_scheduler(&self) {
-        let component = self.world.component("scheduler/0");
         let user = UserInfo::new("system:kube-scheduler", &[]);
-        let client = self.api_server.client_of("scheduler/0", user, "kube-scheduler");
+        let (component, client) = self.component("scheduler/0", user, "kube-scheduler");
         let config = SchedulerConfig { leader_elect: false, ..SchedulerConfig::default() };
-        component.spawn(labkit_scheduler::run(client, config, self.decisions.clone()));
+        component.spawn(labkit_scheduler::run(client, config, self.state.decisions.clone()));
     }
 
     fn add_machine(&self, number: u8, images: &BTreeMap<String, Image>) {
@@ -78,38 +68,21 @@ impl TestCluster {
             ..NodeConfig::default()
         };
         let machine = Machine::new(&self.world, config, catalogue.into());
-        self.machines.lock().unwrap().insert(format!("worker{number}"), machine);
+        self.state.machines.lock().unwrap().insert(format!("worker{number}"), machine);
     }
 
     pub fn machine(&self, node: &str) -> Machine {
-        self.machines.lock().unwrap()[node].clone()
+        self.state.machines.lock().unwrap()[node].clone()
     }
 
     pub fn start_kubelet(&self, node: &str) {
-        let name = format!("kubelet/{node}");
-        let component = self.world.component(&name);
         let user = UserInfo::new(&format!("system:node:{node}"), &["system:nodes"]);
-        component.spawn(labkit_node::run_kubelet(
-            self.api_server.client_of(&name, user, "kubelet"),
-            self.machine(node),
-        ));
+        let (component, client) = self.component(&format!("kubelet/{node}"), user, "kubelet");
+        component.spawn(labkit_node::run_kubelet(client, self.machine(node)));
     }
 
     pub async fn kill_kubelet(&self, node: &str) {
         self.world.find(&format!("kubelet/{node}")).unwrap().kill().await;
-    }
-
-    /// Creates the pod `default/<name>` with this spec.
-    pub async fn pod(&self, name: &str, spec: Value) {
-        let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "namespace": "default"}, "spec": spec});
-        self.client.create(&Pod::resource(), &Object::from_value(pod).unwrap()).await.unwrap();
-    }
-
-    /// Creates a pod with one container `c`. The JSON `overrides` is merged into the container.
-    pub async fn container(&self, name: &str, image: &str, overrides: Value) {
-        let mut container = json!({"name": "c", "image": image});
-        labkit_api::patch::merge_patch(&mut container, &overrides);
-        self.pod(name, json!({"containers": [container]})).await;
     }
 
     /// Returns the pod as JSON, or null if it does not exist.
@@ -122,50 +95,21 @@ impl TestCluster {
     }
 
     pub async fn list(&self, kind: &str) -> Vec<Value> {
-        let resource = match kind {
-            "Node" => k8s_openapi::api::core::v1::Node::resource(),
-            "Lease" => k8s_openapi::api::coordination::v1::Lease::resource(),
-            "Event" => Event::resource(),
-            _ => Pod::resource(),
-        };
-        let list = self.client.list(&resource, &ListParams::default()).await.unwrap();
-        list.items.iter().map(Object::to_value).collect()
+        match kind {
+            "Node" => self.list_json::<Node>().await,
+            "Lease" => self.list_json::<k8s_openapi::api::coordination::v1::Lease>().await,
+            "Event" => self.list_json::<Event>().await,
+            _ => self.list_json::<Pod>().await,
+        }
     }
 
     pub async fn node(&self, name: &str) -> Value {
-        let resource = k8s_openapi::api::core::v1::Node::resource();
-        self.client.get(&resource, "", name).await.unwrap().to_value()
+        self.client.get(&Node::resource(), "", name).await.unwrap().to_value()
     }
 
     pub async fn delete(&self, name: &str, grace: Option<i64>) {
         let options = DeleteOptions { grace_period_seconds: grace, ..DeleteOptions::default() };
         self.client.delete(&Pod::resource(), "default", name, &options).await.unwrap();
-    }
-
-    /// Returns the events about an object as `reason: message`, oldest first.
-    pub async fn events(&self, about: &str) -> Vec<String> {
-        let mut events = self.list("Event").await;
-        events.retain(|event| event["involvedObject"]["name"] == about);
-        let version = |event: &Value| -> u64 {
-            let name = event["metadata"]["name"].as_str().unwrap();
-            u64::from_str_radix(name.rsplit('.').next().unwrap(), 16).unwrap()
-        };
-        events.sort_by_key(|event| (event["firstTimestamp"].to_string(), version(event)));
-        let text = |event: &Value| {
-            format!("{}: {}", event["reason"].as_str().unwrap(), event["message"].as_str().unwrap())
-        };
-        events.iter().map(text).collect()
-    }
-
-    /// Waits for a condition, for at most an hour of virtual time.
-    pub async fn until(&self, what: &str, mut holds: impl AsyncFnMut(&TestCluster) -> bool) {
-        for _ in 0..72_000 {
-            if holds(self).await {
-                return;
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-        panic!("an hour has passed, and still not: {what}");
     }
 
     /// Waits until the pod's only container is ready.
@@ -179,9 +123,9 @@ impl TestCluster {
     /// Creates or replaces an object of `default`.
     pub async fn put(&self, kind: &str, name: &str, data: Value) {
         let resource = match kind {
-            "Secret" => k8s_openapi::api::core::v1::Secret::resource(),
-            "ServiceAccount" => k8s_openapi::api::core::v1::ServiceAccount::resource(),
-            _ => k8s_openapi::api::core::v1::ConfigMap::resource(),
+            "Secret" => Secret::resource(),
+            "ServiceAccount" => ServiceAccount::resource(),
+            _ => ConfigMap::resource(),
         };
         let mut object =
             json!({"apiVersion": "v1", "kind": kind, "metadata": {"name": name, "namespace": "default"}});
@@ -252,14 +196,9 @@ impl TestCluster {
         waiting(self.get(name).await)["message"].as_str().unwrap_or_default().to_owned()
     }
 
-    /// Returns the trace records of this kind, oldest first.
-    pub fn records(&self, kind: &str) -> Vec<Record> {
-        self.world.trace().records().into_iter().filter(|record| record.payload.kind() == kind).collect()
-    }
-
     /// Returns the scheduler's last decision about `default/<name>`.
     pub fn decision(&self, name: &str) -> Option<labkit_scheduler::Decision> {
-        self.decisions.of(&ObjectKey::new("default", name))
+        self.state.decisions.of(&ObjectKey::new("default", name))
     }
 }
 
@@ -284,6 +223,6 @@ impl TestCluster {
     }
 
     pub async fn patch_node(&self, name: &str, patch: Value) {
-        self.client.api::<k8s_openapi::api::core::v1::Node>().patch("", name, None, patch).await.unwrap();
+        self.client.api::<Node>().patch("", name, None, patch).await.unwrap();
     }
 }

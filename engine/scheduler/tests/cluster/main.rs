@@ -75,7 +75,9 @@ fn a_burst_of_pods_is_distributed_before_the_bindings_finish() {
             cluster.node(name, json!({})).await;
         }
         for number in 0..6 {
-            cluster.pod(&format!("web{number}"), json!({"resources": {"requests": {"cpu": "2"}}})).await;
+            cluster
+                .container(&format!("web{number}"), "nginx", json!({"resources": {"requests": {"cpu": "2"}}}))
+                .await;
         }
         cluster.scheduler(0, cluster.without_leader_election());
         tokio::time::sleep(Duration::from_secs(1)).await;
@@ -117,12 +119,12 @@ fn only_the_leader_schedules_and_a_standby_takes_over() {
         let first = cluster.scheduler(0, config("master1_a"));
         tokio::time::sleep(Duration::from_secs(1)).await;
         cluster.scheduler(1, config("master2_b"));
-        cluster.pod("a", json!({})).await;
+        cluster.container("a", "nginx", json!({})).await;
         cluster.until_bound("a").await;
         assert_eq!(cluster.leader().await, "master1_a");
         first.kill().await;
         let killed = cluster.world.clock().elapsed();
-        cluster.pod("b", json!({})).await;
+        cluster.container("b", "nginx", json!({})).await;
         cluster.until_bound("b").await;
         assert_eq!(cluster.leader().await, "master2_b");
         let took = (cluster.world.clock().elapsed() - killed).as_secs();
@@ -143,7 +145,7 @@ fn a_leader_that_cannot_renew_its_lease_stops_at_the_deadline() {
         let from = Some("scheduler/0".to_owned());
         cluster.world.network().add(labkit_sim::Rule::Drop { from, to: None, probability: 1.0 });
         for number in 0..20 {
-            cluster.pod(&format!("web-{number}"), json!({})).await;
+            cluster.container(&format!("web-{number}"), "nginx", json!({})).await;
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
         // The last renewal was at 4 s. A retry period of 2 s and the deadline of 10 s follow.

@@ -18,9 +18,9 @@ fn a_pod_waits_for_its_victim_and_then_takes_its_node() {
     test_cluster::run(1, |cluster: TestCluster| async move {
         cluster.node("n1", json!({})).await;
         cluster.scheduler(0, cluster.without_leader_election());
-        cluster.pod_with_spec("small", requesting("3", None)).await;
+        cluster.pod("small", requesting("3", None)).await;
         cluster.until_bound("small").await;
-        cluster.pod_with_spec("critical", requesting("2", Some("system-node-critical"))).await;
+        cluster.pod("critical", requesting("2", Some("system-node-critical"))).await;
         tokio::time::sleep(Duration::from_secs(5)).await;
 
         let pods = cluster.client.api::<Pod>();
@@ -41,7 +41,7 @@ fn a_pod_waits_for_its_victim_and_then_takes_its_node() {
         assert_eq!(cluster.events("small").await.last(), Some(&preempted));
 
         // A pod that would fit without the nominated one has to wait behind it.
-        cluster.pod_with_spec("late", requesting("3", None)).await;
+        cluster.pod("late", requesting("3", None)).await;
         let now = DeleteOptions { grace_period_seconds: Some(0), ..DeleteOptions::default() };
         pods.delete("default", "small", &now).await.unwrap();
         cluster.until_bound("critical").await;
@@ -54,11 +54,11 @@ fn a_pod_gets_the_place_of_a_deleted_one_that_waited_for_its_victim() {
     test_cluster::run(1, |cluster: TestCluster| async move {
         cluster.node("n1", json!({})).await;
         cluster.scheduler(0, cluster.without_leader_election());
-        cluster.pod_with_spec("small", requesting("3", None)).await;
+        cluster.pod("small", requesting("3", None)).await;
         cluster.until_bound("small").await;
-        cluster.pod_with_spec("critical", requesting("2", Some("system-node-critical"))).await;
+        cluster.pod("critical", requesting("2", Some("system-node-critical"))).await;
         tokio::time::sleep(Duration::from_secs(5)).await;
-        cluster.pod_with_spec("late", requesting("1", None)).await;
+        cluster.pod("late", requesting("1", None)).await;
         tokio::time::sleep(Duration::from_secs(5)).await;
         assert_eq!(cluster.bound_to("late").await, None);
 
@@ -75,7 +75,7 @@ fn the_event_says_why_no_pod_is_preempted() {
         cluster.node("n1", json!({})).await;
         cluster.node("n2", json!({"spec": {"unschedulable": true}})).await;
         cluster.scheduler(0, cluster.without_leader_election());
-        cluster.pod_with_spec("huge", requesting("9", None)).await;
+        cluster.pod("huge", requesting("9", None)).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         let message = "FailedScheduling: 0/2 nodes are available: 1 Insufficient cpu, 1 node(s) were unschedulable. \
                        preemption: 0/2 nodes are available: 1 No preemption victims found for incoming pod, \

@@ -28,11 +28,11 @@ fn the_scheduler_name_selects_the_profile() {
         let container =
             json!({"name": "c", "image": "nginx", "resources": {"requests": {"cpu": "1", "memory": "2Gi"}}});
         let spec = |scheduler: &str| json!({"containers": [container], "schedulerName": scheduler});
-        cluster.pod_with_spec("first", spec("default-scheduler")).await;
+        cluster.pod("first", spec("default-scheduler")).await;
         cluster.until_bound("first").await;
-        cluster.pod_with_spec("packed", spec("binpack")).await;
-        cluster.pod_with_spec("spread", spec("default-scheduler")).await;
-        cluster.pod_with_spec("foreign", spec("other")).await;
+        cluster.pod("packed", spec("binpack")).await;
+        cluster.pod("spread", spec("default-scheduler")).await;
+        cluster.pod("foreign", spec("other")).await;
         cluster.until_bound("spread").await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         let first = cluster.bound_to("first").await;
