@@ -8,6 +8,49 @@ use crate::admin::{Alarm, AlarmKind, AlarmResponse, HashKvResponse, MemberChange
 use crate::api;
 use crate::error::EtcdError;
 
+/// Implements `From` in both directions for types with the same fields. A list of messages follows a semicolon.
+macro_rules! same_fields {
+    ($($ours:ty, $message:ty { $($field:ident)* $(; $list:ident)? })*) => {$(
+        same_fields!($ours => $message { $($field)* $(; $list)? });
+        same_fields!($message => $ours { $($field)* $(; $list)? });
+    )*};
+    ($from:ty => $to:ty { $($field:ident)* $(; $list:ident)? }) => {
+        impl From<$from> for $to {
+            fn from(from: $from) -> Self {
+                Self { $($field: from.$field.into(),)* $($list: from.$list.into_iter().map(Into::into).collect())? }
+            }
+        }
+    };
+}
+
+same_fields! {
+    api::ResponseHeader, pb::ResponseHeader { cluster_id member_id revision raft_term }
+    api::KeyValue, mvccpb::KeyValue { key create_revision mod_revision version value lease }
+    api::RangeResponse, pb::RangeResponse { header more count; kvs }
+    api::DeleteRangeRequest, pb::DeleteRangeRequest { key range_end prev_kv }
+    api::DeleteRangeResponse, pb::DeleteRangeResponse { header deleted; prev_kvs }
+    api::CompactionResponse, pb::CompactionResponse { header }
+    api::LeaseRevokeResponse, pb::LeaseRevokeResponse { header }
+    api::LeaseKeepAliveResponse, pb::LeaseKeepAliveResponse { header id ttl }
+    api::LeaseTimeToLiveResponse, pb::LeaseTimeToLiveResponse { header id ttl granted_ttl keys }
+    HashKvResponse, pb::HashKvResponse { header hash compact_revision }
+    api::StatusResponse, pb::StatusResponse {
+        header version db_size leader raft_index raft_term raft_applied_index errors db_size_in_use is_learner
+    }
+}
+
+impl From<api::ResponseHeader> for Option<pb::ResponseHeader> {
+    fn from(header: api::ResponseHeader) -> Self {
+        Some(header.into())
+    }
+}
+
+impl From<Option<pb::ResponseHeader>> for api::ResponseHeader {
+    fn from(header: Option<pb::ResponseHeader>) -> Self {
+        header.unwrap_or_default().into()
+    }
+}
+
 pub(super) fn range(range: pb::RangeRequest) -> Result<api::RangeRequest, EtcdError> {
     use pb::range_request::{SortOrder, SortTarget};
     let sort_order = match SortOrder::try_from(range.sort_order) {
@@ -111,13 +154,6 @@ impl From<pb::PutRequest> for api::PutRequest {
     }
 }
 
-impl From<pb::DeleteRangeRequest> for api::DeleteRangeRequest {
-    fn from(delete: pb::DeleteRangeRequest) -> api::DeleteRangeRequest {
-        let pb::DeleteRangeRequest { key, range_end, prev_kv } = delete;
-        api::DeleteRangeRequest { key, range_end, prev_kv }
-    }
-}
-
 impl From<pb::WatchCreateRequest> for api::WatchRequest {
     fn from(create: pb::WatchCreateRequest) -> api::WatchRequest {
         use pb::watch_create_request::FilterType;
@@ -136,50 +172,16 @@ impl From<pb::WatchCreateRequest> for api::WatchRequest {
     }
 }
 
-impl From<api::ResponseHeader> for pb::ResponseHeader {
-    fn from(header: api::ResponseHeader) -> pb::ResponseHeader {
-        let api::ResponseHeader { cluster_id, member_id, revision, raft_term } = header;
-        pb::ResponseHeader { cluster_id, member_id, revision, raft_term }
-    }
-}
-
-impl From<api::KeyValue> for mvccpb::KeyValue {
-    fn from(kv: api::KeyValue) -> mvccpb::KeyValue {
-        let api::KeyValue { key, create_revision, mod_revision, version, value, lease } = kv;
-        mvccpb::KeyValue { key, create_revision, mod_revision, version, value, lease }
-    }
-}
-
-fn kvs(kvs: Vec<api::KeyValue>) -> Vec<mvccpb::KeyValue> {
-    kvs.into_iter().map(mvccpb::KeyValue::from).collect()
-}
-
-impl From<api::RangeResponse> for pb::RangeResponse {
-    fn from(r: api::RangeResponse) -> pb::RangeResponse {
-        pb::RangeResponse { header: Some(r.header.into()), kvs: kvs(r.kvs), more: r.more, count: r.count }
-    }
-}
-
 impl From<api::PutResponse> for pb::PutResponse {
     fn from(r: api::PutResponse) -> pb::PutResponse {
-        pb::PutResponse { header: Some(r.header.into()), prev_kv: r.prev_kv.map(mvccpb::KeyValue::from) }
-    }
-}
-
-impl From<api::DeleteRangeResponse> for pb::DeleteRangeResponse {
-    fn from(r: api::DeleteRangeResponse) -> pb::DeleteRangeResponse {
-        pb::DeleteRangeResponse {
-            header: Some(r.header.into()),
-            deleted: r.deleted,
-            prev_kvs: kvs(r.prev_kvs),
-        }
+        pb::PutResponse { header: r.header.into(), prev_kv: r.prev_kv.map(mvccpb::KeyValue::from) }
     }
 }
 
 impl From<api::TxnResponse> for pb::TxnResponse {
     fn from(r: api::TxnResponse) -> pb::TxnResponse {
         let responses = r.responses.into_iter().map(pb::ResponseOp::from).collect();
-        pb::TxnResponse { header: Some(r.header.into()), succeeded: r.succeeded, responses }
+        pb::TxnResponse { header: r.header.into(), succeeded: r.succeeded, responses }
     }
 }
 
@@ -196,16 +198,10 @@ impl From<api::ResponseOp> for pb::ResponseOp {
     }
 }
 
-impl From<api::CompactionResponse> for pb::CompactionResponse {
-    fn from(r: api::CompactionResponse) -> pb::CompactionResponse {
-        pb::CompactionResponse { header: Some(r.header.into()) }
-    }
-}
-
 impl From<api::WatchResponse> for pb::WatchResponse {
     fn from(r: api::WatchResponse) -> pb::WatchResponse {
         pb::WatchResponse {
-            header: Some(r.header.into()),
+            header: r.header.into(),
             watch_id: r.watch_id,
             created: r.created,
             canceled: r.canceled,
@@ -230,33 +226,14 @@ impl From<api::Event> for mvccpb::Event {
 
 impl From<api::LeaseGrantResponse> for pb::LeaseGrantResponse {
     fn from(r: api::LeaseGrantResponse) -> pb::LeaseGrantResponse {
-        pb::LeaseGrantResponse { header: Some(r.header.into()), id: r.id, ttl: r.ttl, error: String::new() }
-    }
-}
-
-impl From<api::LeaseRevokeResponse> for pb::LeaseRevokeResponse {
-    fn from(r: api::LeaseRevokeResponse) -> pb::LeaseRevokeResponse {
-        pb::LeaseRevokeResponse { header: Some(r.header.into()) }
-    }
-}
-
-impl From<api::LeaseKeepAliveResponse> for pb::LeaseKeepAliveResponse {
-    fn from(r: api::LeaseKeepAliveResponse) -> pb::LeaseKeepAliveResponse {
-        pb::LeaseKeepAliveResponse { header: Some(r.header.into()), id: r.id, ttl: r.ttl }
-    }
-}
-
-impl From<api::LeaseTimeToLiveResponse> for pb::LeaseTimeToLiveResponse {
-    fn from(r: api::LeaseTimeToLiveResponse) -> pb::LeaseTimeToLiveResponse {
-        let (header, granted_ttl) = (Some(r.header.into()), r.granted_ttl);
-        pb::LeaseTimeToLiveResponse { header, id: r.id, ttl: r.ttl, granted_ttl, keys: r.keys }
+        pb::LeaseGrantResponse { header: r.header.into(), id: r.id, ttl: r.ttl, error: String::new() }
     }
 }
 
 impl From<api::LeaseLeasesResponse> for pb::LeaseLeasesResponse {
     fn from(r: api::LeaseLeasesResponse) -> pb::LeaseLeasesResponse {
         let leases = r.leases.into_iter().map(|id| pb::LeaseStatus { id }).collect();
-        pb::LeaseLeasesResponse { header: Some(r.header.into()), leases }
+        pb::LeaseLeasesResponse { header: r.header.into(), leases }
     }
 }
 
@@ -278,7 +255,7 @@ fn members(members: Vec<api::MemberInfo>) -> Vec<pb::Member> {
 
 impl From<api::MemberListResponse> for pb::MemberListResponse {
     fn from(r: api::MemberListResponse) -> pb::MemberListResponse {
-        pb::MemberListResponse { header: Some(r.header.into()), members: members(r.members) }
+        pb::MemberListResponse { header: r.header.into(), members: members(r.members) }
     }
 }
 
@@ -286,7 +263,7 @@ impl From<MemberChangeResponse> for pb::MemberAddResponse {
     fn from(r: MemberChangeResponse) -> pb::MemberAddResponse {
         let members = members(r.members);
         let member = members.iter().find(|member| member.id == r.id).cloned();
-        pb::MemberAddResponse { header: Some(r.header.into()), member, members }
+        pb::MemberAddResponse { header: r.header.into(), member, members }
     }
 }
 
@@ -294,7 +271,7 @@ macro_rules! members_after {
     ($($response:ident)*) => {
         $(impl From<MemberChangeResponse> for pb::$response {
             fn from(r: MemberChangeResponse) -> pb::$response {
-                pb::$response { header: Some(r.header.into()), members: members(r.members) }
+                pb::$response { header: r.header.into(), members: members(r.members) }
             }
         })*
     };
@@ -314,16 +291,9 @@ macro_rules! done {
 
 done! { DefragmentResponse MoveLeaderResponse }
 
-impl From<HashKvResponse> for pb::HashKvResponse {
-    fn from(r: HashKvResponse) -> pb::HashKvResponse {
-        let HashKvResponse { header, hash, compact_revision } = r;
-        pb::HashKvResponse { header: Some(header.into()), hash, compact_revision }
-    }
-}
-
 impl From<HashKvResponse> for pb::HashResponse {
     fn from(r: HashKvResponse) -> pb::HashResponse {
-        pb::HashResponse { header: Some(r.header.into()), hash: r.hash }
+        pb::HashResponse { header: r.header.into(), hash: r.hash }
     }
 }
 
@@ -337,24 +307,7 @@ impl From<AlarmResponse> for pb::AlarmResponse {
             }
             .into(),
         };
-        pb::AlarmResponse { header: Some(r.header.into()), alarms: r.alarms.into_iter().map(alarm).collect() }
-    }
-}
-
-impl From<api::StatusResponse> for pb::StatusResponse {
-    fn from(r: api::StatusResponse) -> pb::StatusResponse {
-        pb::StatusResponse {
-            header: Some(r.header.into()),
-            version: r.version,
-            db_size: r.db_size,
-            leader: r.leader,
-            raft_index: r.raft_index,
-            raft_term: r.raft_term,
-            raft_applied_index: r.raft_applied_index,
-            errors: r.errors,
-            db_size_in_use: r.db_size_in_use,
-            is_learner: r.is_learner,
-        }
+        pb::AlarmResponse { header: r.header.into(), alarms: r.alarms.into_iter().map(alarm).collect() }
     }
 }
 

@@ -44,13 +44,6 @@ impl From<api::PutRequest> for pb::PutRequest {
     }
 }
 
-impl From<api::DeleteRangeRequest> for pb::DeleteRangeRequest {
-    fn from(delete: api::DeleteRangeRequest) -> pb::DeleteRangeRequest {
-        let api::DeleteRangeRequest { key, range_end, prev_kv } = delete;
-        pb::DeleteRangeRequest { key, range_end, prev_kv }
-    }
-}
-
 impl From<api::TxnRequest> for pb::TxnRequest {
     fn from(txn: api::TxnRequest) -> pb::TxnRequest {
         let operations =
@@ -123,37 +116,9 @@ impl From<api::WatchRequest> for pb::WatchCreateRequest {
     }
 }
 
-pub(super) fn header(header: Option<pb::ResponseHeader>) -> api::ResponseHeader {
-    let pb::ResponseHeader { cluster_id, member_id, revision, raft_term } = header.unwrap_or_default();
-    api::ResponseHeader { cluster_id, member_id, revision, raft_term }
-}
-
-impl From<mvccpb::KeyValue> for api::KeyValue {
-    fn from(kv: mvccpb::KeyValue) -> api::KeyValue {
-        let mvccpb::KeyValue { key, create_revision, mod_revision, version, value, lease } = kv;
-        api::KeyValue { key, create_revision, mod_revision, version, value, lease }
-    }
-}
-
-fn kvs(kvs: Vec<mvccpb::KeyValue>) -> Vec<api::KeyValue> {
-    kvs.into_iter().map(api::KeyValue::from).collect()
-}
-
-impl From<pb::RangeResponse> for api::RangeResponse {
-    fn from(r: pb::RangeResponse) -> api::RangeResponse {
-        api::RangeResponse { header: header(r.header), kvs: kvs(r.kvs), more: r.more, count: r.count }
-    }
-}
-
 impl From<pb::PutResponse> for api::PutResponse {
     fn from(r: pb::PutResponse) -> api::PutResponse {
-        api::PutResponse { header: header(r.header), prev_kv: r.prev_kv.map(api::KeyValue::from) }
-    }
-}
-
-impl From<pb::DeleteRangeResponse> for api::DeleteRangeResponse {
-    fn from(r: pb::DeleteRangeResponse) -> api::DeleteRangeResponse {
-        api::DeleteRangeResponse { header: header(r.header), deleted: r.deleted, prev_kvs: kvs(r.prev_kvs) }
+        api::PutResponse { header: r.header.into(), prev_kv: r.prev_kv.map(api::KeyValue::from) }
     }
 }
 
@@ -168,7 +133,7 @@ impl From<pb::TxnResponse> for api::TxnResponse {
             Response::ResponseTxn(txn) => api::ResponseOp::Txn(txn.into()),
         };
         api::TxnResponse {
-            header: header(r.header),
+            header: r.header.into(),
             succeeded: r.succeeded,
             responses: responses.map(response).collect(),
         }
@@ -177,26 +142,14 @@ impl From<pb::TxnResponse> for api::TxnResponse {
 
 impl From<pb::LeaseGrantResponse> for api::LeaseGrantResponse {
     fn from(r: pb::LeaseGrantResponse) -> api::LeaseGrantResponse {
-        api::LeaseGrantResponse { header: header(r.header), id: r.id, ttl: r.ttl }
-    }
-}
-
-impl From<pb::LeaseKeepAliveResponse> for api::LeaseKeepAliveResponse {
-    fn from(r: pb::LeaseKeepAliveResponse) -> api::LeaseKeepAliveResponse {
-        api::LeaseKeepAliveResponse { header: header(r.header), id: r.id, ttl: r.ttl }
-    }
-}
-
-impl From<pb::CompactionResponse> for api::CompactionResponse {
-    fn from(r: pb::CompactionResponse) -> api::CompactionResponse {
-        api::CompactionResponse { header: header(r.header) }
+        api::LeaseGrantResponse { header: r.header.into(), id: r.id, ttl: r.ttl }
     }
 }
 
 impl From<pb::WatchResponse> for api::WatchResponse {
     fn from(r: pb::WatchResponse) -> api::WatchResponse {
         api::WatchResponse {
-            header: header(r.header),
+            header: r.header.into(),
             watch_id: r.watch_id,
             events: r.events.into_iter().map(api::Event::from).collect(),
             compact_revision: r.compact_revision,
