@@ -7,12 +7,14 @@ use std::path::Path;
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::Value;
 
+use crate::Language;
 use crate::custom_course;
 use crate::directive::{Scope, expand};
 use crate::error::{BookError, DirectiveError};
 use crate::glossary::Glossary;
-use crate::page::{AuthorPage, CoursePage, LabPage, Language, LinkedPage};
+use crate::page::{AuthorPage, CoursePage, LabPage, LinkedPage};
 use crate::templates::Templates;
+use crate::words::Words;
 
 /// Everything that the book in one language needs besides the chapters on disk.
 #[derive(Debug)]
@@ -42,7 +44,7 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
     let labs_go_after = book.items.iter().position(has_labs);
     book.for_each_chapter_mut(|chapter| {
         let file = chapter.source_path.as_deref().map(|path| path.display().to_string()).unwrap_or_default();
-        let file = format!("src/{}/{file}", contents.language.tag());
+        let file = format!("src/{}/{file}", contents.language.code());
         let depth = chapter.path.as_deref().map_or(0, |path| path.components().count() - 1);
         match expand(&file, &chapter.content, Scope { depth, ..scope }) {
             Ok(content) => chapter.content = content,
@@ -125,10 +127,7 @@ fn has_labs(item: &BookItem) -> bool {
 }
 
 fn lab_chapter(lab: &LabPage, language: Language, scope: Scope<'_>) -> Result<Chapter, Vec<DirectiveError>> {
-    let readme = match language {
-        Language::En => "README.md",
-        Language::Ko => "README.ko.md",
-    };
+    let readme = language.markdown_file("README");
     let place = lab.chapter();
     let scope = Scope { depth: depth(&place), lab: Some(lab), ..scope };
     let prose = expand(&format!("labs/{}/{readme}", lab.folder), &lab.prose, scope)?;
@@ -196,7 +195,7 @@ fn language_switch(path: &Path, contents: &Contents) -> String {
     let up = "../".repeat(path.components().count());
     let others = contents.languages.iter().filter(|other| **other != contents.language);
     let links = others.map(|other| {
-        let (tag, name) = (other.tag(), other.name());
+        let (tag, name) = (other.code(), Words(*other).language_name());
         format!(r#"<a href="{up}{tag}/{}" lang="{tag}" hreflang="{tag}">{name}</a>"#, page.display())
     });
     match links.collect::<Vec<_>>().join(" ") {

@@ -274,7 +274,7 @@ fn escape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::page::Language;
+    use crate::Language;
 
     /// Counts the shaded parts of the diagram for a fault that is injected and healed at these times. None of them may
     /// be empty.

@@ -204,7 +204,7 @@ impl Fence {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::page::Language;
+    use crate::Language;
     use crate::sample;
 
     #[track_caller]

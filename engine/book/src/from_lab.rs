@@ -1,16 +1,16 @@
-//! Converts the lab engine's types to the types of the templates, with all texts in one language. No other file knows
-//! both.
+//! Converts the lab engine's types to the types of the templates, with all texts in one language.
 
 use std::collections::BTreeMap;
 
 use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Report, Task, Text, Verdict};
 
+use crate::Language;
 use crate::chapters::{Contents, heading};
 use crate::custom_course;
 use crate::links::{LinkedFiles, Places, Source, follow_links};
 use crate::page::{
-    Action, AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, Language, Message, ResultRow,
-    RunPage, SessionPage, TaskPage,
+    Action, AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, Message, ResultRow, RunPage,
+    SessionPage, TaskPage,
 };
 use crate::templates::Templates;
 use crate::words::Words;
@@ -89,8 +89,8 @@ fn places(input: BookInput<'_>) -> Places {
     let of_sessions = input.course.sessions.values().flat_map(|pages| [&pages.chapter, &pages.lecturer]);
     let pages = input.pages.into_iter().flatten().chain(of_sessions.flatten());
     let pages = pages.map(|page| (page.path.trim_end_matches(".md").to_owned(), place(page)));
-    let both = |(file, place): (String, String)| {
-        [(format!("{file}.md"), place.clone()), (format!("{file}.ko.md"), place)]
+    let both = |(stem, place): (String, String)| {
+        Language::ALL.map(|language| (language.markdown_file(&stem), place.clone()))
     };
     labs.chain(pages).flat_map(both).collect()
 }
@@ -107,33 +107,22 @@ fn place(page: &Page) -> String {
 /// Converts a page written by the author. If there is no translation, the existing language is used. `default_title` is
 /// the title of a first page or chapter without a heading.
 fn author_page(page: &Page, default_title: &str, language: Language) -> Option<AuthorPage> {
-    let wanted = lab_language(language);
-    let (written_in, text) = page.text.get_key_value(&wanted).or(page.text.iter().next())?;
-    let file = match written_in {
-        labkit_lab::Language::En => page.path.clone(),
-        labkit_lab::Language::Ko => page.path.replace(".md", ".ko.md"),
-    };
+    let (written_in, text) = page.text.get_key_value(&language).or(page.text.iter().next())?;
+    let file = written_in.markdown_file(page.path.trim_end_matches(".md"));
     let name = page.path.rsplit('/').next().unwrap_or_default().trim_end_matches(".md");
     let other = if name == "README" { default_title } else { name };
     Some(AuthorPage {
         file,
         place: place(page),
         title: heading(text).unwrap_or(other).to_owned(),
-        is_untranslated: *written_in != wanted,
+        is_untranslated: *written_in != language,
         text: text.clone(),
         linked_pages: Vec::new(),
     })
 }
 
 fn translated(text: &Text, language: Language) -> String {
-    text.for_language(lab_language(language)).to_owned()
-}
-
-pub(crate) fn lab_language(language: Language) -> labkit_lab::Language {
-    match language {
-        Language::En => labkit_lab::Language::En,
-        Language::Ko => labkit_lab::Language::Ko,
-    }
+    text.for_language(language).to_owned()
 }
 
 fn lab_page(path: &str, folder: &LabFolder, report: Option<&Report>, language: Language) -> LabPage {
@@ -151,8 +140,8 @@ fn lab_page(path: &str, folder: &LabFolder, report: Option<&Report>, language: L
         components: components(lab, language),
         tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
         run: report.map(|report| run_page(report, language)),
-        prose: folder.readme.get(&lab_language(language)).cloned().unwrap_or_default(),
-        is_untranslated: !folder.languages().contains(&lab_language(language)),
+        prose: folder.readme.get(&language).cloned().unwrap_or_default(),
+        is_untranslated: !folder.languages().contains(&language),
         linked_pages: Vec::new(),
     }
 }
@@ -209,8 +198,8 @@ pub(crate) fn run_page(report: &Report, language: Language) -> RunPage {
         points_max: check.points_max.into(),
         verdict: verdict(check.verdict),
         unmet: !check.verdict.is_good(),
-        expected: check.expected_in(lab_language(language)).to_owned(),
-        actual: check.actual_in(lab_language(language)).to_owned(),
+        expected: check.expected_in(language).to_owned(),
+        actual: check.actual_in(language).to_owned(),
         error: check.error.clone(),
     });
     let faults = report.faults.iter().filter(|fault| fault.error.is_none()).map(|fault| Fault {

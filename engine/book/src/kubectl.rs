@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use labkit_lab::{Language, Text};
 use serde::{Deserialize, Serialize};
-
-use crate::page::Language;
 
 /// Name and content of each table, in the order of the page.
 const TABLES: [(&str, &str); 7] = [
@@ -20,7 +19,7 @@ const TABLES: [(&str, &str); 7] = [
 /// The parts of a table file that are shown.
 #[derive(Debug, Deserialize)]
 struct Table {
-    title: BTreeMap<String, String>,
+    title: Text,
     rows: Vec<Line>,
 }
 
@@ -78,7 +77,7 @@ pub fn commands(name: &str, language: Language) -> Result<Commands, String> {
         code: line.code,
     };
     Ok(Commands {
-        title: table.title.get(language.tag()).cloned().unwrap_or_default(),
+        title: table.title.for_language(language).to_owned(),
         rows: table.rows.into_iter().map(row).collect(),
     })
 }
@@ -118,10 +117,8 @@ mod tests {
     #[test]
     fn every_table_has_rows_and_a_title_in_both_languages() {
         for (name, _) in TABLES {
-            for language in [Language::En, Language::Ko] {
-                let commands = commands(name, language).unwrap();
-                assert!(!commands.title.is_empty() && !commands.rows.is_empty(), "{name}");
-            }
+            let [en, ko] = Language::ALL.map(|language| commands(name, language).unwrap());
+            assert!(en.title != ko.title && !en.rows.is_empty(), "{name}");
         }
         assert!(commands("nope", Language::En).unwrap_err().contains("there are reads, writes"));
     }

@@ -1,7 +1,7 @@
 //! Builds the course as a book with mdBook, in English and Korean. Results, diagrams and timelines come from graded
 //! runs.
 //!
-//! - `page`: types for the templates, in one language. Only `from_lab` knows the lab engine's types.
+//! - `page`: types for the templates, in one language. `from_lab` creates them from the lab engine's types.
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
 //! - `summary`: selects and groups the messages of a run. `diagram` and `timeline` show them.
 //! - `schema`: reference tables for lab files, from their JSON schemas.
@@ -41,7 +41,7 @@ use from_lab::BookInput;
 use labkit_lab::{Files, LoadedCourse, MemoryFiles, Page, Report};
 
 pub use error::{BookError, DirectiveError};
-pub use page::Language;
+pub use labkit_lab::Language;
 pub use preprocess::{root, supports};
 
 /// Options for building a book.
@@ -71,19 +71,10 @@ pub struct BuiltBook {
 pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
     let BuildOptions { course, files, reports, .. } = &options;
     let input = BookInput { course, files: *files, pages: options.pages.as_deref(), reports };
-    let is_authored = |language: &Language| options.root.join("src").join(language.tag()).is_dir();
-    let languages: Vec<Language> = languages(course).into_iter().filter(is_authored).collect();
+    let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
+    let languages: Vec<Language> = course.languages().into_iter().filter(is_authored).collect();
     let contents = |language: &Language| from_lab::contents(input, *language, &languages);
     site::build(&options.root, &options.out, languages.iter().map(contents).collect())
-}
-
-/// Languages of a course.
-fn languages(course: &LoadedCourse) -> Vec<Language> {
-    let written = course.languages();
-    Language::ALL
-        .into_iter()
-        .filter(|language| written.contains(&from_lab::lab_language(*language)))
-        .collect()
 }
 
 /// Draws a run as a mermaid sequence diagram.
@@ -98,9 +89,9 @@ pub fn page_of_run(report: &Report, language: Language, mermaid: &str) -> String
     let templates = templates::Templates::new(language);
     let timeline = timeline::timeline(&run, templates.words);
     let diagram = diagram::draw(&run, &templates.words).mermaid;
-    let title = report.title.for_language(from_lab::lab_language(language));
+    let title = report.title.for_language(language);
     let page =
-        serde_json::json!({"language": language.tag(), "title": title, "run": timeline, "diagram": diagram});
+        serde_json::json!({"language": language.code(), "title": title, "run": timeline, "diagram": diagram});
     // Inserted after rendering: the script has three megabytes and needs no escaping.
     templates.render("run", &page).replacen("<!-- mermaid -->", mermaid, 1)
 }
@@ -113,5 +104,5 @@ pub fn preprocess(
 ) -> Result<String, BookError> {
     // A preprocessor can only return text, so linked files cannot be copied here.
     let book_input = BookInput { course, files: &MemoryFiles::default(), pages: None, reports };
-    preprocess::process(input, |language| from_lab::contents(book_input, language, &languages(course)))
+    preprocess::process(input, |language| from_lab::contents(book_input, language, &course.languages()))
 }

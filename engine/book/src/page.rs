@@ -1,40 +1,8 @@
-//! Types for the templates: the course, its labs and their runs, in one language and in display order. They do not
-//! depend on the lab engine; `from_lab` creates them.
+//! Types for the templates: the course, its labs and their runs, in one language and in display order. `from_lab`
+//! creates them from the lab engine's types.
 
 use serde::Serialize;
 use serde_json::Value;
-
-/// A language of the book.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Language {
-    En,
-    Ko,
-}
-
-impl Language {
-    pub const ALL: [Language; 2] = [Language::En, Language::Ko];
-
-    /// BCP 47 tag. It is also the name of the language's folder.
-    pub fn tag(self) -> &'static str {
-        match self {
-            Language::En => "en",
-            Language::Ko => "ko",
-        }
-    }
-
-    /// Name of the language in the language itself.
-    pub fn name(self) -> &'static str {
-        match self {
-            Language::En => "English",
-            Language::Ko => "한국어",
-        }
-    }
-
-    /// Parses a tag such as `ko` or `ko-KR`. Other languages become English.
-    pub fn of_tag(tag: &str) -> Language {
-        if tag.to_ascii_lowercase().starts_with("ko") { Language::Ko } else { Language::En }
-    }
-}
 
 #[derive(Debug, Clone, Serialize)]
 #[serde(rename_all = "camelCase")]

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 
 use mdbook_preprocessor::parse_input;
 
+use crate::Language;
 use crate::chapters::{Contents, complete};
 use crate::error::BookError;
-use crate::page::Language;
 
 /// Whether the preprocessor supports a renderer. `labkit book preprocess supports html` exits with 0.
 pub fn supports(renderer: &str) -> bool {

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use crate::Language;
 use crate::chapters::Contents;
 use crate::page::{
-    AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, Language, Message, ResultRow, RunPage,
-    SessionPage, TaskPage,
+    AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, Message, ResultRow, RunPage, SessionPage,
+    TaskPage,
 };
 
 pub(crate) fn contents(language: Language) -> Contents {
@@ -47,7 +48,7 @@ fn schemas() -> BTreeMap<String, Value> {
 }
 
 fn course(language: Language) -> CoursePage {
-    let say = |en: &str, ko: &str| if language == Language::Ko { ko.to_owned() } else { en.to_owned() };
+    let say = |en: &str, ko: &str| language.pick(en, ko).to_owned();
     let labs = vec![lab(language)];
     let title = say("How Kubernetes works inside", "쿠버네티스 내부 들여다보기");
     let page = |name: &str, text: &str| AuthorPage {
@@ -69,7 +70,7 @@ fn course(language: Language) -> CoursePage {
 }
 
 pub(crate) fn lab(language: Language) -> LabPage {
-    let say = |en: &str, ko: &str| if language == Language::Ko { ko.to_owned() } else { en.to_owned() };
+    let say = |en: &str, ko: &str| language.pick(en, ko).to_owned();
     let prose = "# Repeated\n\n{{objectives}}\n\n## Survive\n\n{{task survive}}\n\nDo it.\n\n{{hints survive}}\n\n## Run\n\n{{results}}\n\n{{diagram}}\n\n{{timeline}}\n";
     let check = |id: &str, title: String, points| CheckPage { id: id.to_owned(), title, points };
     let lost = say("No acknowledged write is lost", "확인된 쓰기는 남는다");

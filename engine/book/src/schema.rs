@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use crate::page::Language;
+use crate::Language;
 use crate::words::Words;
 
 /// All types of a schema. The type of the whole document comes first.

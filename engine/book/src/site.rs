@@ -12,12 +12,13 @@ use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 use serde_json::json;
 
 use crate::BuiltBook;
+use crate::Language;
 use crate::chapters::{Contents, complete};
 use crate::custom_course;
 use crate::error::BookError;
-use crate::page::Language;
 use crate::search::index_all_words;
 use crate::templates::Templates;
+use crate::words::Words;
 
 /// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
 const PREPROCESSOR: &str = "labkit";
@@ -58,14 +59,14 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
     let title = title.unwrap_or_else(|| "labkit".to_owned());
     let mut files: Vec<(PathBuf, Vec<u8>)> = Vec::new();
     for mut contents in contents {
-        let folder = fresh.join(contents.language.tag());
+        let folder = fresh.join(contents.language.code());
         let taken = std::mem::take(&mut contents.files).into_iter();
         files.extend(taken.map(|(place, bytes)| (folder.join(place), bytes)));
         build_language(root, fresh, contents)?;
     }
     for (language, other) in languages.iter().flat_map(|one| languages.iter().map(move |other| (one, other)))
     {
-        let (source, built) = (root.join("src").join(other.tag()), fresh.join(language.tag()));
+        let (source, built) = (root.join("src").join(other.code()), fresh.join(language.code()));
         share_files(&source, &built)?;
         if is_own {
             remove_omitted_chapters(&source, &built)?;
@@ -78,8 +79,10 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
     let mermaid = root.join(MERMAID);
     let script = fs::read(&mermaid).map_err(BookError::files("read", &mermaid))?;
     write_file(&fresh.join("assets/mermaid.min.js"), &script)?;
-    let languages: Vec<_> =
-        languages.iter().map(|language| json!({"tag": language.tag(), "name": language.name()})).collect();
+    let languages: Vec<_> = languages
+        .iter()
+        .map(|language| json!({"tag": language.code(), "name": Words(*language).language_name()}))
+        .collect();
     let index = json!({"title": title, "languages": languages});
     write_file(&fresh.join("index.html"), Templates::new(Language::En).render("index", &index).as_bytes())?;
     write_file(&fresh.join(MARKER), b"")
@@ -146,7 +149,7 @@ fn build_language(root: &Path, fresh: &Path, contents: Contents) -> Result<(), B
 }
 
 fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Config> {
-    let tag = contents.language.tag();
+    let tag = contents.language.code();
     let mut config = Config::from_disk(root.join("book.toml"))?;
     config.book.language = Some(tag.to_owned());
     config.book.src = ["src", tag].iter().collect();

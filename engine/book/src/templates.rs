@@ -7,7 +7,7 @@ use std::fmt::Write;
 use handlebars::{Context, Handlebars, Helper, HelperResult, Output, RenderContext, RenderErrorReason};
 use serde::Serialize;
 
-use crate::page::Language;
+use crate::Language;
 use crate::words::Words;
 
 /// Name and content of each template.

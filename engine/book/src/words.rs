@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use crate::page::Language;
+use labkit_lab::{Language, Text};
 
 /// For example `{"points": {"en": "points", "ko": "점"}}`.
-static WORDS: LazyLock<BTreeMap<String, BTreeMap<String, String>>> = LazyLock::new(|| {
+static WORDS: LazyLock<BTreeMap<String, Text>> = LazyLock::new(|| {
     serde_json::from_str(include_str!("../../../book/templates/words.json"))
         .expect("words.json is checked by a test")
 });
@@ -18,24 +18,23 @@ pub struct Words(pub Language);
 impl Words {
     /// Looks up a key of `words.json`. Returns the key itself if it is missing.
     pub fn get(self, key: &str) -> &str {
-        WORDS.get(key).and_then(|texts| texts.get(self.0.tag())).map_or(key, String::as_str)
+        WORDS.get(key).map_or(key, |text| text.for_language(self.0))
+    }
+
+    /// Name of the language in the language itself.
+    pub fn language_name(self) -> &'static str {
+        self.0.pick("English", "한국어")
     }
 
     /// Translates a schema description. `text` must be on one line. It is returned unchanged if there is no
     /// translation.
     pub fn translate_schema(self, text: &str) -> &str {
-        match self.0 {
-            Language::En => text,
-            Language::Ko => labkit_lab::schema::korean(text).unwrap_or(text),
-        }
+        self.0.pick(text, labkit_lab::schema::korean(text).unwrap_or(text))
     }
 
     /// Formats a duration: `0.12 s`, `40.0 s`, `5 min 40 s`.
     pub fn duration(self, ms: u64) -> String {
-        let (minute, second) = match self.0 {
-            Language::En => (" min ", " s"),
-            Language::Ko => ("분 ", "초"),
-        };
+        let (minute, second) = self.0.pick((" min ", " s"), ("분 ", "초"));
         match ms {
             0..10_000 => format!("{}.{:02}{second}", ms / 1_000, ms % 1_000 / 10),
             10_000..120_000 => format!("{}.{}{second}", ms / 1_000, ms % 1_000 / 100),
@@ -50,9 +49,8 @@ mod tests {
 
     #[test]
     fn every_word_has_all_languages() {
-        for (key, texts) in WORDS.iter() {
-            let languages: Vec<&str> = texts.keys().map(String::as_str).collect();
-            assert_eq!(languages, ["en", "ko"], "{key}");
+        for (key, text) in WORDS.iter() {
+            assert!(text.en != text.ko || key == "etcd", "{key} is not translated");
         }
     }
 

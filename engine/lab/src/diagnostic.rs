@@ -158,10 +158,7 @@ impl MietteDiagnostic {
             None => format!("{}: {message}", diagnostic.file),
         };
         let help = diagnostic.help.as_ref().map(|help| help.for_language(language).to_owned());
-        let label = match language {
-            Language::En => "here",
-            Language::Ko => "여기",
-        };
+        let label = language.pick("here", "여기");
         MietteDiagnostic { message, help, label, span: diagnostic.span.clone(), source }
     }
 }

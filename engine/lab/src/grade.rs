@@ -457,10 +457,8 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
             let names: Vec<&str> = skipped_for.iter().map(|id| id.as_str()).collect();
             let names = names.join(", ");
             let expected = judged.result.expected.clone();
-            let actual = Text::new(
-                &format!("skipped, because {names} did not pass"),
-                &format!("{names} 항목을 통과하지 못해 건너뜀"),
-            );
+            let actual =
+                text!("skipped, because {names} did not pass", "{names} 항목을 통과하지 못해 건너뜀");
             CheckReport {
                 verdict: Verdict::Skipped,
                 points: 0,

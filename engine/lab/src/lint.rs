@@ -77,9 +77,9 @@ pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
     }
     let wrong = lab.wrong.len();
     if wrong < 2 {
-        result.problems.push(Text::new(
-            &format!("there are {wrong} wrong submissions; a lab has at least two"),
-            &format!("틀린 답안이 {wrong}개 있습니다. 실습에는 두 개 이상 있어야 합니다"),
+        result.problems.push(text!(
+            "there are {wrong} wrong submissions; a lab has at least two",
+            "틀린 답안이 {wrong}개 있습니다. 실습에는 두 개 이상 있어야 합니다"
         ));
     }
     result.problems.extend(differing_commands(lab));
@@ -112,15 +112,15 @@ fn grade_own(lab: &LabFolder, seed: u64, result: &mut LintResult) -> Report {
     let mut graded = |name: &str, submission: &Submission| {
         let report = grade(lab, submission, &GradeOptions { seed, trusted: true, ..options(name) });
         result.runs += 1;
-        let of_run = |en: String, ko: String| {
-            Text::new(&format!("{name}, seed {seed}: {en}"), &format!("{name}, 시드 {seed}: {ko}"))
-        };
-        result.problems.extend(report.bugs.iter().map(|bug| of_run(bug.clone(), bug.clone())));
+        let bugs = report.bugs.iter();
+        result
+            .problems
+            .extend(bugs.map(|bug| text!("{name}, seed {seed}: {bug}", "{name}, 시드 {seed}: {bug}")));
         for fault in &report.faults {
             let (id, Some(error)) = (&fault.id, &fault.error) else { continue };
-            result.problems.push(of_run(
-                format!("the fault {id} did not strike: {error}"),
-                format!("장애 {id}이(가) 일어나지 않았습니다: {error}"),
+            result.problems.push(text!(
+                "{name}, seed {seed}: the fault {id} did not strike: {error}",
+                "{name}, 시드 {seed}: 장애 {id}이(가) 일어나지 않았습니다: {error}"
             ));
         }
         report
@@ -139,34 +139,29 @@ fn grade_own(lab: &LabFolder, seed: u64, result: &mut LintResult) -> Report {
         })
         .collect();
     if start.points >= start.points_max {
-        result.problems.push(Text::new(
-            &format!("start, seed {seed}: untouched it has full marks"),
-            &format!("start, 시드 {seed}: 손대지 않았는데도 만점입니다"),
+        result.problems.push(text!(
+            "start, seed {seed}: untouched it has full marks",
+            "start, 시드 {seed}: 손대지 않았는데도 만점입니다"
         ));
     }
     if !solution.passed() {
-        let (points, most) = (solution.points, solution.points_max);
-        result.problems.push(Text::new(
-            &format!(
-                "solution, seed {seed}: {points}/{most}; failed: {}",
-                failure_summary(&solution, Language::En)
-            ),
-            &format!(
-                "solution, 시드 {seed}: {points}/{most}. 실패: {}",
-                failure_summary(&solution, Language::Ko)
-            ),
+        let (points, most, failed) = (solution.points, solution.points_max, failure_summary(&solution));
+        result.problems.push(text!(
+            "solution, seed {seed}: {points}/{most}; failed: {failed}",
+            "solution, 시드 {seed}: {points}/{most}. 실패: {failed}",
+            failed
         ));
     }
     for (name, failed, expected) in wrong.into_iter().filter(|(_, failed, expected)| failed != expected) {
-        let shown = |checks: &[String], none: &str| match checks {
-            [] => none.to_owned(),
-            checks => checks.join(", "),
-        };
-        let (failed_en, expected_en) = (shown(&failed, "nothing"), shown(&expected, "nothing"));
-        let (failed_ko, expected_ko) = (shown(&failed, "없음"), shown(&expected, "없음"));
-        result.problems.push(Text::new(
-            &format!("{name}, seed {seed}: fails {failed_en}; it should fail {expected_en}"),
-            &format!("{name}, 시드 {seed}: 실패한 항목은 {failed_ko}, 실패해야 할 항목은 {expected_ko}"),
+        let [failed, expected] = [failed, expected].map(|checks| match checks.as_slice() {
+            [] => Text::new("nothing", "없음"),
+            checks => Text::plain(checks.join(", ")),
+        });
+        result.problems.push(text!(
+            "{name}, seed {seed}: fails {failed}; it should fail {expected}",
+            "{name}, 시드 {seed}: 실패한 항목은 {failed}, 실패해야 할 항목은 {expected}",
+            failed,
+            expected
         ));
     }
     start
@@ -199,9 +194,9 @@ fn try_mutants(lab: &LabFolder, result: &mut LintResult) {
         survivors.push(Survivor { mutant: mutant.id, what: mutant.what, seeds, because });
     }
     result.problems.extend(declared.keys().map(|mutant| {
-        Text::new(
-            &format!("solution: `equivalent` names {mutant}, but no mutant of that name has full marks"),
-            &format!("solution: `equivalent`에 {mutant}이(가) 있지만, 그 이름으로 만점인 변이가 없습니다"),
+        text!(
+            "solution: `equivalent` names {mutant}, but no mutant of that name has full marks",
+            "solution: `equivalent`에 {mutant}이(가) 있지만, 그 이름으로 만점인 변이가 없습니다"
         )
     }));
 }
@@ -225,10 +220,7 @@ fn passing_on_empty_cluster(lab: &LabFolder, runs: &mut u64) -> Vec<Text> {
     passed
         .map(|(task, check)| {
             let id = &check.id;
-            Text::new(
-                &format!("{task}/{id} passes on an empty cluster, where nobody did anything; name in `after:` the check that it builds on, or ask for more"),
-                &format!("{task}/{id}은(는) 아무도 손대지 않은 빈 클러스터에서 통과합니다. 먼저 통과해야 하는 검사를 `after:`에 적거나 조건을 더 엄격하게 고치세요"),
-            )
+            text!("{task}/{id} passes on an empty cluster, where nobody did anything; name in `after:` the check that it builds on, or ask for more", "{task}/{id}은(는) 아무도 손대지 않은 빈 클러스터에서 통과합니다. 먼저 통과해야 하는 검사를 `after:`에 적거나 조건을 더 엄격하게 고치세요")
         })
         .collect()
 }
@@ -256,9 +248,9 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
     let names: std::collections::BTreeSet<&String> = english.keys().chain(korean.keys()).collect();
     let mut problems = Vec::new();
     for name in names {
-        let (place, place_ko) = match name.as_str() {
-            "" => ("before the first task".to_owned(), "첫 과제 앞에".to_owned()),
-            name => (format!("in {name}"), format!("{name}에")),
+        let place = match name.as_str() {
+            "" => Text::new("before the first task", "첫 과제 앞에"),
+            name => text!("in {name}", "{name}에"),
         };
         let lines =
             |of: &std::collections::BTreeMap<String, Vec<String>>| of.get(name).cloned().unwrap_or_default();
@@ -268,9 +260,10 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
             [("README.ko.md", missing(&english, &korean)), ("README.md", missing(&korean, &english))]
         {
             problems.extend(line.map(|line| {
-                Text::new(
-                    &format!("{file} lacks a command {place} that the other language has: {line}"),
-                    &format!("{file}: 다른 언어의 README에 있는 명령이 {place_ko} 없습니다: {line}"),
+                text!(
+                    "{file} lacks a command {place} that the other language has: {line}",
+                    "{file}: 다른 언어의 README에 있는 명령이 {place} 없습니다: {line}",
+                    place
                 )
             }));
         }
@@ -278,14 +271,15 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
     problems
 }
 
-fn failure_summary(report: &Report, language: Language) -> String {
-    let of = report.checks().filter(|(_, check)| !check.verdict.is_good());
-    let of = of.map(|(task, check)| {
-        let (id, expected, actual) = (&check.id, check.expected_in(language), check.actual_in(language));
-        match language {
-            Language::En => format!("{task}/{id} (expected {expected}; actual {actual})"),
-            Language::Ko => format!("{task}/{id} (기대: {expected}, 실제: {actual})"),
-        }
+fn failure_summary(report: &Report) -> Text {
+    let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
+    let failed = failed.map(|(task, check)| {
+        let (id, expected, actual) = (&check.id, &check.expected, &check.actual);
+        let (expected_ko, actual_ko) = (check.expected_in(Language::Ko), check.actual_in(Language::Ko));
+        text!(
+            "{task}/{id} (expected {expected}; actual {actual})",
+            "{task}/{id} (기대: {expected_ko}, 실제: {actual_ko})"
+        )
     });
-    of.collect::<Vec<_>>().join("; ")
+    Text::joined(&failed.collect::<Vec<_>>(), "; ")
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::steps::Step;
 use crate::submission::Submission;
-use crate::text::Text;
+use crate::text::{Text, text};
 
 /// Maximum number of changed fields, taken in file order.
 const FIELDS_MAX: usize = 40;
@@ -39,15 +39,9 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     for (index, step) in steps.iter().enumerate().filter(|(_, step)| !only_reads(step)) {
         let (number, command) = (index + 1, step.command());
         let what = if number == steps.len() {
-            Text::new(
-                &format!("it stops before the last step, `{command}`"),
-                &format!("마지막 단계 `{command}` 전에 멈춤"),
-            )
+            text!("it stops before the last step, `{command}`", "마지막 단계 `{command}` 전에 멈춤")
         } else {
-            Text::new(
-                &format!("it leaves out step {number}, `{command}`"),
-                &format!("{number}번째 단계 `{command}`을(를) 빠뜨림"),
-            )
+            text!("it leaves out step {number}, `{command}`", "{number}번째 단계 `{command}`을(를) 빠뜨림")
         };
         let mut fewer = steps.clone();
         fewer.remove(index);
@@ -63,9 +57,9 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     });
     for (index, at, from, to, step) in changed.take(FIELDS_MAX) {
         let number = index + 1;
-        let what = Text::new(
-            &format!("step {number} has {at}: {to} instead of {from}"),
-            &format!("{number}번째 단계의 {at}이(가) {from} 대신 {to}"),
+        let what = text!(
+            "step {number} has {at}: {to} instead of {from}",
+            "{number}번째 단계의 {at}이(가) {from} 대신 {to}"
         );
         let mut others = steps.clone();
         others[index] = step;
@@ -74,14 +68,12 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     for id in solution.answers.keys() {
         let mut fewer = solution.clone();
         fewer.answers.remove(id);
-        let what = Text::new(&format!("it does not answer `{id}`"), &format!("질문 `{id}`에 답하지 않음"));
+        let what = text!("it does not answer `{id}`", "질문 `{id}`에 답하지 않음");
         mutants.push(mutant(format!("no-answer.{id}"), what, fewer));
         let mut wrong = solution.clone();
         wrong.answers.insert(id.clone(), json!(WRONG_ANSWER));
-        let what = Text::new(
-            &format!("it answers `{id}` with {WRONG_ANSWER}"),
-            &format!("질문 `{id}`에 {WRONG_ANSWER}(이)라고 답함"),
-        );
+        let what =
+            text!("it answers `{id}` with {WRONG_ANSWER}", "질문 `{id}`에 {WRONG_ANSWER}(이)라고 답함");
         mutants.push(mutant(format!("wrong-answer.{id}"), what, wrong));
     }
     mutants

@@ -20,12 +20,27 @@ impl Language {
     /// All languages. English comes first because the course is written in it.
     pub const ALL: [Language; 2] = [Language::En, Language::Ko];
 
+    /// Parses a BCP 47 tag such as `ko` or `ko-KR`. Other languages fall back to English.
+    pub fn of_tag(tag: &str) -> Language {
+        if tag.to_ascii_lowercase().starts_with("ko") { Language::Ko } else { Language::En }
+    }
+
+    /// Returns the value for this language.
+    pub fn pick<T>(self, en: T, ko: T) -> T {
+        match self {
+            Language::En => en,
+            Language::Ko => ko,
+        }
+    }
+
     /// `en` or `ko`.
     pub fn code(self) -> &'static str {
-        match self {
-            Language::En => "en",
-            Language::Ko => "ko",
-        }
+        self.pick("en", "ko")
+    }
+
+    /// Name of a Markdown file in this language: `README.md` or `README.ko.md`.
+    pub fn markdown_file(self, stem: &str) -> String {
+        format!("{stem}{}", self.pick(".md", ".ko.md"))
     }
 }
 
@@ -129,9 +144,6 @@ impl Text {
     }
 
     pub fn for_language(&self, language: Language) -> &str {
-        match language {
-            Language::En => &self.en,
-            Language::Ko => &self.ko,
-        }
+        language.pick(&self.en, &self.ko).as_str()
     }
 }

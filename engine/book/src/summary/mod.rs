@@ -115,7 +115,7 @@ mod tests {
 
     #[test]
     fn a_long_summary_leaves_out_whole_tiers() {
-        let run = sample::lab(crate::page::Language::En).run.unwrap();
+        let run = sample::lab(crate::Language::En).run.unwrap();
         let labels = |groups_max| {
             let summary = summarize(&run, SummaryLimits { groups_max, tier_max: 3 });
             summary.groups.iter().map(|group| group.label.clone()).collect::<Vec<_>>()

@@ -209,7 +209,8 @@ fn is_preparation(message: &Message) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::page::{Fault, Language};
+    use crate::Language;
+    use crate::page::Fault;
     use crate::sample;
 
     /// Checks the tier of each message, given as sender, receiver, text and number of its cause.

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::objects::{RbacTarget, discover_plural, namespace};
 use crate::run::Run;
 use crate::steps::Identity;
-use crate::text::Text;
+use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
 /// `can: {as: bob, verb: delete, resource: pods, namespace: shop, is: false}`
@@ -153,15 +153,9 @@ impl CanCheck {
         let mut what = self.resource.clone();
         what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
         what.extend(self.name.iter().map(|name| format!(" {name}")));
-        let en = if may { "may" } else { "may not" };
-        let ko = if may { "권한 있음" } else { "권한 없음" };
-        let (in_en, in_ko) = match &self.namespace {
-            Some(namespace) => (format!(" in {namespace}"), format!(" (네임스페이스 {namespace})")),
-            None => Default::default(),
-        };
-        Text {
-            en: format!("{user} {en} {verb} {what}{in_en}"),
-            ko: format!("{user}: {what} {verb} {ko}{in_ko}"),
-        }
+        let may = if may { Text::new("may", "권한 있음") } else { Text::new("may not", "권한 없음") };
+        let place = self.namespace.as_ref().map(|name| text!(" in {name}", " (네임스페이스 {name})"));
+        let place = place.unwrap_or_default();
+        text!("{user} {may} {verb} {what}{place}", "{user}: {what} {verb} {may}{place}", may, place)
     }
 }

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::objects::ObjectRef;
 use crate::run::Run;
-use crate::text::Text;
+use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
 /// `count: {of: {kind: Pod, labelSelector: app=web}, is: 3}`
@@ -83,13 +83,13 @@ pub(super) fn within(count: u64, is: Option<u64>, at_least: Option<u64>, at_most
 
 pub(super) fn expected(is: Option<u64>, at_least: Option<u64>, at_most: Option<u64>, what: &Text) -> Text {
     let number = match (is, at_least, at_most) {
-        (Some(is), ..) => Text::new(&format!("{is}"), &format!("{is}개")),
+        (Some(is), ..) => text!("{is}", "{is}개"),
         (_, Some(least), Some(most)) => {
-            Text::new(&format!("{least} to {most}"), &format!("{least}~{most}개"))
+            text!("{least} to {most}", "{least}~{most}개")
         }
-        (_, Some(least), None) => Text::new(&format!("at least {least}"), &format!("{least}개 이상")),
-        (_, None, Some(most)) => Text::new(&format!("at most {most}"), &format!("{most}개 이하")),
+        (_, Some(least), None) => text!("at least {least}", "{least}개 이상"),
+        (_, None, Some(most)) => text!("at most {most}", "{most}개 이하"),
         (None, None, None) => Text::new("any number of", "몇 개든"),
     };
-    Text { en: format!("{} {}", number.en, what.en), ko: format!("{} {}", what.ko, number.ko) }
+    text!("{number} {what}", "{what} {number}", number, what)
 }

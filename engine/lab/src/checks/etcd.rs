@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::count::{expected, within};
 use crate::clients::GRADER;
 use crate::run::Run;
-use crate::text::Text;
+use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb};
 
 /// `etcd: {members: 3, leader: true, termGrew: true}`: all conditions must hold.
@@ -73,14 +73,11 @@ impl CheckVerb for EtcdCheck {
             if let Some(expected) = self.members {
                 let running =
                     members.iter().filter(|member| member.state == ComponentState::Running).count() as u64;
-                let description = Text::new(
-                    &format!("{expected} members running"),
-                    &format!("실행 중인 멤버 {expected}개"),
-                );
+                let description = text!("{expected} members running", "실행 중인 멤버 {expected}개");
                 conditions.push(CheckResult::one(
                     running == expected,
                     description,
-                    Text::new(&format!("{running} running"), &format!("{running}개 실행 중")),
+                    text!("{running} running", "{running}개 실행 중"),
                 ));
             }
             if let Some(expected) = self.leader {
@@ -100,23 +97,20 @@ impl CheckVerb for EtcdCheck {
                 };
                 let before = began.leader.as_deref().unwrap_or("-");
                 let now = leader_text(leader.as_deref());
-                let actual = Text {
-                    en: format!("{}, before {before}", now.en),
-                    ko: format!("{}, 이전에는 {before}", now.ko),
-                };
+                let actual = text!("{now}, before {before}", "{now}, 이전에는 {before}", now);
                 conditions.push(CheckResult::one(changed == expected, description, actual));
             }
             if let Some(expected) = self.term_grew {
                 let grew = term > began.term;
                 let before = began.term;
                 let description = match expected {
-                    true => Text::new(&format!("a term above {before}"), &format!("{before}보다 큰 TERM")),
-                    false => Text::new(&format!("term {before}"), &format!("TERM {before}")),
+                    true => text!("a term above {before}", "{before}보다 큰 TERM"),
+                    false => text!("term {before}", "TERM {before}"),
                 };
                 conditions.push(CheckResult::one(
                     grew == expected,
                     description,
-                    Text::new(&format!("term {term}"), &format!("TERM {term}")),
+                    text!("term {term}", "TERM {term}"),
                 ));
             }
             for keys in &self.keys {
@@ -135,7 +129,7 @@ impl CheckVerb for EtcdCheck {
 
 fn leader_text(leader: Option<&str>) -> Text {
     match leader {
-        Some(leader) => Text::new(&format!("leader {leader}"), &format!("리더 {leader}")),
+        Some(leader) => text!("leader {leader}", "리더 {leader}"),
         None => Text::new("no leader", "리더 없음"),
     }
 }
@@ -163,7 +157,7 @@ impl KeysCheck {
                     && (self.value.is_none() || self.value == first);
                 let actual = match (&self.value, first) {
                     (Some(_), Some(value)) => Text::plain(format!("{what} = {value}")),
-                    _ => Text::new(&format!("{count} found"), &format!("{count}개 있음")),
+                    _ => text!("{count} found", "{count}개 있음"),
                 };
                 CheckResult::one(holds, description, actual)
             }

@@ -14,7 +14,7 @@ use super::request_info::{METHODS, RequestInfo, VERBS};
 use crate::clients::GRADER;
 use crate::objects::RbacTarget;
 use crate::run::Run;
-use crate::text::Text;
+use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
 /// `requests: {by: bob, verb: delete, resource: pods, code: 403}`: counts the requests since the start of the task that
@@ -142,7 +142,7 @@ impl RequestsCheck {
         let fields: Vec<String> =
             fields.iter().filter_map(|(name, value)| Some(format!("{name}={}", value.as_ref()?))).collect();
         let fields = if fields.is_empty() { String::new() } else { format!(" ({})", fields.join(", ")) };
-        Text { en: format!("requests{fields}"), ko: format!("요청{fields}") }
+        text!("requests{fields}", "요청{fields}")
     }
 }
 

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::compare::{compare, summary};
 use crate::objects::ObjectRef;
 use crate::run::Run;
-use crate::text::Text;
+use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
 
 /// `resource: {of: {kind: Deployment, name: web}, object: {status: {readyReplicas: 3}}}`
@@ -33,7 +33,7 @@ impl CheckVerb for ResourceCheck {
         Box::pin(async move {
             let description = self.of.description();
             let expected = match (&self.object, self.absent) {
-                (_, true) => Text::new(&format!("no {description}"), &format!("{description} 없음")),
+                (_, true) => text!("no {description}", "{description} 없음"),
                 (None, _) => Text::plain(description.clone()),
                 (Some(object), _) => with(&description, &summary(object)),
             };
@@ -71,11 +71,11 @@ fn with(description: &str, what: &str) -> Text {
 }
 
 fn absent_text(description: &str) -> Text {
-    Text::new(&format!("there is no {description}"), &format!("{description} 없음"))
+    text!("there is no {description}", "{description} 없음")
 }
 
 fn present_text(description: &str) -> Text {
-    Text::new(&format!("{description} is there"), &format!("{description} 있음"))
+    text!("{description} is there", "{description} 있음")
 }
 
 fn compare_object(description: &str, expected: Option<&Value>, actual: &Value) -> CheckResult {

@@ -11,7 +11,7 @@ use labkit_cluster::TimelineEntry;
 
 use super::compare::compare;
 use crate::run::Run;
-use crate::text::Text;
+use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb};
 
 /// `trace: {order: [{from: scheduler/0, kind: POST, text: /binding}, {to: kubelet/worker1, kind: MODIFIED}]}`
@@ -75,7 +75,7 @@ impl CheckVerb for TraceCheck {
             let expected = Text::joined(&order, " → ");
             let actual = match (missing, matched.last()) {
                 (None, _) => Text::new("in that order", "그 순서대로임"),
-                (Some(missing), None) => Text::new(&format!("no {missing}"), &format!("{missing} 없음")),
+                (Some(missing), None) => text!("no {missing}", "{missing} 없음"),
                 (Some(missing), Some(last)) => Text::new(
                     &format!("no {missing} after {}", line(last)),
                     &format!("{} 다음에 {missing} 없음", line(last)),

@@ -13,7 +13,7 @@ use super::count::{expected, missing_number, within};
 use super::request_info::RequestInfo;
 use crate::report::FaultReport;
 use crate::run::Run;
-use crate::text::Text;
+use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
 /// `wrote: {by: scheduler/0, since: faults.crash, is: 0}`: counts the writes that the API server accepted. Leases,
@@ -99,10 +99,7 @@ impl WroteCheck {
             TASK => Text::new("the task began", "과제 시작"),
             moment => Text::plain(moment),
         };
-        Text {
-            en: format!("writes by {by} since {}", since.en),
-            ko: format!("{} 이후 {by}의 쓰기", since.ko),
-        }
+        text!("writes by {by} since {since}", "{since} 이후 {by}의 쓰기", since)
     }
 
     /// The component's name in the trace.

@@ -6,7 +6,7 @@ use jsonschema::error::{TypeKind, ValidationErrorKind};
 use jsonschema::{Keyword, ValidationError, Validator};
 use serde_json::{Map, Value};
 
-use super::korean::korean;
+use super::korean::{korean, noun};
 use super::suggest::{did_you_mean, list_of};
 use super::tree::{Document, PROBLEMS_MAX, Part};
 use crate::diagnostic::Diagnostic;
@@ -350,19 +350,6 @@ fn describe_value(value: &Value) -> Text {
     }
 }
 
-/// Korean names for the types used in the `x-one-of-fields` keyword.
-fn in_korean(what: &str) -> &str {
-    match what {
-        "step" => "단계",
-        "fault" => "장애",
-        "check" => "검사",
-        "answer" => "답",
-        "variant" => "변형",
-        "entry of keys" => "keys 항목",
-        other => other,
-    }
-}
-
 /// First line of a schema description, in English and Korean.
 fn first_line(description: &str) -> Text {
     let line = description.lines().next().unwrap_or_default();
@@ -398,7 +385,7 @@ impl OneOfFields {
         let fields = instance.as_object()?;
         let set: Vec<&str> =
             self.names.iter().map(String::as_str).filter(|name| fields.contains_key(*name)).collect();
-        let what = Text::new(&self.what, in_korean(&self.what));
+        let what = noun(&self.what);
         match set.as_slice() {
             [_] => None,
             [] if fields.keys().any(|field| !self.known.contains(field)) => None,

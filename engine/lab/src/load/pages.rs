@@ -50,8 +50,8 @@ pub(super) fn load_page(
     problems: &mut Vec<Diagnostic>,
 ) -> Option<Page> {
     let mut page = Page { path: join(folder, &format!("{name}.md")), text: BTreeMap::new() };
-    for language in languages_of(files, folder, |language| file_name(name, language)) {
-        let path = join(folder, &file_name(name, language));
+    for language in languages_of(files, folder, name) {
+        let path = join(folder, &language.markdown_file(name));
         match files.read(&path).map(String::from_utf8) {
             Ok(Ok(text)) => {
                 problems.extend(broken_links(files, folder, &path, &text));
@@ -76,13 +76,6 @@ fn names(files: &dyn Files) -> Vec<(&'static str, String)> {
     let chapters: BTreeSet<&str> = chapters.map(|name| name.strip_suffix(".ko").unwrap_or(name)).collect();
     let chapters = chapters.into_iter().map(|name| (CHAPTERS, name.to_owned()));
     std::iter::once(("", "README".to_owned())).chain(chapters).collect()
-}
-
-fn file_name(name: &str, language: Language) -> String {
-    match language {
-        Language::En => format!("{name}.md"),
-        Language::Ko => format!("{name}.ko.md"),
-    }
 }
 
 #[cfg(test)]

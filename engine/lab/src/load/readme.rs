@@ -24,21 +24,9 @@ const WITH_TASK: [&str; 2] = ["hints", "task"];
 static DIRECTIVE: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"\{\{\s*([A-Za-z]+)(?:\s+([^\s}]+))?\s*\}\}").expect("a constant"));
 
-/// File name of the README in a language.
-pub(crate) fn file_name(language: Language) -> &'static str {
-    match language {
-        Language::En => "README.md",
-        Language::Ko => "README.ko.md",
-    }
-}
-
-/// Languages for which a file exists. `file_name` returns the file's name for each language.
-pub(super) fn languages_of(
-    files: &dyn Files,
-    folder: &str,
-    file_name: impl Fn(Language) -> String,
-) -> Vec<Language> {
-    let is_there = |language: &Language| !is_absent(files, &join(folder, &file_name(*language)));
+/// Languages in which a Markdown file exists.
+pub(super) fn languages_of(files: &dyn Files, folder: &str, stem: &str) -> Vec<Language> {
+    let is_there = |language: &Language| !is_absent(files, &join(folder, &language.markdown_file(stem)));
     Language::ALL.into_iter().filter(is_there).collect()
 }
 
@@ -50,7 +38,7 @@ pub(super) fn load(
 ) -> (BTreeMap<Language, String>, Vec<Diagnostic>) {
     let mut prose = BTreeMap::new();
     let mut problems = Vec::new();
-    let languages = languages_of(files, folder, |language| file_name(language).to_owned());
+    let languages = languages_of(files, folder, "README");
     if languages.is_empty() {
         let missing = Text::new("there is no README.md", "README.md가 없습니다");
         problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(Text::new(
@@ -59,7 +47,7 @@ pub(super) fn load(
         )));
     }
     for language in languages {
-        let path = join(folder, file_name(language));
+        let path = join(folder, &language.markdown_file("README"));
         match files.read(&path).map(|bytes| decode(&path, &bytes)) {
             Err(error) => problems.push(Diagnostic::of_file(
                 &path,

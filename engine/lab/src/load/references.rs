@@ -10,14 +10,14 @@ use super::reader::LoadedFile;
 use crate::cel::VARIABLES;
 use crate::course::Course;
 use crate::diagnostic::Diagnostic;
-use crate::document::{Document, Part, list_of, suggestion};
+use crate::document::{Document, Part, list_of, noun, suggestion};
 use crate::kubeadm;
 use crate::lab::{Lab, Task};
 use crate::objects::{CustomKinds, collect_custom_kinds};
 use crate::steps::Step;
 use crate::submission::Submission;
 use crate::text::{Text, text};
-use crate::verbs::{RequestTarget, Validator, escaped, in_both_languages};
+use crate::verbs::{RequestTarget, Validator, escaped};
 
 pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
     let mut problems = Vec::new();
@@ -111,7 +111,7 @@ impl Validator<'_> {
         for (pointer, id) in ids {
             if let Some(earlier) = seen.get(id) {
                 let line = self.document.problem(earlier, Part::Value, "").line;
-                let what = in_both_languages(what);
+                let what = noun(what);
                 self.report(
                     &pointer,
                     text!(

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use crate::checks::{Check, Timing};
 use crate::run::Run;
-use crate::text::Text;
+use crate::text::text;
 use crate::verbs::CheckResult;
 
 /// Result of a check with the time when it was final.
@@ -125,10 +125,8 @@ impl Watch {
 
 /// Changes the expected value of a `never` check, which must not hold.
 fn negated(judged: Judgement) -> Judgement {
-    let expected = Text {
-        en: format!("never: {}", judged.result.expected.en),
-        ko: format!("한 번도 없어야 함: {}", judged.result.expected.ko),
-    };
+    let expected = &judged.result.expected;
+    let expected = text!("never: {expected}", "한 번도 없어야 함: {expected}", expected);
     let result = CheckResult { expected, ..judged.result };
     Judgement { result, ..judged }
 }

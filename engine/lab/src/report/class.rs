@@ -124,15 +124,11 @@ impl GradedSubmission {
 impl Outcome {
     /// Label for users.
     pub fn word(self, language: Language) -> &'static str {
-        match (language, self) {
-            (Language::En, Outcome::Graded) => "graded",
-            (Language::En, Outcome::Refused) => "refused",
-            (Language::En, Outcome::OverLimit) => "over its limits",
-            (Language::En, Outcome::EngineBug) => "engine bug",
-            (Language::Ko, Outcome::Graded) => "채점됨",
-            (Language::Ko, Outcome::Refused) => "거부됨",
-            (Language::Ko, Outcome::OverLimit) => "한도 초과",
-            (Language::Ko, Outcome::EngineBug) => "엔진 버그",
+        match self {
+            Outcome::Graded => language.pick("graded", "채점됨"),
+            Outcome::Refused => language.pick("refused", "거부됨"),
+            Outcome::OverLimit => language.pick("over its limits", "한도 초과"),
+            Outcome::EngineBug => language.pick("engine bug", "엔진 버그"),
         }
     }
 }

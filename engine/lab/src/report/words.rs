@@ -64,26 +64,18 @@ const KOREAN: Words = Words {
 };
 
 pub(super) fn words(language: Language) -> &'static Words {
-    match language {
-        Language::En => &ENGLISH,
-        Language::Ko => &KOREAN,
-    }
+    language.pick(&ENGLISH, &KOREAN)
 }
 
 impl Verdict {
     /// Label for users.
     pub fn word(self, language: Language) -> &'static str {
-        match (language, self) {
-            (Language::En, Verdict::Passed) => "passed",
-            (Language::En, Verdict::Failed) => "failed",
-            (Language::En, Verdict::Skipped) => "skipped",
-            (Language::En, Verdict::NotYet) => "not yet",
-            (Language::En, Verdict::SoFar) => "so far so good",
-            (Language::Ko, Verdict::Passed) => "통과",
-            (Language::Ko, Verdict::Failed) => "실패",
-            (Language::Ko, Verdict::Skipped) => "건너뜀",
-            (Language::Ko, Verdict::NotYet) => "아직 아님",
-            (Language::Ko, Verdict::SoFar) => "현재까지 충족",
+        match self {
+            Verdict::Passed => language.pick("passed", "통과"),
+            Verdict::Failed => language.pick("failed", "실패"),
+            Verdict::Skipped => language.pick("skipped", "건너뜀"),
+            Verdict::NotYet => language.pick("not yet", "아직 아님"),
+            Verdict::SoFar => language.pick("so far so good", "현재까지 충족"),
         }
     }
 

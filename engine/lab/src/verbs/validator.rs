@@ -8,7 +8,7 @@ use labkit_cluster::ClusterSpec;
 use super::names::KnownNames;
 use crate::cel::Condition;
 use crate::diagnostic::Diagnostic;
-use crate::document::{Document, PROBLEMS_MAX, Part, suggestion};
+use crate::document::{Document, PROBLEMS_MAX, Part, noun, suggestion};
 use crate::objects::{CustomKinds, ObjectRef, RbacTarget};
 use crate::text::{Text, text};
 
@@ -61,7 +61,7 @@ impl<'a> Validator<'a> {
         if self.problems.len() >= PROBLEMS_MAX {
             return;
         }
-        let what = in_both_languages(what);
+        let what = noun(what);
         let message = text!("no {what} `{name}`", "{what} `{name}`이(가) 없습니다", what);
         let help = suggestion(name, known.iter().copied());
         self.problems.push(self.document.problem(pointer, part, message).with_help(help));
@@ -181,25 +181,6 @@ fn writers(cluster: &ClusterSpec) -> Vec<String> {
     let managers = (0..managers).map(|index| format!("controllerManager/{index}"));
     let schedulers = (0..schedulers).map(|index| format!("scheduler/{index}"));
     managers.chain(schedulers).chain(kubelets).collect()
-}
-
-/// The type of a name, in English and Korean.
-pub(crate) fn in_both_languages(what: &str) -> Text {
-    let in_korean = match what {
-        "answer" => "답",
-        "check" => "검사",
-        "fault" => "장애",
-        "component" => "컴포넌트",
-        "load" => "부하",
-        "moment" => "시점",
-        "node" => "노드",
-        "resource" => "리소스",
-        "step" => "단계",
-        "task" => "과제",
-        "verb" => "동사",
-        other => other,
-    };
-    Text::new(what, in_korean)
 }
 
 /// Message for two fields that cannot be used together.

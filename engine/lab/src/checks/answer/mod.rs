@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use crate::cel::Condition;
 use crate::run::Run;
 use crate::template::plain_text;
-use crate::text::Text;
+use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
 /// `answer: {id: leader, equals: "etcd.leader.name"}`. Case, surrounding blanks and quotes, and a kind before a name,
@@ -49,10 +49,8 @@ const REPLAY_TOLERANCE_MIN: f64 = 10.0;
 impl CheckVerb for AnswerCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let hidden = Text::new(
-                &format!("the right answer to the question `{}`", self.id),
-                &format!("질문 `{}`의 정답", self.id),
-            );
+            let id = &self.id;
+            let hidden = text!("the right answer to the question `{id}`", "질문 `{id}`의 정답");
             let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
                 return CheckResult::one(false, hidden, Text::new("no answer", "답이 없습니다"));
             };
