@@ -72,10 +72,12 @@ impl Glossary {
                 continue;
             }
             let is_bold = before.ends_with("**") && after.starts_with("**");
-            let text = match is_bold {
-                true if start - 2 >= copied => start - 2..end + 2,
-                false if !entry.is_everyday_word && !anchors.contains(&entry.anchor) => start..end,
-                _ => continue,
+            let text = if is_bold && start - 2 >= copied {
+                start - 2..end + 2
+            } else if !is_bold && !entry.is_everyday_word && !anchors.contains(&entry.anchor) {
+                start..end
+            } else {
+                continue;
             };
             anchors.insert(&entry.anchor);
             linked.push_str(&page[copied..text.start]);

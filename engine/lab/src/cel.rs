@@ -132,12 +132,11 @@ impl Condition {
 
 impl Serialize for Condition {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self.bound_names().is_empty() {
-            true => self.cel.serialize(serializer),
-            false => {
-                let Condition { cel, objects, history } = self.clone();
-                WithObjects { cel, objects, history }.serialize(serializer)
-            }
+        if self.bound_names().is_empty() {
+            self.cel.serialize(serializer)
+        } else {
+            let Condition { cel, objects, history } = self.clone();
+            WithObjects { cel, objects, history }.serialize(serializer)
         }
     }
 }
@@ -145,12 +144,15 @@ impl Serialize for Condition {
 impl<'de> Deserialize<'de> for Condition {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Condition, D::Error> {
         let value = serde_json::Value::deserialize(deserializer)?;
-        let parsed =
-            match value.is_string() {
-                true => serde_json::from_value(value).map(Condition::alone),
-                false => serde_json::from_value(value)
-                    .map(|WithObjects { cel, objects, history }| Condition { cel, objects, history }),
-            };
+        let parsed = if value.is_string() {
+            serde_json::from_value(value).map(Condition::alone)
+        } else {
+            serde_json::from_value(value).map(|WithObjects { cel, objects, history }| Condition {
+                cel,
+                objects,
+                history,
+            })
+        };
         parsed.map_err(serde::de::Error::custom)
     }
 }

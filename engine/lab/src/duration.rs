@@ -21,12 +21,13 @@ impl LabDuration {
     pub fn parse(text: &str) -> Result<LabDuration, Text> {
         let duration = parse_duration(text).map_err(|_| not_a_duration(text))?;
         let longest = format_duration(LAB_DURATION_MAX);
-        match duration > LAB_DURATION_MAX {
-            true => Err(text!(
+        if duration > LAB_DURATION_MAX {
+            Err(text!(
                 "{text} is longer than {longest}, the longest that a lab may name",
                 "{text}: 실습에 쓸 수 있는 가장 긴 시간인 {longest}보다 깁니다"
-            )),
-            false => Ok(LabDuration(duration)),
+            ))
+        } else {
+            Ok(LabDuration(duration))
         }
     }
 
@@ -63,12 +64,13 @@ impl SkippedTime {
         let rest = if rest.is_empty() { Ok(Duration::ZERO) } else { parse_duration(rest) };
         let rest = rest.map_err(|_| not_a_duration(text))?;
         let skipped = Duration::from_secs(u64::from(days) * DAY).saturating_add(rest);
-        match skipped > SKIPPED_TIME_MAX {
-            true => Err(text!(
+        if skipped > SKIPPED_TIME_MAX {
+            Err(text!(
                 "{text} is longer than 3650d, the longest time that a lab can skip",
                 "{text}: 실습에서 건너뛸 수 있는 가장 긴 시간인 3650d보다 깁니다"
-            )),
-            false => Ok(SkippedTime(skipped)),
+            ))
+        } else {
+            Ok(SkippedTime(skipped))
         }
     }
 }

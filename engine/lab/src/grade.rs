@@ -437,9 +437,10 @@ async fn judge_all(run: &Arc<Run>, task: &Task) -> Vec<Judgement> {
     let mut timed_results = join_all(timed.iter().map(|check| judge(run, check))).await.into_iter();
     let mut judged = Vec::new();
     for check in &task.checks {
-        judged.push(match is_timed(&check) {
-            true => timed_results.next().expect("one result per timed check"),
-            false => judge(run, check).await,
+        judged.push(if is_timed(&check) {
+            timed_results.next().expect("one result per timed check")
+        } else {
+            judge(run, check).await
         });
     }
     judged

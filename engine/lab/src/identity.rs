@@ -48,9 +48,10 @@ impl Identity {
 impl Serialize for Identity {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Identity { user, groups } = self.clone();
-        match groups.is_empty() {
-            true => user.serialize(serializer),
-            false => WithGroups { user, groups }.serialize(serializer),
+        if groups.is_empty() {
+            user.serialize(serializer)
+        } else {
+            WithGroups { user, groups }.serialize(serializer)
         }
     }
 }

@@ -52,10 +52,7 @@ impl ObjectRef {
     }
 
     fn reader<'a>(&self, client: &'a Client) -> Cow<'a, Client> {
-        match self.managed_fields {
-            true => Cow::Owned(client.with_managed_fields()),
-            false => Cow::Borrowed(client),
-        }
+        if self.managed_fields { Cow::Owned(client.with_managed_fields()) } else { Cow::Borrowed(client) }
     }
 
     fn namespace_in(&self, resource: &Resource) -> String {
@@ -220,9 +217,10 @@ async fn find_served(
         let mut entries = list["resources"].as_array().into_iter().flatten().filter(whole);
         if let Some(entry) = entries.find(|entry| is_meant(entry)) {
             let text = |field: &str| entry[field].as_str().unwrap_or_default().to_owned();
-            let scope = match entry["namespaced"] == true {
-                true => labkit_api::Scope::Namespaced,
-                false => labkit_api::Scope::Cluster,
+            let scope = if entry["namespaced"] == true {
+                labkit_api::Scope::Namespaced
+            } else {
+                labkit_api::Scope::Cluster
             };
             let gvk = GroupVersionKind::parse(version, &text("kind"));
             return Ok(Some(Resource { gvk, plural: text("name"), scope }));

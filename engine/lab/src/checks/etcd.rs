@@ -91,9 +91,10 @@ impl CheckVerb for EtcdCheck {
             }
             if let Some(expected) = self.leader_changed {
                 let changed = leader.is_some() && leader != began.leader;
-                let description = match expected {
-                    true => Text::new("a different leader than before", "이전과 다른 리더"),
-                    false => Text::new("the same leader as before", "이전과 같은 리더"),
+                let description = if expected {
+                    Text::new("a different leader than before", "이전과 다른 리더")
+                } else {
+                    Text::new("the same leader as before", "이전과 같은 리더")
                 };
                 let before = began.leader.as_deref().unwrap_or("-");
                 let now = leader_text(leader.as_deref());
@@ -103,9 +104,10 @@ impl CheckVerb for EtcdCheck {
             if let Some(expected) = self.term_grew {
                 let grew = term > began.term;
                 let before = began.term;
-                let description = match expected {
-                    true => text!("a term above {before}", "{before}보다 큰 TERM"),
-                    false => text!("term {before}", "TERM {before}"),
+                let description = if expected {
+                    text!("a term above {before}", "{before}보다 큰 TERM")
+                } else {
+                    text!("term {before}", "TERM {before}")
                 };
                 conditions.push(CheckResult::one(
                     grew == expected,

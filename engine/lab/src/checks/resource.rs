@@ -93,9 +93,10 @@ fn compare_object(description: &str, expected: Option<&Value>, actual: &Value) -
     let evidence = json!({"differences": differences.iter().map(|difference| {
         json!({"path": difference.path, "expected": difference.expected, "actual": difference.actual})
     }).collect::<Vec<_>>()});
-    let (expected, actual) = match differences.is_empty() {
-        true => (with(description, &summary(expected)), Text::new("as expected", "기대한 대로임")),
-        false => (with(description, &side(|d| &d.expected)), Text::plain(side(|d| &d.actual))),
+    let (expected, actual) = if differences.is_empty() {
+        (with(description, &summary(expected)), Text::new("as expected", "기대한 대로임"))
+    } else {
+        (with(description, &side(|d| &d.expected)), Text::plain(side(|d| &d.actual)))
     };
     let total = leaves.max(1);
     let held = total - u32::try_from(differences.len()).unwrap_or(total).min(total);

@@ -69,10 +69,7 @@ fn save_as_utf8() -> Text {
 
 /// Windows uses `\r\n`, classic Mac OS `\r`.
 fn with_plain_line_ends(text: Cow<'_, str>) -> String {
-    match text.contains('\r') {
-        true => text.replace("\r\n", "\n").replace('\r', "\n"),
-        false => text.into_owned(),
-    }
+    if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text.into_owned() }
 }
 
 /// Detects UTF-16 text: for ASCII characters, either all even or all odd bytes are zero.

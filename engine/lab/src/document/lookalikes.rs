@@ -60,15 +60,16 @@ fn lookalike(line: &str) -> Option<Lookalike> {
     let names = ["colon", "dash", "bracket", "quote", "inner", "comma"];
     let (name, found) = names.into_iter().find_map(|name| Some((name, found.name(name)?)))?;
     let (is_quote, sign, plain) = (name == "quote", found.as_str(), intended_character(found.as_str()));
-    let message = match is_quote {
-        true => text!(
+    let message = if is_quote {
+        text!(
             "`{sign}` is a quote of a word processor; YAML needs a plain {plain}",
             "`{sign}`은(는) 워드 프로세서의 따옴표입니다. YAML에는 일반 따옴표 {plain}을(를) 씁니다"
-        ),
-        false => text!(
+        )
+    } else {
+        text!(
             "`{sign}` only looks like YAML's `{plain}`",
             "`{sign}`은(는) YAML의 `{plain}`처럼 보이지만 다른 문자입니다"
-        ),
+        )
     };
     Some(Lookalike { place: found.range(), is_quote, message })
 }

@@ -19,11 +19,12 @@ type Check = fn(&str) -> Result<(), Text>;
 
 /// Custom string formats and their parsers.
 const FORMATS: &[(&str, Check)] = &[
-    ("duration", |text| match text.starts_with("${") {
-        true => {
+    ("duration", |text| {
+        if text.starts_with("${") {
             Err(text!("`{text}` names no variant of this lab", "`{text}`: 이 실습에 그런 변형이 없습니다"))
+        } else {
+            crate::duration::LabDuration::parse(text).map(drop)
         }
-        false => crate::duration::LabDuration::parse(text).map(drop),
     }),
     ("skippedTime", |text| crate::duration::SkippedTime::parse(text).map(drop)),
     ("offset", |text| crate::duration::Offset::parse(text).map(drop)),

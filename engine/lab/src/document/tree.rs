@@ -238,9 +238,10 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     fn new(file: &'a str, source: &'a Arc<str>) -> Reader<'a> {
-        let bytes_of_chars = match source.is_ascii() {
-            true => Vec::new(),
-            false => source.char_indices().map(|(byte, _)| byte).collect(),
+        let bytes_of_chars = if source.is_ascii() {
+            Vec::new()
+        } else {
+            source.char_indices().map(|(byte, _)| byte).collect()
         };
         Reader {
             file,
@@ -298,15 +299,16 @@ impl<'a> Reader<'a> {
             }
             if self.open.len() > DEPTH_MAX || self.values > VALUES_MAX {
                 let bytes = self.bytes(&span);
-                let message = match self.values > VALUES_MAX {
-                    true => text!(
+                let message = if self.values > VALUES_MAX {
+                    text!(
                         "more than {VALUES_MAX} values once aliases are expanded",
                         "별칭을 펼치면 값이 {VALUES_MAX}개가 넘습니다"
-                    ),
-                    false => text!(
+                    )
+                } else {
+                    text!(
                         "nested more than {DEPTH_MAX} levels deep",
                         "{DEPTH_MAX}단계보다 깊이 중첩되었습니다"
-                    ),
+                    )
                 };
                 self.problem(bytes, message);
                 return None;
@@ -457,9 +459,10 @@ impl<'a> Reader<'a> {
     }
 
     fn byte(&self, index: usize) -> usize {
-        match self.bytes_of_chars.is_empty() {
-            true => index.min(self.source.len()),
-            false => self.bytes_of_chars.get(index).copied().unwrap_or(self.source.len()),
+        if self.bytes_of_chars.is_empty() {
+            index.min(self.source.len())
+        } else {
+            self.bytes_of_chars.get(index).copied().unwrap_or(self.source.len())
         }
     }
 }

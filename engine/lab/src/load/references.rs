@@ -214,17 +214,16 @@ impl Validator<'_> {
             if self.names.variants.contains(&expression) || (expression == "n" && in_load) {
                 continue;
             }
-            let problem = match pointer.starts_with("/setup/") {
-                true => self.names.check_expression(&expression, &[], &[]),
-                false => {
-                    let variants: Vec<&str> = self.names.variants.iter().map(String::as_str).collect();
-                    let help = suggestion(&expression, variants.iter().copied());
-                    Some(text!(
-                        "no variant `{expression}`; {help}",
-                        "변형 `{expression}`은(는) 없습니다. {help}",
-                        help
-                    ))
-                }
+            let problem = if pointer.starts_with("/setup/") {
+                self.names.check_expression(&expression, &[], &[])
+            } else {
+                let variants: Vec<&str> = self.names.variants.iter().map(String::as_str).collect();
+                let help = suggestion(&expression, variants.iter().copied());
+                Some(text!(
+                    "no variant `{expression}`; {help}",
+                    "변형 `{expression}`은(는) 없습니다. {help}",
+                    help
+                ))
             };
             if let Some(problem) = problem {
                 self.report(&pointer, problem);
@@ -314,15 +313,16 @@ impl Validator<'_> {
             for (number, id) in check.after.iter().enumerate() {
                 if !checks[..index].contains(&id.as_str()) {
                     let pointer = format!("{at}/after/{number}");
-                    match checks.contains(&id.as_str()) {
-                        true => self.report(
+                    if checks.contains(&id.as_str()) {
+                        self.report(
                             &pointer,
                             text!(
                                 "`{id}` comes later; `after` can only name earlier checks",
                                 "`{id}`은(는) 뒤에 있습니다. `after`에는 앞에 있는 검사만 적을 수 있습니다"
                             ),
-                        ),
-                        false => self.report_unknown(&pointer, Part::Value, "check", id, &checks),
+                        )
+                    } else {
+                        self.report_unknown(&pointer, Part::Value, "check", id, &checks)
                     }
                 }
             }

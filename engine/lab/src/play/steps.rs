@@ -95,9 +95,10 @@ pub(crate) async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duratio
             }
         }
     }
-    match answer.is_finished() {
-        true => StepProgress::Done(answer.await.unwrap_or_else(panicked)),
-        false => StepProgress::Waiting(answer),
+    if answer.is_finished() {
+        StepProgress::Done(answer.await.unwrap_or_else(panicked))
+    } else {
+        StepProgress::Waiting(answer)
     }
 }
 

@@ -86,13 +86,15 @@ fn line(cells: &[String]) -> String {
 
 /// Quotes a cell for CSV. An apostrophe is added to cells that a spreadsheet would run as a formula.
 fn quoted(cell: &str) -> String {
-    let cell = match cell.trim_start().starts_with(['=', '+', '-', '@']) {
-        true => format!("'{cell}"),
-        false => cell.to_owned(),
+    let cell = if cell.trim_start().starts_with(['=', '+', '-', '@']) {
+        format!("'{cell}")
+    } else {
+        cell.to_owned()
     };
-    match cell.contains([',', '"', '\t', '\n', '\r']) {
-        true => format!("\"{}\"", cell.replace('"', "\"\"")),
-        false => cell,
+    if cell.contains([',', '"', '\t', '\n', '\r']) {
+        format!("\"{}\"", cell.replace('"', "\"\""))
+    } else {
+        cell
     }
 }
 

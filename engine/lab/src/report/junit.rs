@@ -69,9 +69,10 @@ fn case(whose: &str, task: &str, check: &CheckReport) -> String {
         Verdict::Passed | Verdict::SoFar => format!("{head}/>\n"),
         Verdict::Skipped => format!("{head}><skipped/></testcase>\n"),
         Verdict::Failed | Verdict::NotYet => {
-            let message = match check.expected.is_empty() {
-                true => check.actual.clone(),
-                false => format!("expected {}; actual {}", check.expected, check.actual),
+            let message = if check.expected.is_empty() {
+                check.actual.clone()
+            } else {
+                format!("expected {}; actual {}", check.expected, check.actual)
             };
             let error = check.error.as_ref().map(|error| format!("\n{error}")).unwrap_or_default();
             let text = escaped(&format!("{message}{error}"));
@@ -91,9 +92,10 @@ fn error_case(whose: &str, name: &str, text: &str) -> String {
 /// The output of a test suite. It does not affect the result.
 fn printed<'a>(lines: impl Iterator<Item = &'a str>) -> String {
     let lines: Vec<String> = lines.map(escaped).collect();
-    match lines.is_empty() {
-        true => String::new(),
-        false => format!("  <system-out>{}</system-out>\n", lines.join("\n")),
+    if lines.is_empty() {
+        String::new()
+    } else {
+        format!("  <system-out>{}</system-out>\n", lines.join("\n"))
     }
 }
 

@@ -81,9 +81,12 @@ impl Run {
         let (injected, target) = {
             let mut state = self.locked();
             let known: Vec<String> = state.faults.keys().cloned().collect();
-            let fault_state = state.faults.get_mut(id).ok_or_else(|| match known.is_empty() {
-                true => format!("there is no fault {id} to heal"),
-                false => format!("there is no fault {id}; there are {}", known.join(", ")),
+            let fault_state = state.faults.get_mut(id).ok_or_else(|| {
+                if known.is_empty() {
+                    format!("there is no fault {id} to heal")
+                } else {
+                    format!("there is no fault {id}; there are {}", known.join(", "))
+                }
             })?;
             (
                 fault_state.injected.take().ok_or_else(|| format!("the fault {id} is not in effect"))?,

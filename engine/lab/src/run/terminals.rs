@@ -124,7 +124,8 @@ impl Run {
             terminals.last = terminals.last.max(number);
             terminals.open.insert(number, terminal.clone());
         }
-        let _the_shell_keeps_the_channel = shown.wait_for(Screen::is_idle).await;
+        // This cannot fail: `terminal` holds the sender.
+        let _ = shown.wait_for(Screen::is_idle).await;
         Ok(terminal)
     }
 }

@@ -101,7 +101,7 @@ impl Session {
     }
 
     async fn lock_and_advance(&self) -> bool {
-        let _one_at_a_time = self.inner.judging.lock().await;
+        let _guard = self.inner.judging.lock().await;
         self.advance().await
     }
 
@@ -184,7 +184,7 @@ impl Session {
         Box::pin(async move {
             let run = &self.inner.run;
             {
-                let _one_at_a_time = self.inner.judging.lock().await;
+                let _guard = self.inner.judging.lock().await;
                 if !self.advance().await {
                     let (index, watches) = {
                         let state = self.locked();
@@ -215,7 +215,7 @@ impl Session {
     pub fn check(&self) -> BoxFuture<'_, Report> {
         Box::pin(async move {
             let run = &self.inner.run;
-            let _one_at_a_time = self.inner.judging.lock().await;
+            let _guard = self.inner.judging.lock().await;
             while self.advance().await {}
             let (index, done) = {
                 let state = self.locked();
@@ -309,10 +309,7 @@ impl Session {
         for check in &task.checks {
             let Some(answer) = &check.answer else { continue };
             let Some(given) = self.inner.run.answered(&answer.id) else { continue };
-            let right = match check.live {
-                true => self.observed(answer, &given).await,
-                false => None,
-            };
+            let right = if check.live { self.observed(answer, &given).await } else { None };
             answered.insert(answer.id.clone(), AcceptedAnswer { given, right });
         }
         answered

@@ -243,10 +243,8 @@ impl Session {
 
     /// Controls the delivery of Raft messages. The lab's clock is stopped while messages are held.
     pub async fn raft(&self, raft: Raft) -> Result<RaftView, String> {
-        let _no_judgement_in_progress = match raft {
-            Raft::Hold => Some(self.inner.judging.lock().await),
-            _ => None,
-        };
+        // Wait for a running evaluation: its requests must not be held.
+        let _guard = if raft == Raft::Hold { Some(self.inner.judging.lock().await) } else { None };
         if raft == Raft::Hold && !self.cluster().holds_messages() {
             self.freeze_for_messages().await;
         }

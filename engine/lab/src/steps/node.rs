@@ -52,7 +52,8 @@ impl NodeCommand {
         let Session { input, mut output } = run.open_on_node(&self.name, self.command.clone(), false)?;
         let stdin = self.stdin.clone().unwrap_or_default();
         for message in [Input::Stdin(stdin.into()), Input::StdinEnd] {
-            let _the_command_may_have_ended = input.send(message).await;
+            // The command may have exited already.
+            let _ = input.send(message).await;
         }
         let mut printed = Printed::default();
         let ending = async {

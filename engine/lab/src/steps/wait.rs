@@ -81,10 +81,11 @@ impl Serialize for Wait {
 impl<'de> Deserialize<'de> for Wait {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Wait, D::Error> {
         let value = serde_json::Value::deserialize(deserializer)?;
-        let parsed = match value.is_string() {
-            true => serde_json::from_value(value).map(Wait::For),
-            false => serde_json::from_value(value)
-                .map(|WaitUntil { until, at_most }| Wait::Until { condition: until, at_most }),
+        let parsed = if value.is_string() {
+            serde_json::from_value(value).map(Wait::For)
+        } else {
+            serde_json::from_value(value)
+                .map(|WaitUntil { until, at_most }| Wait::Until { condition: until, at_most })
         };
         parsed.map_err(serde::de::Error::custom)
     }

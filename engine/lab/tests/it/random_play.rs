@@ -117,9 +117,10 @@ impl Student {
         let name = *names.choose(&mut self.rng).unwrap();
         let containers = json!([{"name": "web", "image": "nginx"}]);
         let (path, body) = if self.rng.gen_bool(0.4) {
-            let metadata = match self.rng.gen_bool(0.5) {
-                true => json!({"name": "web", "labels": {"app": "web"}}),
-                false => json!({"generateName": "web-", "labels": {"app": "web"}}),
+            let metadata = if self.rng.gen_bool(0.5) {
+                json!({"name": "web", "labels": {"app": "web"}})
+            } else {
+                json!({"generateName": "web-", "labels": {"app": "web"}})
             };
             let body = json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {"containers": containers}});
             ("/api/v1/namespaces/default/pods", body)
@@ -151,13 +152,12 @@ impl Student {
         let Some(name) = self.some_pod(&client).await else { return };
         let path = format!("/api/v1/namespaces/default/pods/{name}");
         let evicts = self.rng.gen_bool(0.5);
-        let (method, path, body) = match evicts {
-            true => {
-                let metadata = json!({"name": name, "namespace": "default"});
-                let eviction = json!({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": metadata});
-                (Method::POST, format!("{path}/eviction"), Some(eviction))
-            }
-            false => (Method::DELETE, path, None),
+        let (method, path, body) = if evicts {
+            let metadata = json!({"name": name, "namespace": "default"});
+            let eviction = json!({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": metadata});
+            (Method::POST, format!("{path}/eviction"), Some(eviction))
+        } else {
+            (Method::DELETE, path, None)
         };
         drop(client.raw(method, &path, body).await);
     }
@@ -194,9 +194,10 @@ impl Student {
         let etcdctl = self.session.cluster().etcd_client("etcdctl");
         let key = format!("seq/{}", self.rng.next_u32() % 200);
         let wrote = async {
-            match self.rng.gen_bool(0.7) {
-                true => drop(etcdctl.put(PutRequest::new("note", key.clone())).await),
-                false => drop(etcdctl.delete_range(DeleteRangeRequest::key(key.clone())).await),
+            if self.rng.gen_bool(0.7) {
+                drop(etcdctl.put(PutRequest::new("note", key.clone())).await)
+            } else {
+                drop(etcdctl.delete_range(DeleteRangeRequest::key(key.clone())).await)
             }
         };
         drop(tokio::time::timeout(Duration::from_secs(5), wrote).await);
@@ -208,9 +209,10 @@ impl Student {
         }
         let names = ["controllerManager", "scheduler", "kubelet/worker1", "apiServer", "etcd1"];
         let name = *names.choose(&mut self.rng).unwrap();
-        drop(match self.rng.gen_bool(0.5) {
-            true => self.session.stop(name).await,
-            false => self.session.start_component(name).await,
+        drop(if self.rng.gen_bool(0.5) {
+            self.session.stop(name).await
+        } else {
+            self.session.start_component(name).await
         });
     }
 

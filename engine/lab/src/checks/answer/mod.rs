@@ -152,9 +152,10 @@ impl AnswerCheck {
 
     fn accepts_list(&self, right: &[Value], items: &[Value]) -> bool {
         right.len() == items.len()
-            && match self.any_order {
-                true => self.is_permutation(right, items.to_vec()),
-                false => right.iter().zip(items).all(|(right, item)| self.accepts(right, item)),
+            && if self.any_order {
+                self.is_permutation(right, items.to_vec())
+            } else {
+                right.iter().zip(items).all(|(right, item)| self.accepts(right, item))
             }
     }
 
