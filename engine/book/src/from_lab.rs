@@ -196,7 +196,7 @@ pub(crate) fn run_page(report: &Report, language: Language) -> RunPage {
         title: translated(&check.title, language),
         points: check.points.into(),
         points_max: check.points_max.into(),
-        verdict: verdict(check.verdict),
+        verdict: check.verdict,
         unmet: !check.verdict.is_good(),
         expected: check.expected_in(language).to_owned(),
         actual: check.actual_in(language).to_owned(),
@@ -223,7 +223,7 @@ pub(crate) fn run_page(report: &Report, language: Language) -> RunPage {
     RunPage {
         points: report.points.into(),
         points_max: report.points_max.into(),
-        verdict: if report.passed() { "passed" } else { "failed" },
+        verdict: if report.passed() { Verdict::Passed } else { Verdict::Failed },
         seed: report.seed,
         virtual_ms: report.virtual_ms,
         rows: rows.collect(),
@@ -250,14 +250,4 @@ fn actions(report: &Report) -> Vec<Action> {
         error: step.error.clone(),
     });
     actions.collect()
-}
-
-fn verdict(verdict: Verdict) -> &'static str {
-    match verdict {
-        Verdict::Passed => "passed",
-        Verdict::Failed => "failed",
-        Verdict::Skipped => "skipped",
-        Verdict::NotYet => "notYet",
-        Verdict::SoFar => "soFar",
-    }
 }

@@ -1,6 +1,7 @@
 //! Types for the templates: the course, its labs and their runs, in one language and in display order. `from_lab`
 //! creates them from the lab engine's types.
 
+use labkit_lab::Verdict;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -108,8 +109,8 @@ pub struct CheckPage {
 pub struct RunPage {
     pub points: u64,
     pub points_max: u64,
-    /// `passed` or `failed`.
-    pub verdict: &'static str,
+
+    pub verdict: Verdict,
     pub seed: u64,
     pub virtual_ms: u64,
     pub rows: Vec<ResultRow>,
@@ -132,8 +133,8 @@ pub struct ResultRow {
     pub title: String,
     pub points: u64,
     pub points_max: u64,
-    /// `passed`, `failed` or `skipped`. It is a key of `words.json` and a CSS class.
-    pub verdict: &'static str,
+    /// Its serialized name is a key of `words.json` and a CSS class.
+    pub verdict: Verdict,
     /// Whether the expected and the actual value are shown.
     pub unmet: bool,
     pub expected: String,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use labkit_lab::Verdict;
 use serde_json::{Value, json};
 
 use crate::Language;
@@ -96,12 +97,12 @@ pub(crate) fn lab(language: Language) -> LabPage {
         run: Some(RunPage {
             points: 6,
             points_max: 10,
-            verdict: "failed",
+            verdict: Verdict::Failed,
             seed: 1,
             virtual_ms: 12_340,
             rows: vec![
-                row("no-write-lost", lost, (6, 6), "passed", ("0 lost", "0 lost of 120")),
-                row("new-leader", leader, (0, 4), "failed", ("etcd3", "etcd1 <dead>")),
+                row("no-write-lost", lost, (6, 6), Verdict::Passed, ("0 lost", "0 lost of 120")),
+                row("new-leader", leader, (0, 4), Verdict::Failed, ("etcd3", "etcd1 <dead>")),
             ],
             faults: vec![Fault {
                 id: "crash".to_owned(),
@@ -120,7 +121,7 @@ pub(crate) fn lab(language: Language) -> LabPage {
     }
 }
 
-fn row(id: &str, title: String, points: (u64, u64), verdict: &'static str, seen: (&str, &str)) -> ResultRow {
+fn row(id: &str, title: String, points: (u64, u64), verdict: Verdict, seen: (&str, &str)) -> ResultRow {
     ResultRow {
         task: "survive".to_owned(),
         id: id.to_owned(),
@@ -128,7 +129,7 @@ fn row(id: &str, title: String, points: (u64, u64), verdict: &'static str, seen:
         points: points.0,
         points_max: points.1,
         verdict,
-        unmet: verdict == "failed",
+        unmet: verdict == Verdict::Failed,
         expected: seen.0.to_owned(),
         actual: seen.1.to_owned(),
         error: None,

@@ -124,6 +124,11 @@ impl Condition {
         serde_json::from_value(answer.clone()).ok()
     }
 
+    /// Whether the expression reads `elapsed`.
+    pub(crate) fn depends_on_time(&self) -> bool {
+        self.cel.expression().variables().iter().any(|name| name == "elapsed")
+    }
+
     /// Names that the condition binds.
     pub(crate) fn bound_names(&self) -> Vec<&String> {
         self.objects.keys().chain(self.history.keys()).collect()

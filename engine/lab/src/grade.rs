@@ -342,8 +342,7 @@ async fn play_task(
 ) -> TaskReport {
     run.begin_task();
     let began = run.now();
-    let throughout = task.checks.iter().filter(|check| check.timing() == Timing::Throughout);
-    let watches = throughout.map(|check| (check.id.clone(), watch(run, check))).collect();
+    let watches = watch_throughout(run, task);
     let faults = schedule_faults(run, &task.faults);
     let moment = |at: LabDuration| (began + at.0).min(run.until);
     let end = ended.lasted().map(moment);
@@ -386,6 +385,12 @@ async fn play_task(
         }
     }
     task_report(task, verdicts(task, judged))
+}
+
+/// Starts to watch the `throughout` checks of a task. Returns the watches by check id.
+pub(crate) fn watch_throughout(run: &Arc<Run>, task: &Task) -> BTreeMap<String, Watch> {
+    let throughout = task.checks.iter().filter(|check| check.timing() == Timing::Throughout);
+    throughout.map(|check| (check.id.clone(), watch(run, check))).collect()
 }
 
 async fn sleep_until(run: &Run, at: Duration) {
@@ -489,18 +494,13 @@ pub(crate) fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckR
         hint.map(crate::lab::Hint::text)
     });
     let report = CheckReport {
-        id: check.id.clone(),
-        title: check.title.clone(),
         points,
-        points_max: check.points,
         verdict: if passed { Verdict::Passed } else { Verdict::Failed },
-        expected: String::new(),
-        actual: String::new(),
-        in_korean: None,
         error: result.error.filter(|_| !passed),
         hint: hint.filter(|_| !passed),
         at_ms: millis(at),
         evidence: result.evidence,
+        ..failed_check(check)
     };
     report.with_values(&result.expected, &result.actual)
 }

@@ -3,22 +3,22 @@
 //!
 //! The parts, lowest first. A part imports only parts above it in this list:
 //!
-//! - [`text`], [`duration`], [`files`], [`links`], [`diagnostic`], `template`, `shell_words`, `clients`: small types.
+//! - [`text`], [`duration`], `files`, [`links`], `diagnostic`, `template`, `shell_words`, `clients`: small types.
 //! - `document`: YAML with source positions, and its validation against a schema.
-//! - [`objects`], [`cel`], `identity`: references to cluster objects, expressions and users in lab files.
+//! - `objects`, [`cel`], `identity`: references to cluster objects, expressions and users in lab files.
 //! - [`report`]: results as JSON, text, Markdown and JUnit, and results of a class as CSV and for Gradescope.
 //! - `run`: the state of a lab while it is played: its cluster, faults, loads and answers.
 //! - `verbs`: the interfaces of steps, faults and checks. Its macro generates a struct with common fields and one
 //!   optional field per verb.
 //! - [`faults`], [`steps`], [`checks`]: the verbs, with a file for each.
 //! - [`kubeadm`]: kubeadm's configuration files.
-//! - [`variants`], [`lab`], [`course`], [`submission`]: the types of the files. [`schema`]: their JSON schemas.
-//! - [`load`]: the loader, which reports every problem in every file at once, with its position.
-//! - `play`: runs steps and evaluates checks over time. [`query`]: a filter for the timeline. [`store_history`]: the
+//! - `variants`, `lab`, `course`, `submission`: the types of the files. [`schema`]: their JSON schemas.
+//! - `load`: the loader, which reports every problem in every file at once, with its position.
+//! - `play`: runs steps and evaluates checks over time. `query`: a filter for the timeline. `store_history`: the
 //!   content of etcd at a revision.
 //! - [`grade`]: plays a submission in virtual time. `export`: records a live lab as a submission. [`session`]: a live
 //!   lab, in real time.
-//! - [`lint`]: tests a lab with its own submissions, and with `mutants` of its solution.
+//! - `lint`: tests a lab with its own submissions, and with `mutants` of its solution.
 //!
 //! Invariants: this crate opens no files but reads them through [`Files`]. The same lab, submission and seed give the
 //! same bytes. A student's mistake is a verdict; a mistake of the engine is a line in the report.
@@ -26,24 +26,24 @@
 pub mod cel;
 pub mod checks;
 mod clients;
-pub mod course;
-pub mod diagnostic;
+mod course;
+mod diagnostic;
 mod document;
 pub mod duration;
 mod export;
 pub mod faults;
-pub mod files;
+mod files;
 pub mod grade;
 mod identity;
 pub mod kubeadm;
-pub mod lab;
+mod lab;
 pub mod links;
-pub mod lint;
-pub mod load;
+mod lint;
+mod load;
 mod mutants;
-pub mod objects;
+mod objects;
 mod play;
-pub mod query;
+mod query;
 pub mod report;
 mod run;
 pub mod schema;
@@ -51,11 +51,11 @@ pub mod session;
 mod shell_words;
 pub mod solution;
 pub mod steps;
-pub mod store_history;
-pub mod submission;
+mod store_history;
+mod submission;
 mod template;
 pub mod text;
-pub mod variants;
+mod variants;
 mod verbs;
 
 pub use course::{Course, CourseSession};
@@ -64,7 +64,7 @@ pub use document::{decode, did_you_mean};
 pub use files::{Files, MemoryFiles};
 pub use grade::{GradeOptions, grade, grade_with_history};
 pub use lab::{Lab, Task};
-pub use lint::{LintResult, Survivor, lint_course, lint_lab};
+pub use lint::{LintResult, Survivor, lint_lab};
 pub use load::{
     LabFolder, LoadedCourse, Page, SessionPages, load_course, load_lab, load_lab_by_name, load_pages,
     load_submission,

@@ -67,7 +67,7 @@ pub fn within(folder: &str, path: &str) -> Option<String> {
 }
 
 /// Lines outside code blocks, with their byte offsets.
-fn prose_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+pub(crate) fn prose_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let (mut offset, mut fenced) = (0, false);
     text.split_inclusive('\n').filter_map(move |line| {
         let start = offset;

@@ -9,8 +9,7 @@ use serde::Serialize;
 
 use crate::checks::Timing;
 use crate::grade::{GradeOptions, grade};
-use crate::load::commands_by_task;
-use crate::load::{LabFolder, LoadedCourse};
+use crate::load::{LabFolder, commands_by_task};
 use crate::report::{Report, Verdict};
 use crate::submission::Submission;
 use crate::text::{Language, Text, text};
@@ -58,10 +57,6 @@ pub struct Survivor {
     /// The reason why the solution lists it as equivalent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub because: Option<Text>,
-}
-
-pub fn lint_course(course: &LoadedCourse, seeds: u64) -> Vec<LintResult> {
-    course.labs.values().map(|lab| lint_lab(lab, seeds)).collect()
 }
 
 /// Lints a lab on seeds 1 to `seeds`.

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::steps::Step;
 use crate::submission::Submission;
+use crate::template::escaped;
 use crate::text::{Text, text};
 
 /// Maximum number of changed fields, taken in file order.
@@ -119,8 +120,7 @@ fn collect(value: &Value, pointer: &str, places: &mut Vec<(String, Value)>) {
             for (name, value) in
                 fields.iter().filter(|(name, _)| !IDENTIFYING_FIELDS.contains(&name.as_str()))
             {
-                let escaped = name.replace('~', "~0").replace('/', "~1");
-                collect(value, &format!("{pointer}/{escaped}"), places);
+                collect(value, &format!("{pointer}/{}", escaped(name)), places);
             }
         }
         Value::Array(items) => {

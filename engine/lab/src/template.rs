@@ -53,16 +53,6 @@ fn closing(text: &str) -> Option<usize> {
     None
 }
 
-/// Checks that every template in a text is valid CEL.
-pub(crate) fn check(text: &str) -> Result<(), Text> {
-    for piece in pieces(text)? {
-        if let Piece::Expression(expression) = piece {
-            labkit_expr::Environment::new().compile(&expression).map_err(|error| error.to_string())?;
-        }
-    }
-    Ok(())
-}
-
 /// Collects the expressions of all strings in a value, each with the JSON pointer of its string.
 pub(crate) fn expressions(value: &Value, pointer: &str, found: &mut Vec<(String, String)>) {
     match value {
@@ -80,11 +70,15 @@ pub(crate) fn expressions(value: &Value, pointer: &str, found: &mut Vec<(String,
                 .for_each(|(index, item)| expressions(item, &format!("{pointer}/{index}"), found));
         }
         Value::Object(fields) => fields.iter().for_each(|(name, field)| {
-            let name = name.replace('~', "~0").replace('/', "~1");
-            expressions(field, &format!("{pointer}/{name}"), found);
+            expressions(field, &format!("{pointer}/{}", escaped(name)), found);
         }),
         _ => {}
     }
+}
+
+/// Escapes a key for a JSON pointer.
+pub(crate) fn escaped(key: &str) -> String {
+    key.replace('~', "~0").replace('/', "~1")
 }
 
 /// Whether a value contains a template.

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use unicode_normalization::UnicodeNormalization;
 
-use crate::duration::LabDuration;
+use crate::duration::{LabDuration, millis};
 
 /// A value that is drawn from the names of the lab and the student.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -46,8 +46,7 @@ impl Variant {
     fn draw(&self, seed: Seed) -> Value {
         let between = |low: u64, high: u64| low + seed.0 % (high.saturating_sub(low) + 1).max(1);
         if let Some([low, high]) = self.duration {
-            let millis = |span: LabDuration| u64::try_from(span.0.as_millis()).unwrap_or(u64::MAX);
-            let drawn = Duration::from_millis(between(millis(low), millis(high)));
+            let drawn = Duration::from_millis(between(millis(low.0), millis(high.0)));
             return Value::from(format_duration(drawn));
         }
         if let Some([low, high]) = self.integer {

@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::clients::GRADER;
-use crate::document::Part;
 use crate::duration::LabDuration;
 use crate::run::Run;
 use crate::text::text;
@@ -87,10 +86,6 @@ impl CheckVerb for LoadCheck {
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
-        if !validator.names.loads.contains(&self.id) {
-            let loads = validator.names.loads.clone();
-            let loads: Vec<&str> = loads.iter().map(String::as_str).collect();
-            validator.report_unknown(&format!("{at}/id"), Part::Value, "load", &self.id, &loads);
-        }
+        validator.one_of(&format!("{at}/id"), "load", &self.id, &validator.names.loads.clone());
     }
 }

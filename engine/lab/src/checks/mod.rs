@@ -126,6 +126,11 @@ impl Check {
         self.answer.is_none() && self.timing() != Timing::Throughout
     }
 
+    /// Whether the result can change without any change in the cluster.
+    pub(crate) fn depends_on_time(&self) -> bool {
+        self.cel.as_ref().is_some_and(|check| check.0.depends_on_time())
+    }
+
     pub(crate) fn timing(&self) -> Timing {
         match (self.eventually, self.always, self.never, self.throughout) {
             (Some(span), ..) => Timing::Eventually(span),

@@ -82,7 +82,7 @@ impl CheckVerb for WroteCheck {
         let faults: Vec<String> = validator.names.faults.iter().map(|id| format!("faults.{id}")).collect();
         let mut known: Vec<String> = validator.writers.clone();
         known.extend(faults.iter().cloned());
-        let known: Vec<&str> = known.iter().map(String::as_str).collect();
+
         validator.one_of(&format!("{at}/by"), "component", &self.by, &known);
         let healed: Vec<String> = faults.iter().map(|fault| format!("{fault}.{HEALED_AT}")).collect();
         let moments: Vec<&str> =

@@ -10,6 +10,7 @@ use super::korean::{korean, noun};
 use super::suggest::{did_you_mean, list_of};
 use super::tree::{Document, PROBLEMS_MAX, Part};
 use crate::diagnostic::Diagnostic;
+use crate::template::escaped;
 use crate::text::{Text, text};
 
 /// Custom schema keyword: exactly one of these fields must be set.
@@ -31,7 +32,6 @@ const FORMATS: &[(&str, Check)] = &[
     ("rate", |text| crate::duration::Rate::parse(text).map(drop)),
     ("cel", |text| crate::cel::Cel::compile(text).map(drop).map_err(|error| Text::plain(error.to_string()))),
     ("command", |text| crate::shell_words::split(text).map(drop)),
-    ("template", crate::template::check),
 ];
 
 pub(crate) struct SchemaValidator {
@@ -244,8 +244,7 @@ impl SchemaValidator {
                 text!("known here: {known}", "여기에 쓸 수 있는 것: {known}", known)
             }
         };
-        let pointer =
-            format!("{}/{}", error.instance_path().as_str(), field.replace('~', "~0").replace('/', "~1"));
+        let pointer = format!("{}/{}", error.instance_path().as_str(), escaped(field));
         let message = text!("unknown field `{field}`", "모르는 필드 `{field}`");
         document.problem(&pointer, Part::Key, message).with_help(help)
     }

@@ -69,14 +69,8 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
     let mut problems = Vec::new();
     let mut named = BTreeSet::new();
     let tasks = || lab.tasks.iter().map(|task| task.id.as_str());
-    let (mut offset, mut fenced, mut section) = (0, false, 0);
-    for line in text.split_inclusive('\n') {
-        let start = offset;
-        offset += line.len();
-        fenced ^= line.trim_start().starts_with("```");
-        if fenced {
-            continue;
-        }
+    let mut section = 0;
+    for (start, line) in links::prose_lines(text) {
         section = heading_level(line).unwrap_or(section);
         for directive in DIRECTIVE.captures_iter(line) {
             let whole = directive.get(0).expect("group 0 is the match");

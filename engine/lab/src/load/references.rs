@@ -16,8 +16,9 @@ use crate::lab::{Lab, Task};
 use crate::objects::{CustomKinds, collect_custom_kinds};
 use crate::steps::Step;
 use crate::submission::Submission;
+use crate::template::escaped;
 use crate::text::{Text, text};
-use crate::verbs::{RequestTarget, Validator, escaped};
+use crate::verbs::{RequestTarget, Validator};
 
 pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
     let mut problems = Vec::new();
@@ -77,11 +78,9 @@ pub(super) fn check_submission(
         .iter()
         .flat_map(|task| task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)))
         .collect();
-    let checks: Vec<&str> = checks.iter().map(String::as_str).collect();
+
     for (index, id) in submission.expect.iter().flat_map(|expect| &expect.fails).enumerate() {
-        if !checks.contains(&id.as_str()) {
-            validator.report_unknown(&format!("/expect/fails/{index}"), Part::Value, "check", id, &checks);
-        }
+        validator.one_of(&format!("/expect/fails/{index}"), "check", id, &checks);
     }
     validator.problems
 }
@@ -146,15 +145,7 @@ impl Validator<'_> {
             self.report(&format!("/cluster{}", problem.pointer), message);
         }
         for (index, verb) in lab.submission.allow.iter().enumerate() {
-            if !Step::VERBS.contains(&verb.as_str()) {
-                self.report_unknown(
-                    &format!("/submission/allow/{index}"),
-                    Part::Value,
-                    "verb",
-                    verb,
-                    Step::VERBS,
-                );
-            }
+            self.one_of(&format!("/submission/allow/{index}"), "verb", verb, Step::VERBS);
         }
         self.variants(lab);
         self.templates(value);
@@ -302,9 +293,8 @@ impl Validator<'_> {
         let checks: Vec<&str> = task.checks.iter().map(|check| check.id.as_str()).collect();
         for (index, hint) in task.hints.iter().enumerate() {
             for (field, id) in [("afterFailed", &hint.after_failed), ("untilPassed", &hint.until_passed)] {
-                if let Some(id) = id.as_ref().filter(|id| !checks.contains(&id.as_str())) {
-                    let at = format!("{at}/hints/{index}/{field}");
-                    self.report_unknown(&at, Part::Value, "check", id, &checks);
+                if let Some(id) = id {
+                    self.one_of(&format!("{at}/hints/{index}/{field}"), "check", id, &checks);
                 }
             }
         }

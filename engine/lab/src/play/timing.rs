@@ -108,7 +108,7 @@ async fn evaluate_until(
         if stop(result.holds()) || Instant::now() >= deadline {
             return judgement(run, result, |holds| holds);
         }
-        run.wait_for_change_until(seen, deadline, mentions_time(check)).await;
+        run.wait_for_change_until(seen, deadline, check.depends_on_time()).await;
     }
 }
 
@@ -129,9 +129,4 @@ fn negated(judged: Judgement) -> Judgement {
     let expected = text!("never: {expected}", "한 번도 없어야 함: {expected}", expected);
     let result = CheckResult { expected, ..judged.result };
     Judgement { result, ..judged }
-}
-
-fn mentions_time(check: &Check) -> bool {
-    let source = check.cel.as_ref().map(|cel| cel.0.cel.expression().variables());
-    source.is_some_and(|names| names.iter().any(|name| name == "elapsed"))
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::text::seconds;
+use super::text::duration;
 use super::types::Report;
 use super::words::words;
 use crate::text::Language;
@@ -58,9 +58,9 @@ impl Report {
                 let what = fault.error.as_ref().unwrap_or(&fault.target);
                 let healed = fault
                     .healed_ms
-                    .map(|at| format!(", {} {}", words.healed, seconds(at)))
+                    .map(|at| format!(", {} {}", words.healed, duration(at)))
                     .unwrap_or_default();
-                let _ = writeln!(out, "- {}: {} {}{healed}", seconds(fault.at_ms), fault.verb, code(what));
+                let _ = writeln!(out, "- {}: {} {}{healed}", duration(fault.at_ms), fault.verb, code(what));
             }
         }
         if !self.bugs.is_empty() {

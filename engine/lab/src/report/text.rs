@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use labkit_api::duration::format_duration;
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use textwrap::{Options, WordSeparator, WordSplitter};
+use unicode_width::UnicodeWidthStr;
 
 use super::types::{CheckReport, Report};
 use super::words::words;
@@ -16,7 +17,7 @@ impl Report {
         let width = width.max(40);
         let mut page = Page { text: String::new(), width };
         page.line(0, &format!("{} ({})", self.title.for_language(language), self.lab));
-        let took = format_duration(Duration::from_millis(self.virtual_ms));
+        let took = duration(self.virtual_ms);
         page.line(0, &format!("{} · {} {} · {} {took}", self.submission, words.seed, self.seed, words.took));
         for warning in &self.warnings {
             page.labelled_at("", words.warning, warning.for_language(language));
@@ -46,10 +47,10 @@ impl Report {
             page.line(0, "");
             page.line(0, words.faults);
             for fault in &self.faults {
-                let at = seconds(fault.at_ms);
+                let at = duration(fault.at_ms);
                 let healed = fault
                     .healed_ms
-                    .map(|at| format!(", {} {}", words.healed, seconds(at)))
+                    .map(|at| format!(", {} {}", words.healed, duration(at)))
                     .unwrap_or_default();
                 let what = fault.error.clone().unwrap_or_else(|| fault.target.clone());
                 page.line(2, &format!("{at} {} {what} ({}){healed}", fault.verb, fault.id));
@@ -60,7 +61,7 @@ impl Report {
             page.line(0, "");
             page.line(0, words.steps);
             for step in failed {
-                page.line(2, &format!("{} {}", seconds(step.at_ms), step.command));
+                page.line(2, &format!("{} {}", duration(step.at_ms), step.command));
                 page.labelled(words.error, step.error.as_deref().unwrap_or_default());
             }
         }
@@ -85,8 +86,9 @@ fn head(check: &CheckReport, language: Language, column: usize) -> Vec<String> {
     lines
 }
 
-pub(super) fn seconds(at_ms: u64) -> String {
-    format!("{}.{:03}s", at_ms / 1000, at_ms % 1000)
+/// Formats milliseconds like every other duration: `3.204s`, `1m30s`.
+pub(super) fn duration(ms: u64) -> String {
+    format_duration(Duration::from_millis(ms))
 }
 
 struct Page {
@@ -120,29 +122,10 @@ impl Page {
 
 /// Wraps a line at spaces, or inside a word that is too long. Wide characters take two columns.
 fn wrapped(line: &str, width: usize) -> Vec<String> {
-    let mut lines = Vec::new();
-    let mut current = String::new();
-    for word in line.split(' ') {
-        let joined = if current.is_empty() { word.width() } else { current.width() + 1 + word.width() };
-        if joined <= width {
-            if !current.is_empty() {
-                current.push(' ');
-            }
-            current.push_str(word);
-            continue;
-        }
-        if !current.is_empty() {
-            lines.push(std::mem::take(&mut current));
-        }
-        for c in word.chars() {
-            if current.width() + c.width().unwrap_or(0) > width {
-                lines.push(std::mem::take(&mut current));
-            }
-            current.push(c);
-        }
-    }
-    lines.push(current);
-    lines
+    let options = Options::new(width)
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation);
+    textwrap::wrap(line, options).into_iter().map(String::from).collect()
 }
 
 #[cfg(test)]

@@ -116,10 +116,6 @@ impl Run {
         self.locked().began.clone()
     }
 
-    pub fn reveals_answers(&self) -> bool {
-        self.reveal_answers
-    }
-
     /// API client for steps. It appears as `kubectl` in the trace.
     pub fn kubectl(&self) -> Result<Client, String> {
         self.cluster.kubectl(KUBECTL).ok_or_else(no_api_server)

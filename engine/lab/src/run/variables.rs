@@ -1,7 +1,7 @@
 //! Variables for CEL expressions about a run. Only the variables that an expression uses are computed.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+
 use std::time::Duration;
 
 use labkit_cluster::etcd::MemberStatus;
@@ -51,7 +51,7 @@ impl Run {
         at_most: Duration,
     ) -> Result<(), String> {
         let deadline = Instant::now() + at_most;
-        let ticks = condition.cel.expression().variables().iter().any(|name| name == "elapsed");
+        let ticks = condition.depends_on_time();
         let mut last = None;
         loop {
             let seen = self.changes.count();
@@ -159,9 +159,3 @@ fn judge(condition: &Condition, variables: &BTreeMap<String, Value>) -> Result<b
 fn hexadecimal(id: u64) -> String {
     format!("{id:x}")
 }
-
-/// Compile-time check that a run can be shared between tasks.
-const _: fn() = || {
-    fn shared<T: Send + Sync>() {}
-    shared::<Arc<Run>>();
-};

@@ -13,7 +13,7 @@ use super::{AcceptedAnswer, Session, Window};
 use crate::checks::{AnswerCheck, Check, Timing};
 use crate::document::list_of;
 use crate::faults::schedule::schedule_faults;
-use crate::grade::{complete_report, empty, judge_at_end, judge_now, judge_once, verdicts};
+use crate::grade::{complete_report, empty, judge_at_end, judge_now, judge_once, verdicts, watch_throughout};
 use crate::lab::Task;
 use crate::play::watch;
 use crate::report::{CheckReport, Report, Verdict};
@@ -68,11 +68,8 @@ impl Session {
             (state.task, state.window.is_some())
         };
         let task = &self.lab().tasks[index];
-        let names_time = |check: &Check| {
-            let names = check.cel.as_ref().map(|cel| cel.0.cel.expression().variables());
-            names.is_some_and(|names| names.iter().any(|name| name == "elapsed"))
-        };
-        has_window || self.is_in_progress(task) || task.checks.iter().any(names_time)
+
+        has_window || self.is_in_progress(task) || task.checks.iter().any(Check::depends_on_time)
     }
 
     pub(super) fn begin(&self, index: usize) {
@@ -80,13 +77,7 @@ impl Session {
         run.begin_task();
         self.inner.recorder.begin_task(&self.lab().tasks[index].id, run.now());
         let task = &self.lab().tasks[index];
-        let throughout = |check: &&Check| check.timing() == Timing::Throughout;
-        let watches = task
-            .checks
-            .iter()
-            .filter(throughout)
-            .map(|check| (check.id.clone(), watch(run, check)))
-            .collect();
+        let watches = watch_throughout(run, task);
         {
             let mut state = self.locked();
             state.task = index;
@@ -252,9 +243,7 @@ impl Session {
             };
             let tasks = &self.lab().tasks;
             let Some(asking) = tasks.iter().position(asks) else {
-                let checks = tasks.iter().flat_map(|task| &task.checks);
-                let ids = checks.filter_map(|check| check.answer.as_ref()).map(|answer| answer.id.as_str());
-                let ids = list_of(ids);
+                let ids = list_of(self.lab().answer_ids());
                 return Err(text!(
                     "this lab asks for no answer `{id}`; it asks for {ids}",
                     "이 실습에 질문 `{id}`은(는) 없습니다. 있는 것: {ids}",

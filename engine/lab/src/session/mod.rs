@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::Session as ProcessSession;
-use labkit_cluster::{Cluster, RaftView, TimelineEntry};
+use labkit_cluster::{Cluster, RaftView};
 use labkit_sim::{RecordId, Seed};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -329,10 +329,6 @@ impl Session {
         faults
     }
 
-    /// All messages recorded so far.
-    pub fn timeline(&self) -> Vec<TimelineEntry> {
-        labkit_cluster::timeline::timeline(self.cluster().world())
-    }
 
     /// A report of the run so far: steps, faults and the messages that match `query`. It judges no checks.
     pub fn timeline_report(&self, query: &Query) -> Report {

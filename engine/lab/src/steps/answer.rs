@@ -7,7 +7,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::document::Part;
 use crate::run::Run;
 use crate::template::plain_text;
 use crate::verbs::{StepContext, StepResult, StepVerb, Validator};
@@ -35,10 +34,8 @@ impl StepVerb for AnswerStep {
     }
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
-        if validator.in_submission && !validator.names.answers.contains(&self.id) {
-            let answers = validator.names.answers.clone();
-            let answers: Vec<&str> = answers.iter().map(String::as_str).collect();
-            validator.report_unknown(&format!("{at}/id"), Part::Value, "answer", &self.id, &answers);
+        if validator.in_submission {
+            validator.one_of(&format!("{at}/id"), "answer", &self.id, &validator.names.answers.clone());
         }
     }
 }

@@ -7,7 +7,6 @@ use labkit_cluster::client::{Input, Output, Session};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::document::Part;
 use crate::duration::LabDuration;
 use crate::run::Run;
 use crate::verbs::{
@@ -120,10 +119,7 @@ impl StepVerb for NodeCommand {
             .filter_map(|writer| writer.strip_prefix("kubelet/"))
             .map(str::to_owned)
             .collect();
-        if !known.contains(&self.name) {
-            let known: Vec<&str> = known.iter().map(String::as_str).collect();
-            validator.report_unknown(&format!("{at}/name"), Part::Value, "node", &self.name, &known);
-        }
+        validator.one_of(&format!("{at}/name"), "node", &self.name, &known);
         let given =
             [("command", !self.command.is_empty()), ("interruptAfter", self.interrupt_after.is_some())];
         for (field, _) in given.into_iter().filter(|(_, is_given)| *is_given && self.terminal.is_some()) {

@@ -13,4 +13,4 @@ pub(crate) use fault::FaultVerb;
 pub(crate) use macros::{text_verb, verbs};
 pub(crate) use names::KnownNames;
 pub(crate) use step::{RequestTarget, StepContext, StepFailure, StepResult, StepVerb};
-pub(crate) use validator::{Validator, escaped, exclusive_fields};
+pub(crate) use validator::{Validator, exclusive_fields};

@@ -10,6 +10,7 @@ use crate::cel::Condition;
 use crate::diagnostic::Diagnostic;
 use crate::document::{Document, PROBLEMS_MAX, Part, noun, suggestion};
 use crate::objects::{CustomKinds, ObjectRef, RbacTarget};
+use crate::template::escaped;
 use crate::text::{Text, text};
 
 /// Validates a document and collects its problems. Positions are JSON pointers.
@@ -149,9 +150,10 @@ impl<'a> Validator<'a> {
     }
 
     /// Reports a word that is not in `known`.
-    pub fn one_of(&mut self, at: &str, what: &str, word: &str, known: &[&str]) {
+    pub fn one_of(&mut self, at: &str, what: &str, word: &str, known: &[impl AsRef<str>]) {
+        let known: Vec<&str> = known.iter().map(AsRef::as_ref).collect();
         if !known.contains(&word) {
-            self.report_unknown(at, Part::Value, what, word, known);
+            self.report_unknown(at, Part::Value, what, word, &known);
         }
     }
 
@@ -186,9 +188,4 @@ fn writers(cluster: &ClusterSpec) -> Vec<String> {
 /// Message for two fields that cannot be used together.
 pub(crate) fn exclusive_fields(one: &str, other: &str) -> Text {
     text!("`{one}` and `{other}` exclude each other", "`{one}`과(와) `{other}`은(는) 함께 쓸 수 없습니다")
-}
-
-/// Escapes a key for a JSON pointer.
-pub(crate) fn escaped(key: &str) -> String {
-    key.replace('~', "~0").replace('/', "~1")
 }

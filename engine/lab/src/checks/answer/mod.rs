@@ -71,7 +71,7 @@ impl CheckVerb for AnswerCheck {
                 }
             };
             let holds = right.iter().any(|right| self.accepts(right, &answer));
-            let expected = match (holds, run.reveals_answers()) {
+            let expected = match (holds, run.reveal_answers) {
                 (false, false) => hidden,
                 _ => {
                     let right: Vec<Text> = right.iter().map(plain_text).map(Text::plain).collect();
