@@ -36,7 +36,7 @@ pub fn draw(run: &RunPage, words: &Words) -> Diagram {
     let mut drawing = Drawing { participants, words, text, active: 0, is_shaded: false, last_ms: None };
     for index in 0..drawing.participants.len() {
         let name = escape(&drawing.participants[index]);
-        writeln!(drawing.text, "  participant p{index} as {name}").expect("a String takes all");
+        writeln!(drawing.text, "  participant p{index} as {name}").expect("writing to a String cannot fail");
     }
     let mut notes = notes(run).into_iter().peekable();
     for group in &summary.groups {
@@ -103,7 +103,7 @@ impl Drawing<'_> {
             self.is_shaded = true;
             self.text.push_str("  rect rgba(216, 67, 21, 0.09)\n");
         }
-        writeln!(self.text, "  {line}").expect("a String takes all");
+        writeln!(self.text, "  {line}").expect("writing to a String cannot fail");
     }
 
     fn end_shade(&mut self) {
@@ -115,7 +115,7 @@ impl Drawing<'_> {
     fn index(&self, name: &str) -> usize {
         let column = column(name);
         let index = self.participants.iter().position(|participant| *participant == column);
-        index.expect("every end of an arrow takes part")
+        index.expect("both ends of an arrow are participants")
     }
 
     fn message(&mut self, group: &MessageGroup<'_>) {
@@ -262,7 +262,7 @@ fn escape(text: &str) -> String {
     for c in text.chars() {
         match c {
             ';' | '#' | '<' | '>' | '&' | '%' | '{' | '}' | '\\' => {
-                write!(escaped, "#{};", u32::from(c)).expect("a String takes all");
+                write!(escaped, "#{};", u32::from(c)).expect("writing to a String cannot fail");
             }
             '\n' | '\r' | '\t' => escaped.push(' '),
             c => escaped.push(c),

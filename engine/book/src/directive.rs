@@ -18,8 +18,9 @@ use crate::templates::Templates;
 use crate::timeline::timeline;
 
 /// Matches `{{name}}` and `{{name argument}}`. mdBook's own directives begin with `{{#` and are not matched.
-static DIRECTIVE: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"^\s*\{\{\s*([A-Za-z]+)(?:\s+(\S+))?\s*\}\}\s*$").expect("a constant"));
+static DIRECTIVE: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^\s*\{\{\s*([A-Za-z]+)(?:\s+(\S+))?\s*\}\}\s*$").expect("the pattern is valid")
+});
 
 /// Closes a collapsed section.
 const DETAILS_END: &str = "\n</details>\n";
@@ -112,20 +113,20 @@ fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<Strin
             let lab = argument.map_or_else(|| lab(name, scope), |id| lab_of_course(id, scope))?;
             Ok(render_run("diagram", lab, scope, |run| draw(run, &templates.words)))
         }
-        ("task" | "hints", None) => Err(format!("{{{{{name}}}}} needs the id of a task: {{{{{name} ID}}}}")),
-        ("kubectl", None) => Err("{{kubectl}} needs a table: {{kubectl reads}}".to_owned()),
-        ("schema", None) => Err("{{schema}} needs a file of schemas/".to_owned()),
+        ("task" | "hints", None) => Err(format!("{{{{{name}}}}} requires a task id: {{{{{name} ID}}}}")),
+        ("kubectl", None) => Err("{{kubectl}} requires a table name: {{kubectl reads}}".to_owned()),
+        ("schema", None) => Err("{{schema}} requires the name of a file in schemas/".to_owned()),
         ("labs" | "course" | "objectives" | "results" | "solution" | "timeline", Some(_)) => {
             Err(format!("{{{{{name}}}}} takes no argument"))
         }
         _ => Err(format!(
-            "no directive {{{{{name}}}}}; there are course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, objectives, results, schema FILE, solution, task ID, timeline"
+            "unknown directive {{{{{name}}}}}; available: course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, objectives, results, schema FILE, solution, task ID, timeline"
         )),
     }
 }
 
 fn lab<'a>(name: &str, scope: Scope<'a>) -> Result<&'a LabPage, String> {
-    scope.lab.ok_or_else(|| format!("{{{{{name}}}}} belongs in the README of a lab"))
+    scope.lab.ok_or_else(|| format!("{{{{{name}}}}} can only be used in a lab's README"))
 }
 
 fn lab_of_course<'a>(id: &str, scope: Scope<'a>) -> Result<&'a LabPage, String> {
@@ -135,12 +136,13 @@ fn lab_of_course<'a>(id: &str, scope: Scope<'a>) -> Result<&'a LabPage, String> 
 
 fn task<'a>(id: &str, lab: &'a LabPage) -> Result<&'a TaskPage, String> {
     let ids = || lab.tasks.iter().map(|task| task.id.as_str()).collect::<Vec<_>>().join(", ");
-    lab.task(id).ok_or_else(|| format!("{} has no task {id}; it has {}", lab.id, ids()))
+    lab.task(id).ok_or_else(|| format!("{} has no task {id}; available: {}", lab.id, ids()))
 }
 
 fn schema(file: &str, scope: Scope<'_>) -> Result<String, String> {
     let files = || scope.schemas.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
-    let schema = scope.schemas.get(file).ok_or_else(|| format!("no schema {file}; there are {}", files()))?;
+    let schema =
+        scope.schemas.get(file).ok_or_else(|| format!("unknown schema {file}; available: {}", files()))?;
     Ok(scope.templates.render("schema", &Schema::of(schema, scope.templates.words)))
 }
 
@@ -275,11 +277,11 @@ mod tests {
         .unwrap_err();
         let errors: Vec<String> = errors.iter().map(DirectiveError::to_string).collect();
         let expected = [
-            "labs/x/README.md:1: kill-the-leader has no task nope; it has survive",
-            "labs/x/README.md:3: no directive {{taks}}; there are course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, objectives, results, schema FILE, solution, task ID, timeline",
-            "labs/x/README.md:4: {{hints}} needs the id of a task: {{hints ID}}",
+            "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
+            "labs/x/README.md:3: unknown directive {{taks}}; available: course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, objectives, results, schema FILE, solution, task ID, timeline",
+            "labs/x/README.md:4: {{hints}} requires a task id: {{hints ID}}",
             "labs/x/README.md:5: {{results}} takes no argument",
-            "labs/x/README.md:6: no schema y; there are course.schema.json, lab.schema.json, submission.schema.json",
+            "labs/x/README.md:6: unknown schema y; available: course.schema.json, lab.schema.json, submission.schema.json",
         ];
         assert_eq!(errors, expected);
     }

@@ -17,7 +17,7 @@ pub enum BookError {
     Files { attempt: &'static str, path: PathBuf, error: std::io::Error },
     #[error("mdBook: {0:#}")]
     MdBook(anyhow::Error),
-    #[error("this is not what mdBook sends a preprocessor: {0:#}")]
+    #[error("invalid preprocessor input: {0:#}")]
     Protocol(anyhow::Error),
 }
 

@@ -8,10 +8,11 @@ use std::sync::LazyLock;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use regex::Regex;
 
-static ANCHOR: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r#"^<a id="([^"]+)"( class="everyday")?></a>$"#).expect("a constant"));
+static ANCHOR: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"^<a id="([^"]+)"( class="everyday")?></a>$"#).expect("the pattern is valid")
+});
 
-/// The starts of the particles and endings that can follow a Korean noun.
+/// Prefixes of the particles and endings that can follow a Korean noun.
 const PARTICLES: [&str; 22] = [
     "은", "는", "이", "가", "을", "를", "의", "와", "과", "도", "만", "에", "로", "으로", "입니", "부터",
     "까지", "마다", "보다", "처럼", "나", "들",

@@ -64,7 +64,7 @@ pub fn commands(name: &str, language: Language) -> Result<Commands, String> {
     let (_, text) = TABLES
         .iter()
         .find(|(known, _)| *known == name)
-        .ok_or_else(|| format!("no table {name}; there are {}", names()))?;
+        .ok_or_else(|| format!("unknown table {name}; available: {}", names()))?;
     let table: Table = serde_yaml::from_str(text).expect("the tables are checked by a test");
     let row = |line: Line| Row {
         run: line.run,
@@ -120,6 +120,6 @@ mod tests {
             let [en, ko] = Language::ALL.map(|language| commands(name, language).unwrap());
             assert!(en.title != ko.title && !en.rows.is_empty(), "{name}");
         }
-        assert!(commands("nope", Language::En).unwrap_err().contains("there are reads, writes"));
+        assert!(commands("nope", Language::En).unwrap_err().contains("available: reads, writes"));
     }
 }

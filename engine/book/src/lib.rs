@@ -9,7 +9,7 @@
 //! - `search`: the search index, with words of every language.
 //! - `links`: copies the files that pages link to.
 //! - `chapters`: completes the book in one language. `custom_course` adapts it to a course other than labkit's own.
-//! - `site`: writes the books of all languages. `preprocess`: serves plain mdBook.
+//! - `site`: writes the books of all languages. `preprocess`: the preprocessor for plain mdBook.
 //!
 //! Invariants: the built book needs no network. The same reports give the same pages. Only `site` writes files.
 

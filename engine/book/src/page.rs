@@ -20,7 +20,7 @@ pub struct SessionPage {
     pub id: String,
     pub title: String,
     pub labs: Vec<LabPage>,
-    /// What students read before the labs.
+    /// The chapter that precedes the labs.
     #[serde(skip)]
     pub chapter: Option<AuthorPage>,
     /// The page for lecturers.

@@ -31,9 +31,10 @@ const REFERENCE: [&str; 2] = ["reference/", "contributing/"];
 /// these texts rank below the labs.
 const REFERENCE_LENGTH_FACTOR: u64 = 25;
 
-/// The text of the language switch, and of the chips before a lab's command. A result should not begin with it.
+/// The text of the language switch, and of the chips before a lab's command. It is removed from search results.
 static PAGE_HEAD: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^\s*(?:English|한국어)\s+(?:\d.{0,300}?(?<start>labkit start ))?").expect("a constant")
+    Regex::new(r"^\s*(?:English|한국어)\s+(?:\d.{0,300}?(?<start>labkit start ))?")
+        .expect("the pattern is valid")
 });
 
 /// The parts of mdBook's index that are needed to build another one.
@@ -54,7 +55,7 @@ pub(crate) fn index_all_words(book: &Path) -> Result<(), BookError> {
     let Some(path) = find_index(book)? else { return Ok(()) };
     let script = fs::read_to_string(&path).map_err(BookError::files("read", &path))?;
     let replaced = replace_index(&script).ok_or_else(|| {
-        BookError::MdBook(anyhow::anyhow!("{} is not a search index of a known version", path.display()))
+        BookError::MdBook(anyhow::anyhow!("{} has an unsupported search index format", path.display()))
     })?;
     fs::write(&path, replaced).map_err(BookError::files("write", &path))
 }

@@ -31,14 +31,14 @@ const MERMAID: &str = "theme/mermaid.min.js";
 const MARKER: &str = ".labkit-book";
 
 pub(crate) fn build(root: &Path, out: &Path, languages: Vec<Contents>) -> Result<BuiltBook, BookError> {
-    let out = std::path::absolute(out).map_err(BookError::files("find", out))?;
+    let out = std::path::absolute(out).map_err(BookError::files("resolve", out))?;
     check_output_folder(&out)?;
     let folder = out.parent().unwrap_or(&out).to_owned();
     let name = out.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let (fresh, old) = (folder.join(format!(".{name}.new")), folder.join(format!(".{name}.old")));
     remove(&fresh)?;
     remove(&old)?;
-    fs::create_dir_all(fresh.join("assets")).map_err(BookError::files("make", &fresh))?;
+    fs::create_dir_all(fresh.join("assets")).map_err(BookError::files("create", &fresh))?;
     let written = write(root, &fresh, languages);
     if written.is_err() {
         remove(&fresh)?;
@@ -90,7 +90,7 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
 
 fn write_file(path: &Path, bytes: &[u8]) -> Result<(), BookError> {
     let folder = path.parent().unwrap_or(path);
-    fs::create_dir_all(folder).map_err(BookError::files("make", folder))?;
+    fs::create_dir_all(folder).map_err(BookError::files("create", folder))?;
     fs::write(path, bytes).map_err(BookError::files("write", path))
 }
 
@@ -315,7 +315,7 @@ mod tests {
         let error = build(&book(), &folder.path().join("book"), vec![contents]).unwrap_err();
         assert_eq!(
             error.to_string(),
-            "labs/session-2/kill-the-leader/README.md:1: kill-the-leader has no task nope; it has survive"
+            "labs/session-2/kill-the-leader/README.md:1: kill-the-leader has no task nope; available: survive"
         );
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
     }

@@ -59,7 +59,7 @@ impl Templates {
 
     /// Renders a template.
     pub fn render(&self, name: &str, data: &impl Serialize) -> String {
-        self.registry.render(name, data).expect("the templates fit their pages, as a test shows")
+        self.registry.render(name, data).expect("the templates are checked by a test")
     }
 }
 
@@ -88,12 +88,12 @@ pub fn inline(text: &str) -> String {
     for (index, part) in text.split('`').enumerate() {
         let part = handlebars::html_escape(part);
         if index % 2 == 1 {
-            write!(html, "<code>{part}</code>").expect("a String takes all");
+            write!(html, "<code>{part}</code>").expect("writing to a String cannot fail");
             continue;
         }
         for (index, part) in part.split("**").enumerate() {
             let (open, close) = if index % 2 == 1 { ("<strong>", "</strong>") } else { ("", "") };
-            write!(html, "{open}{part}{close}").expect("a String takes all");
+            write!(html, "{open}{part}{close}").expect("writing to a String cannot fail");
         }
     }
     html

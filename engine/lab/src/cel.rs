@@ -26,7 +26,7 @@ pub struct Cel(Expression);
 
 impl Cel {
     pub fn compile(source: &str) -> Result<Cel, ExprError> {
-        let compiled = || COMPILED.lock().expect("no panic happens under this lock");
+        let compiled = || COMPILED.lock().expect("the lock is not poisoned");
         if let Some(cel) = compiled().get(source) {
             return Ok(cel.clone());
         }
@@ -82,11 +82,11 @@ impl JsonSchema for Cel {
 }
 
 /// Schema description of [`Condition`].
-const DESCRIPTION: &str = "A CEL expression, alone or with objects of the cluster, or histories of keys, bound to \
-    names. It sees: etcd {leader {name, id}, members [{name, id, running, isLeader, term, revision}], term, \
+const DESCRIPTION: &str = "A CEL expression, optionally with cluster objects or key histories bound to \
+    names. Variables: etcd {leader {name, id}, members [{name, id, running, isLeader, term, revision}], term, \
     revision, termAtTaskStart, leaderAtTaskStart}; faults.ID {target, name, at, healedAt}; load.ID {acknowledged, \
     failed, unknown, outageMs, outage}; requests [{auditID, verb, requestURI, user, code, writes [{key, revision}]}], \
-    which the audit policy selects; answers.ID; elapsed. Times are seconds since the task began.";
+    as selected by the audit policy; answers.ID; elapsed. Times are in seconds since the start of the task.";
 
 /// A CEL expression, with cluster objects or key histories bound to names if it needs them.
 #[derive(Debug, Clone, PartialEq)]

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::lab::ApiVersion;
 use crate::text::Text;
 
-/// A course: sessions of labs.
+/// A course, organized as sessions that contain labs.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Course {

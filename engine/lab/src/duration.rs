@@ -23,7 +23,7 @@ impl LabDuration {
         let longest = format_duration(LAB_DURATION_MAX);
         if duration > LAB_DURATION_MAX {
             Err(text!(
-                "{text} is longer than {longest}, the longest that a lab may name",
+                "{text} is longer than the maximum duration of {longest}",
                 "{text}: 실습에 쓸 수 있는 가장 긴 시간인 {longest}보다 깁니다"
             ))
         } else {
@@ -49,11 +49,11 @@ impl fmt::Display for LabDuration {
     }
 }
 
-/// Longest time that a lab may skip, as long as its CA is valid.
+/// Maximum time that a lab may skip: the validity period of its CA.
 const SKIPPED_TIME_MAX: Duration = Duration::from_secs(3650 * DAY);
 const DAY: u64 = 24 * 3600;
 
-/// Time that `fastForward` skips. It may be longer than other durations, and have days: `366d`.
+/// Time that `fastForward` skips. It may be longer than other durations, and may use days: `366d`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SkippedTime(pub Duration);
 
@@ -66,7 +66,7 @@ impl SkippedTime {
         let skipped = Duration::from_secs(u64::from(days) * DAY).saturating_add(rest);
         if skipped > SKIPPED_TIME_MAX {
             Err(text!(
-                "{text} is longer than 3650d, the longest time that a lab can skip",
+                "{text} is longer than the maximum of 3650d that a lab can skip",
                 "{text}: 실습에서 건너뛸 수 있는 가장 긴 시간인 3650d보다 깁니다"
             ))
         } else {
@@ -198,7 +198,7 @@ mod tests {
     #[test]
     fn durations_and_rates_have_limits() {
         assert_eq!(LabDuration::parse("1m30s").unwrap().0.as_secs(), 90);
-        assert!(LabDuration::parse("9h").unwrap_err().en.contains("longest"));
+        assert!(LabDuration::parse("9h").unwrap_err().en.contains("maximum"));
         assert_eq!(
             LabDuration::parse("soon").unwrap_err().en,
             "`soon` is not a duration; write it as `500ms`, `40s` or `1m30s`"

@@ -1,4 +1,4 @@
-//! Grading: boots a new cluster in virtual time, runs the setup, replays the submission task by task and judges the
+//! Grading: boots a new cluster in virtual time, runs the setup, replays the submission task by task and evaluates the
 //! checks.
 
 use std::collections::BTreeMap;
@@ -26,9 +26,9 @@ use crate::submission::{Played, Submission};
 use crate::text::{Text, text};
 use crate::variants::student_seed;
 
-/// Deadline for the steps of a submission, in the run's own time. Steps that start or finish later fail.
+/// Deadline for the steps of a submission, in virtual time. Steps that start or finish later fail.
 pub(crate) const STEPS_MAX: Duration = Duration::from_secs(8 * 3600);
-/// Maximum duration of a graded run, in its own time.
+/// Maximum duration of a graded run, in virtual time.
 const RUN_MAX: Duration = Duration::from_secs(12 * 3600);
 
 /// Extra time for a task that was completed live: background work takes slightly longer or shorter in each run.
@@ -80,7 +80,7 @@ pub fn grade_and_record(
 ) -> (Report, Recording) {
     let kept = Mutex::default();
     let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
-    (report, kept.into_inner().expect("no panic happens under this lock"))
+    (report, kept.into_inner().expect("the lock is not poisoned"))
 }
 
 /// Grades with a different deadline for the submission's steps.
@@ -132,14 +132,14 @@ fn difference_warnings(lab: &LabFolder, played: &Played, student: Option<&str>) 
     let mut warnings = Vec::new();
     if !played.lab_version.is_empty() && played.lab_version != lab.version() {
         warnings.push(Text::new(
-            "it was played in another version of this lab: checks may differ from what the student saw",
+            "the submission was made with a different version of this lab; the student may have seen different checks",
             "이 실습의 다른 버전에서 만든 제출물입니다. 학생이 본 검사와 다를 수 있습니다",
         ));
     }
     let (Some(own), Some(student)) = (&played.student, student) else { return warnings };
     if student_seed(name, own) != student_seed(name, student) {
         warnings.push(text!(
-            "it was played by `{own}` and is graded for `{student}`",
+            "the submission was made by `{own}` but is graded for `{student}`",
             "`{own}`이(가) 실습한 제출물을 `{student}`의 것으로 채점합니다"
         ));
     }
@@ -148,7 +148,7 @@ fn difference_warnings(lab: &LabFolder, played: &Played, student: Option<&str>) 
 
 /// A report of a run in which nothing happened: every check has failed.
 pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
-    let not_reached = Text::new("the run did not get here", "실행이 여기까지 오지 못했습니다");
+    let not_reached = Text::new("the run ended before this check", "실행이 여기까지 오지 못했습니다");
     let check = |check: &Check| failed_check(check).with_values(&Text::default(), &not_reached);
     let task = |task: &Task| task_report(task, task.checks.iter().map(check).collect());
     Report {
@@ -211,7 +211,7 @@ async fn play(
     let run = Run::new(cluster, options.trusted, options.reveal_answers, until);
     let played = tokio::time::timeout(RUN_MAX, replay(&run, &lab, submission, &mut report)).await;
     if played.is_err() {
-        report.bugs.push(format!("the run took more than {RUN_MAX:?} of its own time"));
+        report.bugs.push(format!("the run exceeded {RUN_MAX:?} of virtual time"));
     }
     complete_report(&run, &mut report, json!(variants));
     report.bugs.extend(run.heal_all().await);
@@ -219,7 +219,7 @@ async fn play(
         let trace = world.trace().records();
         // The history is read after all faults are healed: etcd cannot answer without a majority.
         let store = store_history::history(&run).await;
-        *kept.lock().expect("no panic happens under this lock") = Recording { trace, store };
+        *kept.lock().expect("the lock is not poisoned") = Recording { trace, store };
     }
     report
 }
@@ -282,8 +282,10 @@ fn task_report(task: &Task, checks: Vec<CheckReport>) -> TaskReport {
 
 /// Report of a task that had not started when the lab was submitted. All its checks fail, as they did live.
 fn unreached_task(task: &Task) -> TaskReport {
-    let why =
-        Text::new("this task had not begun when it was handed in", "제출할 때 아직 시작하지 않은 과제입니다");
+    let why = Text::new(
+        "this task had not started when the lab was submitted",
+        "제출할 때 아직 시작하지 않은 과제입니다",
+    );
     let checks = task.checks.iter().map(|check| failed_check(check).with_values(&Text::default(), &why));
     task_report(task, checks.collect())
 }
@@ -314,11 +316,11 @@ fn steps_by_task(lab: &Lab, steps: &[Step]) -> BTreeMap<usize, Vec<Step>> {
 /// How a task ended in the live run, and when, measured from its start.
 #[derive(Debug, Clone, Copy)]
 enum LiveEnd {
-    /// There was no live run. The task ends when its steps are done and its checks have had their time.
+    /// There was no live run. The task ends when its steps are done and the time windows of its checks have elapsed.
     Unknown,
     /// All checks passed.
     Done(LabDuration),
-    /// The student moved on to the next task. The checks had their time.
+    /// The student moved on to the next task. The checks get their full time windows.
     Left(LabDuration),
     /// The student submitted the lab. The checks count as they were at that moment.
     HandedIn(LabDuration),
@@ -397,7 +399,7 @@ async fn sleep_until(run: &Run, at: Duration) {
     tokio::time::sleep(at.saturating_sub(run.now())).await;
 }
 
-/// Judges a check at this moment. A `throughout` check that was violated earlier stays failed.
+/// Evaluates a check at this moment. A `throughout` check that was violated earlier stays failed.
 pub(crate) async fn judge_once(
     run: &Arc<Run>,
     check: &Check,
@@ -409,7 +411,7 @@ pub(crate) async fn judge_once(
     }
 }
 
-/// Judges all checks of a task at this moment.
+/// Evaluates all checks of a task at this moment.
 pub(crate) async fn judge_now(
     run: &Arc<Run>,
     task: &Task,
@@ -422,7 +424,8 @@ pub(crate) async fn judge_now(
     judged
 }
 
-/// Judges a task at its end, each check by its own timing. A `throughout` check that was violated earlier stays failed.
+/// Evaluates a task at its end, each check by its own timing. A `throughout` check that was violated earlier stays
+/// failed.
 pub(crate) async fn judge_at_end(
     run: &Arc<Run>,
     task: &Task,
@@ -435,7 +438,7 @@ pub(crate) async fn judge_at_end(
         .collect()
 }
 
-/// Judges all checks of a task: first those with a time window, all at once, then the others.
+/// Evaluates all checks of a task: first those with a time window, all at once, then the others.
 async fn judge_all(run: &Arc<Run>, task: &Task) -> Vec<Judgement> {
     let is_timed = |check: &&Check| !matches!(check.timing(), Timing::AtTheEnd | Timing::Throughout);
     let timed: Vec<&Check> = task.checks.iter().filter(is_timed).collect();
@@ -463,8 +466,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
             let names: Vec<&str> = skipped_for.iter().map(|id| id.as_str()).collect();
             let names = names.join(", ");
             let expected = judged.result.expected.clone();
-            let actual =
-                text!("skipped, because {names} did not pass", "{names} 항목을 통과하지 못해 건너뜀");
+            let actual = text!("skipped because {names} did not pass", "{names} 항목을 통과하지 못해 건너뜀");
             CheckReport {
                 verdict: Verdict::Skipped,
                 points: 0,

@@ -22,7 +22,7 @@ struct WithGroups {
     /// The user, such as bob or system:serviceaccount:shop:robot.
     #[schemars(length(min = 1))]
     user: String,
-    /// The user's groups, like --as-group. A service account gets its own groups if this is empty.
+    /// The user's groups, like --as-group. For a service account, the default is its standard groups.
     #[serde(default)]
     groups: Vec<String>,
 }

@@ -13,7 +13,7 @@ use crate::steps::Step;
 use crate::text::{Text, require_one_language};
 use crate::variants::Variant;
 
-/// A lab: a small control plane, tasks to do on it, and checks of the result.
+/// A lab defines a small cluster, the tasks to perform on it, and the checks that grade them.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Lab {
@@ -25,31 +25,31 @@ pub struct Lab {
     /// Expected working time, in minutes.
     #[schemars(range(min = 1, max = 240))]
     pub minutes: u32,
-    /// What the student knows or can do afterwards, one sentence each.
+    /// The learning objectives, one sentence each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub objectives: Vec<Text>,
-    /// The control plane to boot. It has only the components that are named here.
+    /// The control plane to boot. Only the components listed here are started.
     #[serde(deserialize_with = "crate::kubeadm::in_lab::deserialize")]
     pub cluster: ClusterSpec,
     /// Values that differ from student to student, used as `${name}`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub variants: BTreeMap<String, Variant>,
-    /// What a student's submission may do.
+    /// Restrictions on a student's submission.
     #[serde(default)]
     pub submission: SubmissionRules,
-    /// Whether students find out themselves what is broken. `labkit status` and `labkit fault` then show neither the state
-    /// of the components nor the lab's own faults.
+    /// Whether students must diagnose the faults themselves. If true, `labkit status` and `labkit fault` hide the state
+    /// of the components and the lab's own faults.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub hides_faults: bool,
     /// Steps that run before the first task begins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub setup: Vec<Step>,
-    /// The tasks, one after the other.
+    /// The tasks, in order.
     #[schemars(length(min = 1))]
     pub tasks: Vec<Task>,
 }
 
-/// The version of these files.
+/// The version of the file format.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum ApiVersion {
     #[default]
@@ -67,29 +67,29 @@ pub enum LabKind {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Metadata {
-    /// The lab's name, the same as its folder's: kill-the-leader.
+    /// The lab's name, such as kill-the-leader. It must match the name of the lab's folder.
     #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"), length(max = 63))]
     pub name: String,
-    /// The lab's number in the course, such as 2.4. By default it follows from the lab's place in its session.
+    /// The lab's number in the course, such as 2.4. By default, it is derived from the lab's position in its session.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(regex(pattern = "^[0-9]+[.][0-9]+$"))]
     pub number: Option<String>,
 }
 
-/// What a student's submission may do.
+/// Restrictions on a student's submission.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct SubmissionRules {
-    /// The verbs that its steps may use. Answers are always allowed.
+    /// The verbs that a submission's steps may use. Answers are always allowed.
     #[serde(default)]
     pub allow: Vec<String>,
-    /// Steps that the lab ran by itself in an earlier version and that the student does in this one. They are added
-    /// before the steps of a submission made for that version.
+    /// Steps that an earlier version of the lab ran automatically and that the student now performs. They are prepended
+    /// to submissions made for that version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier: Vec<Step>,
 }
 
-/// A task. Its text is in the lab's README, at `{{task ID}}`.
+/// A task. Its instructions are in the lab's README, at `{{task ID}}`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Task {
@@ -99,14 +99,14 @@ pub struct Task {
     /// The task's title.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<Text>,
-    /// Minimum time from the start of the task to its checks, when it is graded. By default the checks run as soon as
-    /// the steps are done and the faults have been injected.
+    /// The minimum time between the start of the task and the evaluation of its checks during grading. By default the
+    /// checks run as soon as the steps are done and the faults have been injected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lasts: Option<LabDuration>,
     /// The faults of the task, and when they are injected.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<FaultSpec>,
-    /// Hints, in the order in which they are given.
+    /// Hints, in the order in which they are shown.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hints: Vec<Hint>,
     /// The checks that decide whether the task is done.
@@ -114,15 +114,15 @@ pub struct Task {
     pub checks: Vec<Check>,
 }
 
-/// A hint. Students can ask for it; it is also shown when the named check has failed.
+/// A hint. It is shown on request, or when the check in afterFailed fails.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(transform = require_one_language)]
 pub struct Hint {
-    /// The check of this task that the hint belongs to.
+    /// The id of a check in this task. The hint is shown if that check fails.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after_failed: Option<String>,
-    /// A check of this task. Once it has passed, the hint is no longer useful and is not given.
+    /// The id of a check in this task. Once that check has passed, the hint is no longer shown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_passed: Option<String>,
     /// The hint in English.

@@ -1,5 +1,5 @@
-//! The lab engine: reads a lab from YAML, boots its control plane, replays a submission, injects the faults, judges the
-//! checks and writes the report.
+//! The lab engine: reads a lab from YAML, boots its control plane, rereplays a submission, injects the faults,
+//! evaluates the checks and writes the report.
 //!
 //! The parts, lowest first. A part imports only parts above it in this list:
 //!
@@ -7,7 +7,7 @@
 //! - `document`: YAML with source positions, and its validation against a schema.
 //! - `objects`, [`cel`], `identity`: references to cluster objects, expressions and users in lab files.
 //! - [`report`]: results as JSON, text, Markdown and JUnit, and results of a class as CSV and for Gradescope.
-//! - `run`: the state of a lab while it is played: its cluster, faults, loads and answers.
+//! - `run`: the state of a running lab: its cluster, faults, loads and answers.
 //! - `verbs`: the interfaces of steps, faults and checks. Its macro generates a struct with common fields and one
 //!   optional field per verb.
 //! - [`faults`], [`steps`], [`checks`]: the verbs, with a file for each.
@@ -16,12 +16,12 @@
 //! - `load`: the loader, which reports every problem in every file at once, with its position.
 //! - `play`: runs steps and evaluates checks over time. `query`: a filter for the timeline. `store_history`: the
 //!   content of etcd at a revision.
-//! - [`grade`]: plays a submission in virtual time. `export`: records a live lab as a submission. [`session`]: a live
+//! - [`grade`]: replays a submission in virtual time. `export`: records a live lab as a submission. [`session`]: a live
 //!   lab, in real time.
 //! - `lint`: tests a lab with its own submissions, and with `mutants` of its solution.
 //!
 //! Invariants: this crate opens no files but reads them through [`Files`]. The same lab, submission and seed give the
-//! same bytes. A student's mistake is a verdict; a mistake of the engine is a line in the report.
+//! same bytes. A student's mistake fails a check; an engine bug is listed separately in the report.
 
 pub mod cel;
 pub mod checks;

@@ -11,10 +11,10 @@ static LINK: LazyLock<Regex> = LazyLock::new(|| {
     let inline = r#"\]\(\s*(?:<([^>]*)>|([^)\s>]*))(?:\s+"[^"]*")?\s*\)"#;
     let reference = r"^ {0,3}\[[^\]^][^\]]*\]:\s*<?([^\s>]+)>?";
     let html = r#"<(?:img|a)\s[^>]*?(?:src|href)\s*=\s*["']([^"']*)["']"#;
-    Regex::new(&format!("{inline}|{reference}|{html}")).expect("a constant")
+    Regex::new(&format!("{inline}|{reference}|{html}")).expect("the pattern is valid")
 });
 
-static CODE_SPAN: LazyLock<Regex> = LazyLock::new(|| Regex::new("`[^`]*`").expect("a constant"));
+static CODE_SPAN: LazyLock<Regex> = LazyLock::new(|| Regex::new("`[^`]*`").expect("the pattern is valid"));
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Link {
@@ -45,7 +45,8 @@ pub fn links(text: &str) -> Vec<Link> {
     for (start, line) in prose_lines(text) {
         let line = CODE_SPAN.replace_all(line, |span: &Captures<'_>| " ".repeat(span[0].len()));
         for link in LINK.captures_iter(&line) {
-            let target = (1..link.len()).find_map(|group| link.get(group)).expect("each way has a group");
+            let target =
+                (1..link.len()).find_map(|group| link.get(group)).expect("each alternative has a group");
             let span = start + target.start()..start + target.end();
             found.push(Link { span, target: target.as_str().to_owned() });
         }

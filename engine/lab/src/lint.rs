@@ -31,7 +31,7 @@ pub struct LintResult {
     pub runs: u64,
     /// Problems found, one sentence each.
     pub problems: Vec<Text>,
-    /// What labkit does not take over from the lab's kubeadm file.
+    /// Settings in the lab's kubeadm file that labkit ignores.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Text>,
     /// Number of mutants of the solution.
@@ -65,7 +65,7 @@ pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
     result.warnings = kubeadm::in_lab::warnings(&lab.lab.cluster);
     if lab.is_students_copy {
         result.problems.push(Text::new(
-            "it has no solution/ and no wrong/: a student's copy proves nothing; lint the lab that it was packed from",
+            "this is a student copy with no solution/ or wrong/; lint the original lab instead",
             "solution/과 wrong/이 없습니다. 학생용 사본으로는 아무것도 증명할 수 없으니, 사본을 만든 원래 실습을 검사하세요",
         ));
         return result;
@@ -73,7 +73,7 @@ pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
     let wrong = lab.wrong.len();
     if wrong < 2 {
         result.problems.push(text!(
-            "there are {wrong} wrong submissions; a lab has at least two",
+            "a lab needs at least two wrong submissions, found {wrong}",
             "틀린 답안이 {wrong}개 있습니다. 실습에는 두 개 이상 있어야 합니다"
         ));
     }
@@ -114,7 +114,7 @@ fn grade_own(lab: &LabFolder, seed: u64, result: &mut LintResult) -> Report {
         for fault in &report.faults {
             let (id, Some(error)) = (&fault.id, &fault.error) else { continue };
             result.problems.push(text!(
-                "{name}, seed {seed}: the fault {id} did not strike: {error}",
+                "{name}, seed {seed}: the fault {id} was not injected: {error}",
                 "{name}, 시드 {seed}: 장애 {id}이(가) 일어나지 않았습니다: {error}"
             ));
         }
@@ -135,7 +135,7 @@ fn grade_own(lab: &LabFolder, seed: u64, result: &mut LintResult) -> Report {
         .collect();
     if start.points >= start.points_max {
         result.problems.push(text!(
-            "start, seed {seed}: untouched it has full marks",
+            "start, seed {seed}: the unmodified submission gets full marks",
             "start, 시드 {seed}: 손대지 않았는데도 만점입니다"
         ));
     }
@@ -153,7 +153,7 @@ fn grade_own(lab: &LabFolder, seed: u64, result: &mut LintResult) -> Report {
             checks => Text::plain(checks.join(", ")),
         });
         result.problems.push(text!(
-            "{name}, seed {seed}: fails {failed}; it should fail {expected}",
+            "{name}, seed {seed}: fails {failed}, but is expected to fail {expected}",
             "{name}, 시드 {seed}: 실패한 항목은 {failed}, 실패해야 할 항목은 {expected}",
             failed,
             expected
@@ -190,7 +190,7 @@ fn try_mutants(lab: &LabFolder, result: &mut LintResult) {
     }
     result.problems.extend(declared.keys().map(|mutant| {
         text!(
-            "solution: `equivalent` names {mutant}, but no mutant of that name has full marks",
+            "solution: `equivalent` names {mutant}, but no mutant with that name gets full marks",
             "solution: `equivalent`에 {mutant}이(가) 있지만, 그 이름으로 만점인 변이가 없습니다"
         )
     }));
@@ -215,7 +215,7 @@ fn passing_on_empty_cluster(lab: &LabFolder, runs: &mut u64) -> Vec<Text> {
     passed
         .map(|(task, check)| {
             let id = &check.id;
-            text!("{task}/{id} passes on an empty cluster, where nobody did anything; name in `after:` the check that it builds on, or ask for more", "{task}/{id}은(는) 아무도 손대지 않은 빈 클러스터에서 통과합니다. 먼저 통과해야 하는 검사를 `after:`에 적거나 조건을 더 엄격하게 고치세요")
+            text!("{task}/{id} passes on an empty cluster; list a prerequisite check in `after:`, or make the check stricter", "{task}/{id}은(는) 아무도 손대지 않은 빈 클러스터에서 통과합니다. 먼저 통과해야 하는 검사를 `after:`에 적거나 조건을 더 엄격하게 고치세요")
         })
         .collect()
 }
@@ -231,7 +231,7 @@ fn too_many_idle_points(idle: &Report) -> Option<Text> {
         paying.map(|(task, check)| format!("{task}/{} ({})", check.id, check.points)).collect();
     let paying = paying.join(", ");
     Some(text!(
-        "seed {seed}: a submission that does nothing has {points} of {points_max} points, from {paying}; no more than a fifth may come by itself: name in `after:` a check above them that only a student's work passes",
+        "seed {seed}: a submission that does nothing gets {points} of {points_max} points, from {paying}; the limit is one fifth, so use `after:` to make these checks depend on one that requires the student's work",
         "시드 {seed}: 아무것도 하지 않은 제출물이 {points_max}점 중 {points}점을 받습니다. 점수를 준 검사: {paying}. 저절로 얻는 점수는 5분의 1을 넘을 수 없습니다. 학생이 무언가를 해야 통과하는 앞의 검사를 `after:`에 적으세요"
     ))
 }
@@ -245,7 +245,7 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
     for name in names {
         let place = match name.as_str() {
             "" => Text::new("before the first task", "첫 과제 앞에"),
-            name => text!("in {name}", "{name}에"),
+            name => text!("in task {name}", "{name}에"),
         };
         let lines =
             |of: &std::collections::BTreeMap<String, Vec<String>>| of.get(name).cloned().unwrap_or_default();
@@ -256,7 +256,7 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
         {
             problems.extend(line.map(|line| {
                 text!(
-                    "{file} lacks a command {place} that the other language has: {line}",
+                    "{file} is missing a command that the other README has {place}: {line}",
                     "{file}: 다른 언어의 README에 있는 명령이 {place} 없습니다: {line}",
                     place
                 )

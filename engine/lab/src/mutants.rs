@@ -26,7 +26,7 @@ const IDENTIFYING_FIELDS: [&str; 9] =
 pub(crate) struct Mutant {
     /// `without-step-3`, `step-2.scale.replicas`, `no-answer.leader` or `wrong-answer.leader`.
     pub id: String,
-    /// Its mistake.
+    /// Description of the mistake.
     pub what: Text,
     pub submission: Submission,
 }
@@ -40,9 +40,9 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     for (index, step) in steps.iter().enumerate().filter(|(_, step)| !only_reads(step)) {
         let (number, command) = (index + 1, step.command());
         let what = if number == steps.len() {
-            text!("it stops before the last step, `{command}`", "마지막 단계 `{command}` 전에 멈춤")
+            text!("omits the last step, `{command}`", "마지막 단계 `{command}` 전에 멈춤")
         } else {
-            text!("it leaves out step {number}, `{command}`", "{number}번째 단계 `{command}`을(를) 빠뜨림")
+            text!("omits step {number}, `{command}`", "{number}번째 단계 `{command}`을(를) 빠뜨림")
         };
         let mut fewer = steps.clone();
         fewer.remove(index);
@@ -59,7 +59,7 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     for (index, at, from, to, step) in changed.take(FIELDS_MAX) {
         let number = index + 1;
         let what = text!(
-            "step {number} has {at}: {to} instead of {from}",
+            "step {number} sets {at} to {to} instead of {from}",
             "{number}번째 단계의 {at}이(가) {from} 대신 {to}"
         );
         let mut others = steps.clone();
@@ -69,12 +69,11 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     for id in solution.answers.keys() {
         let mut fewer = solution.clone();
         fewer.answers.remove(id);
-        let what = text!("it does not answer `{id}`", "질문 `{id}`에 답하지 않음");
+        let what = text!("does not answer `{id}`", "질문 `{id}`에 답하지 않음");
         mutants.push(mutant(format!("no-answer.{id}"), what, fewer));
         let mut wrong = solution.clone();
         wrong.answers.insert(id.clone(), json!(WRONG_ANSWER));
-        let what =
-            text!("it answers `{id}` with {WRONG_ANSWER}", "질문 `{id}`에 {WRONG_ANSWER}(이)라고 답함");
+        let what = text!("answers `{id}` with {WRONG_ANSWER}", "질문 `{id}`에 {WRONG_ANSWER}(이)라고 답함");
         mutants.push(mutant(format!("wrong-answer.{id}"), what, wrong));
     }
     mutants
@@ -175,13 +174,13 @@ mod tests {
         assert_eq!(
             descriptions(&solution),
             [
-                "it leaves out step 1, `etcdctl put a b`",
-                "it leaves out step 3, `labkit clock +40s`",
-                "it stops before the last step, `kubectl scale deployment web --replicas=3`",
-                "step 1 has etcdctl: \"put a b-mutant\" instead of \"put a b\"",
-                "step 4 has scale.replicas: 4 instead of 3",
-                "it does not answer `leader`",
-                "it answers `leader` with mutant",
+                "omits step 1, `etcdctl put a b`",
+                "omits step 3, `labkit clock +40s`",
+                "omits the last step, `kubectl scale deployment web --replicas=3`",
+                "step 1 sets etcdctl to \"put a b-mutant\" instead of \"put a b\"",
+                "step 4 sets scale.replicas to 4 instead of 3",
+                "does not answer `leader`",
+                "answers `leader` with mutant",
             ]
         );
         let ids: Vec<String> = generate(&solution).into_iter().map(|mutant| mutant.id).collect();
@@ -201,6 +200,6 @@ mod tests {
         let solution = solution(json!([{"apply": {"manifest": manifest}}]));
         let descriptions = descriptions(&solution);
         assert_eq!(descriptions.len(), 2, "{descriptions:?}");
-        assert!(descriptions[1].contains("image: \"nginx:1.27-mutant\""), "{descriptions:?}");
+        assert!(descriptions[1].contains("image to \"nginx:1.27-mutant\""), "{descriptions:?}");
     }
 }

@@ -21,8 +21,8 @@ pub struct ObjectRef {
     /// The kind, such as Pod. It may be a custom kind.
     #[schemars(length(min = 1))]
     pub kind: String,
-    /// The API version, such as apps/v1. It is only needed if two API groups have the kind, or for a custom kind that
-    /// the lab does not define itself.
+    /// The API version, such as apps/v1. It is required only if the kind exists in more than one API group, or for a
+    /// custom kind that the lab does not define itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api_version: Option<String>,
     /// The object's name.
@@ -40,8 +40,8 @@ pub struct ObjectRef {
     /// Searches all namespaces.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub all_namespaces: bool,
-    /// Includes metadata.managedFields, which record the owner of each field: manager, operation, fieldsV1. By default
-    /// they are left out.
+    /// Includes metadata.managedFields, which record the owner of each field: manager, operation, fieldsV1. By default,
+    /// they are omitted.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub managed_fields: bool,
 }
@@ -152,12 +152,12 @@ pub(crate) fn resource(kind: &str, api_version: Option<&str>) -> Result<Resource
         }
         if versions.is_empty() {
             let help = suggestion(kind, kinds);
-            return text!("no kind `{kind}`; {help}", "종류 `{kind}`은(는) 없습니다. {help}", help);
+            return text!("unknown kind `{kind}`; {help}", "종류 `{kind}`은(는) 없습니다. {help}", help);
         }
         let version = api_version.unwrap_or_default();
         let served = list_of(versions.iter().map(String::as_str));
         text!(
-            "no kind `{kind}` of `{version}`; it is served as {served}",
+            "the kind `{kind}` does not exist in `{version}`; it is served in {served}",
             "`{version}`의 종류 `{kind}`은(는) 없습니다. 제공하는 버전: {served}",
             served
         )

@@ -26,10 +26,7 @@ pub(crate) fn split(command: &str) -> Result<Vec<String>, Text> {
         }
     }
     if let Some(open) = quote {
-        return Err(text!(
-            "the command has an opening {open} without its end",
-            "명령에 {open}을(를) 닫는 짝이 없습니다"
-        ));
+        return Err(text!("the command has an unclosed {open}", "명령에 {open}을(를) 닫는 짝이 없습니다"));
     }
     words.extend(word);
     if words.is_empty() {
@@ -70,7 +67,7 @@ mod tests {
         check("put seq ${n}", &["put", "seq", "${n}"]);
         check(r#"put "a b" '' x\ y"#, &["put", "a b", "", "x y"]);
         check(r#"txn 'a "b"'"#, &["txn", r#"a "b""#]);
-        assert!(split("put 'a").unwrap_err().en.contains("opening"));
+        assert!(split("put 'a").unwrap_err().en.contains("unclosed"));
         assert!(split("  ").unwrap_err().en.contains("empty"));
     }
 }

@@ -246,7 +246,7 @@ fn future_revision(present: i64, at: i64) -> String {
 }
 
 fn compacted(at: i64) -> String {
-    format!("revision {at} has been compacted: the store no longer has it")
+    format!("revision {at} has been compacted and is no longer available")
 }
 
 /// The key of an object that does not exist. Namespaced objects are assumed to be in `default`.

@@ -25,7 +25,7 @@ pub(crate) fn pieces(text: &str) -> Result<Vec<Piece>, Text> {
         }
         let inner = &rest[start + 2..];
         let end = closing(inner).ok_or_else(|| {
-            text!("`{text}`: a `${{` without its `}}`", "`{text}`: `${{`를 닫는 `}}`가 없습니다")
+            text!("`{text}`: `${{` has no closing `}}`", "`{text}`: `${{`를 닫는 `}}`가 없습니다")
         })?;
         pieces.push(Piece::Expression(inner[..end].trim().to_owned()));
         rest = &inner[end + 1..];

@@ -83,7 +83,7 @@ pub(crate) fn require_one_language(schema: &mut Schema) {
     let fields = schema.ensure_object();
     fields.shift_remove("required");
     fields.insert("if".to_owned(), json!({"required": ["ko"]}));
-    let words = "The text in English; `ko` is the text in Korean. One of them is enough.";
+    let words = "The text in English; `ko` is the text in Korean. At least one is required.";
     fields
         .insert("else".to_owned(), json!({"required": ["en"], "properties": {"en": {"description": words}}}));
 }

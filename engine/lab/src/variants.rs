@@ -13,19 +13,19 @@ use unicode_normalization::UnicodeNormalization;
 
 use crate::duration::{LabDuration, millis};
 
-/// A value that is drawn from the names of the lab and the student.
+/// A pseudorandom value, derived from the names of the lab and the student.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(extend("x-one-of-fields" = {"what": "variant", "fields": ["duration", "choice", "integer"]}))]
 pub struct Variant {
-    /// A duration between these two, with millisecond precision.
+    /// A duration in this range, with millisecond precision.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub duration: Option<[LabDuration; 2]>,
-    /// One of these.
+    /// One of the listed values.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1))]
     pub choice: Option<Vec<Value>>,
-    /// A whole number between these two, both included.
+    /// An integer in this range, including both bounds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub integer: Option<[i64; 2]>,
 }

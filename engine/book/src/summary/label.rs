@@ -26,7 +26,7 @@ const DEBUG_FIELDS: [&str; 12] = [
 
 /// Matches the suffix of a pod name: the hash of the pod template and the pod's own suffix.
 static POD: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"-[a-z0-9]{8,10}-([a-z0-9]{5})(/|,|:| |$)").expect("a constant"));
+    LazyLock::new(|| Regex::new(r"-[a-z0-9]{8,10}-([a-z0-9]{5})(/|,|:| |$)").expect("the pattern is valid"));
 
 pub(super) fn label(message: &Message) -> String {
     POD.replace_all(&long_label(message), "-…-$1$2").into_owned()

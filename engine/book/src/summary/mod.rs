@@ -82,7 +82,7 @@ pub fn summarize(run: &RunPage, limits: SummaryLimits) -> Summary<'_> {
     Summary { groups, shown, messages: of_interest.len() + run.left_out }
 }
 
-/// Times at which the cluster was changed by a fault, a healing or a step.
+/// Times at which the cluster was changed by a fault, its removal or a step.
 fn change_times(run: &RunPage) -> Vec<u64> {
     let faults = run.faults.iter().flat_map(|fault| [Some(fault.at_ms), fault.healed_ms]).flatten();
     let mut change_times: Vec<u64> = faults.chain(run.actions.iter().map(|action| action.at_ms)).collect();

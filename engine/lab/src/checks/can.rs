@@ -23,7 +23,7 @@ pub struct CanCheck {
     #[serde(rename = "as")]
     #[schemars(length(min = 1))]
     pub user: String,
-    /// The user's groups. A service account gets its own groups if this is empty.
+    /// The user's groups. For a service account, the default is its standard groups.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
     /// The verb: get, list, watch, create, update, patch, delete, deletecollection, or a special one such as bind,
@@ -34,13 +34,13 @@ pub struct CanCheck {
     /// The namespace. For namespaced resources, the default is `default`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
-    /// The name of one object. Without it, the check is about all objects of the resource.
+    /// The name of one object. If omitted, the check applies to all objects of the resource.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The subresource, such as log or scale.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subresource: Option<String>,
-    /// Whether it must be allowed. The default is true.
+    /// Whether the request must be allowed. The default is true.
     #[serde(default = "default_true", skip_serializing_if = "Clone::clone")]
     pub is: bool,
 }
@@ -101,7 +101,7 @@ impl CheckVerb for CanCheck {
             RbacTarget::Resource { subresource: Some(_), .. } => validator.report(
                 &resource,
                 Text::new(
-                    "write the subresource as `subresource:`",
+                    "put the subresource in the field `subresource`",
                     "서브리소스는 `subresource:`에 적으세요",
                 ),
             ),

@@ -17,7 +17,7 @@ use crate::verbs::{CheckResult, CheckVerb, Validator};
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct ConditionCheck {
-    /// The object. Without a name, all objects that match must have the condition, and there must be at least one.
+    /// The object. If no name is given, all matching objects must have the condition, and there must be at least one.
     pub of: ObjectRef,
     /// The condition's type, such as Available, Ready or Progressing.
     #[serde(rename = "type")]

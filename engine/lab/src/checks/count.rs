@@ -58,7 +58,7 @@ impl CheckVerb for Count {
         }
         if self.of.name.is_some() {
             let message = Text::new(
-                "`count` cannot have a name; use `resource` for a single object",
+                "`count` does not accept an object name; use `resource` for a single object",
                 "`count`에는 이름을 쓸 수 없습니다. 오브젝트 하나는 `resource`로 검사하세요",
             );
             validator.report(&format!("{at}/of"), message);
@@ -70,7 +70,7 @@ impl CheckVerb for Count {
 /// Error message for a counting check without a number.
 pub(super) fn missing_number() -> Text {
     Text::new(
-        "how many? add `is`, `atLeast` or `atMost`",
+        "the expected count is missing; add `is`, `atLeast` or `atMost`",
         "개수가 없습니다. `is`, `atLeast`, `atMost` 중 하나를 넣으세요",
     )
 }

@@ -29,11 +29,11 @@ pub struct EtcdCheck {
     /// Whether the leader differs from the one at the start of the task.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leader_changed: Option<bool>,
-    /// Whether the term is higher than at the start of the task. The difference does not matter, because a vote may be
-    /// split.
+    /// Whether the term is higher than at the start of the task. Any increase counts, because a split vote can raise
+    /// the term more than once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub term_grew: Option<bool>,
-    /// Keys in etcd.
+    /// Conditions on keys in etcd.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<KeysCheck>,
 }
@@ -41,7 +41,7 @@ pub struct EtcdCheck {
 /// `{key: /registry/pods/default/web}`, `{prefix: /registry/pods/, count: 3}` or `{key: foo, value: bar}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-#[schemars(extend("x-one-of-fields" = {"what": "entry of keys", "fields": ["key", "prefix"]}))]
+#[schemars(extend("x-one-of-fields" = {"what": "`keys` entry", "fields": ["key", "prefix"]}))]
 pub struct KeysCheck {
     /// A single key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -49,7 +49,7 @@ pub struct KeysCheck {
     /// All keys with this prefix.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prefix: Option<String>,
-    /// The exact number of keys. Without it and `atLeast`, at least one key must exist.
+    /// The exact number of keys. If neither this field nor `atLeast` is set, at least one key must exist.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u64>,
     /// The minimum number of keys.

@@ -1,4 +1,4 @@
-//! Checks judge the result of a run. Each verb has its own file and one line in the list.
+//! Checks evaluate the result of a run. Each verb has its own file and one line in the list.
 
 mod answer;
 mod can;
@@ -35,7 +35,7 @@ pub use resource::ResourceCheck;
 pub use trace::{MessagePattern, TraceCheck};
 pub use wrote::WroteCheck;
 
-/// The whole task, for `throughout`.
+/// The period that `throughout` covers: the whole task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Period {
@@ -43,37 +43,37 @@ pub enum Period {
 }
 
 verbs! {
-    /// A check: exactly one verb, its points, and at most one of eventually, always, never, throughout. Without one of
-    /// these it is judged once, at the end of the task.
+    /// A check has exactly one verb, its points, and at most one of eventually, always, never and throughout. If none
+    /// of these is set, the check is evaluated once, at the end of the task.
     pub struct Check ("check") does CheckVerb {
         /// A short name, unique in its task.
         #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"))]
         pub id: String,
         /// A short description of the goal.
         pub title: Text,
-        /// The points for passing.
+        /// The points awarded if the check passes.
         #[schemars(range(min = 0, max = 1000))]
         pub points: u32,
         /// Checks of the same task that must pass first. If one of them fails, this check is skipped.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub after: Vec<String>,
-        /// Gives points for each condition that holds, even if others fail.
+        /// Awards points for each condition that holds, even if others fail.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub partial: bool,
-        /// It must hold at some moment within this time.
+        /// The check must hold at least once within this duration.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub eventually: Option<LabDuration>,
-        /// It must hold for all of this time.
+        /// The check must hold continuously for this duration.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub always: Option<LabDuration>,
-        /// It must not hold at any moment within this time.
+        /// The check must not hold at any point within this duration.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub never: Option<LabDuration>,
-        /// It must hold from the start of the task to its end.
+        /// The check must hold from the start of the task to its end.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub throughout: Option<Period>,
-        /// For an answer that differs slightly from run to run, such as a revision or a measured time: the value from
-        /// the student's own run is also correct, if it is close to the value in the graded run. Such points are marked
+        /// Also accepts the value from the student's own run, if it is close to the value in the graded run. Use this
+        /// for answers that vary slightly between runs, such as a revision or a measured time. Such points are marked
         /// as self-reported.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub live: bool,
@@ -109,7 +109,7 @@ verbs! {
     }
 }
 
-/// The time window in which a check is judged.
+/// The time window in which a check is evaluated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Timing {
     AtTheEnd,
@@ -120,8 +120,8 @@ pub(crate) enum Timing {
 }
 
 impl Check {
-    /// Whether a failed check passes as soon as the state is right. A wrong answer, and a state that must hold during the
-    /// whole task, remain a failure.
+    /// Whether a failed check passes as soon as the state is right. A wrong answer or a violated `throughout` check
+    /// stays failed.
     pub fn can_still_pass(&self) -> bool {
         self.answer.is_none() && self.timing() != Timing::Throughout
     }

@@ -23,15 +23,15 @@ use crate::verbs::{CheckResult, CheckVerb, Validator};
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(extend("minProperties" = 1))]
 pub struct RequestsCheck {
-    /// The sender: a user, such as bob or system:serviceaccount:shop:robot, or a program, such as kubectl. Without it,
-    /// requests of the control plane and its nodes are not counted.
+    /// The sender: a user, such as bob or system:serviceaccount:shop:robot, or a program, such as kubectl. If omitted,
+    /// all requests are counted except those from the control plane and its nodes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
     /// The verb: get, list, watch, create, update, patch, delete or deletecollection; or the HTTP method, such as GET.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verb: Option<String>,
-    /// The resource, such as pods, deployments.apps or pods/eviction; as in RBAC, pods does not include pods/log. Or a
-    /// path, such as /healthz; /api/* means all paths that begin with /api/.
+    /// The resource, such as pods, deployments.apps or pods/eviction; as in RBAC, pods does not include pods/log. It
+    /// can also be a path, such as /healthz; /api/* matches all paths that begin with /api/.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<String>,
     /// The namespace in the request path.
@@ -44,7 +44,7 @@ pub struct RequestsCheck {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 100, max = 599))]
     pub code: Option<u16>,
-    /// The exact number. Without `is`, `atLeast` and `atMost`, there must be at least one.
+    /// The exact number. If none of `is`, `atLeast` and `atMost` is set, at least one request must match.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is: Option<u64>,
     /// The minimum number.

@@ -19,7 +19,7 @@ use crate::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
 pub struct ResourceCheck {
     /// The object, by kind and name.
     pub of: ObjectRef,
-    /// The fields that it must have. Other fields are ignored. null means that the field must be absent.
+    /// The fields that the object must have. Other fields are ignored. null means that the field must be absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "std::collections::BTreeMap<String, Value>")]
     pub object: Option<Value>,
@@ -54,7 +54,7 @@ impl CheckVerb for ResourceCheck {
         let of = format!("{at}/of");
         if self.of.name.is_none() {
             let message = Text::new(
-                "the check has no object name: add `name:`",
+                "the object name is missing; add `name`",
                 "검사에 오브젝트의 이름이 없습니다. `name:`을 넣으세요",
             );
             validator.report(&of, message);

@@ -23,7 +23,7 @@ pub struct TraceCheck {
     pub order: Vec<MessagePattern>,
 }
 
-/// Matches a message. Fields that are left out match anything.
+/// Matches a message. Omitted fields match anything.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(extend("minProperties" = 1))]
@@ -34,14 +34,14 @@ pub struct MessagePattern {
     /// The receiver.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
-    /// The type of the message. Requests to an API server have their method: GET, POST, PUT, PATCH, DELETE. Responses
-    /// have their status: 201 Created, 409 Conflict; the trace has no response to a successful read. Watch events:
-    /// ADDED, MODIFIED, DELETED. Calls to etcd have their name: Range, Put, DeleteRange, Txn, Compact, Watch,
-    /// LeaseGrant, MemberAdd, MoveLeader, Snapshot. Responses end in Response: PutResponse. Messages between etcd
-    /// members: AppendEntries, PreVote, Vote, InstallSnapshot, TimeoutNow, Propose, ReadIndex and their responses.
-    /// Events inside a member: BecomeLeader, Exit, ClockDrift, Repair. Events inside the scheduler: Schedule. Calls of
-    /// a kubelet to its runtime: RunPodSandbox, PullImage, CreateContainer, StartContainer, StopContainer,
-    /// RemovePodSandbox, Exec. Events from the runtime: ContainerDied.
+    /// The type of the message. For a request to an API server, it is the method: GET, POST, PUT, PATCH, DELETE. For a
+    /// response, it is the status: 201 Created, 409 Conflict; the trace has no response to a successful read. Watch
+    /// events: ADDED, MODIFIED, DELETED. Calls to etcd: Range, Put, DeleteRange, Txn, Compact, Watch, LeaseGrant,
+    /// MemberAdd, MoveLeader, Snapshot. Responses end in Response: PutResponse. Messages between etcd members:
+    /// AppendEntries, PreVote, Vote, InstallSnapshot, TimeoutNow, Propose, ReadIndex and their responses. Events inside
+    /// a member: BecomeLeader, Exit, ClockDrift, Repair. Events inside the scheduler: Schedule. Calls from a kubelet to
+    /// its runtime: RunPodSandbox, PullImage, CreateContainer, StartContainer, StopContainer, RemovePodSandbox, Exec.
+    /// Events from the runtime: ContainerDied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<String>,
     /// Text that the message's line in the timeline must contain.

@@ -21,7 +21,8 @@ use crate::verbs::{CheckResult, CheckVerb, Validator};
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct WroteCheck {
-    /// The component: controllerManager/0, scheduler/1, kubelet/worker1; or faults.ID, the target of that fault.
+    /// The component, such as controllerManager/0, scheduler/1 or kubelet/worker1. faults.ID refers to the target of
+    /// that fault.
     #[schemars(length(min = 1))]
     pub by: String,
     /// The start of the period: task is the start of the task; faults.ID is the moment when the fault was injected;
@@ -87,7 +88,7 @@ impl CheckVerb for WroteCheck {
         let healed: Vec<String> = faults.iter().map(|fault| format!("{fault}.{HEALED_AT}")).collect();
         let moments: Vec<&str> =
             [TASK].into_iter().chain(faults.iter().chain(&healed).map(String::as_str)).collect();
-        validator.one_of(&format!("{at}/since"), "moment", &self.since, &moments);
+        validator.one_of(&format!("{at}/since"), "start time", &self.since, &moments);
     }
 }
 

@@ -13,17 +13,17 @@ use crate::text::{Text, text};
 /// Magic numbers of common binary formats, with their names in English and Korean.
 const BINARY_FORMATS: [(&[u8], &str, &str); 13] = [
     (b"PK\x03\x04", "a Word document or a ZIP file", "워드 문서나 ZIP 파일"),
-    (b"{\\rtf", "a document of WordPad or TextEdit (RTF)", "워드패드나 텍스트 편집기의 문서(RTF)"),
-    (b"\xd0\xcf\x11\xe0", "a document of Word or Hangul (DOC, HWP)", "워드나 한글 문서(DOC, HWP)"),
-    (b"HWP Document File", "a document of Hangul (HWP)", "한글 문서(HWP)"),
+    (b"{\\rtf", "a WordPad or TextEdit document (RTF)", "워드패드나 텍스트 편집기의 문서(RTF)"),
+    (b"\xd0\xcf\x11\xe0", "a Word or Hangul document (DOC, HWP)", "워드나 한글 문서(DOC, HWP)"),
+    (b"HWP Document File", "a Hangul document (HWP)", "한글 문서(HWP)"),
     (b"%PDF", "a PDF", "PDF"),
-    (b"\x89PNG", "a picture (PNG)", "그림(PNG)"),
-    (b"\xff\xd8\xff", "a picture (JPEG)", "그림(JPEG)"),
-    (b"\x1f\x8b", "a packed file (gzip)", "압축 파일(gzip)"),
-    (b"7z\xbc\xaf", "a packed file (7z)", "압축 파일(7z)"),
-    (b"Rar!", "a packed file (RAR)", "압축 파일(RAR)"),
-    (b"ALZ\x01", "a packed file (ALZ)", "압축 파일(ALZ)"),
-    (b"EGGA", "a packed file (EGG)", "압축 파일(EGG)"),
+    (b"\x89PNG", "an image (PNG)", "그림(PNG)"),
+    (b"\xff\xd8\xff", "an image (JPEG)", "그림(JPEG)"),
+    (b"\x1f\x8b", "an archive (gzip)", "압축 파일(gzip)"),
+    (b"7z\xbc\xaf", "an archive (7z)", "압축 파일(7z)"),
+    (b"Rar!", "an archive (RAR)", "압축 파일(RAR)"),
+    (b"ALZ\x01", "an archive (ALZ)", "압축 파일(ALZ)"),
+    (b"EGGA", "an archive (EGG)", "압축 파일(EGG)"),
     (b"bplist00", "a macOS property list", "macOS 속성 목록"),
 ];
 
@@ -31,14 +31,14 @@ const BINARY_FORMATS: [(&[u8], &str, &str); 13] = [
 pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
     let refuse = |message: Text| Err(Diagnostic::of_file(file, message).with_help(save_as_utf8()));
     if let Some((_, en, ko)) = BINARY_FORMATS.iter().find(|(start, _, _)| bytes.starts_with(start)) {
-        return refuse(text!("this is {en}, not text", "텍스트가 아니라 {ko}입니다"));
+        return refuse(text!("this is {en}, not a text file", "텍스트가 아니라 {ko}입니다"));
     }
     if bytes.starts_with(b"\xff\xfe\0\0") || bytes.starts_with(b"\0\0\xfe\xff") {
-        return refuse(Text::new("this text is in UTF-32", "UTF-32로 저장된 텍스트입니다"));
+        return refuse(Text::new("UTF-32 is not supported", "UTF-32로 저장된 텍스트입니다"));
     }
     if Encoding::for_bom(bytes).is_none() && looks_like_utf16(bytes) {
         return refuse(Text::new(
-            "this is UTF-16 without a byte order mark",
+            "UTF-16 without a byte order mark is not supported",
             "바이트 순서 표시(BOM)가 없는 UTF-16 텍스트입니다",
         ));
     }
@@ -48,7 +48,7 @@ pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
             None => Ok(with_plain_line_ends(text)),
             Some(at) => {
                 let message =
-                    Text::new("a NUL byte, which no text has", "텍스트에 있을 수 없는 NUL 바이트가 있습니다");
+                    Text::new("the file contains a NUL byte", "텍스트에 있을 수 없는 NUL 바이트가 있습니다");
                 Err(Diagnostic::new(file, &text.into(), at..at + 1, message).with_help(save_as_utf8()))
             }
         },
@@ -56,7 +56,7 @@ pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
         None => {
             let name = encoding.name();
             refuse(text!(
-                "this text begins as {name}, but is none to its end; it may have been cut off",
+                "the file is not valid {name}; it may be truncated",
                 "앞부분은 {name}이지만 끝까지 그렇지는 않습니다. 파일이 중간에 잘렸을 수 있습니다"
             ))
         }
@@ -64,7 +64,7 @@ pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
 }
 
 fn save_as_utf8() -> Text {
-    Text::new("save it as plain text in UTF-8", "UTF-8 일반 텍스트로 저장하세요")
+    Text::new("save it as plain text with UTF-8 encoding", "UTF-8 일반 텍스트로 저장하세요")
 }
 
 /// Windows uses `\r\n`, classic Mac OS `\r`.
@@ -88,7 +88,7 @@ fn encoding_error(file: &str, bytes: &[u8]) -> Diagnostic {
         let source: Arc<str> = with_plain_line_ends(text).into();
         let at = source.find(|c: char| !c.is_ascii()).unwrap_or_default();
         let message = Text::new(
-            "this Korean text is in CP949 (EUC-KR), not in UTF-8",
+            "the file is encoded in CP949 (EUC-KR), not UTF-8",
             "UTF-8이 아니라 CP949(EUC-KR)로 저장된 한글입니다",
         );
         return Diagnostic::new(file, &source, at..at + 1, message).with_help(save_as_utf8());
@@ -119,7 +119,7 @@ mod tests {
 
     #[track_caller]
     fn check_refusal(bytes: &[u8], says: &str) {
-        let refusal = decode("a.yaml", bytes).expect_err("it is no text").to_string();
+        let refusal = decode("a.yaml", bytes).expect_err("the file is not text").to_string();
         assert!(refusal.starts_with("a.yaml:") && refusal.contains(says), "{refusal}");
     }
 
@@ -138,11 +138,11 @@ mod tests {
     fn binary_files_and_other_encodings_are_refused_by_name() {
         check_refusal(&utf16(u16::to_le_bytes, "lab: note\n"), "UTF-16 without a byte order mark");
         check_refusal(&utf16(u16::to_be_bytes, TEXT), "UTF-16 without a byte order mark");
-        check_refusal(&[&utf16(u16::to_le_bytes, "\u{feff}lab")[..], b"x"].concat(), "cut off");
-        check_refusal(&EUC_KR.encode(TEXT).0, "1:6: this Korean text is in CP949");
+        check_refusal(&[&utf16(u16::to_le_bytes, "\u{feff}lab")[..], b"x"].concat(), "truncated");
+        check_refusal(&EUC_KR.encode(TEXT).0, "1:6: the file is encoded in CP949");
         check_refusal(b"PK\x03\x04\x14", "a Word document or a ZIP file");
         check_refusal(b"{\\rtf1\\ansi lab: note}", "RTF");
         check_refusal(b"a: 1\nb: caf\xe9\n", "2:7: byte 0xe9 is not UTF-8");
-        check_refusal(b"a: b\0c, and so on", "1:5: a NUL byte");
+        check_refusal(b"a: b\0c, and so on", "1:5: the file contains a NUL byte");
     }
 }

@@ -44,7 +44,7 @@ static LOOKALIKE: LazyLock<Regex> = LazyLock::new(|| {
     let pattern = format!(
         r"^\s*(?:-\s+)*(?:[\w./-]+(?<colon>[：﹕])|(?<dash>[–—―•·−－])\s|(?<bracket>[［｛]))|(?:^\s*|[:,\[{{]\s*|-\s+)(?<quote>{quotes})|[:,]\s*(?<inner>[［｛])|(?<comma>，)\s*[\w-]+\s*:"
     );
-    Regex::new(&pattern).expect("a constant")
+    Regex::new(&pattern).expect("the pattern is valid")
 });
 
 /// A character that looks like YAML syntax.
@@ -62,12 +62,12 @@ fn lookalike(line: &str) -> Option<Lookalike> {
     let (is_quote, sign, plain) = (name == "quote", found.as_str(), intended_character(found.as_str()));
     let message = if is_quote {
         text!(
-            "`{sign}` is a quote of a word processor; YAML needs a plain {plain}",
+            "`{sign}` is a typographic quote; YAML requires a plain {plain}",
             "`{sign}`은(는) 워드 프로세서의 따옴표입니다. YAML에는 일반 따옴표 {plain}을(를) 씁니다"
         )
     } else {
         text!(
-            "`{sign}` only looks like YAML's `{plain}`",
+            "`{sign}` looks like YAML's `{plain}`, but is a different character",
             "`{sign}`은(는) YAML의 `{plain}`처럼 보이지만 다른 문자입니다"
         )
     };
@@ -114,7 +114,7 @@ pub(crate) fn find_cause(source: &str, at: usize) -> Option<(Range<usize>, Text)
         let indent = &line[..line.len() - line.trim_start_matches([' ', '\t']).len()];
         let column = indent.find('\t')?;
         let message = Text::new(
-            "a tab in the indentation; YAML is indented with spaces",
+            "a tab is not allowed in indentation; use spaces",
             "들여쓰기에 탭이 있습니다. YAML은 공백으로 들여쓰세요",
         );
         Some((offset + column..offset + column + 1, message))

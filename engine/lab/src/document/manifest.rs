@@ -48,7 +48,7 @@ pub(crate) fn parse_manifest(text: &str) -> Result<Vec<Value>, ManifestError> {
     let documents = parsed.map_err(|error| {
         let at = error.location().map_or(0, |place| byte_at(text, place.line(), place.column()));
         let (place, message) = find_cause(text, at)
-            .unwrap_or_else(|| (at..at, text!("not YAML: {error}", "YAML이 아닙니다: {error}")));
+            .unwrap_or_else(|| (at..at, text!("invalid YAML: {error}", "YAML이 아닙니다: {error}")));
         ManifestError { place, message }
     })?;
     Ok(documents.into_iter().filter(|document| !document.is_null()).collect())
@@ -83,7 +83,7 @@ mod tests {
 
     #[track_caller]
     fn check_refusal(text: &str, place: Range<usize>, says: &str) {
-        let problem = parse_manifest(text).expect_err("it is no manifest");
+        let problem = parse_manifest(text).expect_err("the manifest is invalid");
         assert!(
             problem.place == place && problem.message.en.contains(says),
             "{:?} {}",
@@ -109,6 +109,6 @@ mod tests {
     #[test]
     fn syntax_errors_are_reported_with_their_position() {
         check_refusal("kind: Pod\nmetadata:\n\tname: web\n", 20..21, "a tab");
-        check_refusal("kind: Pod\nmetadata：\n  name: web\n", 18..21, "only looks like YAML's `:`");
+        check_refusal("kind: Pod\nmetadata：\n  name: web\n", 18..21, "looks like YAML's `:`");
     }
 }

@@ -22,7 +22,7 @@ type Check = fn(&str) -> Result<(), Text>;
 const FORMATS: &[(&str, Check)] = &[
     ("duration", |text| {
         if text.starts_with("${") {
-            Err(text!("`{text}` names no variant of this lab", "`{text}`: 이 실습에 그런 변형이 없습니다"))
+            Err(text!("`{text}` is not a variant of this lab", "`{text}`: 이 실습에 그런 변형이 없습니다"))
         } else {
             crate::duration::LabDuration::parse(text).map(drop)
         }
@@ -48,7 +48,7 @@ impl SchemaValidator {
         options = options.with_keyword(ONE_OF_FIELDS, |parent, names, _path| {
             Ok(Box::new(OneOfFields::new(parent, names)))
         });
-        let validator = options.build(&schema).expect("schemas are made from our own types");
+        let validator = options.build(&schema).expect("the schemas are generated from the Rust types");
         SchemaValidator { schema, validator }
     }
 
@@ -88,7 +88,7 @@ impl SchemaValidator {
                 let property = property.as_str().unwrap_or_default();
                 let description = self.sibling(error, &["properties", property, "description"]);
                 let problem = at(Part::Key, text!("`{property}` is missing", "`{property}`이(가) 없습니다"));
-                match description.and_then(Value::as_str).map(first_line) {
+                match description.and_then(Value::as_str).map(translated) {
                     Some(words) => {
                         problem.with_help(text!("`{property}`: {words}", "`{property}`: {words}", words))
                     }
@@ -129,7 +129,7 @@ impl SchemaValidator {
                 let why =
                     FORMATS.iter().find(|(name, _)| name == format).and_then(|(_, check)| check(text).err());
                 let why = why.unwrap_or_else(|| {
-                    text!("{found} is no {format}", "{found}은(는) {format}이(가) 아닙니다", found)
+                    text!("{found} is not a valid {format}", "{found}은(는) {format}이(가) 아닙니다", found)
                 });
                 at(Part::Value, text!("{name}{why}", "{name}{why}", why))
             }
@@ -138,26 +138,23 @@ impl SchemaValidator {
                 let problem = at(
                     Part::Value,
                     text!(
-                        "{name}{found} is not of the expected form",
+                        "{name}{found} does not match the required format",
                         "{name}{found}은(는) 정해진 형식이 아닙니다",
                         found
                     ),
                 );
-                if hint.is_empty() { problem } else { problem.with_help(first_line(hint)) }
+                if hint.is_empty() { problem } else { problem.with_help(translated(hint)) }
             }
             ValidationErrorKind::MinItems { .. } => at(
                 Part::Key,
-                text!(
-                    "{name}the list is empty; at least one is needed",
-                    "{name}목록이 비어 있습니다. 하나 이상 필요합니다"
-                ),
+                text!("{name}the list must not be empty", "{name}목록이 비어 있습니다. 하나 이상 필요합니다"),
             ),
             ValidationErrorKind::MinProperties { .. } => {
                 let fields = list_of(self.known_fields(error));
                 at(
                     Part::Value,
                     text!(
-                        "{name}nothing is set; add at least one of {fields}",
+                        "{name}no field is set; add at least one of {fields}",
                         "{name}비어 있습니다. 다음 중 하나 이상을 넣으세요: {fields}",
                         fields
                     ),
@@ -170,7 +167,7 @@ impl SchemaValidator {
                 at(Part::Value, text!("{name}{error}", "{name}{limit} 이하여야 합니다"))
             }
             ValidationErrorKind::MinLength { .. } => {
-                at(Part::Value, text!("{name}the text is empty", "{name}텍스트가 비어 있습니다"))
+                at(Part::Value, text!("{name}the string must not be empty", "{name}텍스트가 비어 있습니다"))
             }
             ValidationErrorKind::Custom { message, .. } => {
                 let problem = self.sibling(error, &[]).and_then(Value::as_object).and_then(|parent| {
@@ -241,7 +238,7 @@ impl SchemaValidator {
             Some(near) => text!("did you mean `{near}`?", "`{near}`인가요?"),
             None => {
                 let known = list_of(known);
-                text!("known here: {known}", "여기에 쓸 수 있는 것: {known}", known)
+                text!("valid fields: {known}", "여기에 쓸 수 있는 것: {known}", known)
             }
         };
         let pointer = format!("{}/{}", error.instance_path().as_str(), escaped(field));
@@ -266,8 +263,8 @@ impl SchemaValidator {
                 }
             }
             "array" => Text::new("a list", "목록"),
-            "string" => Text::new("text", "텍스트"),
-            "integer" => Text::new("a whole number", "정수"),
+            "string" => Text::new("a string", "텍스트"),
+            "integer" => Text::new("an integer", "정수"),
             "number" => Text::new("a number", "수"),
             "boolean" => Text::new("true or false", "true 또는 false"),
             other => Text::plain(other),
@@ -338,7 +335,7 @@ fn join_with_or(texts: &[Text]) -> Text {
 
 fn describe_value(value: &Value) -> Text {
     match value {
-        Value::Null => Text::new("nothing", "빈 값"),
+        Value::Null => Text::new("an empty value", "빈 값"),
         Value::Bool(value) => Text::plain(format!("`{value}`")),
         Value::Number(number) => text!("the number {number}", "수 {number}"),
         Value::String(text) if text.chars().count() > 40 => {
@@ -350,11 +347,10 @@ fn describe_value(value: &Value) -> Text {
     }
 }
 
-/// First line of a schema description, in English and Korean.
-fn first_line(description: &str) -> Text {
-    let line = description.lines().next().unwrap_or_default();
-    let whole = description.split_whitespace().collect::<Vec<_>>().join(" ");
-    Text::new(line, korean(&whole).unwrap_or(line))
+/// A schema description on one line, in English and Korean.
+fn translated(description: &str) -> Text {
+    let line = description.split_whitespace().collect::<Vec<_>>().join(" ");
+    Text::new(&line, korean(&line).unwrap_or(&line))
 }
 
 /// Validates that exactly one field of a group is set. Reports nothing if an unknown field is set instead, because that
@@ -392,7 +388,7 @@ impl OneOfFields {
             [] => {
                 let names = list_of(self.names.iter().map(String::as_str));
                 Some(text!(
-                    "this {what} does nothing; it needs one of {names}",
+                    "this {what} is incomplete; add one of {names}",
                     "하는 일이 없는 {what}입니다. 다음 중 하나가 필요합니다: {names}",
                     what,
                     names
@@ -401,7 +397,7 @@ impl OneOfFields {
             several => {
                 let (count, names) = (several.len(), list_of(several.iter().copied()));
                 Some(text!(
-                    "this {what} has {count} verbs, {names}; expected one of them",
+                    "this {what} has {count} verbs ({names}), but only one is allowed",
                     "{what} 하나에 동사가 {count}개 있습니다: {names}. 하나만 써야 합니다",
                     what,
                     names

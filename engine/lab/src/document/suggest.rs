@@ -25,7 +25,7 @@ pub(crate) fn suggestion<'a>(word: &str, candidates: impl IntoIterator<Item = &'
         Some(near) => text!("did you mean `{near}`?", "`{near}`인가요?"),
         None => {
             let known = list_of(candidates);
-            text!("there are {known}", "있는 것: {known}", known)
+            text!("available: {known}", "있는 것: {known}", known)
         }
     }
 }

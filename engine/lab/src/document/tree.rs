@@ -76,11 +76,11 @@ impl Document {
         }
         let (size, most) = (bytes.len() >> 10, SIZE_MAX >> 10);
         let size = text!(
-            "the file has {size} KiB; at most {most} KiB are read",
+            "the file size of {size} KiB exceeds the limit of {most} KiB",
             "파일이 {size} KiB입니다. {most} KiB까지만 읽습니다"
         );
         let help = Text::new(
-            "move data that is not the lab's own out of it",
+            "move unrelated data to another file",
             "실습에 속하지 않는 데이터는 다른 파일로 옮기세요",
         );
         Err(Diagnostic::of_file(file, size).with_help(help))
@@ -273,7 +273,7 @@ impl<'a> Reader<'a> {
                         self.problem(
                             bytes,
                             Text::new(
-                                "a second document begins here; expected one per file",
+                                "found a second YAML document; only one is allowed per file",
                                 "여기서 두 번째 문서가 시작됩니다. 파일 하나에 문서 하나여야 합니다",
                             ),
                         );
@@ -371,7 +371,7 @@ impl<'a> Reader<'a> {
         match self.anchors.get(&anchor) {
             None => {
                 let message = Text::new(
-                    "an alias within its own anchor",
+                    "an alias cannot be used inside its own anchor",
                     "앵커 안에서 자기 자신을 가리키는 별칭입니다",
                 );
                 self.problem(span.clone(), message);
@@ -406,7 +406,7 @@ impl<'a> Reader<'a> {
                         if let Some(earlier) = open.keys.insert(key.clone(), node.span.start) {
                             let line = self.source[..earlier].matches('\n').count() + 1;
                             let message = text!(
-                                "duplicate key `{key}`; it is already at line {line}",
+                                "duplicate key `{key}`; first defined on line {line}",
                                 "키 `{key}`이(가) 중복입니다. {line}번째 줄에 이미 있습니다"
                             );
                             self.problems.push(Diagnostic::new(
@@ -420,7 +420,10 @@ impl<'a> Reader<'a> {
                     }
                     None => {
                         open.key = Some((String::new(), node.span.clone()));
-                        self.problem(node.span, Text::new("a key must be text", "키는 텍스트여야 합니다"));
+                        self.problem(
+                            node.span,
+                            Text::new("a key must be a string", "키는 텍스트여야 합니다"),
+                        );
                     }
                 },
                 Some((key, key_span)) => {
@@ -435,8 +438,10 @@ impl<'a> Reader<'a> {
     fn refuse_tag(&mut self, tag: Option<&Tag>, span: &Range<usize>) {
         if let Some(tag) = tag {
             let tag = format!("{}{}", tag.handle, tag.suffix);
-            let message =
-                text!("tags such as `{tag}` are not used here", "여기서는 `{tag}` 같은 태그를 쓰지 않습니다");
+            let message = text!(
+                "YAML tags such as `{tag}` are not supported",
+                "여기서는 `{tag}` 같은 태그를 쓰지 않습니다"
+            );
             self.problem(span.clone(), message);
         }
     }
@@ -446,7 +451,7 @@ impl<'a> Reader<'a> {
         if let Some((place, message)) = find_cause(self.source, at) {
             return self.problem(place, message);
         }
-        self.problem(at..at + 1, text!("not YAML: {info}", "YAML이 아닙니다: {info}"));
+        self.problem(at..at + 1, text!("invalid YAML: {info}", "YAML이 아닙니다: {info}"));
     }
 
     fn problem(&mut self, span: Range<usize>, message: Text) {

@@ -21,7 +21,7 @@ use crate::steps::{Etcdctl, Step};
 /// members answer even if the client has disconnected.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A request without a response so far.
+/// A request that is waiting for its response.
 struct Pending {
     at: Duration,
     sent: ExternalRequest,

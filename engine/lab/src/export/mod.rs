@@ -1,4 +1,4 @@
-//! Records what happens in a live lab as steps that can be replayed. They include `labkit` commands and requests of
+//! Records the actions in a live lab as steps that can be replayed. They include `labkit` commands and requests of
 //! external clients, each with its time within the task.
 
 mod external;
@@ -154,7 +154,7 @@ impl Recorder {
     }
 
     fn locked(&self) -> MutexGuard<'_, Recording> {
-        self.recording.lock().expect("no panic happens under this lock")
+        self.recording.lock().expect("the lock is not poisoned")
     }
 }
 
@@ -162,8 +162,8 @@ fn whole_millis(duration: Duration) -> Duration {
     Duration::from_millis(millis(duration))
 }
 
-/// Time that the replay of a long lab may take. Pauses between steps are shortened until it fits. Time that the student
-/// skipped with `labkit clock` is never shortened, so a replay may take longer.
+/// Maximum duration of a replay. Pauses between steps are shortened until it fits. Time that the student skipped with
+/// `labkit clock` is never shortened, so a replay may take longer.
 const REPLAY_MAX: Duration = Duration::from_secs(110 * 60);
 
 /// Points in time, in order. Each has the duration of the step that starts then.

@@ -1,4 +1,4 @@
-//! Records what a student does on a node with `labkit node`. A command becomes a step when it ends. The step gets the
+//! Records a student's commands on a node with `labkit node`. A command becomes a step when it ends. The step gets the
 //! time of the command's last input, or of its start if there was no input, so that the replay changes the cluster at
 //! the same time. In a terminal, each Enter key records a step.
 
@@ -16,7 +16,7 @@ use crate::steps::{NodeCommand, Step};
 /// Maximum size of the input that a step contains, in bytes.
 const INPUT_MAX: usize = 64 * 1024;
 
-/// Keys after which a shell acts: Ctrl-C, Ctrl-D, and Enter.
+/// Keys that make a shell process its input: Ctrl-C, Ctrl-D, and Enter.
 const FINAL_KEYS: [u8; 4] = [0x03, 0x04, b'\n', b'\r'];
 
 /// A session on a node that is being recorded.
@@ -27,12 +27,12 @@ struct NodeSession {
     command: NodeCommand,
     /// Time of the last input, and the trace record before it.
     moment: (Duration, RecordId),
-    /// The input that no step contains yet.
+    /// Input that has not been recorded in a step yet.
     input: Vec<u8>,
 }
 
-/// Forwards the messages between a client and a process on a node, and records the client's. `command` has no input yet.
-/// Returns the client's end.
+/// Forwards the messages between a client and a process on a node, and records the client's input. `command` has no
+/// input yet. Returns the client's end.
 pub(crate) fn record_session(
     run: &Arc<Run>,
     recorder: &Recorder,
@@ -53,7 +53,7 @@ pub(crate) fn record_session(
 
 async fn forward(recorded: NodeSession, client: ServerSession, process: Session) {
     let recorded = Mutex::new(recorded);
-    let locked = || recorded.lock().expect("no panic happens under this lock");
+    let locked = || recorded.lock().expect("the lock is not poisoned");
     let (mut typed, mut printed) = (client.input, process.output);
     let receiving = async {
         while let Some(input) = typed.recv().await {

@@ -1,4 +1,4 @@
-//! `clockSkew`: sets the clock of a component or machine wrong.
+//! `clockSkew`: skews the clock of a component or machine.
 
 use jiff::SignedDuration;
 use labkit_cluster::Fault;
@@ -20,7 +20,7 @@ pub struct ClockSkew {
 
 impl FaultVerb for ClockSkew {
     fn fault(&self) -> Fault {
-        let by = SignedDuration::try_from(self.by.by.0).expect("a span is short");
+        let by = SignedDuration::try_from(self.by.by.0).expect("lab durations are limited to hours");
         Fault::ClockSkew { target: self.target.clone(), by: if self.by.is_back { -by } else { by } }
     }
 }

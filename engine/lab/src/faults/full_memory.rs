@@ -1,4 +1,4 @@
-//! `fullMemory`: takes a machine's memory.
+//! `fullMemory`: exhausts a machine's memory.
 
 use labkit_cluster::Fault;
 

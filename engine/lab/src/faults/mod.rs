@@ -25,33 +25,34 @@ use crate::template::plain_text;
 use crate::verbs::{FaultVerb, Validator, exclusive_fields, verbs};
 
 verbs! {
-    /// A fault: exactly one verb, and the time of its injection. Faults that are still active at the end of a run are
-    /// healed.
+    /// A fault has exactly one verb and a time or condition that triggers it. Faults that are still active at the end
+    /// of a run are healed.
     pub struct FaultSpec ("fault") does FaultVerb {
-        /// A name for `heal` and for expressions: `faults.crash.target`.
+        /// The name by which `heal` and expressions refer to the fault: `faults.crash.target`.
         #[schemars(regex(pattern = "^[a-z][a-z0-9-]*$"))]
         pub id: String,
-        /// The time from the start of the task to the injection.
+        /// When to inject the fault, measured from the start of the task.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub at: Option<LabDuration>,
         /// The condition that triggers the injection.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub when: Option<Condition>,
-        /// The time from the injection to the healing.
+        /// How long the fault lasts before it is healed.
         #[serde(default, rename = "for", skip_serializing_if = "Option::is_none")]
         pub lasts: Option<LabDuration>,
-        /// The time from the start of the task to the healing.
+        /// When to heal the fault, measured from the start of the task.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub heal_at: Option<LabDuration>,
     }
     verbs {
-        /// Kills a process with SIGKILL. Its disk is kept. Healing starts it again.
+        /// Kills a process with SIGKILL. Its disk is kept. Healing the fault restarts the process.
         "kill" kill: kill::Kill,
         /// Stops a process with SIGSTOP: its connections stay open but it does not respond.
         "pause" pause: pause::Pause,
         /// Cuts a machine's power, which stops its kubelet and all containers.
         "powerOff" power_off: power_off::PowerOff,
-        /// Shuts a machine down. Its kubelet first ends the pods, within 30 seconds. Healing switches it on again.
+        /// Shuts a machine down. Its kubelet first terminates the pods, within 30 seconds. Healing the fault powers the
+        /// machine on again.
         "shutDown" shut_down: shut_down::ShutDown,
         /// Kills an etcd member and discards the writes that it had not synced to disk.
         "powerLoss" power_loss: power_loss::PowerLoss,
@@ -61,14 +62,14 @@ verbs! {
         "delay" delay: delay::Delay,
         /// Drops messages between the groups with a given probability.
         "drop" drop: drop::Drop,
-        /// Makes every disk sync of a member slower.
+        /// Slows down every disk sync of an etcd member.
         "slowDisk" slow_disk: slow_disk::SlowDisk,
-        /// Makes a member's disk full, or fills a machine's disk to 95 %, so that its kubelet evicts pods.
+        /// Fills an etcd member's disk, or fills a machine's disk to 95% so that its kubelet evicts pods.
         "fullDisk" full_disk: full_disk::FullDisk,
-        /// Takes all available memory of a machine but 50 MiB, so that its kubelet evicts pods.
+        /// Consumes all but 50 MiB of a machine's available memory, so that its kubelet evicts pods.
         "fullMemory" full_memory: full_memory::FullMemory,
-        /// Flips a byte in the middle of a member's log on disk. The member notices it when it next starts and refuses
-        /// to start. Healing flips the byte back.
+        /// Flips a byte in the middle of a member's log on disk. The member detects the corruption on its next start
+        /// and exits. Healing the fault restores the byte.
         "corruptByte" corrupt_byte: corrupt_byte::CorruptByte,
         /// Kills an etcd member and erases its disk. Healing does not restore the data. The member cannot start while
         /// the others still list it: remove it, add it again, then start it.
@@ -80,12 +81,12 @@ verbs! {
         /// apiserver, apiserver-etcd-client, apiserver-kubelet-client, etcd-server, etcd-peer, controller-manager.conf or
         /// scheduler.conf. Only for clusters with `controlPlane`.
         "expireCertificate" expire_certificate: expire_certificate::ExpireCertificate,
-        /// Replaces a certificate authority of the control plane, ca or etcd-ca, with another one of the same name, and
-        /// restarts the servers that use it. They refuse the certificates of their clients. Only for clusters with
+        /// Replaces a certificate authority of the control plane (ca or etcd-ca) with another one of the same name, and
+        /// restarts the servers that use it. They then reject the certificates of their clients. Only for clusters with
         /// `controlPlane`.
         "swapAuthority" swap_authority: swap_authority::SwapAuthority,
-        /// Replaces the certificate of a server, apiserver, etcd-server or etcd-peer, with one for other names, and
-        /// restarts the server. Its clients refuse the certificate. Only for clusters with `controlPlane`.
+        /// Replaces a server certificate (apiserver, etcd-server or etcd-peer) with one issued for other names, and
+        /// restarts the server. Its clients then reject the certificate. Only for clusters with `controlPlane`.
         "wrongNames" wrong_names: wrong_names::WrongNames,
     }
 }

@@ -51,7 +51,7 @@ pub(crate) async fn inject(run: &Arc<Run>, fault: &FaultSpec) -> Result<String, 
     Ok(target)
 }
 
-/// Schedules the healing of an injected fault, if it has a time for it.
+/// Schedules an injected fault to be healed, if `for` or `healAt` is set.
 pub(crate) fn schedule_healing(run: &Arc<Run>, fault: &FaultSpec) {
     let after = match (fault.lasts, fault.heal_at) {
         (Some(lasts), _) => lasts.0,

@@ -1,4 +1,4 @@
-//! `shutDown`: shuts a machine down after its pods have ended.
+//! `shutDown`: shuts a machine down after its pods have terminated.
 
 use labkit_cluster::Fault;
 

@@ -1,4 +1,4 @@
-//! `wrongNames`: replaces the certificate of a server with one for other names.
+//! `wrongNames`: replaces the certificate of a server with one issued for other names.
 
 use labkit_cluster::Fault;
 

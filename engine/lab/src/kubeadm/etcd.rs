@@ -32,7 +32,7 @@ impl Reader {
         }
         if self.at("etcd.local").is_some() {
             self.problems.push(text!(
-                "etcd.local and etcd.external exclude each other",
+                "etcd.local and etcd.external are mutually exclusive",
                 "etcd.local과 etcd.external은 함께 쓸 수 없습니다"
             ));
         }
@@ -54,7 +54,7 @@ impl Reader {
             };
             let (endpoints, members) = (endpoints.join(", "), endpoints.len());
             self.warnings.push(text!(
-                "etcd.external: {why}, so {members} members of labkit's own stand in for {endpoints}",
+                "etcd.external: {why}, so labkit runs {members} etcd members of its own in place of {endpoints}",
                 "etcd.external: {why} {endpoints} 대신 labkit의 etcd 멤버 {members}개를 사용합니다",
                 why
             ));
@@ -78,19 +78,19 @@ impl Reader {
         };
         if names("certFile") != names("keyFile") {
             self.problems.push(text!(
-                "etcd.external: certFile and keyFile go together",
+                "etcd.external: certFile and keyFile must be set together",
                 "etcd.external: certFile과 keyFile은 함께 있어야 합니다"
             ));
         } else if names("certFile") && !names("caFile") {
             self.problems.push(text!(
-                "etcd.external: certFile and keyFile need caFile",
+                "etcd.external: certFile and keyFile require caFile",
                 "etcd.external: certFile과 keyFile에는 caFile이 필요합니다"
             ));
         } else if names("caFile")
             && let Some(plain) = endpoints.iter().find(|url| !url.starts_with("https://"))
         {
             self.problems.push(text!(
-                "etcd.external.endpoints: {plain:?} must be https where certificates are named",
+                "etcd.external.endpoints: {plain:?} must use https if certificates are set",
                 "etcd.external.endpoints: 인증서를 쓰려면 {plain:?}은(는) https여야 합니다"
             ));
         }

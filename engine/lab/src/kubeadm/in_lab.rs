@@ -19,7 +19,7 @@ pub(crate) fn problems(spec: &ClusterSpec) -> Vec<Text> {
     read(spec).and_then(Result::err).unwrap_or_default()
 }
 
-/// Returns the parts of the file that have no effect, or another one than with kubeadm.
+/// Returns warnings about settings that labkit ignores or treats differently from kubeadm.
 pub(crate) fn warnings(spec: &ClusterSpec) -> Vec<Text> {
     read(spec).and_then(Result::ok).unwrap_or_default().warnings
 }
@@ -28,7 +28,7 @@ fn read(spec: &ClusterSpec) -> Option<Result<Kubeadm, Vec<Text>>> {
     spec.kubeadm.as_deref().map(|text| parse(text, None))
 }
 
-/// Adds the components that `kubeadm init` creates. What the spec has already stays.
+/// Adds the components that `kubeadm init` creates. Fields that the spec already sets are kept.
 fn complete(spec: &mut ClusterSpec, kubeadm: Kubeadm) {
     spec.etcd.get_or_insert(kubeadm.etcd);
     spec.control_plane.get_or_insert_default();

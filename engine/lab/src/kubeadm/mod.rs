@@ -29,7 +29,7 @@ pub struct Kubeadm {
     pub warnings: Vec<Text>,
 }
 
-/// Returns the text of a file of this computer. A lab has no such files.
+/// Reads a file on the host. `None` in a lab, which cannot access the host's files.
 pub type ReadFile<'a> = Option<&'a dyn Fn(&Path) -> std::io::Result<String>>;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -128,7 +128,7 @@ pub fn parse(text: &str, read: ReadFile<'_>) -> Result<Kubeadm, Vec<Text>> {
         match (kind.as_str(), version.as_str()) {
             ("ClusterConfiguration", _) if found.is_some() => {
                 return Err(vec![text!(
-                    "there are several documents of the kind ClusterConfiguration",
+                    "the file contains more than one ClusterConfiguration",
                     "ClusterConfiguration 문서가 여러 개입니다"
                 )]);
             }
@@ -136,12 +136,12 @@ pub fn parse(text: &str, read: ReadFile<'_>) -> Result<Kubeadm, Vec<Text>> {
             ("ClusterConfiguration", "kubeadm.k8s.io/v1beta4") => found = Some((document, V1Beta4)),
             ("ClusterConfiguration", version) => {
                 return Err(vec![text!(
-                    "apiVersion {version:?} is not served; kubeadm.k8s.io/v1beta3 and kubeadm.k8s.io/v1beta4 are",
+                    "apiVersion {version:?} is not supported; use kubeadm.k8s.io/v1beta3 or kubeadm.k8s.io/v1beta4",
                     "apiVersion {version:?}은(는) 지원하지 않습니다. kubeadm.k8s.io/v1beta3, kubeadm.k8s.io/v1beta4를 지원합니다"
                 )]);
             }
             (other, _) if OTHER_KINDS.contains(&other) => {
-                warnings.push(text!("{other} is not served", "{other}은(는) 지원하지 않습니다"));
+                warnings.push(text!("{other} is not supported", "{other}은(는) 지원하지 않습니다"));
             }
             (other, _) => warnings.push(text!(
                 "{other:?} is not a kubeadm kind: the document is ignored",
@@ -151,7 +151,7 @@ pub fn parse(text: &str, read: ReadFile<'_>) -> Result<Kubeadm, Vec<Text>> {
     }
     let Some((document, version)) = found else {
         return Err(vec![text!(
-            "there is no document of the kind ClusterConfiguration",
+            "the file contains no ClusterConfiguration",
             "ClusterConfiguration 문서가 없습니다"
         )]);
     };
@@ -171,7 +171,7 @@ impl Reader {
     fn read(&mut self, read: ReadFile<'_>) -> Kubeadm {
         if self.version == V1Beta3 {
             self.warnings.push(text!(
-                "your configuration file uses a deprecated API spec: \"kubeadm.k8s.io/v1beta3\"; its successor is v1beta4",
+                "your configuration file uses a deprecated API spec: \"kubeadm.k8s.io/v1beta3\"; migrate to v1beta4",
                 "kubeadm.k8s.io/v1beta3은 사용 중단 예정입니다. 다음 버전은 v1beta4입니다"
             ));
         }
@@ -202,7 +202,7 @@ impl Reader {
             && !kubeadm.api_server.contains_key("audit-policy-file")
         {
             self.warnings.push(text!(
-                "apiServer.extraArgs: audit-log-path: the log stays empty unless the API server also gets audit-policy-file",
+                "apiServer.extraArgs: audit-log-path: the log stays empty unless audit-policy-file is also set",
                 "apiServer.extraArgs: audit-log-path: API 서버에 audit-policy-file도 지정하지 않으면 로그에 아무것도 기록되지 않습니다"
             ));
         }
@@ -234,7 +234,7 @@ impl Reader {
     fn flag_file(&mut self, name: &str, path: &str, read: ReadFile<'_>) -> Option<String> {
         let Some(read) = read else {
             self.warnings.push(text!(
-                "apiServer.extraArgs: {name}: a lab has no file {path}; write its text in cluster.apiServer.flags",
+                "apiServer.extraArgs: {name}: a lab cannot read {path}; put the file's content in cluster.apiServer.flags",
                 "apiServer.extraArgs: {name}: 실습에는 {path} 파일이 없습니다. 그 내용을 cluster.apiServer.flags에 쓰세요"
             ));
             return None;
@@ -258,7 +258,7 @@ impl Reader {
         let names = names.get_or_insert_default();
         if !host.is_empty() {
             self.warnings.push(text!(
-                "controlPlaneEndpoint: {host} becomes a name in the API server's certificate, but no name server knows it",
+                "controlPlaneEndpoint: {host} is added to the API server's certificate, but no DNS record is created for it",
                 "controlPlaneEndpoint: {host}은(는) API 서버의 인증서에 들어가지만, 이 이름을 아는 네임 서버는 없습니다"
             ));
             if !names.iter().any(|name| name == host) {
@@ -299,7 +299,7 @@ impl Reader {
     }
 
     fn not_served(&mut self, path: &str) {
-        self.warnings.push(text!("{path} is not served", "{path}은(는) 지원하지 않습니다"));
+        self.warnings.push(text!("{path} is not supported", "{path}은(는) 지원하지 않습니다"));
     }
 
     fn invalid(&mut self, path: &str, wanted: Text) {
@@ -309,7 +309,7 @@ impl Reader {
     fn warn_if_different(&mut self, path: &str, asked: Option<String>, served: &str) {
         let Some(asked) = asked else { return };
         self.warnings.push(text!(
-            "{path}: {asked} is not served; it is {served}",
+            "{path}: {asked} is not supported; using {served}",
             "{path}: {asked}은(는) 지원하지 않습니다. {served}을(를) 사용합니다"
         ));
     }

@@ -32,12 +32,12 @@ fn both_forms_of_extra_args_are_equivalent() {
             etcd: {local: {extraArgs: [{name: heartbeat-interval, value: '200'}, {name: quota-backend-bytes, value: '1'}]}}\n";
     let (mut three, mut four) = (read(three).unwrap(), read(&four).unwrap());
     let not_served = [
-        "etcd.local.extraArgs: quota-backend-bytes is not served",
-        "apiServer.extraArgs: profiling is not served",
+        "etcd.local.extraArgs: quota-backend-bytes is not supported",
+        "apiServer.extraArgs: profiling is not supported",
     ];
     assert!(three.warnings.remove(0).en.contains("deprecated API spec"));
     assert_eq!(english(&three.warnings), not_served);
-    assert_eq!(four.warnings.remove(0).en, "InitConfiguration is not served");
+    assert_eq!(four.warnings.remove(0).en, "InitConfiguration is not supported");
     assert_eq!(three, four);
     assert_eq!(three.cluster_name.as_deref(), Some("mine"));
     assert_eq!(three.api_server["authorization-mode"], "RBAC");
@@ -64,7 +64,7 @@ fn an_etcd_without_certificates_here_is_simulated() {
                caFile: /a/missing, certFile: /b/missing, keyFile: /c/missing}}";
     let kubeadm = read(&text).unwrap();
     assert_eq!((kubeadm.etcd.members, kubeadm.etcd.external), (3, None));
-    assert!(kubeadm.warnings[0].en.contains("3 members of labkit's own"), "{:?}", kubeadm.warnings);
+    assert!(kubeadm.warnings[0].en.contains("3 etcd members of its own"), "{:?}", kubeadm.warnings);
     assert_eq!(kubeadm.certificate_names, ["10.0.0.100", "k8s-api.example.com"]);
 }
 
@@ -93,20 +93,17 @@ fn check_problems(text: &str, expected: &[&str]) {
 
 #[test]
 fn all_problems_are_reported() {
-    check_problems("kind: Pod", &["there is no document of the kind ClusterConfiguration"]);
+    check_problems("kind: Pod", &["the file contains no ClusterConfiguration"]);
     check_problems(
         &format!("{HEAD}apiServer: {{certSANs: [서버]}}"),
         &["apiServer.certSANs must be a list of DNS names and IP addresses"],
     );
-    check_problems("", &["there is no document of the kind ClusterConfiguration"]);
-    check_problems(
-        &format!("{HEAD}---\n{HEAD}"),
-        &["there are several documents of the kind ClusterConfiguration"],
-    );
+    check_problems("", &["the file contains no ClusterConfiguration"]);
+    check_problems(&format!("{HEAD}---\n{HEAD}"), &["the file contains more than one ClusterConfiguration"]);
     check_problems(
         "apiVersion: kubeadm.k8s.io/v1beta1\nkind: ClusterConfiguration",
         &[
-            "apiVersion \"kubeadm.k8s.io/v1beta1\" is not served; kubeadm.k8s.io/v1beta3 and kubeadm.k8s.io/v1beta4 are",
+            "apiVersion \"kubeadm.k8s.io/v1beta1\" is not supported; use kubeadm.k8s.io/v1beta3 or kubeadm.k8s.io/v1beta4",
         ],
     );
     check_problems(
@@ -115,10 +112,10 @@ fn all_problems_are_reported() {
                    apiServer: {timeoutForControlPlane: 4m, extraArgs: {authorization-mode: RBAC}}\n\
                    etcd: {local: {}, external: {endpoints: ['http://a:1'], caFile: ca, certFile: /missing}}"),
         &[
-            "etcd.local and etcd.external exclude each other",
+            "etcd.local and etcd.external are mutually exclusive",
             "etcd.external.caFile must be an absolute path",
             "etcd.external.certFile: /missing: entity not found",
-            "etcd.external: certFile and keyFile go together",
+            "etcd.external: certFile and keyFile must be set together",
             "apiServer.extraArgs must be a list of {name, value} in v1beta4",
             "networking.serviceSubnet must be a string",
         ],
@@ -127,7 +124,7 @@ fn all_problems_are_reported() {
         &(HEAD.to_owned() + "etcd: {external: {endpoints: ['http://a:1'], caFile: /ca}}\nscheduler: 5"),
         &[
             "scheduler must be a map",
-            "etcd.external.endpoints: \"http://a:1\" must be https where certificates are named",
+            "etcd.external.endpoints: \"http://a:1\" must use https if certificates are set",
         ],
     );
     check_problems(
@@ -156,9 +153,9 @@ fn all_problems_are_reported() {
     assert_eq!(
         english(&warned.unwrap().warnings),
         [
-            "certificatesDir is not served",
-            "proxy.disabled is not served",
-            "kubernetesVersion: v1.31.0 is not served; it is 1.36"
+            "certificatesDir is not supported",
+            "proxy.disabled is not supported",
+            "kubernetesVersion: v1.31.0 is not supported; using 1.36"
         ]
     );
 }

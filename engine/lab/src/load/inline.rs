@@ -31,7 +31,7 @@ pub(super) fn embed_files(
                 if objects > OBJECTS_MAX || problems.len() >= PROBLEMS_MAX {
                     if objects > OBJECTS_MAX {
                         let message = text!(
-                            "with this one there are more than {OBJECTS_MAX} objects",
+                            "the manifests contain more than {OBJECTS_MAX} objects in total",
                             "이 매니페스트까지 합하면 오브젝트가 {OBJECTS_MAX}개를 넘습니다"
                         );
                         problems.push(document.problem(&pointer, Part::Key, message));
@@ -94,12 +94,12 @@ fn embed_file(
 fn read_file(files: &dyn Files, folder: &str, file: &str) -> Result<Vec<u8>, Text> {
     if file.starts_with('/') || file.split('/').any(|part| part == "..") {
         return Err(text!(
-            "`{file}` is not within the lab's folder",
+            "`{file}` is outside the lab's folder",
             "`{file}`은(는) 실습 폴더 안에 있지 않습니다"
         ));
     }
     let bytes = files.read(&join(folder, file)).map_err(|error| {
-        text!("`{file}` cannot be read: {error}", "`{file}`을(를) 읽을 수 없습니다: {error}")
+        text!("cannot read `{file}`: {error}", "`{file}`을(를) 읽을 수 없습니다: {error}")
     })?;
     if bytes.len() > 1 << 20 {
         return Err(text!("`{file}` is larger than 1 MiB", "`{file}`은(는) 1 MiB보다 큽니다"));

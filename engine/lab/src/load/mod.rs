@@ -64,7 +64,7 @@ pub struct LoadedCourse {
 /// Pages in the folder that has the id of a session as its name.
 #[derive(Debug, Clone, Default)]
 pub struct SessionPages {
-    /// `README.md`: what students read before the labs of the session.
+    /// `README.md`: the chapter that precedes the labs of the session.
     pub chapter: Option<Page>,
     /// `lecturer.md`: a plan for lecturers.
     pub lecturer: Option<Page>,
@@ -96,7 +96,7 @@ impl LabFolder {
             return (self.lab.clone(), values);
         }
         let lab = with_variants(&self.document, &values);
-        (serde_json::from_value(lab).expect("the loader has tried every variant"), values)
+        (serde_json::from_value(lab).expect("the loader has validated every variant"), values)
     }
 
     /// Hash of the lab and the files that it refers to. It changes whenever a grade could change.
@@ -104,7 +104,7 @@ impl LabFolder {
         labkit_sim::seed::fnv1a(self.document.to_string().as_bytes())
     }
 
-    /// Identifies what a student plays: the cluster, its faults and the checks. Texts, points and correct answers are
+    /// Identifies the lab's behaviour: the cluster, its faults and the checks. Texts, points and correct answers are
     /// left out, so the copy for students has the same version.
     pub fn version(&self) -> String {
         let mut played = self.document.clone();
@@ -225,7 +225,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     problems.extend(of_readme);
     let low = variants::samples(&loaded.typed.variants).remove(0);
     let lab: Lab = serde_json::from_value(with_variants(&document, &low))
-        .expect("the same lab was read before its files");
+        .expect("the lab was valid before its files were embedded");
     let own = submissions::load_own(files, folder, &lab, &mut problems);
     match own {
         Some((start, solution, wrong)) if problems.is_empty() => {

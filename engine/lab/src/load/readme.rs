@@ -21,8 +21,9 @@ const WITHOUT_ARGUMENT: [&str; 5] = ["diagram", "objectives", "results", "soluti
 const WITH_TASK: [&str; 2] = ["hints", "task"];
 
 /// Matches a directive such as `{{task ID}}`. mdBook's own directives begin with `{{#` and are not matched.
-static DIRECTIVE: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"\{\{\s*([A-Za-z]+)(?:\s+([^\s}]+))?\s*\}\}").expect("a constant"));
+static DIRECTIVE: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"\{\{\s*([A-Za-z]+)(?:\s+([^\s}]+))?\s*\}\}").expect("the pattern is valid")
+});
 
 /// Languages in which a Markdown file exists.
 pub(super) fn languages_of(files: &dyn Files, folder: &str, stem: &str) -> Vec<Language> {
@@ -42,7 +43,7 @@ pub(super) fn load(
     if languages.is_empty() {
         let missing = Text::new("there is no README.md", "README.md가 없습니다");
         problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(Text::new(
-            "a lab's text stands in README.md in English, in README.ko.md in Korean; one of them is enough",
+            "write the instructions in README.md (English), README.ko.md (Korean), or both",
             "실습의 본문은 README.md(영어)나 README.ko.md(한국어)에 씁니다. 둘 중 하나만 있어도 됩니다",
         )));
     }
@@ -82,7 +83,7 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
             let (name, argument) = (&directive[1], directive.get(2).map(|argument| argument.as_str()));
             match argument {
                 _ if line.trim() != whole.as_str() => problem(Text::new(
-                    "a directive stands on a line of its own",
+                    "a directive must be on its own line",
                     "지시어가 있는 줄에는 다른 내용을 쓸 수 없습니다",
                 )),
                 Some(task) if WITH_TASK.contains(&name) => {
@@ -98,7 +99,7 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
                     }
                 }
                 None if WITH_TASK.contains(&name) => problem(text!(
-                    "`{name}` needs the id of a task: {{{{{name} ID}}}}",
+                    "`{name}` requires a task id: {{{{{name} ID}}}}",
                     "`{name}`에는 과제의 id가 필요합니다: {{{{{name} ID}}}}"
                 )),
                 None if name == "solution" && section < 2 => problem(Text::new(
@@ -112,7 +113,7 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
                 _ => {
                     let known = list_of(WITH_TASK.into_iter().chain(WITHOUT_ARGUMENT));
                     problem(text!(
-                        "no directive `{name}`; there are {known}",
+                        "unknown directive `{name}`; available: {known}",
                         "지시어 `{name}`은(는) 없습니다. 있는 것: {known}",
                         known
                     ));

@@ -63,7 +63,7 @@ pub(super) fn check_submission(
         validator.report(
             "/lab",
             text!(
-                "this is for the lab `{theirs}`, not for `{ours}`",
+                "this submission is for the lab `{theirs}`, not for `{ours}`",
                 "실습 `{ours}`이(가) 아니라 `{theirs}`의 제출물입니다"
             ),
         );
@@ -114,7 +114,7 @@ impl Validator<'_> {
                 self.report(
                     &pointer,
                     text!(
-                        "duplicate {what} `{id}`; it is already at line {line}",
+                        "duplicate {what} `{id}`; first defined on line {line}",
                         "{what} `{id}`은(는) {line}번째 줄에 이미 있습니다",
                         what
                     ),
@@ -132,7 +132,7 @@ impl Validator<'_> {
             self.report(
                 "/metadata/name",
                 text!(
-                    "the lab is called `{called}`, its folder `{name}`; they must be the same",
+                    "the lab name `{called}` must match the folder name `{name}`",
                     "실습의 이름은 `{called}`, 폴더는 `{name}`입니다. 둘은 같아야 합니다"
                 ),
             );
@@ -181,7 +181,10 @@ impl Validator<'_> {
             {
                 self.report(
                     &pointer,
-                    text!("`{name}`: the first end is above the second", "`{name}`: 시작이 끝보다 큽니다"),
+                    text!(
+                        "`{name}`: the minimum is greater than the maximum",
+                        "`{name}`: 시작이 끝보다 큽니다"
+                    ),
                 );
             }
             if VARIABLES.contains(&name.as_str()) || name == "n" {
@@ -211,7 +214,7 @@ impl Validator<'_> {
                 let variants: Vec<&str> = self.names.variants.iter().map(String::as_str).collect();
                 let help = suggestion(&expression, variants.iter().copied());
                 Some(text!(
-                    "no variant `{expression}`; {help}",
+                    "unknown variant `{expression}`; {help}",
                     "변형 `{expression}`은(는) 없습니다. {help}",
                     help
                 ))
@@ -239,7 +242,7 @@ impl Validator<'_> {
             }
             if step.identity.is_some() && verb.request_target() != RequestTarget::ApiServer {
                 let message = text!(
-                    "`as` goes with steps that do what kubectl does, not with `{name}`",
+                    "`as` cannot be used with `{name}`; it applies only to steps that correspond to kubectl commands",
                     "`as`는 kubectl로도 할 수 있는 단계에만 씁니다. `{name}`에는 쓸 수 없습니다"
                 );
                 self.report(&format!("{at}/as"), message);
@@ -280,7 +283,7 @@ impl Validator<'_> {
             let at = format!("{at}/faults/{index}");
             if fault.at.is_none() && fault.when.is_none() {
                 let message = Text::new(
-                    "the fault has no time: add `at: 3s`, or `when:` and a condition",
+                    "the fault has no trigger; add a time such as `at: 3s`, or a condition with `when:`",
                     "장애가 일어날 시점이 없습니다. `at: 3s`를 넣거나 `when:`과 조건을 넣으세요",
                 );
                 self.report(&at, message);
@@ -330,13 +333,13 @@ impl Validator<'_> {
         let set: Vec<&str> = timings.iter().filter(|(_, set)| *set).map(|(name, _)| *name).collect();
         if set.len() > 1 {
             let set = list_of(set);
-            self.report(at, text!("{set} exclude each other", "{set}은(는) 함께 쓸 수 없습니다", set));
+            self.report(at, text!("{set} are mutually exclusive", "{set}은(는) 함께 쓸 수 없습니다", set));
         }
         let (name, verb) = check.verb();
         verb.validate(&format!("{at}/{name}"), self);
         if check.live && check.answer.is_none() {
             let message = Text::new(
-                "only an answer is judged by the live run",
+                "`live` can only be used with an `answer` check",
                 "학생의 실행으로 판정할 수 있는 것은 답뿐입니다",
             );
             self.report(&format!("{at}/live"), message);

@@ -53,7 +53,7 @@ pub(super) fn load_own(
         if submission.expect.is_none() {
             let path = join(folder, &format!("wrong/{name}/submission.yaml"));
             let message = Text::new(
-                "`expect` is missing: a wrong submission says what it fails, as expect: {fails: [task/check]}",
+                "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {fails: [task/check]}",
                 "`expect`가 없습니다. 틀린 답안에는 실패해야 할 검사를 expect: {fails: [task/check]}로 적으세요",
             );
             problems.push(Diagnostic::of_file(&path, message));
@@ -73,7 +73,7 @@ fn load(files: &dyn Files, folder: &str, lab: &Lab, author: Author) -> Result<Su
     problems.extend(script_problem(&loaded, author));
     problems.extend(of_files);
     if problems.is_empty() {
-        Ok(serde_json::from_value(value).expect("the same submission was read before its files"))
+        Ok(serde_json::from_value(value).expect("the submission was valid before its files were embedded"))
     } else {
         Err(problems)
     }
@@ -86,11 +86,11 @@ fn script_problem(loaded: &LoadedFile<Submission>, author: Author) -> Option<Dia
     submission.script.as_ref()?;
     let problem = match author {
         Author::Course => Text::new(
-            "a course's own submission has no script; write what it does as steps",
+            "a submission that is part of the course cannot use `script`; use `steps` instead",
             "강의에 든 제출물에는 script를 쓸 수 없습니다. 할 일을 steps로 적으세요",
         ),
         Author::Student if !submission.steps.is_empty() => Text::new(
-            "a submission has steps or a script, not both; what the script does becomes its steps",
+            "a submission can have `steps` or `script`, but not both",
             "제출물에는 steps와 script 중 하나만 쓸 수 있습니다. 스크립트가 한 일이 steps가 됩니다",
         ),
         Author::Student => return None,

@@ -1,4 +1,4 @@
-//! Plays a lab: runs its steps, and evaluates its checks over time. `grade` and `session` use it.
+//! Drives a lab: runs its steps, and evaluates its checks over time. `grade` and `session` use it.
 
 mod steps;
 mod timing;

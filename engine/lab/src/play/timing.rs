@@ -29,7 +29,7 @@ pub(crate) struct Watch {
     _component: Component,
 }
 
-/// Judges a check by its timing, starting at this moment.
+/// Evaluates a check by its timing, starting at this moment.
 pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
     let (_, verb) = check.verb();
     match check.timing() {
@@ -62,7 +62,7 @@ pub(crate) fn watch(run: &Arc<Run>, check: &Check) -> Watch {
     component.spawn(async move {
         let judged =
             evaluate_during(&run, &check, Duration::MAX, |holds| holds == breaks_when_it_holds).await;
-        *slot.lock().expect("no panic happens under this lock") = Some(judged);
+        *slot.lock().expect("the lock is not poisoned") = Some(judged);
     });
     Watch { violation, _component: component }
 }
@@ -119,7 +119,7 @@ fn judgement(run: &Run, result: CheckResult, passes: fn(bool) -> bool) -> Judgem
 impl Watch {
     /// Returns the first violation, if there is one.
     pub fn violation(&self) -> Option<Judgement> {
-        self.violation.lock().expect("no panic happens under this lock").clone()
+        self.violation.lock().expect("the lock is not poisoned").clone()
     }
 }
 

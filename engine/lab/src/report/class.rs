@@ -47,13 +47,13 @@ pub struct GradedSubmission {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Outcome {
-    /// The submission was replayed and judged.
+    /// The submission was replayed and graded.
     Graded,
     /// The submission is not valid and gets no points.
     Refused,
     /// The submission exceeded its time or memory limit and gets no points.
     OverLimit,
-    /// The grader itself failed. The instructor has to look at the error.
+    /// The grader itself failed. The instructor must review the error.
     EngineBug,
 }
 
@@ -98,7 +98,7 @@ impl GradedSubmission {
         self.tasks.iter().flat_map(|task| task.checks.iter().map(|check| (task.id.as_str(), check)))
     }
 
-    /// Notes on the points: errors during grading, and warnings.
+    /// Notes on the score: errors during grading, and warnings.
     pub fn notes(&self, language: Language) -> impl Iterator<Item = &str> {
         let on_the_way = self.problems.iter().filter(|_| self.outcome == Outcome::Graded);
         let warnings = self.warnings.iter().map(move |warning| warning.for_language(language));

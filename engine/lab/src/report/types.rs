@@ -20,7 +20,7 @@ pub struct Report {
     pub tasks: Vec<TaskReport>,
     pub steps: Vec<StepReport>,
     pub faults: Vec<FaultReport>,
-    /// Duration of the run in its own time.
+    /// Duration of the run in virtual time.
     pub virtual_ms: u64,
     /// Errors of the engine or the lab. A report with errors never counts as passed.
     pub bugs: Vec<String>,
@@ -198,7 +198,8 @@ impl Report {
         text
     }
 
-    /// Formats the report as JSON on one line. The conversions are in this crate, because it is optimised.
+    /// Formats the report as JSON on one line. It is defined here because release builds optimise this crate, but not
+    /// its callers.
     pub fn to_compact_json(&self) -> Vec<u8> {
         serde_json::to_vec(self).expect("a report is plain data")
     }

@@ -33,7 +33,7 @@ const ENGLISH: Words = Words {
     healed: "healed",
     bugs: "Engine or lab errors (not your mistake)",
     warning: "warning",
-    not_reached: "There are no points: grading was interrupted before this submission.",
+    not_reached: "This submission has no score because grading was interrupted.",
     steps: "Steps",
     check: "Check",
     student: "Student",
@@ -75,7 +75,7 @@ impl Verdict {
             Verdict::Failed => language.pick("failed", "실패"),
             Verdict::Skipped => language.pick("skipped", "건너뜀"),
             Verdict::NotYet => language.pick("not yet", "아직 아님"),
-            Verdict::SoFar => language.pick("so far so good", "현재까지 충족"),
+            Verdict::SoFar => language.pick("passing so far", "현재까지 충족"),
         }
     }
 

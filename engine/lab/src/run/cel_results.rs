@@ -23,7 +23,7 @@ impl CelResults {
         variables: Variables,
         judge: impl FnOnce(&Variables) -> CheckResult,
     ) -> CheckResult {
-        let results = || self.0.lock().expect("no panic happens under this lock");
+        let results = || self.0.lock().expect("the lock is not poisoned");
         if let Some((_, result)) = results().get(source).filter(|(before, _)| *before == variables) {
             return result.clone();
         }

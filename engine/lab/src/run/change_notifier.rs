@@ -64,7 +64,7 @@ impl ChangeNotifier {
     /// Waits until the number of changes exceeds `count`.
     pub async fn wait_for_change(&self, count: u64) {
         let mut changes = self.changes.subscribe();
-        changes.wait_for(|changes| *changes > count).await.map(drop).expect("the notifier keeps the sender");
+        changes.wait_for(|changes| *changes > count).await.map(drop).expect("the notifier holds the sender");
     }
 }
 

@@ -57,8 +57,8 @@ impl Run {
         outcome
     }
 
-    /// Waits until the component that a fault ended runs again: a student, a step or its kubelet may start it. Then the
-    /// fault counts as healed.
+    /// Waits until the component that a fault stopped is restarted by a student, a step or its kubelet. The fault then
+    /// counts as healed.
     pub(crate) async fn record_restart(&self, id: &str) {
         loop {
             let (seen, now, after) = (self.changes.count(), self.now(), self.last_message());

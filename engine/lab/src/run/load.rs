@@ -146,7 +146,7 @@ impl Load {
     }
 
     fn locked(&self) -> MutexGuard<'_, WriteLog> {
-        self.log.lock().expect("no panic happens under this lock")
+        self.log.lock().expect("the lock is not poisoned")
     }
 }
 

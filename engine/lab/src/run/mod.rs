@@ -1,5 +1,5 @@
-//! The state of a lab while it is played: its cluster, faults, loads and answers. Grading and live sessions both use
-//! it. Steps and checks import this module, which imports none of them.
+//! The state of a running lab: its cluster, faults, loads and answers. Grading and live sessions both use it. Steps and
+//! checks import this module, which imports none of them.
 
 mod cel_results;
 mod change_notifier;
@@ -29,7 +29,7 @@ use fault_state::FaultState;
 pub(crate) use load::Load;
 use terminals::Terminals;
 
-/// The cluster of a lab that is being played, and what has happened so far.
+/// The cluster of a running lab, and its history so far.
 #[derive(Debug)]
 pub(crate) struct Run {
     pub cluster: Cluster,
@@ -229,7 +229,7 @@ impl Run {
     }
 
     fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
+        self.state.lock().expect("the lock is not poisoned")
     }
 }
 

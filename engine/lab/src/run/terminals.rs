@@ -1,4 +1,4 @@
-//! Sessions on nodes, and terminals with a shell in which several steps type.
+//! Sessions on nodes, and terminals that stay open across steps.
 
 use std::collections::BTreeMap;
 
@@ -70,7 +70,7 @@ impl Run {
         terminals.last
     }
 
-    /// Types a text into a terminal, which is opened if it is new. Returns what the shell printed until its next prompt.
+    /// Types a text into a terminal, which is opened if it is new. Returns the shell's output up to its next prompt.
     pub(crate) async fn type_into_terminal(
         &self,
         node: &str,

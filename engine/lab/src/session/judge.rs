@@ -1,7 +1,7 @@
-//! Judges the tasks of a live lab. The rules are those of a graded run: a task ends when its faults were injected, its
-//! minimum time has passed, all questions are answered, and all checks pass, including those with a time window. The
-//! checks are judged after every change in the cluster, so the result does not depend on when the student asks for it.
-//! Students who cannot finish a task can skip it with [`Session::next`].
+//! Evaluates the tasks of a live lab. The rules are those of a graded run: a task ends when its faults were injected,
+//! its minimum time has passed, all questions are answered, and all checks pass, including those with a time window.
+//! The checks are evaluated after every change in the cluster, so the result does not depend on when the student asks
+//! for it. Students who cannot finish a task can skip it with [`Session::next`].
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -19,7 +19,7 @@ use crate::play::watch;
 use crate::report::{CheckReport, Report, Verdict};
 use crate::text::{Text, text};
 
-/// Minimum and maximum time between two judgements.
+/// Minimum and maximum time between two evaluations.
 const PAUSE: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
@@ -27,7 +27,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(1);
 const TICK: Duration = Duration::from_millis(100);
 
 impl Session {
-    /// Judges the current task after every change in the cluster, until the last task is done.
+    /// Evaluates the current task after every change in the cluster, until the last task is done.
     pub(super) async fn judge(self) {
         let run = &self.inner.run;
         let clock = run.cluster.world().clock().clone();
@@ -169,8 +169,8 @@ impl Session {
         }
     }
 
-    /// Skips the current task and begins the next one. The current task is judged like at the end of a graded run. If
-    /// its checks pass, it counts as done.
+    /// Skips the current task and begins the next one. The current task is evaluated like at the end of a graded run.
+    /// If its checks pass, it counts as done.
     pub fn next(&self) -> BoxFuture<'_, Result<Report, Text>> {
         Box::pin(async move {
             let run = &self.inner.run;
@@ -183,7 +183,7 @@ impl Session {
                     };
                     if index + 1 == self.lab().tasks.len() {
                         return Err(Text::new(
-                            "this is the last task: there is no next one",
+                            "this is the last task",
                             "마지막 과제입니다. 다음 과제가 없습니다",
                         ));
                     }
@@ -202,7 +202,7 @@ impl Session {
         })
     }
 
-    /// Reports the current results. This does not affect the score, because the lab is judged in the background.
+    /// Reports the current results. This does not affect the score, because the lab is evaluated in the background.
     pub fn check(&self) -> BoxFuture<'_, Report> {
         Box::pin(async move {
             let run = &self.inner.run;
@@ -245,7 +245,7 @@ impl Session {
             let Some(asking) = tasks.iter().position(asks) else {
                 let ids = list_of(self.lab().answer_ids());
                 return Err(text!(
-                    "this lab asks for no answer `{id}`; it asks for {ids}",
+                    "this lab has no question `{id}`; available: {ids}",
                     "이 실습에 질문 `{id}`은(는) 없습니다. 있는 것: {ids}",
                     ids
                 ));
@@ -258,7 +258,7 @@ impl Session {
             };
             if is_over {
                 return Err(text!(
-                    "the task of `{id}` is over: your earlier answer counts",
+                    "the task that asks `{id}` is over; your earlier answer counts",
                     "`{id}`은(는) 이미 끝난 과제의 질문이라 답을 바꿀 수 없습니다"
                 ));
             }
@@ -285,14 +285,14 @@ impl Session {
         let (theirs, ours) = (title(asking), title(present));
         let (asking, present) = (asking + 1, present + 1);
         text!(
-            "`{id}` is a question of task {asking}, \"{theirs}\"; you are in task {present}, \"{ours}\", which is not done yet",
+            "the question `{id}` belongs to task {asking}, \"{theirs}\"; finish task {present}, \"{ours}\", first",
             "`{id}`은(는) 과제 {asking} \"{theirs}\"의 질문입니다. 먼저 과제 {present} \"{ours}\"을(를) 끝내세요",
             theirs,
             ours
         )
     }
 
-    /// The answers given in a task, with the correct values for checks that are judged live.
+    /// The answers given in a task, with the correct values for checks that are evaluated live.
     async fn answered(&self, task: &Task) -> BTreeMap<String, AcceptedAnswer> {
         let mut answered = BTreeMap::new();
         for check in &task.checks {
@@ -358,7 +358,8 @@ impl Session {
                     _ if number == index => task.checks = present.clone(),
                     Some(checks) => task.checks = checks.clone(),
                     None => {
-                        let not_begun = Text::new("this task has not begun", "아직 시작하지 않은 과제입니다");
+                        let not_begun =
+                            Text::new("this task has not started", "아직 시작하지 않은 과제입니다");
                         let waiting = |check: CheckReport| {
                             CheckReport { verdict: Verdict::NotYet, ..check }
                                 .with_values(&Text::default(), &not_begun)

@@ -1,4 +1,4 @@
-//! A lab that is played live, on a cluster that runs in real time. The session judges the tasks in the background: see
+//! A live lab, on a cluster that runs in real time. The session evaluates the tasks in the background: see
 //! [`judge`](self::judge).
 
 mod judge;
@@ -30,7 +30,7 @@ use crate::store_history::{self, StoreAtRevision, StoreHistory};
 use crate::submission::{Played, Submission};
 use crate::text::Text;
 
-/// A lab that is played live. Clones share the same session.
+/// A live lab. Clones share the same session.
 #[derive(Debug, Clone)]
 pub struct Session {
     inner: Arc<Inner>,
@@ -46,7 +46,8 @@ struct Inner {
     variants: BTreeMap<String, Value>,
     recorder: Recorder,
     state: Mutex<State>,
-    /// Held while the checks are judged. Two judgements at the same time could both end the task and skip the next one.
+    /// Held while the checks are evaluated. Two evaluations at the same time could both end the task and skip the next
+    /// one.
     judging: tokio::sync::Mutex<()>,
 }
 
@@ -60,9 +61,9 @@ struct State {
     window: Option<Window>,
     /// Results of the finished tasks.
     done: BTreeMap<usize, Vec<CheckReport>>,
-    /// Checks of the current task that failed when they were last judged.
+    /// Checks of the current task that failed when they were last evaluated.
     failed: BTreeSet<String>,
-    /// Checks of the current task that passed when they were last judged.
+    /// Checks of the current task that passed when they were last evaluated.
     passed: BTreeSet<String>,
     /// Indexes of the hints given for the current task, in order.
     hints: Vec<usize>,
@@ -87,7 +88,7 @@ struct Window {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 struct AcceptedAnswer {
     given: Value,
-    /// The correct value at that time, for checks that are judged live.
+    /// The correct value at that time, for checks that are evaluated live.
     right: Option<Value>,
 }
 
@@ -212,7 +213,7 @@ impl Session {
         self.run_step(Step { fast_forward: Some(by.into()), ..Step::default() }).await
     }
 
-    /// Records what a student does in a session on a node. Returns a wrapper that the caller uses instead of `process`.
+    /// Records a student's input in a session on a node. Returns a wrapper that the caller uses instead of `process`.
     pub fn record_on_node(
         &self,
         name: String,
@@ -330,7 +331,7 @@ impl Session {
     }
 
 
-    /// A report of the run so far: steps, faults and the messages that match `query`. It judges no checks.
+    /// A report of the run so far: steps, faults and the messages that match `query`. It evaluates no checks.
     pub fn timeline_report(&self, query: &Query) -> Report {
         let mut report = empty(self.lab(), self.inner.seed, "live");
         complete_report(&self.inner.run, &mut report, json!(self.inner.variants));
@@ -368,7 +369,7 @@ impl Session {
     /// Waits until the change count exceeds `count`.
     pub async fn wait_for_snapshot_change(&self, count: u64) {
         let mut changes = self.inner.recorder.changes();
-        changes.wait_for(|changes| *changes > count).await.map(drop).expect("the recorder keeps the sender");
+        changes.wait_for(|changes| *changes > count).await.map(drop).expect("the recorder holds the sender");
     }
 
     /// Counts the events that may change a verdict.
@@ -394,6 +395,6 @@ impl Session {
     }
 
     fn locked(&self) -> MutexGuard<'_, State> {
-        self.inner.state.lock().expect("no panic happens under this lock")
+        self.inner.state.lock().expect("the lock is not poisoned")
     }
 }

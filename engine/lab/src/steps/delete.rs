@@ -21,10 +21,10 @@ use crate::verbs::{
 pub struct Delete {
     /// The object's kind.
     pub kind: String,
-    /// The API version. It is only needed if two API groups have the kind.
+    /// The API version. It is required only if the kind exists in more than one API group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api_version: Option<String>,
-    /// The object's name. Without it, a selector or `all` selects the objects to delete.
+    /// The object's name. If omitted, a selector or `all` selects the objects to delete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The object's namespace. For namespaced kinds, the default is `default`.

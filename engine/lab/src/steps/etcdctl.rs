@@ -52,7 +52,7 @@ impl StepVerb for Etcdctl {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         if ctl::is_lock_or_elect(&words) && step.id.is_none() {
             let message = Text::new(
-                "this goes on in the background: give the step an `id`, by which `stop: etcdctl/ID` ends it",
+                "this command runs in the background; give the step an `id` so that `stop: etcdctl/ID` can stop it",
                 "이 명령은 백그라운드에서 계속 실행됩니다. `stop: etcdctl/ID`로 끝낼 수 있게 단계에 `id`를 넣으세요",
             );
             validator.report(at, message);

@@ -26,14 +26,14 @@ impl StepVerb for FaultSpec {
         if validator.in_submission && validator.names.faults.contains(&self.id) {
             let id = &self.id;
             let message = text!(
-                "`{id}` is a fault of the lab; choose another id",
+                "the lab already has a fault `{id}`; choose another id",
                 "`{id}`은(는) 실습의 장애가 쓰는 id입니다. 다른 id를 쓰세요"
             );
             validator.report(&format!("{at}/id"), message);
         }
         if self.at.is_some() || self.when.is_some() {
             let message = Text::new(
-                "a fault that is a step strikes when the step is done; `at` and `when` go with a task's faults",
+                "a `fault` step takes effect immediately; `at` and `when` apply only to a task's faults",
                 "단계로 쓴 장애는 그 단계를 실행할 때 일어납니다. `at`과 `when`은 과제의 장애에만 쓸 수 있습니다",
             );
             validator.report(at, message);

@@ -19,7 +19,7 @@ use crate::verbs::{StepContext, StepResult, StepVerb, Validator};
 pub struct LoadStep {
     /// The number of writes per second. Only one write is in flight at a time, so slow responses reduce the rate.
     pub rate: Rate,
-    /// The total number of writes. A step can stop the load earlier.
+    /// The total number of writes. A `stop` step can end the load earlier.
     #[serde(default = "default_total")]
     #[schemars(range(min = 1, max = 100_000))]
     pub total: u32,
@@ -51,7 +51,7 @@ fn write_of(command: &str) -> Result<(String, String), Text> {
     match shell_words::split(command)?.as_slice() {
         [put, key, value] if put == "put" => Ok((key.clone(), value.clone())),
         _ => Err(text!(
-            "a load writes with `put KEY VALUE`, not with `{command}`",
+            "a load supports only `put KEY VALUE`, not `{command}`",
             "부하에는 `put KEY VALUE`만 쓸 수 있습니다. `{command}`은(는) 쓸 수 없습니다"
         )),
     }
@@ -59,7 +59,7 @@ fn write_of(command: &str) -> Result<(String, String), Text> {
 
 /// Component names that a load cannot use as its id.
 static RESERVED_NAMES: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^(etcd[0-9]*|driver|grader|kubectl|etcdctl|cluster)$").expect("a constant")
+    Regex::new(r"^(etcd[0-9]*|driver|grader|kubectl|etcdctl|cluster)$").expect("the pattern is valid")
 });
 
 impl StepVerb for LoadStep {
@@ -85,14 +85,14 @@ impl StepVerb for LoadStep {
             None => validator.report(
                 parent,
                 Text::new(
-                    "a load needs an id, by which checks name it",
+                    "a load needs an id so that checks can refer to it",
                     "검사가 가리킬 수 있도록 부하에 id를 넣으세요",
                 ),
             ),
             Some(id) if RESERVED_NAMES.is_match(id) => validator.report(
                 &format!("{parent}/id"),
                 text!(
-                    "`{id}` is the name of a component; choose another",
+                    "`{id}` is the name of a component; choose another id",
                     "`{id}`은(는) 컴포넌트의 이름입니다. 다른 이름을 쓰세요"
                 ),
             ),
@@ -102,7 +102,7 @@ impl StepVerb for LoadStep {
             validator.report(&format!("{at}/etcdctl"), message);
         } else if !self.etcdctl.contains("${n}") {
             let message = Text::new(
-                "every write would be the same; put ${n} into its key or value",
+                "all writes would be identical; use ${n} in the key or value",
                 "모든 쓰기가 같아집니다. 키나 값에 ${n}을 넣으세요",
             );
             validator.report(&format!("{at}/etcdctl"), message);

@@ -10,19 +10,19 @@ use crate::document::parse_manifest;
 use crate::objects::{discover, is_built_in, namespace, resource};
 use crate::text::{Text, text};
 
-/// The objects, given here or in a file next to this one.
+/// Kubernetes objects, given inline or in a file in the same folder.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(extend("x-one-of-fields" = {"what": "step", "fields": ["file", "manifest"]}))]
 pub struct Manifest {
-    /// A YAML file next to this one, with one or more documents.
+    /// A YAML file in the same folder, with one or more documents.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
     /// An object, a list of objects, or a string with YAML.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "ManifestValue")]
     pub manifest: Option<Value>,
-    /// The namespace for objects without one.
+    /// The namespace for objects that do not specify one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
 }

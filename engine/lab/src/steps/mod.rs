@@ -52,9 +52,10 @@ pub use stop::Stop;
 pub use wait::Wait;
 
 verbs! {
-    /// A step: exactly one verb.
+    /// A step has exactly one verb.
     pub struct Step ("step") does StepVerb {
-        /// A name, for later steps and for expressions: `load.writer` is the load of the step `writer`.
+        /// The name by which later steps and expressions refer to the step: `load.writer` is the load of the step
+        /// `writer`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[schemars(regex(pattern = "^[a-z][a-z0-9-]*$"))]
         pub id: Option<String>,
@@ -65,13 +66,13 @@ verbs! {
         /// correspond to kubectl commands.
         #[serde(default, rename = "as", skip_serializing_if = "Option::is_none")]
         pub identity: Option<Identity>,
-        /// The earliest time of the step, from the start of its task. `labkit submit` writes it, so that a replay has
-        /// the same timing.
+        /// The earliest time at which the step runs, measured from the start of its task. `labkit submit` writes it, so
+        /// that a replay has the same timing.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub at: Option<LabDuration>,
     }
     verbs {
-        /// Applies objects like `kubectl apply -f`: with a three-way merge that includes the last applied
+        /// Applies objects like `kubectl apply -f`, using a three-way merge that includes the last applied
         /// configuration.
         "apply" apply: apply::Apply,
         /// Creates objects like `kubectl create -f`.
@@ -104,16 +105,16 @@ verbs! {
         "start" start: start::Start,
         /// Waits for a duration or a condition.
         "wait" wait: Wait,
-        /// Advances the clock by this duration immediately: 40s, 366d. In more than a day, all machines are suspended for
-        /// most of the time.
+        /// Advances the clock by this duration immediately: 40s, 366d. If the duration exceeds one day, all machines
+        /// are suspended for most of it.
         "fastForward" fast_forward: SkippedTime,
         /// Starts a load generator, which writes to etcd in the background and records the result of every write.
         "load" load: LoadStep,
         /// Delivers Raft messages one at a time. hold stops the delivery between etcd members. {deliver: 1} delivers
         /// the oldest message and prints term, last index, commit index and applied index of each member. release
-        /// resumes normal delivery. Meanwhile, steps do not wait for responses from the cluster.
+        /// resumes normal delivery. While messages are held, steps do not wait for responses from the cluster.
         "raft" raft: Raft,
-        /// Answers a question of the lab.
+        /// Answers one of the lab's questions.
         "answer" answer: AnswerStep,
     }
 }

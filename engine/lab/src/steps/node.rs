@@ -23,8 +23,8 @@ pub struct NodeCommand {
     /// The node's name.
     #[schemars(length(min = 1))]
     pub name: String,
-    /// The command and its arguments. A single word is the text of a shell command. By default, a shell reads its
-    /// commands from the standard input.
+    /// The command and its arguments. A single element is run as a shell command. If omitted, a shell reads commands
+    /// from standard input.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub command: Vec<String>,
     /// The standard input.
@@ -33,13 +33,13 @@ pub struct NodeCommand {
     /// The time after which the command is interrupted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interrupt_after: Option<LabDuration>,
-    /// The number of a terminal with a shell, which stays open for later steps. The standard input is typed there.
-    /// Without standard input, the terminal is closed.
+    /// The number of a terminal whose shell stays open for later steps. The step types its standard input into the
+    /// terminal, or closes the terminal if it has no input.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub terminal: Option<u32>,
 }
 
-/// What a command printed.
+/// Output of a command.
 #[derive(Debug, Default)]
 struct Printed {
     stdout: Vec<u8>,

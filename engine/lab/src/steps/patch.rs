@@ -19,7 +19,7 @@ use crate::verbs::{RequestTarget, StepContext, StepResult, StepVerb, Validator};
 pub struct Patch {
     /// The object's kind.
     pub kind: String,
-    /// The API version. It is only needed if two API groups have the kind.
+    /// The API version. It is required only if the kind exists in more than one API group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api_version: Option<String>,
     /// The object's name.

@@ -104,11 +104,11 @@ impl<'de> Deserialize<'de> for Raft {
         match value.as_str() {
             Some("hold") => Ok(Raft::Hold),
             Some("release") => Ok(Raft::Release),
-            Some(other) => {
-                Err(serde::de::Error::custom(format!("want hold, release or {{deliver: 1}}, not {other:?}")))
-            }
+            Some(other) => Err(serde::de::Error::custom(format!(
+                "expected hold, release or {{deliver: 1}}, found {other:?}"
+            ))),
             None => match serde_json::from_value(value) {
-                Ok(Deliver { deliver: 0 }) => Err(serde::de::Error::custom("at least one message")),
+                Ok(Deliver { deliver: 0 }) => Err(serde::de::Error::custom("`deliver` must be at least 1")),
                 Ok(Deliver { deliver }) => Ok(Raft::Deliver(deliver)),
                 Err(error) => Err(serde::de::Error::custom(error)),
             },

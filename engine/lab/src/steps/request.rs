@@ -30,7 +30,7 @@ pub struct Request {
     /// The type of the patch in a PATCH request.
     #[serde(default, rename = "type", skip_serializing_if = "Option::is_none")]
     pub patch_type: Option<RequestPatch>,
-    /// The body. As a resourceVersion, `current` stands for the object's version at that time, and `stale` for an
+    /// The request body. A resourceVersion of `current` is replaced by the object's current version, and `stale` by an
     /// outdated one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "AnyValue")]
@@ -48,7 +48,7 @@ pub enum RequestMethod {
     Delete,
 }
 
-/// The type of a patch: the word before `patch` in its content type.
+/// The type of a patch, which determines the content type of the request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum RequestPatch {

@@ -19,8 +19,8 @@ use crate::verbs::{RequestTarget, StepContext, StepResult, StepVerb, Validator};
 pub struct Scale {
     /// The object's kind: Deployment, ReplicaSet or a custom kind with a scale subresource.
     pub kind: String,
-    /// The API version. It is only needed if two API groups have the kind, or for a custom kind that the lab does not
-    /// define itself.
+    /// The API version. It is required only if the kind exists in more than one API group, or for a custom kind that
+    /// the lab does not define itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api_version: Option<String>,
     /// The object's name.

@@ -34,7 +34,7 @@ impl KnownNames {
                 let known: Vec<&str> = known().chain(self.variants.iter().map(String::as_str)).collect();
                 let help = suggestion(name, known.iter().copied());
                 return Some(text!(
-                    "no variable `{name}`; {help}",
+                    "unknown variable `{name}`; {help}",
                     "변수 `{name}`은(는) 없습니다. {help}",
                     help
                 ));
@@ -53,7 +53,11 @@ impl KnownNames {
             };
             if !known.contains(&name) {
                 let help = suggestion(name, known.iter().copied());
-                return Some(text!("no `{of}.{name}`; {help}", "`{of}.{name}`은(는) 없습니다. {help}", help));
+                return Some(text!(
+                    "`{of}.{name}` is not defined; {help}",
+                    "`{of}.{name}`은(는) 없습니다. {help}",
+                    help
+                ));
             }
         }
         None
@@ -63,7 +67,7 @@ impl KnownNames {
 /// Message for a variant that is used outside lab.yaml. Variants are only replaced in that file.
 fn variant_message(name: &str) -> Text {
     text!(
-        "`{name}` is a variant: it stands in lab.yaml alone, as ${{{name}}}; a solution finds its value in the cluster, as students do",
+        "the variant `{name}` can only be used in lab.yaml, as ${{{name}}}; a solution must read its value from the cluster",
         "`{name}`은(는) 변형 값입니다. lab.yaml에서만 ${{{name}}}로 쓸 수 있고, 모범 답안은 학생처럼 클러스터에서 값을 찾습니다"
     )
 }
@@ -71,5 +75,5 @@ fn variant_message(name: &str) -> Text {
 /// Matches `faults.crash` and `faults["crash-2"]`.
 static MEMBER: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r#"(?:^|[^.[:word:]])(faults|load|answers)(?:\.([A-Za-z_][[:word:]]*)|\[["']([^"']+)["']\])"#)
-        .expect("a constant")
+        .expect("the pattern is valid")
 });

@@ -63,7 +63,7 @@ impl<'a> Validator<'a> {
             return;
         }
         let what = noun(what);
-        let message = text!("no {what} `{name}`", "{what} `{name}`이(가) 없습니다", what);
+        let message = text!("unknown {what} `{name}`", "{what} `{name}`이(가) 없습니다", what);
         let help = suggestion(name, known.iter().copied());
         self.problems.push(self.document.problem(pointer, part, message).with_help(help));
     }
@@ -140,7 +140,7 @@ impl<'a> Validator<'a> {
         self.api_server(at);
         if self.has_api_server && !self.authorizes {
             let message = Text::new(
-                "this lab's API server lets everybody do everything: add `flags: {authorization-mode: \"Node,RBAC\"}` \
+                "this lab's API server allows all requests; add `flags: {authorization-mode: \"Node,RBAC\"}` \
                  to its apiServer",
                 "이 실습의 API 서버는 누구에게나 모든 것을 허용합니다. apiServer에 \
                  `flags: {authorization-mode: \"Node,RBAC\"}`를 넣으세요",
@@ -161,7 +161,7 @@ impl<'a> Validator<'a> {
     pub fn api_server(&mut self, at: &str) {
         if !self.has_api_server {
             let message = Text::new(
-                "this lab boots no API server: add `apiServer: {}` to its cluster",
+                "this lab has no API server; add `apiServer: {}` to its cluster",
                 "이 실습에는 API 서버가 없습니다. cluster에 `apiServer: {}`를 넣으세요",
             );
             self.report(at, message);
@@ -187,5 +187,5 @@ fn writers(cluster: &ClusterSpec) -> Vec<String> {
 
 /// Message for two fields that cannot be used together.
 pub(crate) fn exclusive_fields(one: &str, other: &str) -> Text {
-    text!("`{one}` and `{other}` exclude each other", "`{one}`과(와) `{other}`은(는) 함께 쓸 수 없습니다")
+    text!("`{one}` and `{other}` are mutually exclusive", "`{one}`과(와) `{other}`은(는) 함께 쓸 수 없습니다")
 }

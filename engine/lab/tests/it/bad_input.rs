@@ -40,7 +40,7 @@ fn the_good_lab_loads_without_problems() {
     assert_eq!(lab.lab.points_max(), 5);
     let problems = labkit_lab::lint_lab(&lab, 2).problems;
     let problems: Vec<&str> = problems.iter().map(|problem| problem.en.as_str()).collect();
-    assert_eq!(problems, ["there are 1 wrong submissions; a lab has at least two"]);
+    assert_eq!(problems, ["a lab needs at least two wrong submissions, found 1"]);
 }
 
 #[test]
@@ -108,8 +108,8 @@ fn malicious_files_are_refused() {
         bomb.push_str(&format!("a{level}: &a{level} [{below}]\n"));
     }
     check_bytes(bomb, "values once aliases are expanded");
-    check_bytes("a: &a [*a]\n", "an alias within its own anchor");
-    check_bytes(vec![b'x'; 10 << 20], "the file has 10240 KiB");
+    check_bytes("a: &a [*a]\n", "an alias cannot be used inside its own anchor");
+    check_bytes(vec![b'x'; 10 << 20], "10240 KiB exceeds the limit");
     check_bytes("- ".repeat(10_000), "levels deep");
     check_bytes("[".repeat(10_000), "");
     check_bytes("{a: ".repeat(10_000), "");
@@ -117,7 +117,7 @@ fn malicious_files_are_refused() {
     check_bytes("", "the file is empty");
     check_bytes("\u{feff}", "the file is empty");
     check_bytes("a: .nan\n", "");
-    check_bytes("? [a]\n: b\n", "a key must be text");
+    check_bytes("? [a]\n: b\n", "a key must be a string");
     check_bytes("\0", "");
     check_bytes(format!("equals: \"{}\"\n", "(".repeat(5000)), "unknown field `equals`");
 }
@@ -143,7 +143,7 @@ fn a_single_readme_is_used_for_both_languages() {
         assert_eq!(
             labkit_lab::lint_lab(&lab, 1).problems.len(),
             1,
-            "one wrong submission is too few, no more"
+            "the only problem is the number of wrong submissions"
         );
     }
     let mut files = good();
@@ -187,7 +187,7 @@ fn a_script_cannot_be_combined_with_steps_or_used_by_the_course() {
     let both = read("script: x\nsteps: [{wait: 5s}]\n").unwrap_err();
     assert!(both[0].message.en.contains("not both"), "{both:?}");
     let own = problems_with("solution/submission.yaml", format!("{head}script: x\n").into_bytes());
-    assert!(own.iter().any(|problem| problem.message.en.contains("no script")), "{own:?}");
+    assert!(own.iter().any(|problem| problem.message.en.contains("cannot use `script`")), "{own:?}");
 }
 
 #[test]

@@ -23,7 +23,7 @@ fn put() -> LabFolder {
 #[track_caller]
 fn check(result: &LintResult, problem: &str) {
     assert!(result.problems.iter().any(|reported| reported.en.contains(problem)), "{:#?}", result.problems);
-    assert_eq!(result.mutants, 0, "the mutants of a lab that is not right are not tried");
+    assert_eq!(result.mutants, 0, "mutants are skipped if the lab has problems");
 }
 
 #[test]
@@ -34,11 +34,11 @@ fn surviving_mutants_are_reported_but_are_no_problem() {
     assert_eq!(
         survivors,
         [
-            "it leaves out step 2, `etcdctl put c d`",
-            "step 2 has etcdctl: \"put c d-mutant\" instead of \"put c d\"",
+            "omits step 2, `etcdctl put c d`",
+            "step 2 sets etcdctl to \"put c d-mutant\" instead of \"put c d\"",
         ]
     );
-    assert_eq!(result.mutants, 4, "reading is no step that could be left out");
+    assert_eq!(result.mutants, 4, "read-only steps have no mutants");
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn a_submission_that_does_nothing_gets_at_most_a_fifth_of_the_points() {
     };
     assert_eq!(lab(1, 4).problems, []);
     let result = lab(2, 6);
-    check(&result, "a submission that does nothing has 2 of 8 points, from one/ticks (2)");
+    check(&result, "a submission that does nothing gets 2 of 8 points, from one/ticks (2)");
     assert!(result.problems[0].ko.contains("8점 중 2점") && result.problems[0].ko.contains("`after:`"));
 }
 
@@ -98,7 +98,7 @@ fn both_readmes_must_have_the_same_commands() {
     lab.readme.insert(Language::Ko, readme("etcdctl put a b  # 쓰기"));
     check(
         &lint_lab(&lab, 1),
-        "README.ko.md lacks a command in one that the other language has: etcdctl get a",
+        "README.ko.md is missing a command that the other README has in task one: etcdctl get a",
     );
     lab.readme.insert(Language::Ko, readme("# 읽기\netcdctl put a b\netcdctl get a"));
     assert_eq!(lint_lab(&lab, 1).problems, []);

@@ -67,7 +67,7 @@ fn an_exported_session_gets_the_same_points() {
         }
     });
     assert_eq!(live.failed(), ["survive/new-term"]);
-    assert_eq!(submission.observed.get("term"), None, "a file of the student's never tells the right answer");
+    assert_eq!(submission.observed.get("term"), None, "a submission never reveals the correct answer");
     let commands: Vec<Value> =
         submission.steps.iter().map(|step| serde_json::to_value(step).unwrap()).collect();
     assert!(
@@ -117,7 +117,7 @@ fn hints_are_given_one_at_a_time_and_faults_are_exported() {
         assert!(session.check().await.failed().contains(&"survive/new-leader".to_owned()));
         let first = session.hint();
         assert_eq!(first.given.len(), 1);
-        assert!(first.given[0].text.en.contains("IS LEADER"), "the hint for what failed comes first");
+        assert!(first.given[0].text.en.contains("IS LEADER"), "the hint for a failed check comes first");
         for left in (0..first.left).rev() {
             assert_eq!(session.hint().left, left);
         }
@@ -189,7 +189,7 @@ fn a_task_ends_when_its_always_checks_have_held_long_enough() {
         etcdctl.put(PutRequest::new("a", "x")).await.unwrap();
         session.fast_forward(LabDuration::seconds(30)).await.unwrap();
         let held = session.check().await;
-        assert_eq!(session.task().id, "one", "half of the time is over");
+        assert_eq!(session.task().id, "one", "only half of the time has passed");
         assert_eq!(verdicts(&held)[1], ("kept".to_owned(), Verdict::SoFar));
 
         etcdctl.put(PutRequest::new("b", "y")).await.unwrap();
@@ -198,7 +198,7 @@ fn a_task_ends_when_its_always_checks_have_held_long_enough() {
         etcdctl.put(PutRequest::new("b", "x")).await.unwrap();
         session.fast_forward(LabDuration::seconds(50)).await.unwrap();
         session.check().await;
-        assert_eq!(session.task().id, "one", "its time began anew");
+        assert_eq!(session.task().id, "one", "its time window started again");
         session.fast_forward(LabDuration::seconds(11)).await.unwrap();
         assert_eq!((session.check().await.points, session.task().id.as_str()), (2, "two"));
 
@@ -206,7 +206,7 @@ fn a_task_ends_when_its_always_checks_have_held_long_enough() {
             etcdctl.put(PutRequest::new(key, "y")).await.unwrap();
         }
         session.fast_forward(LabDuration::seconds(1)).await.unwrap();
-        assert_eq!(session.check().await.points, 2, "what was done is done");
+        assert_eq!(session.check().await.points, 2, "finished tasks stay finished");
     });
 }
 

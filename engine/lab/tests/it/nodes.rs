@@ -1,4 +1,4 @@
-//! What a student does on a node is exported, and repeated when it is graded or restored.
+//! Commands on a node are exported, and replayed during grading and restoring.
 
 use labkit_cluster::Cluster;
 use labkit_cluster::client::{Input, Output, Session as ProcessSession};

@@ -34,7 +34,7 @@ fn a_put_can_be_followed_message_by_message() {
     let error = |index: usize| steps[index].error.clone().unwrap_or_default();
     assert!(error(0).contains("are not held; `raft: hold`"), "{}", error(0));
     assert!(error(2).contains("held already"), "{}", error(2));
-    assert_eq!(steps[3].output, "OK", "the answer that came later is in the report");
+    assert_eq!(steps[3].output, "OK", "the late response is in the report");
     let arrived = |index: usize| steps[index].output.lines().next().unwrap_or_default().to_owned();
     let standing = |index: usize| {
         let lines = steps[index].output.lines().filter(|line| line.starts_with("  etcd"));
@@ -99,7 +99,7 @@ fn invalid_raft_steps_fail_with_an_explanation() {
     let errors: Vec<String> = alone.steps.iter().filter_map(|step| step.error.clone()).collect();
     assert_eq!(errors.len(), 2, "{errors:?}");
     for (wrong, explanation) in
-        [("faster", "want hold, release"), ("{deliver: 0}", "at least one"), ("{count: 1}", "count")]
+        [("faster", "expected hold, release"), ("{deliver: 0}", "at least 1"), ("{count: 1}", "count")]
     {
         let step: Result<Raft, _> = serde_yaml::from_str(wrong);
         assert!(step.unwrap_err().to_string().contains(explanation), "{wrong}");

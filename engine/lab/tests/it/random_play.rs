@@ -48,7 +48,7 @@ fn a_submission_gets_the_same_points_as_the_live_lab() {
             }
         }
     }
-    assert!(only.is_some() || earned > 0, "nobody earned a point");
+    assert!(only.is_some() || earned > 0, "no run earned a point");
     assert!(differing.is_empty(), "{} of {plays}:\n{}", differing.len(), differing.join("\n"));
 }
 

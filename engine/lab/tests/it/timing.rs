@@ -1,4 +1,4 @@
-//! Tests of when checks are judged and faults are injected.
+//! Tests of when checks are evaluated and faults are injected.
 
 use std::time::Duration;
 

@@ -192,7 +192,7 @@ fn a_member_with_a_corrupt_log_does_not_start() {
     };
     let grade = |healed| grade_solution("{etcd: {members: 3}}", " []", &tasks(healed), " []");
     assert!(!grade("for: 8s").passed(), "it was to start at 5s, and could not read its log");
-    assert!(grade("for: 2s").passed(), "the byte was mended before");
+    assert!(grade("for: 2s").passed(), "the byte was restored before the restart");
 }
 
 /// A custom resource with a scale subresource.
@@ -396,7 +396,7 @@ fn a_lab_boots_from_a_kubeadm_file() {
     let warnings = labkit_lab::lint_lab(&lab, 0).warnings;
     let warned = |text: &str| warnings.iter().any(|warning| warning.en.contains(text));
     assert!(
-        warned("unknown field \"metadata\"") && warned("cannot reach other hosts, so 3 members"),
+        warned("unknown field \"metadata\"") && warned("cannot reach other hosts, so labkit runs 3"),
         "{warnings:?}"
     );
 }

@@ -16,9 +16,9 @@ use crate::template::plain_text;
 use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
-/// `answer: {id: leader, equals: "etcd.leader.name"}`. Case, surrounding blanks and quotes, and a kind before a name,
-/// as in etcd/etcd2, are ignored. Numbers can be written as 1,250, 3 members or three, and numbers of seconds as
-/// 1400ms, 1.4 s or 1 min 30 s.
+/// `answer: {id: leader, equals: "etcd.leader.name"}`. The comparison ignores case, surrounding whitespace and quotes,
+/// and a kind prefix as in etcd/etcd2. Numbers can be written as 1,250, 3 members or three, and durations as 1400ms,
+/// 1.4 s or 1 min 30 s.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(extend("x-one-of-fields" = {"what": "answer", "fields": ["equals", "oneOf"]}))]
@@ -26,13 +26,13 @@ pub struct AnswerCheck {
     /// The question's id.
     #[schemars(length(min = 1))]
     pub id: String,
-    /// The correct answer, as an expression over the run.
+    /// An expression that evaluates to the correct answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub equals: Option<Condition>,
-    /// An expression that gives a list of correct answers. Any of them is accepted.
+    /// An expression that evaluates to a list of correct answers. Any of them is accepted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub one_of: Option<Condition>,
-    /// Maximum difference for a number.
+    /// The maximum allowed difference for a numeric answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0.0))]
     pub tolerance: Option<f64>,
@@ -50,7 +50,7 @@ impl CheckVerb for AnswerCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let id = &self.id;
-            let hidden = text!("the right answer to the question `{id}`", "질문 `{id}`의 정답");
+            let hidden = text!("the correct answer to the question `{id}`", "질문 `{id}`의 정답");
             let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
                 return CheckResult::one(false, hidden, Text::new("no answer", "답이 없습니다"));
             };
@@ -101,7 +101,7 @@ impl AnswerCheck {
         if let Some(equals) = &self.equals {
             return run.evaluate(equals).await.map(|value| vec![value]);
         }
-        let one_of = self.one_of.as_ref().ok_or("the check names no right answer")?;
+        let one_of = self.one_of.as_ref().ok_or("the check defines no correct answer")?;
         match run.evaluate(one_of).await? {
             Value::Array(values) => Ok(values),
             other => Err(format!("oneOf gives {other}, not a list")),
