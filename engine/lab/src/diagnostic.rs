@@ -7,7 +7,7 @@ use std::sync::Arc;
 use miette::{GraphicalReportHandler, GraphicalTheme, LabeledSpan, NamedSource, SourceCode};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use crate::text::{Language, Text};
+use crate::text::{Language, Text, text};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Diagnostic {
@@ -30,8 +30,8 @@ pub struct Diagnostic {
 impl Diagnostic {
     /// Creates a diagnostic for a byte range of a file.
     pub fn new(file: &str, source: &Arc<str>, span: Range<usize>, message: impl Into<Text>) -> Diagnostic {
-        let start = floor_char(source, span.start);
-        let end = floor_char(source, span.end.max(start));
+        let start = source.floor_char_boundary(span.start);
+        let end = source.floor_char_boundary(span.end.max(start));
         let line_start = source[..start].rfind('\n').map_or(0, |newline| newline + 1);
         Diagnostic {
             file: file.to_owned(),
@@ -47,6 +47,11 @@ impl Diagnostic {
     /// Creates a diagnostic for a whole file.
     pub fn of_file(file: &str, message: impl Into<Text>) -> Diagnostic {
         Diagnostic::new(file, &Arc::from(""), 0..0, message)
+    }
+
+    /// Creates a diagnostic for a file that cannot be read.
+    pub(crate) fn unreadable(file: &str, error: &std::io::Error) -> Diagnostic {
+        Diagnostic::of_file(file, text!("cannot read the file: {error}", "읽을 수 없습니다: {error}"))
     }
 
     pub fn with_help(mut self, help: impl Into<Text>) -> Diagnostic {
@@ -129,14 +134,6 @@ fn shortened(line: &str, place: usize) -> DisplayLine {
         text.push(plain(c));
     }
     DisplayLine { text, before }
-}
-
-fn floor_char(text: &str, mut index: usize) -> usize {
-    index = index.min(text.len());
-    while !text.is_char_boundary(index) {
-        index -= 1;
-    }
-    index
 }
 
 #[derive(Debug)]

@@ -156,17 +156,9 @@ pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
         title: lab.title.clone(),
         seed,
         submission: submission.to_owned(),
-        points: 0,
         points_max: lab.points_max(),
         tasks: lab.tasks.iter().map(task).collect(),
-        steps: Vec::new(),
-        faults: Vec::new(),
-        virtual_ms: 0,
-        bugs: Vec::new(),
-        warnings: Vec::new(),
-        tables: Tables::default(),
-        timeline: Vec::new(),
-        left_out: Vec::new(),
+        ..Report::default()
     }
 }
 
@@ -515,9 +507,8 @@ pub(crate) fn complete_report(run: &Run, report: &mut Report, variants: Value) {
     report.faults = run.fault_reports();
     report.virtual_ms = millis(run.now());
     report.bugs.extend(world.bugs());
-    let loads = run.load_table();
-    let load_names = loads.as_object().into_iter().flat_map(|loads| loads.keys().cloned()).collect();
-    (report.timeline, report.left_out) = timeline_excerpt(&world.trace().records(), &load_names, report);
+
+    (report.timeline, report.left_out) = timeline_excerpt(&world.trace().records(), &run.load_ids(), report);
     let row = |info: labkit_cluster::ComponentInfo| ComponentRow {
         target: info.target.to_string(),
         state: format!("{:?}", info.state),
@@ -526,7 +517,7 @@ pub(crate) fn complete_report(run: &Run, report: &mut Report, variants: Value) {
     report.tables = Tables {
         variants,
         answers: json!(run.answers()),
-        loads,
+        loads: run.load_table(),
         components: run.cluster.components().into_iter().map(row).collect(),
     };
 }

@@ -143,9 +143,7 @@ impl Query {
         let mut entries = if self.object.is_some() {
             without_grader(timeline_of(&records))
         } else {
-            let loads = run.load_table();
-            let loads = loads.as_object().into_iter().flat_map(|loads| loads.keys().cloned()).collect();
-            relevant_messages(&records, &loads, faults)
+            relevant_messages(&records, &run.load_ids(), faults)
         };
         entries = self.filter(entries);
         entries.drain(..entries.len().saturating_sub(MESSAGES_MAX));

@@ -57,12 +57,9 @@ impl ConditionStatus {
 impl CheckVerb for ConditionCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let found = match run.grader() {
-                Ok(client) if self.of.name.is_some() => {
-                    self.of.get(&client).await.map(|object| object.into_iter().collect())
-                }
-                Ok(client) => self.of.list(&client).await,
-                Err(error) => Err(error),
+            let found = match self.of.name {
+                Some(_) => run.get(&self.of).await.map(Vec::from_iter),
+                None => run.list(&self.of).await,
             };
             let description = self.of.description();
             match found {

@@ -34,11 +34,7 @@ impl CheckVerb for Count {
         Box::pin(async move {
             let expected =
                 expected(self.is, self.at_least, self.at_most, &Text::plain(self.of.description()));
-            let objects = match run.grader() {
-                Ok(client) => self.of.list(&client).await,
-                Err(error) => Err(error),
-            };
-            match objects {
+            match run.list(&self.of).await {
                 Err(error) => CheckResult::failed(expected, error),
                 Ok(objects) => {
                     let count = objects.len() as u64;

@@ -34,11 +34,7 @@ impl CheckVerb for EventCheck {
         Box::pin(async move {
             let expected = self.description();
             let events = ObjectRef { kind: "Event".to_owned(), all_namespaces: true, ..ObjectRef::default() };
-            let events = match run.grader() {
-                Ok(client) => events.list(&client).await,
-                Err(error) => Err(error),
-            };
-            match events {
+            match run.list(&events).await {
                 Err(error) => CheckResult::failed(expected, error),
                 Ok(events) => {
                     let matching: Vec<&Value> = events.iter().filter(|event| self.matches(event)).collect();

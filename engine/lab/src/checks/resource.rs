@@ -37,11 +37,7 @@ impl CheckVerb for ResourceCheck {
                 (None, _) => Text::plain(description.clone()),
                 (Some(object), _) => with(&description, &summary(object)),
             };
-            let found = match run.grader() {
-                Ok(client) => self.of.get(&client).await,
-                Err(error) => Err(error),
-            };
-            match found {
+            match run.get(&self.of).await {
                 Err(error) => CheckResult::failed(expected, error),
                 Ok(None) => CheckResult::one(self.absent, expected, absent_text(&description)),
                 Ok(Some(_)) if self.absent => CheckResult::one(false, expected, present_text(&description)),

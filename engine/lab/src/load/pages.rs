@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::readme::{broken_links, languages_of};
 use crate::diagnostic::Diagnostic;
 use crate::files::{Files, join};
-use crate::text::{Language, Text, text};
+use crate::text::{Language, Text};
 
 /// Folder with the course's chapters.
 const CHAPTERS: &str = "chapters";
@@ -57,13 +57,9 @@ pub(super) fn load_page(
                 problems.extend(broken_links(files, folder, &path, &text));
                 page.text.insert(language, text.trim_start_matches('\u{feff}').to_owned());
             }
-            Ok(Err(_)) => {
-                problems.push(Diagnostic::of_file(&path, Text::new("is not UTF-8", "UTF-8이 아닙니다")))
-            }
-            Err(error) => problems.push(Diagnostic::of_file(
-                &path,
-                text!("cannot be read: {error}", "읽을 수 없습니다: {error}"),
-            )),
+            Ok(Err(_)) => problems
+                .push(Diagnostic::of_file(&path, Text::new("the file is not UTF-8", "UTF-8이 아닙니다"))),
+            Err(error) => problems.push(Diagnostic::unreadable(&path, &error)),
         }
     }
     (!page.text.is_empty()).then_some(page)

@@ -12,7 +12,6 @@ use crate::document::{Document, Part, SchemaValidator, add_quote_help, with_plai
 use crate::files::Files;
 use crate::schema;
 use crate::template;
-use crate::text::text;
 
 /// Type of a file. It selects the schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,9 +50,7 @@ pub(super) fn read_with<T: DeserializeOwned>(
     kind: FileKind,
     variants: impl Fn(&Value) -> BTreeMap<String, Value>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
-    let bytes = files.read(path).map_err(|error| {
-        vec![Diagnostic::of_file(path, text!("cannot be read: {error}", "읽을 수 없습니다: {error}"))]
-    })?;
+    let bytes = files.read(path).map_err(|error| vec![Diagnostic::unreadable(path, &error)])?;
     let text = Document::text(path, &bytes).map_err(|problem| vec![problem])?;
     let read = |text: &str| read_text(path, text, kind, &variants);
     let read = read(&text).or_else(|problems| match with_plain_spaces(&text) {

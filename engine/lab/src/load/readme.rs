@@ -50,10 +50,7 @@ pub(super) fn load(
     for language in languages {
         let path = join(folder, &language.markdown_file("README"));
         match files.read(&path).map(|bytes| decode(&path, &bytes)) {
-            Err(error) => problems.push(Diagnostic::of_file(
-                &path,
-                text!("cannot be read: {error}", "읽을 수 없습니다: {error}"),
-            )),
+            Err(error) => problems.push(Diagnostic::unreadable(&path, &error)),
             Ok(Err(problem)) => problems.push(problem),
             Ok(Ok(text)) => {
                 problems.extend(check(&path, &text, lab));

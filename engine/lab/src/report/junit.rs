@@ -137,8 +137,7 @@ mod tests {
     #[test]
     fn an_engine_error_becomes_a_test_case() {
         let title = Text::new("Tiny", "작은 실습");
-        let report =
-            Report { bugs: vec!["a bug".to_owned()], ..crate::report::types::empty_report("tiny", title) };
+        let report = Report { bugs: vec!["a bug".to_owned()], title, ..Report::default() };
         let junit = report.to_junit();
         assert!(junit.contains(r#"tests="1" failures="0" errors="1""#), "{junit}");
         assert!(junit.contains(r#"<error message="a bug">a bug</error>"#), "{junit}");

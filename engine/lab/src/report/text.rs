@@ -137,7 +137,7 @@ mod tests {
     fn warnings_come_before_the_checks() {
         let title = Text::new("Tiny", "작은 실습");
         let warnings = vec![Text::new("played as jiu, graded as kim", "jiu로 실습하고 kim으로 채점함")];
-        let report = Report { warnings, ..crate::report::types::empty_report("tiny", title) };
+        let report = Report { warnings, title, ..Report::default() };
         let (text, markdown) = (report.to_text(Language::En, 80), report.to_markdown(Language::Ko));
         assert!(text.lines().nth(2) == Some("warning: played as jiu, graded as kim"), "{text}");
         assert!(markdown.contains("> 경고: jiu로 실습하고 kim으로 채점함\n"), "{markdown}");

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::text::{Language, Text};
 
 /// The result of grading a submission, or the current state of a live lab.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
     pub lab: String,
@@ -224,28 +224,6 @@ impl Report {
     pub fn failed(&self) -> Vec<String> {
         let failed = self.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
         failed.map(|(task, check)| format!("{task}/{}", check.id)).collect()
-    }
-}
-
-/// A report without checks, for formatting tests.
-#[cfg(test)]
-pub(super) fn empty_report(lab: &str, title: Text) -> Report {
-    Report {
-        lab: lab.to_owned(),
-        title,
-        seed: 1,
-        submission: "kim".to_owned(),
-        points: 0,
-        points_max: 0,
-        tasks: Vec::new(),
-        steps: Vec::new(),
-        faults: Vec::new(),
-        virtual_ms: 0,
-        bugs: Vec::new(),
-        warnings: Vec::new(),
-        tables: Tables::default(),
-        timeline: Vec::new(),
-        left_out: Vec::new(),
     }
 }
 

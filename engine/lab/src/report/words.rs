@@ -23,48 +23,32 @@ pub(super) struct Words {
     pub all_passed: &'static str,
 }
 
-const ENGLISH: Words = Words {
-    points: "points",
-    expected: "expected",
-    actual: "actual",
-    error: "error",
-    hint: "hint",
-    faults: "Faults",
-    healed: "healed",
-    bugs: "Engine or lab errors (not your mistake)",
-    warning: "warning",
-    not_reached: "This submission has no score because grading was interrupted.",
-    steps: "Steps",
-    check: "Check",
-    student: "Student",
-    result: "Result",
-    seed: "seed",
-    took: "virtual time",
-    all_passed: "All checks passed.",
-};
-
-const KOREAN: Words = Words {
-    points: "점",
-    expected: "기대",
-    actual: "실제",
-    error: "오류",
-    hint: "힌트",
-    faults: "주입된 장애",
-    healed: "복구",
-    bugs: "엔진 또는 실습 자체의 문제(여러분의 잘못이 아닙니다)",
-    warning: "경고",
-    not_reached: "이 제출물을 채점하기 전에 중단되어 점수가 없습니다.",
-    steps: "실행한 단계",
-    check: "검사 항목",
-    student: "학생",
-    result: "결과",
-    seed: "시드",
-    took: "가상 시간",
-    all_passed: "모든 검사를 통과했습니다.",
-};
-
-pub(super) fn words(language: Language) -> &'static Words {
-    language.pick(&ENGLISH, &KOREAN)
+pub(super) fn words(language: Language) -> Words {
+    Words {
+        points: language.pick("points", "점"),
+        expected: language.pick("expected", "기대"),
+        actual: language.pick("actual", "실제"),
+        error: language.pick("error", "오류"),
+        hint: language.pick("hint", "힌트"),
+        faults: language.pick("Faults", "주입된 장애"),
+        healed: language.pick("healed", "복구"),
+        bugs: language.pick(
+            "Engine or lab errors (not your mistake)",
+            "엔진 또는 실습 자체의 문제(여러분의 잘못이 아닙니다)",
+        ),
+        warning: language.pick("warning", "경고"),
+        not_reached: language.pick(
+            "This submission has no score because grading was interrupted.",
+            "이 제출물을 채점하기 전에 중단되어 점수가 없습니다.",
+        ),
+        steps: language.pick("Steps", "실행한 단계"),
+        check: language.pick("Check", "검사 항목"),
+        student: language.pick("Student", "학생"),
+        result: language.pick("Result", "결과"),
+        seed: language.pick("seed", "시드"),
+        took: language.pick("virtual time", "가상 시간"),
+        all_passed: language.pick("All checks passed.", "모든 검사를 통과했습니다."),
+    }
 }
 
 impl Verdict {

@@ -10,7 +10,7 @@ mod load;
 mod terminals;
 mod variables;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -20,6 +20,7 @@ use labkit_sim::{Component, RecordId};
 use serde_json::{Value, json};
 
 use crate::clients::{GRADER, KUBECTL};
+use crate::objects::ObjectRef;
 use crate::report::{FaultReport, StepReport};
 
 use cel_results::CelResults;
@@ -127,6 +128,16 @@ impl Run {
         Ok(client.with_timeout(Duration::from_secs(2)))
     }
 
+    /// Reads an object for a check. Returns `None` if it does not exist.
+    pub async fn get(&self, object: &ObjectRef) -> Result<Option<Value>, String> {
+        object.get(&self.grader()?).await
+    }
+
+    /// Lists objects for a check.
+    pub async fn list(&self, objects: &ObjectRef) -> Result<Vec<Value>, String> {
+        objects.list(&self.grader()?).await
+    }
+
     /// Adds a step to the report. Returns its index.
     pub fn record_step(&self, report: StepReport) -> usize {
         let mut state = self.locked();
@@ -205,6 +216,10 @@ impl Run {
         let mut reports: Vec<FaultReport> = state.faults.iter().map(|(id, fault)| fault.report(id)).collect();
         reports.sort_by_key(|report| (report.at_ms, report.id.clone()));
         reports
+    }
+
+    pub fn load_ids(&self) -> BTreeSet<String> {
+        self.locked().loads.keys().cloned().collect()
     }
 
     /// Results of all loads, by id.

@@ -330,7 +330,6 @@ impl Session {
         faults
     }
 
-
     /// A report of the run so far: steps, faults and the messages that match `query`. It evaluates no checks.
     pub fn timeline_report(&self, query: &Query) -> Report {
         let mut report = empty(self.lab(), self.inner.seed, "live");

@@ -128,7 +128,7 @@ fn a_missing_file_is_reported_by_name() {
         let mut files = good();
         files.0.remove(&format!("good/{path}"));
         let problems = load_lab(&files, "good").unwrap_err();
-        assert_eq!(problems[0].to_string(), format!("good/{path}:1:1: cannot be read: no such file"));
+        assert_eq!(problems[0].to_string(), format!("good/{path}:1:1: cannot read the file: no such file"));
     }
 }
 
