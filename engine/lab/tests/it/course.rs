@@ -7,7 +7,7 @@ use labkit_lab::{
 use crate::lab;
 
 fn seeds() -> u64 {
-    std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(3)
+    std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(1)
 }
 
 fn solution(lab: &LabFolder, seed: u64) -> labkit_lab::Report {

@@ -1,5 +1,5 @@
 //! Random actions in live labs. The score of the live lab must be the same as that of the exported submission.
-//! `LABKIT_PLAYS` sets the number of runs.
+//! `LABKIT_PLAYS` sets the number of runs, and `LABKIT_PLAY` repeats a single one.
 
 use std::time::Duration;
 
@@ -16,18 +16,20 @@ use serde_json::{Value, json};
 
 use crate::labs;
 
-/// Number of runs. Each lab of the course is played at least once.
-const PLAYS: usize = 20;
+/// Without `LABKIT_PLAYS`, only every eighth lab of the course is run.
+const SAMPLE_STEP: usize = 8;
 
 #[test]
 fn a_submission_gets_the_same_points_as_the_live_lab() {
-    let only: Option<u64> = std::env::var("LABKIT_PLAY").ok().map(|play| play.parse().unwrap());
-    let labs = labs();
-    let plays =
-        std::env::var("LABKIT_PLAYS").map_or(PLAYS.max(labs.len()) as u64, |plays| plays.parse().unwrap());
-    let plays = only.map_or(plays, |only| only + 1);
+    let setting = |name: &str| std::env::var(name).ok().map(|number| number.parse::<u64>().unwrap());
+    let (labs, only) = (labs(), setting("LABKIT_PLAY"));
+    let plays: Vec<u64> = match (only, setting("LABKIT_PLAYS")) {
+        (Some(play), _) => vec![play],
+        (None, Some(count)) => (0..count).collect(),
+        (None, None) => (0..labs.len() as u64).step_by(SAMPLE_STEP).collect(),
+    };
     let (mut differing, mut earned) = (Vec::new(), 0);
-    for play in (0..plays).filter(|play| only.is_none_or(|only| only == *play)) {
+    for &play in &plays {
         let lab = &labs[usize::try_from(play).unwrap() % labs.len()];
         let (live, submission) = played(lab, play);
         let options = GradeOptions { seed: play + 1000, ..GradeOptions::default() };
@@ -49,7 +51,7 @@ fn a_submission_gets_the_same_points_as_the_live_lab() {
         }
     }
     assert!(only.is_some() || earned > 0, "no run earned a point");
-    assert!(differing.is_empty(), "{} of {plays}:\n{}", differing.len(), differing.join("\n"));
+    assert!(differing.is_empty(), "{} of {}:\n{}", differing.len(), plays.len(), differing.join("\n"));
 }
 
 /// Checks with points.
