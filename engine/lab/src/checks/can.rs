@@ -143,7 +143,10 @@ impl CanCheck {
         let body: Value = serde_json::from_slice(&body).map_err(|error| error.to_string())?;
         match &body["status"] {
             status @ Value::Object(_) => Ok(status.clone()),
-            _ => Err(body["message"].as_str().unwrap_or("no answer to the review").to_owned()),
+            _ => Err(body["message"]
+                .as_str()
+                .unwrap_or("the SubjectAccessReview returned no status")
+                .to_owned()),
         }
     }
 

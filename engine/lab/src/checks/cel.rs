@@ -44,9 +44,10 @@ impl CelCheck {
             }
             Ok(Value::Bool(false)) => CheckResult::one(false, expected, describe_values(expected, variables))
                 .with_evidence(evidence),
-            Ok(other) => {
-                CheckResult::failed(expected, format!("the expression gives {other}, not true or false"))
-            }
+            Ok(other) => CheckResult::failed(
+                expected,
+                format!("the expression evaluates to {other}, not true or false"),
+            ),
             Err(error) => {
                 let result = CheckResult::one(false, expected, describe_values(expected, variables))
                     .with_evidence(evidence);

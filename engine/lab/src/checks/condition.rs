@@ -101,7 +101,7 @@ impl ConditionCheck {
         let shown = super::cel::condition(condition).unwrap_or_default();
         if is_outdated(object, condition) {
             let actual = text!(
-                "{name}: {shown}, from before the last change of its spec",
+                "{name}: {shown}, observed before the last spec change",
                 "{name}: {shown}, spec이 마지막으로 바뀌기 전의 값"
             );
             return CheckResult::one(false, expected, actual);

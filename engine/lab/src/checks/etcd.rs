@@ -98,7 +98,7 @@ impl CheckVerb for EtcdCheck {
                 };
                 let before = began.leader.as_deref().unwrap_or("-");
                 let now = leader_text(leader.as_deref());
-                let actual = text!("{now}, before {before}", "{now}, 이전에는 {before}", now);
+                let actual = text!("{now}, previously {before}", "{now}, 이전에는 {before}", now);
                 conditions.push(CheckResult::one(changed == expected, description, actual));
             }
             if let Some(expected) = self.term_grew {

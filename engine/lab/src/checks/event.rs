@@ -47,11 +47,11 @@ impl CheckVerb for EventCheck {
                     let actual = match (matching.first(), same_reason.as_slice()) {
                         (Some(event), _) => Text::plain(event["message"].as_str().unwrap_or_default()),
                         (None, []) => Text::new(
-                            &format!("none of {} events has that reason", events.len()),
+                            &format!("none of the {} events has this reason", events.len()),
                             &format!("이벤트 {}개 중 reason이 같은 것이 없음", events.len()),
                         ),
                         (None, messages) => Text::new(
-                            &format!("with that reason only: {}", messages.join(" / ")),
+                            &format!("events with this reason do not match: {}", messages.join(" / ")),
                             &format!("reason이 같은 이벤트는 이것뿐: {}", messages.join(" / ")),
                         ),
                     };
@@ -96,7 +96,7 @@ impl EventCheck {
             text.ko.push_str(&format!(", 대상 {}", regarding.description()));
         }
         if let Some(contains) = &self.message_contains {
-            text.en.push_str(&format!(" that says \"{contains}\""));
+            text.en.push_str(&format!(" with a message containing \"{contains}\""));
             text.ko.push_str(&format!(", 메시지에 \"{contains}\" 포함"));
         }
         text

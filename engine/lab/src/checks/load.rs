@@ -38,7 +38,7 @@ impl CheckVerb for LoadCheck {
             let Some(load) = run.load(&self.id) else {
                 return CheckResult::failed(
                     format!("load/{}", self.id),
-                    format!("the load {} was never begun", self.id),
+                    format!("the load {} was never started", self.id),
                 );
             };
             let counts = load.counts(run.cluster.world().clock().elapsed());

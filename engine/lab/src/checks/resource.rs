@@ -67,11 +67,11 @@ fn with(description: &str, what: &str) -> Text {
 }
 
 fn absent_text(description: &str) -> Text {
-    text!("there is no {description}", "{description} 없음")
+    text!("{description} does not exist", "{description} 없음")
 }
 
 fn present_text(description: &str) -> Text {
-    text!("{description} is there", "{description} 있음")
+    text!("{description} exists", "{description} 있음")
 }
 
 fn compare_object(description: &str, expected: Option<&Value>, actual: &Value) -> CheckResult {

@@ -97,7 +97,7 @@ impl WroteCheck {
     fn description(&self) -> Text {
         let by = &self.by;
         let since = match self.since.as_str() {
-            TASK => Text::new("the task began", "과제 시작"),
+            TASK => Text::new("the start of the task", "과제 시작"),
             moment => Text::plain(moment),
         };
         text!("writes by {by} since {since}", "{since} 이후 {by}의 쓰기", since)
@@ -119,13 +119,13 @@ impl WroteCheck {
         };
         let fault = injected_fault(run, id)?;
         let at = if healed { fault.healed_ms } else { Some(fault.at_ms) };
-        at.map(Duration::from_millis).ok_or_else(|| format!("the fault {id} is not healed"))
+        at.map(Duration::from_millis).ok_or_else(|| format!("the fault {id} has not been healed"))
     }
 }
 
 fn injected_fault(run: &Run, id: &str) -> Result<FaultReport, String> {
     let found = run.fault_reports().into_iter().find(|fault| fault.id == id && fault.error.is_none());
-    found.ok_or_else(|| format!("the fault {id} has not happened"))
+    found.ok_or_else(|| format!("the fault {id} has not been injected"))
 }
 
 /// Describes a write from its successful response: `POST /api/v1/namespaces/default/pods/web/binding`.

@@ -31,7 +31,7 @@ pub(crate) fn schedule_faults(run: &Arc<Run>, faults: &[FaultSpec]) -> Vec<JoinH
 async fn wait_for_trigger(run: &Run, fault: &FaultSpec) -> Result<(), String> {
     if let Some(condition) = &fault.when {
         let held = run.wait_for_condition(condition, TRIGGER_TIMEOUT).await;
-        held.map_err(|why| format!("its condition never held: {} ({why})", condition.cel.source()))?;
+        held.map_err(|why| format!("its condition was never met: {} ({why})", condition.cel.source()))?;
     }
     if let Some(at) = fault.at {
         // If there is also a condition, `at` is a delay after the condition holds.

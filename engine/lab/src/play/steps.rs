@@ -17,7 +17,7 @@ use crate::template;
 use crate::verbs::{RequestTarget, StepResult};
 
 /// Output of a step that has not finished.
-const PENDING_OUTPUT: &str = "(no answer yet)";
+const PENDING_OUTPUT: &str = "(no response yet)";
 
 /// Minimum time to wait for a step, so that steps in quick succession run in order.
 const STEP_TIMEOUT_MIN: Duration = Duration::from_secs(1);
@@ -50,7 +50,8 @@ pub(crate) async fn run_step(
                     Ok(PENDING_OUTPUT.to_owned())
                 }
                 Err(_elapsed) => {
-                    Err(format!("the run has reached its limit of {}", format_duration(run.until)).into())
+                    Err(format!("the run has reached its time limit of {}", format_duration(run.until))
+                        .into())
                 }
             };
             (step.command(), outcome)

@@ -37,7 +37,7 @@ impl Run {
     /// Injects a fault immediately. `verb` is its kind, such as `kill`. Returns its resolved target.
     pub(crate) async fn inject(&self, id: &str, verb: &'static str, fault: &Fault) -> Result<String, String> {
         if self.locked().faults.get(id).is_some_and(|fault_state| fault_state.injected.is_some()) {
-            return Err(format!("the fault {id} has already happened"));
+            return Err(format!("the fault {id} has already been injected"));
         }
         let mut fault_state = self.new_fault_state(verb);
         let outcome = match self.cluster.inject(fault).await {
@@ -85,11 +85,11 @@ impl Run {
                 if known.is_empty() {
                     format!("there is no fault {id} to heal")
                 } else {
-                    format!("there is no fault {id}; there are {}", known.join(", "))
+                    format!("there is no fault {id}; available: {}", known.join(", "))
                 }
             })?;
             (
-                fault_state.injected.take().ok_or_else(|| format!("the fault {id} is not in effect"))?,
+                fault_state.injected.take().ok_or_else(|| format!("the fault {id} is not active"))?,
                 fault_state.target.clone(),
             )
         };

@@ -190,7 +190,7 @@ impl Run {
         writes: impl Iterator<Item = (String, String)> + Send + 'static,
     ) -> Result<(), String> {
         if self.locked().loads.contains_key(id) {
-            return Err(format!("there is a load {id} already"));
+            return Err(format!("the load {id} already exists"));
         }
         let load = Load::start(&self.cluster, id, interval, timeout, writes);
         self.locked().loads.insert(id.to_owned(), load);

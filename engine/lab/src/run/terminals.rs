@@ -60,7 +60,7 @@ impl Run {
     ) -> Result<Session, String> {
         let machine = self.cluster.machine(node).ok_or_else(|| format!("there is no node {node}"))?;
         let session = machine.open_host_session(SessionOptions::on_machine(command, tty));
-        session.ok_or_else(|| format!("the node {node} is switched off"))
+        session.ok_or_else(|| format!("the node {node} is powered off"))
     }
 
     /// Returns the number of a new terminal that a student opens.
@@ -82,7 +82,7 @@ impl Run {
             Some(terminal) => terminal,
             None => self.open_terminal(node, number).await?,
         };
-        let closed = || format!("the shell on {node} has ended");
+        let closed = || format!("the shell on {node} has exited");
         if terminal.screen.borrow().has_ended {
             return Err(closed());
         }

@@ -65,7 +65,7 @@ impl Run {
                 return Ok(());
             }
             if Instant::now() >= deadline {
-                return Err(held.err().unwrap_or_else(|| "it is false".to_owned()));
+                return Err(held.err().unwrap_or_else(|| "the condition is false".to_owned()));
             }
             last = Some((variables, held));
             self.wait_for_change_until(seen, deadline, ticks).await;
@@ -151,7 +151,7 @@ fn evaluate(condition: &Condition, variables: &BTreeMap<String, Value>) -> Resul
 fn judge(condition: &Condition, variables: &BTreeMap<String, Value>) -> Result<bool, String> {
     match evaluate(condition, variables)? {
         Value::Bool(holds) => Ok(holds),
-        other => Err(format!("the expression gives {other}, not true or false")),
+        other => Err(format!("the expression evaluates to {other}, not true or false")),
     }
 }
 

@@ -34,7 +34,7 @@ pub(super) async fn start(
     let id = id.ok_or("lock and elect need an id")?.to_owned();
     let (name, world) = (component_name(&id), run.cluster.world());
     if world.find(&name).is_some_and(|process| process.state() != ComponentState::Killed) {
-        return Err(format!("there is an {name} already").into());
+        return Err(format!("{name} is already running").into());
     }
     let (client, files) = (run.cluster.etcd_client(&name), files(run));
     let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
@@ -56,7 +56,7 @@ pub(super) async fn start(
             contender.win().await;
         }
     });
-    let output = receiver.await.map_err(|_| "it was stopped before it had a result")?;
+    let output = receiver.await.map_err(|_| "etcdctl was stopped before it returned a result")?;
     if output.code != 0 {
         process.kill().await;
     }

@@ -63,7 +63,7 @@ impl NodeCommand {
                     Output::End(end) => return end,
                 }
             }
-            Err(format!("the node {} was switched off", self.name))
+            Err(format!("the node {} was powered off", self.name))
         };
         let end = match self.interrupt_after {
             Some(after) => tokio::time::timeout(after.0, ending).await.unwrap_or(Ok(0)),

@@ -44,7 +44,7 @@ impl Raft {
             },
         };
         let next = match done {
-            Err(SlowMotionError::NotHeld) => "; `raft: hold`, or labkit raft hold, holds them",
+            Err(SlowMotionError::NotHeld) => "; hold them with `raft: hold` or `labkit raft hold`",
             _ => "",
         };
         done.map_err(|error| format!("{error}{next}"))
@@ -78,7 +78,7 @@ fn text(view: &RaftView) -> String {
         lines.extend(view.members.iter().map(member_line));
     }
     if view.held {
-        lines.push(format!("on the way: {}", view.waiting.len()));
+        lines.push(format!("in flight: {}", view.waiting.len()));
     }
     lines.join("\n")
 }

@@ -44,9 +44,11 @@ impl StepVerb for Wait {
                 Wait::Until { condition, at_most } => {
                     match run.wait_for_condition(condition, at_most.0).await {
                         Ok(()) => Ok(String::new()),
-                        Err(why) => {
-                            Err(format!("not within {at_most}: {} ({why})", condition.cel.source()).into())
-                        }
+                        Err(why) => Err(format!(
+                            "timed out after {at_most} waiting for {} ({why})",
+                            condition.cel.source()
+                        )
+                        .into()),
                     }
                 }
             }

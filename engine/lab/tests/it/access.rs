@@ -146,7 +146,7 @@ fn a_killed_leader_writes_nothing() {
     assert_eq!(met, ["controllerManager", "scheduler"], "{:?}", report.faults);
     assert_eq!(failed(&report), ["healed"], "{:#?}", report.checks().collect::<Vec<_>>());
     let healed = report.checks().find(|(_, check)| check.id == "healed").unwrap().1;
-    assert_eq!(healed.error.as_deref(), Some("the fault scheduler is not healed"));
+    assert_eq!(healed.error.as_deref(), Some("the fault scheduler has not been healed"));
 }
 
 #[test]

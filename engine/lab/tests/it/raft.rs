@@ -32,7 +32,7 @@ fn a_put_can_be_followed_message_by_message() {
     let steps = &report.steps;
     assert!(steps.iter().all(|step| step.at_ms == steps[0].at_ms), "{steps:#?}");
     let error = |index: usize| steps[index].error.clone().unwrap_or_default();
-    assert!(error(0).contains("are not held; `raft: hold`"), "{}", error(0));
+    assert!(error(0).contains("are not held; hold them with `raft: hold`"), "{}", error(0));
     assert!(error(2).contains("held already"), "{}", error(2));
     assert_eq!(steps[3].output, "OK", "the late response is in the report");
     let arrived = |index: usize| steps[index].output.lines().next().unwrap_or_default().to_owned();

@@ -77,7 +77,7 @@ fn stopping_a_lock_passes_it_to_the_next_waiter() {
     assert_eq!(printed[6].matches("door/").count(), 2, "their leases are kept alive: {printed:#?}");
     assert_eq!(printed[7..9], ["stopped etcdctl/first", "stopped etcdctl/leads"]);
     assert_eq!(printed[11], "bob");
-    assert_eq!(printed[12..], ["there is no etcdctl/nobody", "there is an etcdctl/second already"]);
+    assert_eq!(printed[12..], ["there is no etcdctl/nobody", "etcdctl/second is already running"]);
     assert!(report.passed(), "{printed:#?}");
 }
 

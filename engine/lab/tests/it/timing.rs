@@ -75,7 +75,7 @@ fn a_fault_waits_for_its_condition_or_reports_that_it_never_held() {
     assert_eq!(only(&report).verdict, Verdict::Passed);
 
     let report = task(&when("etcd.revision >= 30"), checks, " []");
-    assert!(report.faults[0].error.as_ref().unwrap().contains("never held"), "{:?}", report.faults);
+    assert!(report.faults[0].error.as_ref().unwrap().contains("never met"), "{:?}", report.faults);
     assert_eq!(only(&report).verdict, Verdict::Failed);
 }
 
@@ -129,7 +129,7 @@ fn steps_after_the_deadline_fail() {
     submission.steps = vec![serde_json::from_str(r#"{"wait": "40s"}"#).unwrap(); 3];
     let report = grade_until(&lab, &submission, &GradeOptions::default(), Duration::from_secs(60));
     let errors: Vec<Option<&str>> = report.steps[1..].iter().map(|step| step.error.as_deref()).collect();
-    let late = Some("the run has reached its limit of 1m0s");
+    let late = Some("the run has reached its time limit of 1m0s");
     assert_eq!(errors, [None, late, late]);
     assert_eq!((report.bugs.len(), report.virtual_ms), (0, 60_000));
 }

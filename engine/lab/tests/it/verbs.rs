@@ -103,7 +103,7 @@ fn a_failed_check_reports_all_differences_and_the_last_error() {
     assert_eq!(checks[0].expected, r#"Node worker1: metadata.labels.a: "b"; spec.unschedulable: true"#);
     assert_eq!(checks[0].actual, "metadata.labels.a: absent; spec.unschedulable: absent");
     assert_eq!(checks[0].points, 1, "one of three holds");
-    assert_eq!(checks[1].actual, "there is no Pod nobody");
+    assert_eq!(checks[1].actual, "Pod nobody does not exist");
     assert!(checks[2].error.as_ref().unwrap().contains("refused"), "{:?}", checks[2]);
 }
 
@@ -133,7 +133,7 @@ fn a_condition_from_before_the_last_change_does_not_count() {
     let expected = [
         (
             "Deployment web: Available: True",
-            "web: Available: True (MinimumReplicasAvailable), from before the last change of its spec",
+            "web: Available: True (MinimumReplicasAvailable), observed before the last spec change",
         ),
         ("Node worker1: Ready: True (Other)", "worker1: Ready: True (KubeletReady)"),
         ("Node worker1: Complete: True", "worker1 has no condition Complete"),

@@ -104,7 +104,7 @@ impl AnswerCheck {
         let one_of = self.one_of.as_ref().ok_or("the check defines no correct answer")?;
         match run.evaluate(one_of).await? {
             Value::Array(values) => Ok(values),
-            other => Err(format!("oneOf gives {other}, not a list")),
+            other => Err(format!("oneOf evaluates to {other}, not a list")),
         }
     }
 
