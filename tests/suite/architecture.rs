@@ -35,7 +35,9 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("lab", &["cluster", "api", "sim", "expr"]),
     ("book", &["lab"]),
-    ("cli", &["book", "lab", "cluster", "sim"]),
+    ("live", &["lab", "cluster", "sim"]),
+    ("grader", &["lab", "sim"]),
+    ("cli", &["book", "live", "grader", "lab", "cluster", "sim"]),
 ];
 
 fn dependencies(manifest: &str) -> BTreeSet<String> {

@@ -19,10 +19,12 @@ mod commands;
 mod control;
 mod course;
 mod daemon;
+#[path = "../../live/src/failure.rs"]
 mod failure;
 mod files;
 mod grading;
 mod help;
+#[path = "../../live/src/inspection.rs"]
 mod inspection;
 mod journal;
 mod last_run;
@@ -31,9 +33,12 @@ mod open_files;
 mod parallel;
 mod progress;
 mod progress_bar;
+#[path = "../../live/src/readme.rs"]
 mod prose;
+#[path = "../../live/src/screen.rs"]
 mod screen;
 mod state;
+#[path = "../../grader/src/submission_files/mod.rs"]
 mod submission_files;
 mod unfinished;
 

@@ -1,24 +1,33 @@
 //! One module for each command.
 
+#[path = "../../../live/src/commands/answer.rs"]
 mod answer;
 #[cfg(feature = "book")]
 mod book;
 mod certs;
+#[path = "../../../live/src/commands/check.rs"]
 mod check;
+#[path = "../../../live/src/commands/clock.rs"]
 mod clock;
 mod etcd;
+#[path = "../../../live/src/commands/explain/mod.rs"]
 mod explain;
+#[path = "../../../live/src/commands/fault.rs"]
 mod fault;
 mod grade;
+#[path = "../../../live/src/commands/hint.rs"]
 mod hint;
 mod home;
 mod lint;
 mod live;
 mod new;
+#[path = "../../../live/src/commands/next.rs"]
 mod next;
 mod node;
 mod pack;
+#[path = "../../../live/src/commands/pause.rs"]
 mod pause;
+#[path = "../../../live/src/commands/raft.rs"]
 mod raft;
 mod reset;
 mod restore;
@@ -26,9 +35,12 @@ mod run;
 mod schema;
 mod snapshot;
 mod start;
+#[path = "../../../live/src/commands/status.rs"]
 mod status;
 mod stop;
+#[path = "../../../live/src/commands/submit.rs"]
 mod submit;
+#[path = "../../../live/src/commands/timeline.rs"]
 mod timeline;
 mod tour;
 mod up;

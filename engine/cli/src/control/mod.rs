@@ -1,6 +1,7 @@
 //! The protocol between terminals and a running lab: one JSON document per line over the lab's Unix socket. The lab
 //! answers a request with any number of `progress` lines, then with `done` or `failed`.
 
+#[path = "../../../live/src/protocol/replies.rs"]
 pub mod replies;
 
 use std::io::{BufRead, BufReader, ErrorKind, Write};

@@ -5,8 +5,11 @@ mod control;
 mod idle;
 mod journal_writer;
 mod ports;
+#[path = "../../../live/src/lab/submit.rs"]
 mod submit;
+#[path = "../../../live/src/lab/targets.rs"]
 mod targets;
+#[path = "../../../live/src/lab/verbs.rs"]
 mod verbs;
 
 use std::hash::{BuildHasher, RandomState};

@@ -11,10 +11,17 @@
 //! returns: if a process crashes that has graded other submissions before, the submission is graded again in a new
 //! process.
 
+#[path = "../../../grader/src/class.rs"]
 pub mod class;
+#[path = "../../../grader/src/limits.rs"]
 mod limits;
+#[path = "../../../grader/src/pool.rs"]
 pub mod pool;
+#[path = "../../../grader/src/protocol.rs"]
 mod protocol;
+#[path = "../../../grader/src/results/mod.rs"]
 pub mod results;
+#[path = "../../../grader/src/sandbox/mod.rs"]
 pub mod sandbox;
+#[path = "../../../grader/src/worker.rs"]
 pub mod worker;
