@@ -2,17 +2,16 @@
 
 use std::path::{Path, PathBuf};
 
+use labkit_grader::SubmissionFiles;
 use labkit_lab::{
     Course, Diagnostic, Files, LabFolder, LoadedCourse, Submission, Text, load_course, load_lab,
-    load_lab_by_name, load_submission,
+    load_lab_by_name, load_submission, text,
 };
+use labkit_live::{Failure, Screen};
 
 use crate::arguments::Global;
-use crate::failure::{Failure, process_language};
-use crate::files::{EmbeddedFiles, FolderFiles};
+use crate::files::{EmbeddedFiles, FolderFiles, cannot_read};
 use crate::progress::CourseKey;
-use crate::screen::{Screen, localized};
-use crate::submission_files::SubmissionFiles;
 
 /// A loaded course with its numbered labs.
 #[derive(Debug)]
@@ -69,19 +68,15 @@ impl OpenCourse {
     }
 
     /// Finds a lab by its name or number.
-    pub fn lab(&self, screen: &Screen, wanted: &str) -> Result<&LabFolder, Failure> {
+    pub fn lab(&self, wanted: &str) -> Result<&LabFolder, Failure> {
         let found = self.labs().find(|(number, lab)| *number == wanted || lab.name() == wanted);
         found.map(|(_, lab)| lab).ok_or_else(|| {
             let known: Vec<String> =
                 self.labs().map(|(number, lab)| format!("{} ({number})", lab.name())).collect();
             let known = known.join(", ");
-            let message = localized!(
-                screen.language,
-                "there is no lab {wanted} in this course",
-                "이 강의에는 {wanted} 실습이 없습니다"
-            );
-            let next = localized!(
-                screen.language,
+            let message =
+                text!("there is no lab {wanted} in this course", "이 강의에는 {wanted} 실습이 없습니다");
+            let next = text!(
                 "choose one of: {known}; or give the path of a lab's folder",
                 "이 중에서 고르거나 실습 폴더의 경로를 쓰세요: {known}"
             );
@@ -95,25 +90,29 @@ fn key(course: &Course, folder: Option<PathBuf>) -> CourseKey {
 }
 
 /// Loads the course of `--course`, else the one in the nearest parent folder, else the built-in one.
-pub fn open(screen: &Screen, global: &Global) -> Result<OpenCourse, Failure> {
-    let (loaded, place) = load(screen, global, load_course)?;
+pub fn open(global: &Global) -> Result<OpenCourse, Failure> {
+    let (loaded, place) = load(global, load_course)?;
     Ok(OpenCourse::new(loaded, place))
 }
 
 /// Loads something from the course's files. Returns it with the course's folder, if the course is not the built-in one.
 fn load<T>(
-    screen: &Screen,
     global: &Global,
     read: impl FnOnce(&dyn Files) -> Result<T, Vec<Diagnostic>>,
 ) -> Result<(T, Option<PathBuf>), Failure> {
     let folder = folder(global)?;
-    let loaded = match &folder {
-        Some(folder) => read(&FolderFiles::new(folder)).map_err(|problems| with_folder(folder, problems)),
-        None => read(&EmbeddedFiles::course())
-            .map_err(|problems| with_folder(Path::new("(built-in course)"), problems)),
-    };
+    let shown = folder.as_deref().unwrap_or(Path::new("(built-in course)"));
+    let loaded = read(files(folder.as_deref()).as_ref()).map_err(|problems| with_folder(shown, problems));
     let place = folder.and_then(|folder| folder.canonicalize().ok());
-    loaded.map(|loaded| (loaded, place)).map_err(|problems| Failure::diagnostics(screen, problems))
+    loaded.map(|loaded| (loaded, place)).map_err(Failure::diagnostics)
+}
+
+/// Returns the files of the course in a folder, or of the built-in one.
+pub fn files(folder: Option<&Path>) -> Box<dyn Files> {
+    match folder {
+        Some(folder) => Box::new(FolderFiles::new(folder)),
+        None => Box::new(EmbeddedFiles::course()),
+    }
 }
 
 /// Returns the folder of course.yaml, or `None` for the built-in course.
@@ -123,13 +122,11 @@ pub fn folder(global: &Global) -> Result<Option<PathBuf>, Failure> {
         let found = candidates.into_iter().find(|folder| folder.join("course.yaml").is_file());
         return found.map(Some).ok_or_else(|| {
             let shown = named.display();
-            let message = localized!(
-                process_language(),
+            let message = text!(
                 "there is no course.yaml in {shown} nor in its labs/",
                 "{shown}에도 그 안의 labs/에도 course.yaml이 없습니다"
             );
-            Failure::usage(message).next(localized!(
-                process_language(),
+            Failure::usage(message).next(text!(
                 "give the folder that has course.yaml in it, or leave --course out",
                 "course.yaml이 있는 폴더를 지정하거나 --course를 빼세요"
             ))
@@ -155,32 +152,31 @@ fn relative(here: &Path, folder: PathBuf) -> PathBuf {
 }
 
 /// Loads a lab by its name, its number in the course, or its path.
-pub fn find(screen: &Screen, global: &Global, lab: &str) -> Result<SelectedLab, Failure> {
-    find_all(screen, global, std::slice::from_ref(&lab.to_owned())).map(|mut found| found.remove(0))
+pub fn find(global: &Global, lab: &str) -> Result<SelectedLab, Failure> {
+    find_all(global, std::slice::from_ref(&lab.to_owned())).map(|mut found| found.remove(0))
 }
 
 /// Loads several labs. The other labs of the course are loaded only if an argument is neither a path nor a name.
-pub fn find_all(screen: &Screen, global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Failure> {
+pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Failure> {
     let mut course = None;
     let mut found = Vec::new();
     for lab in labs {
         if let Some(path) = as_path(lab) {
-            found
-                .push(SelectedLab { folder: read_lab(screen, &path)?, course: CourseKey::of_labs_by_path() });
+            found.push(SelectedLab { folder: read_lab(&path)?, course: CourseKey::of_labs_by_path() });
             continue;
         }
         let by_name = |files: &dyn Files| load_lab_by_name(files, lab);
         if course.is_none()
-            && let (Some((own, folder)), place) = load(screen, global, by_name)?
+            && let (Some((own, folder)), place) = load(global, by_name)?
         {
             found.push(SelectedLab { folder, course: key(&own, place) });
             continue;
         }
         let course: &OpenCourse = match &course {
             Some(course) => course,
-            None => course.insert(open(screen, global)?),
+            None => course.insert(open(global)?),
         };
-        found.push(SelectedLab { folder: course.lab(screen, lab)?.clone(), course: course.key() });
+        found.push(SelectedLab { folder: course.lab(lab)?.clone(), course: course.key() });
     }
     Ok(found)
 }
@@ -189,42 +185,29 @@ pub fn find_all(screen: &Screen, global: &Global, labs: &[String]) -> Result<Vec
 fn as_path(word: &str) -> Option<PathBuf> {
     let path = Path::new(word);
     let is_lab_file = path.file_name().is_some_and(|name| name == "lab.yaml");
-    match word.contains('/') || is_lab_file || word == "." || path.join("lab.yaml").is_file() {
-        true if is_lab_file => Some(path.parent().unwrap_or(Path::new("")).to_owned()),
-        true => Some(path.to_owned()),
-        false => None,
+    if is_lab_file {
+        return Some(path.parent().unwrap_or(Path::new("")).to_owned());
     }
+    (word.contains('/') || word == "." || path.join("lab.yaml").is_file()).then(|| path.to_owned())
 }
 
 /// Loads a lab from its folder.
-pub fn read_lab(screen: &Screen, path: &Path) -> Result<LabFolder, Failure> {
+pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
     let whole = path.canonicalize().map_err(|error| {
-        Failure::file("read the lab", path, &error).next(localized!(
-            process_language(),
+        cannot_read(path, &error).next(text!(
             "LAB is a name of the course, its number, or the path of a lab's folder",
             "LAB은 강의에 있는 이름이나 번호, 또는 실습 폴더의 경로입니다"
         ))
     })?;
     let shown = path.display();
     let (Some(root), Some(name)) = (whole.parent(), whole.file_name()) else {
-        let message = localized!(
-            process_language(),
-            "{shown} is no lab's folder",
-            "{shown}은(는) 실습의 폴더가 아닙니다"
-        );
+        let message = text!("{shown} is no lab's folder", "{shown}은(는) 실습의 폴더가 아닙니다");
         return Err(Failure::usage(message));
     };
     if !whole.join("lab.yaml").exists() {
-        let message = localized!(
-            process_language(),
-            "there is no lab.yaml in {shown}",
-            "{shown}에 lab.yaml이 없습니다"
-        );
-        return Err(Failure::usage(message).next(localized!(
-            process_language(),
-            "a lab is a folder with a lab.yaml",
-            "실습은 lab.yaml이 있는 폴더입니다"
-        )));
+        let message = text!("there is no lab.yaml in {shown}", "{shown}에 lab.yaml이 없습니다");
+        return Err(Failure::usage(message)
+            .next(text!("a lab is a folder with a lab.yaml", "실습은 lab.yaml이 있는 폴더입니다")));
     }
     let name = name.to_string_lossy();
     let read = load_lab(&FolderFiles::new(root), &name);
@@ -233,7 +216,7 @@ pub fn read_lab(screen: &Screen, path: &Path) -> Result<LabFolder, Failure> {
             let inside = problem.file.strip_prefix(&format!("{name}/")).unwrap_or(&problem.file);
             problem.file = path.join(inside).display().to_string();
         }
-        Failure::diagnostics(screen, problems)
+        Failure::diagnostics(problems)
     })
 }
 
@@ -241,38 +224,35 @@ pub fn read_lab(screen: &Screen, path: &Path) -> Result<LabFolder, Failure> {
 pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<Submission, Failure> {
     let shown = path.display();
     let Ok(whole) = path.canonicalize() else {
-        let message = localized!(screen.language, "there is no folder {shown}", "{shown} 폴더가 없습니다");
-        return Err(Failure::usage(message).next(submission_help(screen)));
+        let message = text!("there is no folder {shown}", "{shown} 폴더가 없습니다");
+        return Err(Failure::usage(message).next(submission_help()));
     };
     let is_archive = whole.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
-    let handed_in = match whole.is_dir() || is_archive {
-        true => SubmissionFiles::find(&whole, found.folder.name()),
-        false => SubmissionFiles::file(&whole),
+    let files = if whole.is_dir() || is_archive {
+        SubmissionFiles::find(&whole, found.folder.name())
+    } else {
+        SubmissionFiles::file(&whole)
     };
-    let handed_in = handed_in.map_err(|problem| {
-        let problem = problem.for_language(screen.language);
-        Failure::usage(format!("{shown}: {problem}")).next(submission_help(screen))
+    let files = files.map_err(|problem| {
+        Failure::usage(text!("{shown}: {problem}", "{shown}: {problem}", problem)).next(submission_help())
     })?;
-    for note in &handed_in.notes {
-        eprintln!("{}", note.for_language(screen.language));
+    for note in &files.notes {
+        screen.print_error(note);
     }
     let folder = if whole.is_dir() || is_archive { path } else { path.parent().unwrap_or(Path::new("")) };
-    let read = load_submission(&handed_in, "", &found.folder.lab);
-    read.map_err(|problems| {
-        Failure::diagnostics(screen, with_folder(folder, handed_in.with_found_paths(problems)))
-    })
+    let read = load_submission(&files, "", &found.folder.lab);
+    read.map_err(|problems| Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
 }
 
-fn submission_help(screen: &Screen) -> String {
-    localized!(
-        screen.language,
+fn submission_help() -> Text {
+    text!(
         "a submission is a folder with a submission.yaml; labkit submit --out DIR writes one",
         "제출물은 submission.yaml이 있는 폴더입니다. labkit submit --out DIR로 만들 수 있습니다"
     )
 }
 
 /// Prefixes the files of the problems with their folder.
-fn with_folder(folder: &Path, mut problems: Vec<Diagnostic>) -> Vec<Diagnostic> {
+pub fn with_folder(folder: &Path, mut problems: Vec<Diagnostic>) -> Vec<Diagnostic> {
     for problem in &mut problems {
         problem.file = folder.join(&problem.file).display().to_string();
     }

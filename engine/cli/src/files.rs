@@ -1,11 +1,13 @@
-//! Reads the files of a course from a folder, or from the course that is embedded in the binary.
+//! Reads the files of a course from a folder or from the binary, writes files, and describes the errors.
 
-use std::fs::File;
-use std::io::{self, Read};
+use std::fs::{self, File, Permissions};
+use std::io::{self, ErrorKind, Read, Write};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
 
 use include_dir::{Dir, DirEntry, include_dir};
-use labkit_lab::Files;
+use labkit_lab::{Files, Text, text};
+use labkit_live::Failure;
 
 static EMBEDDED: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../labs");
 
@@ -32,7 +34,7 @@ impl Files for FolderFiles {
     }
 
     fn list(&self, folder: &str) -> Vec<String> {
-        let Ok(entries) = std::fs::read_dir(self.root.join(folder)) else { return Vec::new() };
+        let Ok(entries) = fs::read_dir(self.root.join(folder)) else { return Vec::new() };
         let names = entries.flatten().take(ENTRIES_MAX);
         let names = names.map(|entry| entry.file_name().to_string_lossy().into_owned());
         let mut names: Vec<String> = names.filter(|name| !name.starts_with('.')).collect();
@@ -45,20 +47,20 @@ impl Files for FolderFiles {
 fn read_regular(root: &Path, path: &Path) -> io::Result<Vec<u8>> {
     let refused = |kind, message: &str| Err(io::Error::new(kind, message.to_owned()));
     if path.components().any(|part| !matches!(part, Component::Normal(_) | Component::CurDir)) {
-        return refused(io::ErrorKind::PermissionDenied, "the path leads out of its folder");
+        return refused(ErrorKind::PermissionDenied, "the path leads out of its folder");
     }
     let whole = root.join(path).canonicalize()?;
     if !whole.starts_with(root.canonicalize()?) {
-        return refused(io::ErrorKind::PermissionDenied, "the link leads out of its folder");
+        return refused(ErrorKind::PermissionDenied, "the link leads out of its folder");
     }
     // Checked before opening, because opening a pipe blocks until it has a writer.
     if !whole.metadata()?.is_file() {
-        return refused(io::ErrorKind::InvalidInput, "not a regular file");
+        return refused(ErrorKind::InvalidInput, "not a regular file");
     }
     let mut bytes = Vec::new();
     File::open(&whole)?.take(FILE_MAX + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > FILE_MAX {
-        return refused(io::ErrorKind::FileTooLarge, "larger than 1 MiB, which no file of a lab is");
+        return refused(ErrorKind::FileTooLarge, "larger than 1 MiB, which no file of a lab is");
     }
     Ok(bytes)
 }
@@ -80,7 +82,7 @@ impl EmbeddedFiles {
 impl Files for EmbeddedFiles {
     fn read(&self, path: &str) -> io::Result<Vec<u8>> {
         let file = self.0.get_file(path);
-        let file = file.ok_or_else(|| io::Error::new(io::ErrorKind::NotFound, "no such file"))?;
+        let file = file.ok_or_else(|| io::Error::new(ErrorKind::NotFound, "no such file"))?;
         Ok(file.contents().to_vec())
     }
 
@@ -94,18 +96,103 @@ impl Files for EmbeddedFiles {
     }
 }
 
+/// Writes a file under a temporary name and renames it, so that nobody reads a part of it. The umask applies to `mode`.
+pub fn write_atomically(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
+    file.write_all(bytes)?;
+    file.persist(path)?;
+    Ok(())
+}
+
+/// Writes a file, and creates its folder if necessary.
+pub fn write_file(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), Failure> {
+    create_parent(path).and_then(|()| fs::write(path, bytes)).map_err(|error| cannot_write(path, &error))
+}
+
+pub fn create_parent(path: &Path) -> io::Result<()> {
+    path.parent().map_or(Ok(()), fs::create_dir_all)
+}
+
+/// Returns the path of this program.
+pub fn executable() -> Result<PathBuf, Failure> {
+    std::env::current_exe()
+        .map_err(|error| Failure::bug(format!("cannot locate the labkit executable: {error}")))
+}
+
+pub fn cannot_read(path: &Path, error: &io::Error) -> Failure {
+    let (path, reason) = (path.display(), reason(error));
+    Failure::usage(text!("cannot read {path}: {reason}", "{path}: 읽을 수 없습니다: {reason}", reason))
+}
+
+pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
+    let (path, reason) = (path.display(), reason(error));
+    write_failure(text!("cannot write {path}: {reason}", "{path}: 쓸 수 없습니다: {reason}", reason), error)
+}
+
+pub fn cannot_create(path: &Path, error: &io::Error) -> Failure {
+    let (path, reason) = (path.display(), reason(error));
+    write_failure(
+        text!("cannot create {path}: {reason}", "{path}: 만들 수 없습니다: {reason}", reason),
+        error,
+    )
+}
+
+fn write_failure(message: Text, error: &io::Error) -> Failure {
+    let failure = Failure::usage(message);
+    match error.kind() {
+        ErrorKind::StorageFull => failure.next(text!(
+            "free up space on that disk, then try again",
+            "그 디스크에 공간을 만든 뒤 다시 실행하세요"
+        )),
+        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => {
+            failure.next(text!("use a writable folder", "쓸 수 있는 폴더에서 실행하세요"))
+        }
+        _ => failure,
+    }
+}
+
+/// Translates common I/O errors. Others keep the system's text.
+fn reason(error: &io::Error) -> Text {
+    let korean = match error.kind() {
+        ErrorKind::AlreadyExists => "이미 있습니다",
+        ErrorKind::IsADirectory => "폴더입니다",
+        ErrorKind::NotADirectory => "경로 중간에 폴더가 아닌 것이 있습니다",
+        ErrorKind::NotFound => "그런 파일이나 폴더가 없습니다",
+        ErrorKind::PermissionDenied => "권한이 없습니다",
+        ErrorKind::ReadOnlyFilesystem => "읽기 전용 파일 시스템입니다",
+        ErrorKind::StorageFull => "디스크가 가득 찼습니다",
+        _ => return Text::plain(error.to_string()),
+    };
+    Text::new(&error.to_string(), korean)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
+    fn file_errors_are_translated_and_have_a_next_step() {
+        let path = Path::new("/x");
+        let full = cannot_write(path, &ErrorKind::StorageFull.into());
+        assert_eq!(
+            full.message,
+            text!("cannot write /x: no storage space", "/x: 쓸 수 없습니다: 디스크가 가득 찼습니다")
+        );
+        assert!(full.next.unwrap().en.starts_with("free up space"));
+        let denied = io::Error::from(ErrorKind::PermissionDenied);
+        assert_eq!(cannot_create(path, &denied).next.unwrap().ko, "쓸 수 있는 폴더에서 실행하세요");
+        assert_eq!(cannot_read(path, &denied).next, None);
+    }
+
+    #[test]
     fn only_regular_files_of_limited_size_inside_the_folder_are_read() {
         let folder = tempfile::tempdir().unwrap();
         let files = FolderFiles::new(folder.path());
-        std::fs::write(folder.path().join("lab.yaml"), "kind: Lab").unwrap();
-        std::fs::write(folder.path().join("big.yaml"), vec![b'a'; 10 << 20]).unwrap();
+        fs::write(folder.path().join("lab.yaml"), "kind: Lab").unwrap();
+        fs::write(folder.path().join("big.yaml"), vec![b'a'; 10 << 20]).unwrap();
         std::os::unix::fs::symlink("/etc/passwd", folder.path().join("link")).unwrap();
-        std::fs::create_dir(folder.path().join("start")).unwrap();
+        fs::create_dir(folder.path().join("start")).unwrap();
         let refusal = |path: &str| files.read(path).unwrap_err().to_string();
         assert_eq!(files.read("lab.yaml").unwrap(), b"kind: Lab");
         assert!(refusal("big.yaml").contains("larger than 1 MiB"));

@@ -1,5 +1,5 @@
-//! The journal of a running lab: everything that was done in it. It is kept on disk, so that `labkit start` can
-//! continue the lab after its process has ended for any reason. Each lab has these files in the student's data folder:
+//! Keeps the journal of a running lab on disk, so that `labkit start` can continue the lab after its process has ended
+//! for any reason. Each lab has these files in the student's data folder:
 //!
 //! - `now.json`: the current journal; `before.json`: the version before it; `new.json`: a version that is being
 //!   written.
@@ -14,11 +14,10 @@ use std::io::{self, BufWriter, ErrorKind, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-use jiff::Timestamp;
-use labkit_lab::{Lab, LabFolder, Snapshot};
+use labkit_lab::LabFolder;
+use labkit_live::journal::{Journal, JournalHeader, grading_digest};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use crate::state::State;
 
@@ -27,46 +26,6 @@ const PREVIOUS_MAX: usize = 5;
 
 /// Maximum lab time after the last step that is replayed.
 const TAIL_MAX_MS: u64 = 30 * 60 * 1000;
-
-/// A snapshot of a lab with a header.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Journal<S = Snapshot> {
-    #[serde(rename = "kept")]
-    pub header: JournalHeader,
-    pub snapshot: S,
-}
-
-/// What a journal records in addition to the snapshot.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct JournalHeader {
-    /// Host date of the write.
-    pub at: Timestamp,
-    /// Digest of the parts of the lab that affect grading. See [`grading_digest`].
-    #[serde(rename = "judged")]
-    pub grading_digest: u64,
-    /// Argument for `labkit start` that finds this lab from any folder.
-    #[serde(rename = "word")]
-    pub lab_argument: String,
-    /// The student whose variants the lab has, if one was named.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub student: Option<String>,
-    /// Why the lab ended. `None` if its process was killed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub end: Option<EndReason>,
-}
-
-/// Why a lab ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum EndReason {
-    /// `labkit stop`, or Ctrl-C in the foreground.
-    Stopped,
-    /// The lab was not used for a long time.
-    Idle,
-    /// A signal, for example at shutdown of the machine.
-    Signal,
-}
 
 /// The header and the counts of a journal, read without parsing the whole snapshot.
 #[derive(Debug, Clone, PartialEq)]
@@ -248,35 +207,6 @@ fn archive_name(number: usize) -> String {
     if number == 1 { "previous".to_owned() } else { format!("previous-{number}") }
 }
 
-/// Parses a journal, or a snapshot without a header. Returns the journal's grading digest, too.
-pub fn parse_snapshot(bytes: &[u8]) -> serde_json::Result<(Snapshot, Option<u64>)> {
-    let journal: serde_json::Result<Journal> = serde_json::from_slice(bytes);
-    match journal {
-        Ok(Journal { header, snapshot }) => Ok((snapshot, Some(header.grading_digest))),
-        Err(_) => serde_json::from_slice(bytes).map(|snapshot| (snapshot, None)),
-    }
-}
-
-/// Returns a digest of everything in a lab that affects grading. Titles and hints are left out, so that correcting them
-/// does not invalidate the students' journals.
-pub fn grading_digest(lab: &Lab) -> u64 {
-    let mut lab = serde_json::to_value(lab).expect("a lab is plain data");
-    remove_prose(&mut lab);
-    labkit_sim::seed::fnv1a(lab.to_string().as_bytes())
-}
-
-/// Removes texts that only people read. The number of hints stays, because hints are counted.
-fn remove_prose(value: &mut Value) {
-    match value {
-        Value::Object(fields) => {
-            fields.retain(|name, _| !["title", "hint", "minutes", "en", "ko"].contains(&name.as_str()));
-            fields.values_mut().for_each(remove_prose);
-        }
-        Value::Array(items) => items.iter_mut().for_each(remove_prose),
-        _ => {}
-    }
-}
-
 fn read_summary(file: &Path) -> io::Result<JournalSummary> {
     let Journal { header, snapshot }: Journal<SnapshotOutline> = serde_json::from_slice(&fs::read(file)?)?;
     let moments = snapshot.tasks.iter().copied().chain(snapshot.steps.iter().map(|step| step.at_ms));
@@ -324,7 +254,7 @@ mod tests {
             "done": {}, "failed": [], "hints": [], "faults": 0,
         });
         let header = JournalHeader {
-            at: Timestamp::UNIX_EPOCH,
+            at: jiff::Timestamp::UNIX_EPOCH,
             grading_digest: 2,
             lab_argument: "./tiny".to_owned(),
             student: None,
@@ -397,14 +327,5 @@ mod tests {
         let kept = journals.archive().unwrap().unwrap();
         assert_eq!(fs::read(kept).unwrap(), b"not json");
         assert_eq!((journals.current(), journals.previous().unwrap().answers), (CurrentJournal::Missing, 6));
-    }
-
-    #[test]
-    fn snapshots_of_the_first_release_can_be_read() {
-        let released = include_bytes!("../tests/samples/snapshot-released.json");
-        assert_eq!(parse_snapshot(released).unwrap().0.steps().len(), 3);
-        let journal = serde_json::to_vec(&journal(3)).unwrap();
-        assert_eq!(parse_snapshot(&journal).unwrap().0.at_ms, 5000);
-        assert!(parse_snapshot(b"{}").is_err());
     }
 }

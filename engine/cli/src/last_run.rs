@@ -1,45 +1,62 @@
 //! Stores the report of the last run in the state folder, for `labkit timeline`.
 
 use std::fs;
-use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use labkit_lab::{Report, StoreHistory};
+use async_trait::async_trait;
+use labkit_lab::{Report, StoreHistory, Text, text};
+use labkit_live::protocol::Request;
+use labkit_live::{Client, Failure};
+use serde_json::{Value, json};
 
-use crate::failure::Failure;
+use crate::files::{cannot_read, write_atomically};
 use crate::state::State;
 
 /// Replaces the stored report and the store's history. Errors are ignored, because the report is only a convenience.
 pub fn store(report: &Report, history: Option<&StoreHistory>) {
     let Ok(state) = State::open() else { return };
-    let put = |path: PathBuf, bytes: Option<Vec<u8>>| {
-        let mut fresh = tempfile::NamedTempFile::new_in(path.parent()?).ok()?;
-        fresh.write_all(&bytes?).ok()?;
-        fresh.persist(path).ok()
-    };
     // Without this, a failed write would leave the history of an earlier run beside the new report.
     let _ = fs::remove_file(state.last_store_file());
-    put(state.last_run_file(), Some(report.to_compact_json()));
-    put(state.last_store_file(), history.map(StoreHistory::to_compact_json));
+    let _ = write_atomically(&state.last_run_file(), &report.to_compact_json(), 0o600);
+    if let Some(history) = history {
+        let _ = write_atomically(&state.last_store_file(), &history.to_compact_json(), 0o600);
+    }
 }
 
-/// Returns the history of the store in the last run, if it was recorded.
-pub fn history() -> Result<Option<StoreHistory>, Failure> {
-    read_from(&State::open()?.last_store_file(), StoreHistory::from_json)
+/// Answers the requests of `labkit timeline` from the stored files.
+pub struct LastRun;
+
+#[async_trait]
+impl Client for LastRun {
+    async fn send(&self, request: Request) -> Result<Value, Failure> {
+        let state = State::open()?;
+        match request {
+            Request::Timeline { query } => {
+                let missing = text!(
+                    "no lab is running, and none has run",
+                    "실행 중인 실습도, 전에 실행한 실습도 없습니다"
+                );
+                let report = read(&state.last_run_file(), Report::from_json, missing)?;
+                Ok(json!(Report { timeline: query.filter(report.timeline), ..report }))
+            }
+            Request::Past { revision, object } => {
+                let missing = text!(
+                    "no lab is running, and the last run left no store to look at",
+                    "실행 중인 실습이 없고, 마지막 실행의 저장소도 남아 있지 않습니다"
+                );
+                let past = read(&state.last_store_file(), StoreHistory::from_json, missing)?
+                    .at_revision(revision, object.as_ref());
+                Ok(json!(past.map_err(|error| Failure::usage(error).next("labkit timeline --last"))?))
+            }
+            request => Err(Failure::bug(format!("the last run cannot answer {request:?}"))),
+        }
+    }
 }
 
-/// Returns the report of the last run, if there was one.
-pub fn read() -> Result<Option<Report>, Failure> {
-    read_from(&State::open()?.last_run_file(), Report::from_json)
-}
-
-fn read_from<T>(path: &Path, parse: fn(&[u8]) -> serde_json::Result<T>) -> Result<Option<T>, Failure> {
-    match fs::read(path) {
-        Ok(bytes) => parse(&bytes).map(Some).map_err(|error| {
-            let message = format!("the record of the last run, {}, cannot be read: {error}", path.display());
-            Failure::usage(message).next("labkit run LAB writes it anew")
-        }),
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(Failure::file("read the last run in", path, &error)),
+fn read<T>(path: &Path, parse: fn(&[u8]) -> serde_json::Result<T>, missing: Text) -> Result<T, Failure> {
+    let next = "labkit start LAB, or labkit run LAB --solution";
+    match fs::read(path).and_then(|bytes| Ok(parse(&bytes)?)) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Err(Failure::usage(missing).next(next)),
+        read => read.map_err(|error| cannot_read(path, &error).next(next)),
     }
 }

@@ -1,15 +1,15 @@
-//! The `labkit` binary: arguments, files, sockets, output and exit codes. Labs and grading are in `labkit-lab`.
+//! The `labkit` binary: arguments, the terminal, files and sockets. A running lab is in `labkit-live`, and grading a class
+//! in `labkit-grader`.
 //!
 //! - [`arguments`]: the command line; [`help`]: its help texts in English and Korean.
 //! - [`commands`]: one file per command.
-//! - [`course`]: finds the course and the lab; [`files`]: reads them from a folder or from the binary.
-//! - [`daemon`]: runs a lab; [`control`]: the protocol between terminals and the daemon.
+//! - [`course`]: finds the course and the lab; [`files`]: reads them from a folder or from the binary, and writes files.
+//! - [`daemon`]: runs a lab; [`control`]: connects a terminal to it.
 //! - [`node_session`]: sessions on the nodes of a cluster.
-//! - [`submission_files`]: finds submissions in folders and archives; [`grading`]: grades a class in worker processes.
 //! - [`state`]: the files of running labs; [`journal`]: the saved work in each lab; [`unfinished`]: labs that can
 //!   continue; [`progress`]: the student's best scores; [`last_run`]: the report of the last run.
-//! - [`parallel`]: work on several labs at once.
-//! - [`screen`]: language, colours and width of the output; [`failure`]: errors and exit codes.
+//! - [`parallel`]: work on several labs at once. [`terminal`]: language, colours and width of the output.
+//!   [`real_time`]: the machine's clock.
 //!
 //! Invariants: `~/.kube/config` is never changed. An error message includes the next step. A lab that has ended leaves
 //! no process and no socket.
@@ -19,13 +19,8 @@ mod commands;
 mod control;
 mod course;
 mod daemon;
-#[path = "../../live/src/failure.rs"]
-mod failure;
 mod files;
-mod grading;
 mod help;
-#[path = "../../live/src/inspection.rs"]
-mod inspection;
 mod journal;
 mod last_run;
 mod node_session;
@@ -33,34 +28,29 @@ mod open_files;
 mod parallel;
 mod progress;
 mod progress_bar;
-#[path = "../../live/src/readme.rs"]
-mod prose;
-#[path = "../../live/src/screen.rs"]
-mod screen;
+mod real_time;
 mod state;
-#[path = "../../grader/src/submission_files/mod.rs"]
-mod submission_files;
+mod terminal;
 mod unfinished;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::process::ExitCode;
 
-use failure::Failure;
+use labkit_live::Failure;
 
 fn main() -> ExitCode {
     let (arguments, screen) = match help::parse(std::env::args_os().collect()) {
         Ok(parsed) => parsed,
-        Err(exit) => return exit.into(),
+        Err(exit) => return ExitCode::from(exit as u8),
     };
-    failure::set_process_language(screen.language);
+
     let outcome = catch_unwind(AssertUnwindSafe(|| commands::run(&screen, arguments)));
     let outcome = outcome.unwrap_or_else(|_| {
         Err(Failure::bug("a panic, reported above").next("please report it with the command that you gave"))
     });
-    outcome
-        .unwrap_or_else(|failure| {
-            failure.report(&screen);
-            failure.exit
-        })
-        .into()
+    let exit = outcome.unwrap_or_else(|failure| {
+        failure.report(&screen);
+        failure.exit
+    });
+    ExitCode::from(exit as u8)
 }

@@ -11,30 +11,13 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+use labkit_live::protocol::replies::HostStatus;
+use labkit_live::{BestScore, BestScores, Screen};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::failure::Failure;
+use crate::files::cannot_write;
 use crate::state::State;
-
-/// Best scores by lab name.
-pub type BestScores = BTreeMap<String, BestScore>;
-
-/// The best score in one lab.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct BestScore {
-    pub points: u32,
-    /// Maximum points of the lab when it was last played.
-    pub points_max: u32,
-}
-
-impl BestScore {
-    /// Returns the points, limited to what the lab is worth today.
-    pub fn counted(&self) -> u32 {
-        self.points.min(self.points_max)
-    }
-}
 
 /// Identifies a course.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -91,16 +74,21 @@ pub fn best_scores(state: &State, course: &CourseKey) -> BestScores {
     })
 }
 
-/// Records the points of a lab if they are the best so far. Errors are only printed as a warning: they do not affect
-/// the grade.
-pub fn record(course: &CourseKey, lab: &str, reached: BestScore) {
-    let noted = State::open().and_then(|state| {
+/// Returns the best scores in the course of a running lab.
+pub fn best_scores_in_course_of(lab: &HostStatus) -> BestScores {
+    let course = CourseKey { id: lab.course_id.clone(), title: lab.course.clone(), folder: None };
+    State::open().map(|state| best_scores(&state, &course)).unwrap_or_default()
+}
+
+/// Records the points of a lab if they are the best so far. An error is only a warning: it does not affect the grade.
+pub fn record(screen: &Screen, course: &CourseKey, lab: &str, reached: BestScore) {
+    let recorded = State::open().and_then(|state| {
         let files = RecordFiles::of(&state);
-        let noted = files.change(course, |labs| raise_points(labs, lab, reached));
-        noted.map_err(|error| Failure::file("note your progress in", &files.points, &error))
+        let changed = files.change(course, |labs| raise_points(labs, lab, reached));
+        changed.map_err(|error| cannot_write(&files.points, &error))
     });
-    if let Err(failure) = noted {
-        eprintln!("warning: {}", failure.message);
+    if let Err(failure) = recorded {
+        screen.warn(failure.message);
     }
 }
 

@@ -5,14 +5,15 @@ use std::io::IsTerminal;
 use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressStyle};
-
-use crate::screen::Screen;
+use labkit_lab::Language;
+use labkit_live::{Localize, Screen};
 
 /// The progress of one task.
 #[derive(Debug)]
 pub struct Progress {
     bar: Option<ProgressBar>,
     plain: bool,
+    language: Language,
 }
 
 impl Progress {
@@ -35,19 +36,18 @@ impl Progress {
     }
 
     fn new(screen: &Screen, bar: ProgressBar, style: ProgressStyle) -> Progress {
-        if screen.json {
-            return Progress { bar: None, plain: false };
-        }
-        if !std::io::stderr().is_terminal() {
-            return Progress { bar: None, plain: true };
+        let language = screen.language;
+        if screen.json || !std::io::stderr().is_terminal() {
+            return Progress { bar: None, plain: !screen.json, language };
         }
         bar.set_style(style);
         bar.enable_steady_tick(Duration::from_millis(100));
-        Progress { bar: Some(bar), plain: false }
+        Progress { bar: Some(bar), plain: false, language }
     }
 
     /// Shows what is being done.
-    pub fn set_message(&self, text: &str) {
+    pub fn set_message(&self, text: impl Localize) {
+        let text = text.localize(self.language);
         match &self.bar {
             Some(bar) => bar.set_message(text.to_owned()),
             None if self.plain => eprintln!("{text}"),

@@ -10,8 +10,10 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsE
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::failure::{Failure, process_language};
-use crate::screen::localized;
+use labkit_lab::text;
+use labkit_live::Failure;
+
+use crate::files::{cannot_create, cannot_write};
 
 #[derive(Debug, Clone)]
 pub struct State {
@@ -24,22 +26,19 @@ impl State {
         let root = root()?;
         let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&root);
         made.map_err(|error| {
-            Failure::file("make the state folder", &root, &error).next(localized!(
-                process_language(),
+            cannot_create(&root, &error).next(text!(
                 "give a folder that you may write to: export XDG_STATE_HOME=DIR",
                 "쓸 수 있는 폴더를 지정하세요: export XDG_STATE_HOME=DIR"
             ))
         })?;
         let owner = fs::metadata(&root).map(|metadata| metadata.uid());
         if owner.map_or(true, |owner| owner != nix::unistd::geteuid().as_raw()) {
-            let message = localized!(
-                process_language(),
-                "the state folder {} belongs to somebody else",
-                "상태 폴더 {}은(는) 다른 사람의 것입니다",
-                root.display()
+            let root = root.display();
+            let message = text!(
+                "the state folder {root} belongs to somebody else",
+                "상태 폴더 {root}은(는) 다른 사람의 것입니다"
             );
-            return Err(Failure::usage(message).next(localized!(
-                process_language(),
+            return Err(Failure::usage(message).next(text!(
                 "give one of your own: export XDG_STATE_HOME=DIR",
                 "다른 폴더를 지정하세요: export XDG_STATE_HOME=DIR"
             )));
@@ -116,8 +115,7 @@ fn root() -> Result<PathBuf, Failure> {
     if temporary.is_dir() {
         return Ok(temporary.join(format!("labkit-{}", nix::unistd::geteuid())));
     }
-    Err(Failure::usage(localized!(
-        process_language(),
+    Err(Failure::usage(text!(
         "there is neither a home folder nor a temporary one to keep a lab's files in",
         "실습의 파일을 둘 홈 폴더나 임시 폴더가 없습니다"
     ))
@@ -182,7 +180,7 @@ impl LabState {
 
     /// Waits until the lab has ended. Returns `false` after the timeout.
     pub fn wait_until_ended(&self, timeout: Duration) -> bool {
-        let step = Duration::from_millis(10);
+        let step = Duration::from_millis(2);
         let mut waited = Duration::ZERO;
         while self.is_running() {
             if waited >= timeout {
@@ -229,7 +227,7 @@ impl LabState {
 
     /// Writes a file that only its owner can read.
     pub fn write_private(path: &Path, text: &str) -> Result<(), Failure> {
-        write_private(path, text).map_err(|error| Failure::file("write", path, &error))
+        write_private(path, text).map_err(|error| cannot_write(path, &error))
     }
 
     fn remove_files(&self) {

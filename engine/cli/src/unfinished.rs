@@ -1,10 +1,12 @@
 //! Finds and describes labs that can continue because they were not stopped by the student.
 
 use jiff::Timestamp;
-use labkit_lab::Language;
+use labkit_lab::{Text, text};
+use labkit_live::journal::EndReason;
+use labkit_live::layout::counted;
 
-use crate::journal::{CurrentJournal, EndReason, JournalSummary, Journals};
-use crate::screen::localized;
+use crate::journal::{CurrentJournal, JournalSummary, Journals};
+use crate::real_time;
 use crate::state::State;
 
 /// Returns the labs that ended without `labkit stop`, the latest first.
@@ -27,75 +29,65 @@ pub fn is_unfinished(found: &JournalSummary) -> bool {
 }
 
 /// `kill-the-leader was interrupted 3 hours ago (task 2, 5 steps)`
-pub fn describe_end(language: Language, name: &str, found: &JournalSummary) -> String {
-    let (ago, place) = (ago(language, found.header.at), describe_progress(language, found));
+pub fn describe_end(name: &str, found: &JournalSummary) -> Text {
+    let (ago, place) = (ago(found.header.at), describe_progress(found));
     match found.header.end {
-        None => localized!(
-            language,
+        None => text!(
             "{name} was interrupted {ago} ({place})",
-            "{name} 실습이 {ago} 갑자기 중단되었습니다 ({place})"
+            "{name} 실습이 {ago} 갑자기 중단되었습니다 ({place})",
+            ago,
+            place
         ),
-        Some(EndReason::Signal) => localized!(
-            language,
+        Some(EndReason::Signal) => text!(
             "{name} was ended by the system {ago} ({place})",
-            "{name} 실습을 {ago} 시스템이 종료했습니다 ({place})"
+            "{name} 실습을 {ago} 시스템이 종료했습니다 ({place})",
+            ago,
+            place
         ),
-        Some(EndReason::Idle) => localized!(
-            language,
+        Some(EndReason::Idle) => text!(
             "{name} ended by itself {ago}, after 12 hours without use ({place})",
-            "{name} 실습을 12시간 동안 쓰지 않아 {ago} 저절로 끝났습니다 ({place})"
+            "{name} 실습을 12시간 동안 쓰지 않아 {ago} 저절로 끝났습니다 ({place})",
+            ago,
+            place
         ),
         Some(EndReason::Stopped) => {
-            localized!(
-                language,
+            text!(
                 "{name} was stopped {ago} ({place})",
-                "{name} 실습을 {ago} 끝냈습니다 ({place})"
+                "{name} 실습을 {ago} 끝냈습니다 ({place})",
+                ago,
+                place
             )
         }
     }
 }
 
 /// `task 2, 5 steps, 1 answer`
-pub fn describe_progress(language: Language, found: &JournalSummary) -> String {
-    let (task, steps, answers) = (found.task, found.steps, found.answers);
-    match language {
-        Language::En => {
-            let counted = |count: usize, what: &str| match count {
-                0 => String::new(),
-                1 => format!(", 1 {what}"),
-                _ => format!(", {count} {what}s"),
-            };
-            format!("task {task}{}{}", counted(steps, "step"), counted(answers, "answer"))
-        }
-        Language::Ko => {
-            let counted = |count: usize, what: &str| match count {
-                0 => String::new(),
-                _ => format!(", {what} {count}개"),
-            };
-            format!("과제 {task}{}{}", counted(steps, "한 일"), counted(answers, "답"))
+pub fn describe_progress(found: &JournalSummary) -> Text {
+    let task = found.task;
+    let mut text = text!("task {task}", "과제 {task}");
+    for (count, english, korean) in [(found.steps, "step", "한 일"), (found.answers, "answer", "답")] {
+        if count > 0 {
+            let english = counted(count, english);
+            text = text!("{text}, {english}", "{text}, {korean} {count}개", text);
         }
     }
+    text
 }
 
 /// `3 hours ago`
-fn ago(language: Language, at: Timestamp) -> String {
-    since(language, host_date().duration_since(at).as_secs())
+fn ago(at: Timestamp) -> Text {
+    since(real_time::date().duration_since(at).as_secs())
 }
 
-fn since(language: Language, seconds: i64) -> String {
+fn since(seconds: i64) -> Text {
     let (count, english, korean) = match seconds {
-        ..60 => return localized!(language, "a moment ago", "방금"),
+        ..60 => return text!("a moment ago", "방금"),
         60..3_600 => (seconds / 60, "minute", "분"),
         3_600..86_400 => (seconds / 3_600, "hour", "시간"),
         _ => (seconds / 86_400, "day", "일"),
     };
     let plural = if count == 1 { "" } else { "s" };
-    localized!(language, "{count} {english}{plural} ago", "{count}{korean} 전에")
-}
-
-#[expect(clippy::disallowed_methods, reason = "how long a person was away is a matter of the host's date")]
-fn host_date() -> Timestamp {
-    Timestamp::now()
+    text!("{count} {english}{plural} ago", "{count}{korean} 전에")
 }
 
 #[cfg(test)]
@@ -104,12 +96,10 @@ mod tests {
 
     #[test]
     fn elapsed_time_is_printed_in_one_unit() {
-        let both = |seconds| (since(Language::En, seconds), since(Language::Ko, seconds));
-        let pair = |english: &str, korean: &str| (english.to_owned(), korean.to_owned());
         // The clock may have been set back.
-        assert_eq!(both(-5), pair("a moment ago", "방금"));
-        assert_eq!(both(61), pair("1 minute ago", "1분 전에"));
-        assert_eq!(both(7_300), pair("2 hours ago", "2시간 전에"));
-        assert_eq!(both(8 * 86_400), pair("8 days ago", "8일 전에"));
+        assert_eq!(since(-5), text!("a moment ago", "방금"));
+        assert_eq!(since(61), text!("1 minute ago", "1분 전에"));
+        assert_eq!(since(7_300), text!("2 hours ago", "2시간 전에"));
+        assert_eq!(since(8 * 86_400), text!("8 days ago", "8일 전에"));
     }
 }

@@ -4,11 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{Language, student_seed};
+use labkit_lab::{Language, student_seed, text};
 
-use crate::arguments::GradeArguments;
-use crate::failure::Failure;
-use crate::screen::{Screen, localized};
 use crate::submission_files::file_tree::{Entry, EntryKind, FileTree};
 use crate::submission_files::names::{Owner, owner_of_file, owner_of_folder, readable, student_of_file};
 use crate::submission_files::{UNSUPPORTED_ARCHIVES, has_submissions, is_submission, is_submission_file};
@@ -24,10 +21,10 @@ pub struct StudentSubmission {
     /// The student's name: printable, and unique in the class.
     pub student: String,
     /// A folder or a file, possibly within a ZIP file: `class.zip/kim`.
-    pub folder: PathBuf,
-    pub seed: u64,
+    pub(crate) folder: PathBuf,
+    pub(crate) seed: u64,
     /// Notes for the report.
-    pub notes: Vec<String>,
+    pub(crate) notes: Vec<String>,
 }
 
 /// The content of a class's folder.
@@ -49,50 +46,43 @@ struct Folder {
     entries: Vec<Entry>,
 }
 
-/// Finds the submissions for the command line: those of a class, or a single one.
-pub fn of(screen: &Screen, arguments: &GradeArguments, lab: &str) -> Result<Class, Failure> {
-    let dir = &arguments.dir;
-    let unreadable = |error| {
-        Failure::file("read the class in", dir, &error).next(localized!(
-            screen.language,
-            "DIR is a folder of submissions, one folder per student, or a ZIP file of it",
-            "DIR은 학생마다 폴더가 하나씩 있는 폴더나 그 ZIP 파일입니다"
-        ))
-    };
-    let folder = Folder::open(dir).map_err(unreadable)?;
-    if folder.is_single_submission(lab, arguments.student.is_some()).map_err(unreadable)? {
-        let student = arguments.student.clone().unwrap_or_else(|| folder.student());
-        let student = readable(student.as_ref());
-        return Ok(Class {
-            submissions: vec![StudentSubmission::new(lab, student, folder.path)],
-            ignored: Vec::new(),
-        });
+/// Why a folder cannot be graded.
+#[derive(Debug)]
+pub enum ClassError {
+    Unreadable(io::Error),
+    /// A student was named, but the folder has the submissions of several.
+    SeveralStudents,
+    NoSubmissions,
+}
+
+impl From<io::Error> for ClassError {
+    fn from(error: io::Error) -> ClassError {
+        ClassError::Unreadable(error)
     }
-    if arguments.student.is_some() {
-        let message = localized!(
-            screen.language,
-            "--student names the student of one submission, but {} has several",
-            "--student는 제출물이 하나일 때만 쓸 수 있습니다. {}에는 제출물이 여러 개 있습니다",
-            dir.display()
-        );
-        return Err(Failure::usage(message).next("labkit grade LAB DIR --student ID"));
+}
+
+impl Class {
+    /// Finds the submissions in a folder or ZIP file: those of a class, or a single one. `student` names its student.
+    pub fn find(
+        path: &Path,
+        lab: &str,
+        student: Option<&str>,
+        language: Language,
+    ) -> Result<Class, ClassError> {
+        let folder = Folder::open(path)?;
+        if folder.is_single_submission(lab, student.is_some())? {
+            let student = readable(student.map_or_else(|| folder.student(), str::to_owned).as_ref());
+            return Ok(Class {
+                submissions: vec![StudentSubmission::new(lab, student, folder.path)],
+                ignored: Vec::new(),
+            });
+        }
+        if student.is_some() {
+            return Err(ClassError::SeveralStudents);
+        }
+        let class = folder.skip_outer_folders(lab)?.class(lab, language)?;
+        if class.submissions.is_empty() { Err(ClassError::NoSubmissions) } else { Ok(class) }
     }
-    let class = folder.skip_outer_folders(lab).and_then(|folder| folder.class(lab, screen.language));
-    let class = class.map_err(unreadable)?;
-    if class.submissions.is_empty() {
-        let message = localized!(
-            screen.language,
-            "there is no submission in {}",
-            "{}에 제출물이 없습니다",
-            dir.display()
-        );
-        return Err(Failure::usage(message).next(localized!(
-            screen.language,
-            "one folder per student, named after the student, with a submission.yaml in it",
-            "학생마다 그 이름의 폴더를 만들고 그 안에 submission.yaml을 두세요"
-        )));
-    }
-    Ok(class)
 }
 
 impl Folder {
@@ -165,10 +155,8 @@ impl Folder {
         for entry in &self.entries {
             let name = readable(&entry.name);
             let is_folder = matches!(entry.kind, EntryKind::Folder | EntryKind::Link);
-            let owned = match is_folder {
-                true => owner_of_folder(&name),
-                false => owner_of_file(&name).map(|(owner, _)| owner),
-            };
+            let owned =
+                if is_folder { owner_of_folder(&name) } else { owner_of_file(&name).map(|(owner, _)| owner) };
             match owned {
                 // A platform may save several files of one student beside each other. They are one submission.
                 Some(owner) if is_folder || of_platforms.insert(owner.clone()) => found.push((owner, entry)),
@@ -212,11 +200,11 @@ impl Folder {
                 });
                 submitted.student = names.into_iter().find(|name| !taken.contains(name)).unwrap_or_default();
                 taken.insert(submitted.student.clone());
-                submitted.notes.push(localized!(
-                    language,
+                let note = text!(
                     "{count} submissions are named {student}; each is graded, as {student}'s",
                     "이름이 {student}인 제출물이 {count}개입니다. 모두 {student}의 것으로 채점했습니다"
-                ));
+                );
+                submitted.notes.push(note.for_language(language).to_owned());
             }
             submitted
         });
@@ -258,12 +246,11 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         for file in files {
             let path = dir.path().join(file);
-            match file.ends_with('/') {
-                true => fs::create_dir_all(path).unwrap(),
-                false => {
-                    fs::create_dir_all(path.parent().unwrap()).unwrap();
-                    fs::write(path, SUBMISSION).unwrap();
-                }
+            if file.ends_with('/') {
+                fs::create_dir_all(path).unwrap()
+            } else {
+                fs::create_dir_all(path.parent().unwrap()).unwrap();
+                fs::write(path, SUBMISSION).unwrap();
             }
         }
         let folder = Folder::open(dir.path()).unwrap().skip_outer_folders("lab").unwrap();

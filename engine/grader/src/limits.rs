@@ -9,16 +9,44 @@ use nix::sys::time::TimeVal;
 /// Maximum number of open files: stdin, stdout, stderr, and the files of the lab and the submission.
 const OPEN_FILES: u64 = 64;
 
-/// Sets the limits for the whole life of the process.
-pub fn set_process_limits(memory_mib: u64) -> io::Result<()> {
-    // RLIMIT_DATA counts private writable memory even if it is unused. The allocator reserves more than it uses.
-    setrlimit(Resource::RLIMIT_DATA, memory_mib << 20, memory_mib << 20)?;
-    setrlimit(Resource::RLIMIT_CORE, 0, 0)?;
-    // The process cannot write files. Its pipe to the grader is not affected.
-    setrlimit(Resource::RLIMIT_FSIZE, 0, 0)?;
-    let (_, most) = getrlimit(Resource::RLIMIT_NOFILE)?;
-    setrlimit(Resource::RLIMIT_NOFILE, OPEN_FILES.min(most), OPEN_FILES.min(most))?;
-    end_with_parent()
+/// CPU time for reading the lab, before the first submission.
+const START_CPU_SECONDS: u64 = 60;
+
+/// What one submission may use.
+#[derive(Debug, Clone, Copy)]
+pub struct Limits {
+    pub cpu_seconds: u64,
+    pub memory_mib: u64,
+}
+
+/// Sets the limits for the whole life of the process. Returns those that the system refuses, with the reason. For
+/// example, macOS refuses a memory limit below the address space that every process reserves.
+pub fn restrict_process(limits: Limits) -> Vec<String> {
+    let open_files = getrlimit(Resource::RLIMIT_NOFILE).map_or(OPEN_FILES, |(_, hard)| hard.min(OPEN_FILES));
+    let results = [
+        // RLIMIT_DATA counts private writable memory even if it is unused. The allocator reserves more than it uses.
+        ("RLIMIT_DATA", lower_limit(Resource::RLIMIT_DATA, limits.memory_mib << 20)),
+        ("RLIMIT_CORE", lower_limit(Resource::RLIMIT_CORE, 0)),
+        // The process cannot write files. Its pipe to the grader is not affected.
+        ("RLIMIT_FSIZE", lower_limit(Resource::RLIMIT_FSIZE, 0)),
+        ("RLIMIT_NOFILE", lower_limit(Resource::RLIMIT_NOFILE, open_files)),
+        ("RLIMIT_CPU", allow_cpu_seconds(START_CPU_SECONDS.max(limits.cpu_seconds))),
+        #[cfg(target_os = "linux")]
+        ("PR_SET_PDEATHSIG", end_with_parent()),
+    ];
+    results.into_iter().filter_map(|(name, result)| Some(format!("{name}: {}", result.err()?))).collect()
+}
+
+/// Sets the soft and the hard limit. A lower hard limit stays in force, even for root, and is an error.
+fn lower_limit(resource: Resource, wanted: u64) -> io::Result<()> {
+    let limit = wanted.min(getrlimit(resource)?.1);
+    setrlimit(resource, limit, limit)?;
+    if limit < wanted { Err(io::Error::other(format!("the hard limit is {limit}"))) } else { Ok(()) }
+}
+
+/// Returns the memory limit that is in force, in MiB.
+pub fn memory_mib() -> u64 {
+    getrlimit(Resource::RLIMIT_DATA).map_or(u64::MAX, |(soft, _)| soft >> 20)
 }
 
 /// Allows the process this many more CPU seconds. After that the kernel ends it.
@@ -35,16 +63,10 @@ fn cpu_limit(user: TimeVal, system: TimeVal, seconds: u64) -> u64 {
     used.saturating_add(seconds).saturating_add(1)
 }
 
-/// Makes the kernel kill this process when the grader dies.
+/// Makes the kernel kill this process when the grader dies. Elsewhere the worker ends when its stdin is closed.
 #[cfg(target_os = "linux")]
 fn end_with_parent() -> io::Result<()> {
     Ok(nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL)?)
-}
-
-/// On other systems the worker ends when its stdin is closed.
-#[cfg(not(target_os = "linux"))]
-fn end_with_parent() -> io::Result<()> {
-    Ok(())
 }
 
 #[cfg(test)]

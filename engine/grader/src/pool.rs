@@ -1,8 +1,10 @@
 //! A pool of worker processes. Each grades one submission after another. A process that dies is replaced.
 
+use std::ffi::OsString;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::path::PathBuf;
 use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
@@ -10,15 +12,13 @@ use std::sync::{Arc, Mutex};
 use std::thread::{self, Scope};
 use std::time::Duration;
 
-use labkit_lab::{Language, Outcome, Report};
+use labkit_lab::{Language, Outcome, Report, Text, text};
 use nix::sys::signal::Signal;
 
-use super::class::StudentSubmission;
-use super::protocol::{ANSWER_MAX, Answer, GradeRequest};
-use super::sandbox::{Sandbox, ScriptResult};
-use crate::arguments::{Global, GradeArguments};
-use crate::failure::Failure;
-use crate::screen::localized;
+use crate::class::StudentSubmission;
+use crate::limits::Limits;
+use crate::protocol::{ANSWER_MAX, Answer, GradeRequest};
+use crate::sandbox::{Sandbox, ScriptResult};
 
 /// How often to check for an interruption while waiting.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -36,70 +36,52 @@ pub enum GradeResult {
     Failed(Outcome, Vec<String>),
 }
 
+/// Why a worker process did not start.
+#[derive(Debug)]
+pub struct StartError(pub String);
+
 /// The options for worker processes.
 #[derive(Debug)]
 pub struct Pool {
-    language: Language,
-    arguments: Vec<String>,
-    course: Option<std::path::PathBuf>,
-    memory_mib: u64,
-    seconds: u64,
+    /// A program that runs a [`crate::worker::Worker`] with `limits`, and its arguments.
+    pub program: PathBuf,
+    pub arguments: Vec<OsString>,
+    pub limits: Limits,
+    /// Number of submissions that are graded at the same time.
+    pub jobs: usize,
+    /// Language of the problems in reports.
+    pub language: Language,
     /// Timeout for an answer. The kernel limits the CPU time; this also covers a process that only waits.
-    answer_timeout: Duration,
+    pub answer_timeout: Duration,
     /// Number of submissions that one process grades before a new one replaces it.
-    renewed_after: usize,
-    replay_only: bool,
-    sandbox: Option<Sandbox>,
+    pub renewed_after: usize,
+    /// Whether to ignore the observations that a submission reports from the student's own run.
+    pub replay_only: bool,
+    /// Without a sandbox, submissions with a script are refused.
+    pub sandbox: Option<Sandbox>,
 }
 
 impl Pool {
-    pub fn new(language: Language, global: &Global, arguments: &GradeArguments) -> Pool {
-        let number = |number: u64| number.to_string();
-        let words = [
-            "--lang",
-            language.code(),
-            "grade-worker",
-            &arguments.lab,
-            "--memory",
-            &number(arguments.memory),
-            "--time-limit",
-            &number(arguments.time_limit),
-        ];
-        Pool {
-            language,
-            arguments: words.map(str::to_owned).to_vec(),
-            course: global.course.clone(),
-            memory_mib: arguments.memory,
-            seconds: arguments.time_limit,
-            answer_timeout: Duration::from_secs(
-                arguments.answer_timeout.unwrap_or(arguments.time_limit.saturating_mul(4).saturating_add(30)),
-            ),
-            renewed_after: arguments.renewed_after,
-            replay_only: arguments.replay_only,
-            sandbox: arguments.allow_scripts.then(|| Sandbox::new(language, global, arguments)),
-        }
-    }
-
     /// Grades all submissions, `jobs` at a time. Calls `done` with the index and the result of each, in any order.
-    /// Returns early when interrupted.
-    pub fn grade(
+    /// Calls `refused` for each worker that runs without some of its limits. Returns early when interrupted.
+    pub(crate) fn grade(
         &self,
-        class: &[StudentSubmission],
-        jobs: usize,
+        class: &[&StudentSubmission],
         interrupted: &AtomicBool,
+        refused: &(dyn Fn(&[String]) + Sync),
         done: &(dyn Fn(usize, GradeResult) + Sync),
-    ) -> Result<(), Failure> {
+    ) -> Result<(), StartError> {
         let next = AtomicUsize::new(0);
-        let failure: Mutex<Option<Failure>> = Mutex::new(None);
+        let failure: Mutex<Option<StartError>> = Mutex::new(None);
         let over = AtomicBool::new(false);
         thread::scope(|scope| {
-            for _ in 0..jobs.min(class.len()) {
+            for _ in 0..self.jobs.min(class.len()) {
                 scope.spawn(|| {
                     let mut worker = None;
                     while !over.load(Ordering::Relaxed) {
                         let index = next.fetch_add(1, Ordering::Relaxed);
                         let Some(submitted) = class.get(index) else { break };
-                        match self.grade_one(scope, &mut worker, submitted, interrupted) {
+                        match self.grade_one(scope, &mut worker, submitted, interrupted, refused) {
                             Ok(Some(result)) => done(index, result),
                             Ok(None) => over.store(true, Ordering::Relaxed),
                             Err(error) => {
@@ -121,12 +103,13 @@ impl Pool {
         worker: &mut Option<Worker>,
         submitted: &StudentSubmission,
         interrupted: &AtomicBool,
-    ) -> Result<Option<GradeResult>, Failure> {
+        refused: &dyn Fn(&[String]),
+    ) -> Result<Option<GradeResult>, StartError> {
         let (mut played, mut problems) = (None, Vec::new());
         loop {
             let mut own = match worker.take().filter(|worker| worker.graded < self.renewed_after) {
                 Some(own) => own,
-                None => match Worker::start(scope, self, interrupted)? {
+                None => match Worker::start(scope, self, interrupted, refused)? {
                     Some(own) => own,
                     None => return Ok(None),
                 },
@@ -145,10 +128,12 @@ impl Pool {
                     match self.run_script(&script, submitted, interrupted) {
                         Some(Ok(done)) => {
                             played = Some(done.submission);
-                            problems.extend(done.problem);
+                            problems.extend(
+                                done.problem.map(|problem| problem.for_language(self.language).to_owned()),
+                            );
                         }
                         Some(Err((outcome, problem))) => {
-                            return Ok(Some(GradeResult::Failed(outcome, vec![problem])));
+                            return Ok(Some(self.failed(outcome, &problem)));
                         }
                         None => return Ok(None),
                     }
@@ -162,19 +147,15 @@ impl Pool {
                 WorkerReply::Interrupted => return Ok(None),
                 WorkerReply::TimedOut => {
                     let seconds = self.answer_timeout.as_secs();
-                    let message = localized!(
-                        self.language,
-                        "no answer within {seconds} s",
-                        "{seconds}초 안에 응답이 없었습니다"
-                    );
-                    return Ok(Some(GradeResult::Failed(Outcome::OverLimit, vec![message])));
+                    let message = text!("no answer within {seconds} s", "{seconds}초 안에 응답이 없었습니다");
+                    return Ok(Some(self.failed(Outcome::OverLimit, &message)));
                 }
                 WorkerReply::Exited => own.end(),
             };
             let (outcome, message) = self.explain(&exit);
             let used_up_its_time = exit.signal == Some(Signal::SIGXCPU as i32);
             if own.graded == 0 || used_up_its_time {
-                return Ok(Some(GradeResult::Failed(outcome, vec![message])));
+                return Ok(Some(self.failed(outcome, &message)));
             }
             // Grade it again in a new process: an earlier submission may have caused the crash.
         }
@@ -186,10 +167,9 @@ impl Pool {
         script: &str,
         submitted: &StudentSubmission,
         interrupted: &AtomicBool,
-    ) -> Option<Result<ScriptResult, (Outcome, String)>> {
+    ) -> Option<Result<ScriptResult, (Outcome, Text)>> {
         let Some(sandbox) = &self.sandbox else {
-            let problem = localized!(
-                self.language,
+            let problem = text!(
                 "it is a script, and scripts are run only with --allow-scripts",
                 "스크립트입니다. 스크립트는 --allow-scripts를 붙여야 실행합니다"
             );
@@ -198,36 +178,34 @@ impl Pool {
         sandbox.run(script, &submitted.student, interrupted)
     }
 
-    fn explain(&self, exit: &WorkerExit) -> (Outcome, String) {
+    fn failed(&self, outcome: Outcome, problem: &Text) -> GradeResult {
+        GradeResult::Failed(outcome, vec![problem.for_language(self.language).to_owned()])
+    }
+
+    fn explain(&self, exit: &WorkerExit) -> (Outcome, Text) {
         let says = |text: &str| exit.stderr_tail.contains(text);
-        let (seconds, mib) = (self.seconds, self.memory_mib);
-        let over = |message: String| (Outcome::OverLimit, message);
+        let Limits { cpu_seconds: seconds, memory_mib: mib } = self.limits;
+        let over = |message: Text| (Outcome::OverLimit, message);
         match exit.signal {
-            Some(signal) if signal == Signal::SIGXCPU as i32 => over(localized!(
-                self.language,
+            Some(signal) if signal == Signal::SIGXCPU as i32 => over(text!(
                 "it used more than {seconds} s of processor time",
                 "CPU 시간을 {seconds}초 넘게 썼습니다"
             )),
-            _ if says("memory allocation of") => over(localized!(
-                self.language,
-                "it used more than {mib} MiB of memory",
-                "메모리를 {mib} MiB 넘게 썼습니다"
-            )),
-            Some(signal) if signal == Signal::SIGKILL as i32 => over(localized!(
-                self.language,
+            _ if says("memory allocation of") => {
+                over(text!("it used more than {mib} MiB of memory", "메모리를 {mib} MiB 넘게 썼습니다"))
+            }
+            Some(signal) if signal == Signal::SIGKILL as i32 => over(text!(
                 "the system killed it: the machine may be out of memory",
                 "시스템이 강제로 종료했습니다. 컴퓨터의 메모리가 부족할 수 있습니다"
             )),
-            _ if says("overflowed its stack") => over(localized!(
-                self.language,
+            _ if says("overflowed its stack") => over(text!(
                 "it is nested deeper than the grader's stack",
                 "채점 프로세스의 스택에 비해 너무 깊이 중첩되어 있습니다"
             )),
             _ => {
                 let last = exit.stderr_tail.lines().last().unwrap_or_default();
                 let status = exit.status;
-                let message = localized!(
-                    self.language,
+                let message = text!(
                     "the grading process died: {status}; {last}",
                     "채점 프로세스가 죽었습니다: {status}; {last}"
                 );
@@ -238,21 +216,19 @@ impl Pool {
 
     fn to_result(&self, answer: Answer, problems: Vec<String>) -> GradeResult {
         match answer {
-            Answer::Report(report) => GradeResult::Report(report, problems),
-            Answer::ReportWithNotes(report, notes) => {
+            Answer::Report(report, notes) => {
                 GradeResult::Report(report, notes.into_iter().chain(problems).collect())
             }
             Answer::Refused(of_it) => {
                 GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(of_it).collect())
             }
             Answer::Panicked(message) => GradeResult::Failed(Outcome::EngineBug, vec![message]),
-            Answer::Ready | Answer::Script(_) => {
-                let message = localized!(
-                    self.language,
+            Answer::Ready(_) | Answer::Script(_) => {
+                let message = text!(
                     "the grading process sent an unexpected answer",
                     "채점 프로세스가 예상하지 못한 응답을 보냈습니다"
                 );
-                GradeResult::Failed(Outcome::EngineBug, vec![message])
+                self.failed(Outcome::EngineBug, &message)
             }
         }
     }
@@ -288,26 +264,19 @@ impl Worker {
         scope: &'scope Scope<'scope, '_>,
         pool: &Pool,
         interrupted: &AtomicBool,
-    ) -> Result<Option<Worker>, Failure> {
-        let unable = |what: String| {
-            Failure::failed(format!("a grading process did not start: {what}"))
-                .next("give it more memory: labkit grade ... --memory 512")
-        };
-        let executable = std::env::current_exe().map_err(|error| unable(error.to_string()))?;
-        let mut command = Command::new(executable);
+        refused: &dyn Fn(&[String]),
+    ) -> Result<Option<Worker>, StartError> {
+        let mut command = Command::new(&pool.program);
         command.args(&pool.arguments);
-        if let Some(course) = &pool.course {
-            command.arg("--course").arg(course);
-        }
         // A process group of its own, so that Ctrl-C reaches only the grader.
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
         // The worker gets no other environment variables. mimalloc must not commit the memory that it only reserves,
         // because RLIMIT_DATA counts it.
         command.env_clear().env("MIMALLOC_ARENA_EAGER_COMMIT", "0").env("RUST_BACKTRACE", "0");
-        let mut child = command.spawn().map_err(|error| unable(error.to_string()))?;
+        let mut child = command.spawn().map_err(|error| StartError(error.to_string()))?;
         let requests = child.stdin.take();
-        let stdout = child.stdout.take().expect("it was asked for");
-        let mut stderr = child.stderr.take().expect("it was asked for");
+        let stdout = child.stdout.take().expect("it is piped");
+        let mut stderr = child.stderr.take().expect("it is piped");
         let (sender, answers) = sync_channel(1);
         scope.spawn(move || {
             let mut stdout = BufReader::new(stdout);
@@ -333,14 +302,19 @@ impl Worker {
         });
         let mut worker = Worker { child, requests, answers, stderr_tail, graded: 0 };
         match worker.receive(START_TIMEOUT, interrupted) {
-            WorkerReply::Answer(Answer::Ready) => Ok(Some(worker)),
+            WorkerReply::Answer(Answer::Ready(limits)) => {
+                if !limits.is_empty() {
+                    refused(&limits);
+                }
+                Ok(Some(worker))
+            }
             WorkerReply::Interrupted => Ok(None),
             WorkerReply::TimedOut => {
-                Err(unable(format!("the lab is not read within {} s", START_TIMEOUT.as_secs())))
+                Err(StartError(format!("the lab is not read within {} s", START_TIMEOUT.as_secs())))
             }
             WorkerReply::Answer(_) | WorkerReply::Exited => {
                 let exit = worker.end();
-                Err(unable(format!("{}; {}", exit.status, exit.stderr_tail.trim())))
+                Err(StartError(format!("{}; {}", exit.status, exit.stderr_tail.trim())))
             }
         }
     }
@@ -382,11 +356,11 @@ impl Worker {
     fn end(&mut self) -> WorkerExit {
         self.requests = None;
         // The process has closed its pipes, so it should end by itself soon.
-        for _ in 0..20 {
+        for _ in 0..1000 {
             if matches!(self.child.try_wait(), Ok(Some(_))) {
                 break;
             }
-            thread::sleep(POLL_INTERVAL);
+            thread::sleep(Duration::from_millis(1));
         }
         let _ = self.child.kill();
         let status = self.child.wait().unwrap_or_default();

@@ -23,11 +23,10 @@ pub struct GradeRequest {
 
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Answer {
-    /// The worker has read the lab and accepts requests.
-    Ready,
-    Report(Box<Report>),
+    /// The worker has read the lab and accepts requests. It lists the limits that the system has refused.
+    Ready(Vec<String>),
     /// A report with notes for the student about the submitted files.
-    ReportWithNotes(Box<Report>, Vec<String>),
+    Report(Box<Report>, Vec<String>),
     /// The submission is this script. It must be run first.
     Script(String),
     /// The submission is invalid, with the problems and their positions.

@@ -7,15 +7,11 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 
 use labkit_lab::{
-    Diagnostic, GradeOptions, LabFolder, Language, MemoryFiles, Submission, grade, load_submission,
+    Diagnostic, GradeOptions, LabFolder, Language, MemoryFiles, Submission, grade, load_submission, text,
 };
 
-use super::limits;
-use super::protocol::{Answer, GradeRequest};
-use crate::arguments::{Global, WorkerArguments};
-use crate::course;
-use crate::failure::{Exit, Failure, Outcome};
-use crate::screen::{Screen, localized};
+use crate::limits::{self, Limits};
+use crate::protocol::{Answer, GradeRequest};
 use crate::submission_files::SubmissionFiles;
 
 /// A memory limit that is not tried out first, because usual labs need far less.
@@ -25,23 +21,35 @@ const PROBLEMS_MAX: usize = 20;
 /// Maximum length of a problem, in bytes.
 const PROBLEM_LENGTH_MAX: usize = 1000;
 
-pub fn run(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> Outcome {
-    let limit = |error: io::Error| Failure::failed(format!("cannot limit this process: {error}"));
-    limits::set_process_limits(arguments.memory).map_err(limit)?;
-    let found = course::find(screen, global, &arguments.lab)?;
-    if arguments.memory < SUFFICIENT_MEMORY_MIB {
-        // If the lab itself does not fit, the worker must fail here. Later the failure would count against a student.
-        drop(grade(&found.folder, &found.folder.start, &GradeOptions::default()));
+/// A worker process whose limits are in force.
+#[derive(Debug)]
+pub struct Worker {
+    limits: Limits,
+    refused_limits: Vec<String>,
+}
+
+impl Worker {
+    /// Limits this process for the rest of its life.
+    pub fn restrict_process(limits: Limits) -> Worker {
+        Worker { limits, refused_limits: limits::restrict_process(limits) }
     }
-    send(&Answer::Ready)?;
-    for line in io::stdin().lock().lines() {
-        let request = line.ok().and_then(|line| serde_json::from_str::<GradeRequest>(&line).ok());
-        let request = request.ok_or_else(|| Failure::bug("the request cannot be parsed"))?;
-        limits::allow_cpu_seconds(arguments.time_limit).map_err(limit)?;
-        let answer = catch_unwind(AssertUnwindSafe(|| answer(&found.folder, request, screen.language)));
-        send(&answer.unwrap_or_else(|_| Answer::Panicked("a panic while it was read".to_owned())))?;
+
+    /// Answers the requests on stdin until it is closed.
+    pub fn serve(self, lab: &LabFolder, language: Language) -> io::Result<()> {
+        if limits::memory_mib() < SUFFICIENT_MEMORY_MIB {
+            // If the lab itself does not fit, the worker must fail here. Later the failure would count against a student.
+            drop(grade(lab, &lab.start, &GradeOptions::default()));
+        }
+        send(&Answer::Ready(self.refused_limits))?;
+        for line in io::stdin().lock().lines() {
+            let request = serde_json::from_str(&line?)?;
+            // A refusal was reported at the start. The pool's timeout still applies.
+            let _ = limits::allow_cpu_seconds(self.limits.cpu_seconds);
+            let answer = catch_unwind(AssertUnwindSafe(|| answer(lab, request, language)));
+            send(&answer.unwrap_or_else(|_| Answer::Panicked("a panic while it was read".to_owned())))?;
+        }
+        Ok(())
     }
-    Ok(Exit::Passed)
 }
 
 fn answer(lab: &LabFolder, request: GradeRequest, language: Language) -> Answer {
@@ -76,14 +84,8 @@ fn answer(lab: &LabFolder, request: GradeRequest, language: Language) -> Answer 
         student: Some(request.student),
         ..GradeOptions::default()
     };
-    let report = Box::new(grade(lab, &submission, &options));
-    match files.notes.is_empty() {
-        true => Answer::Report(report),
-        false => {
-            let notes = files.notes.iter().map(|note| note.for_language(language).to_owned());
-            Answer::ReportWithNotes(report, notes.collect())
-        }
-    }
+    let notes = files.notes.iter().map(|note| note.for_language(language).to_owned());
+    Answer::Report(Box::new(grade(lab, &submission, &options)), notes.collect())
 }
 
 fn list_problems(problems: &[Diagnostic], language: Language) -> Vec<String> {
@@ -91,7 +93,7 @@ fn list_problems(problems: &[Diagnostic], language: Language) -> Vec<String> {
     let mut lines: Vec<String> = first.map(|problem| format_problem(problem, language)).collect();
     if problems.len() > PROBLEMS_MAX {
         let more = problems.len() - PROBLEMS_MAX;
-        lines.push(localized!(language, "and {more} more", "그 밖에 {more}개"));
+        lines.push(text!("and {more} more", "그 밖에 {more}개").for_language(language).to_owned());
     }
     lines
 }
@@ -103,10 +105,8 @@ fn format_problem(problem: &Diagnostic, language: Language) -> String {
     text.trim_end().chars().map(plain).collect()
 }
 
-fn send(answer: &Answer) -> Result<(), Failure> {
-    let mut line = serde_json::to_vec(answer).expect("an answer is plain data");
-    line.push(b'\n');
+fn send(answer: &Answer) -> io::Result<()> {
     let mut stdout = io::stdout().lock();
-    let written = stdout.write_all(&line).and_then(|()| stdout.flush());
-    written.map_err(|error| Failure::failed(format!("nobody listens: {error}")))
+    stdout.write_all(format!("{}\n", serde_json::to_string(answer)?).as_bytes())?;
+    stdout.flush()
 }

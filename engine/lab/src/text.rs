@@ -90,6 +90,7 @@ pub(crate) fn require_one_language(schema: &mut Schema) {
 
 /// Formats a [`Text`] from an English and a Korean format string. Arguments after the strings must be [`Text`]s. Each
 /// language gets its own version of them.
+#[macro_export]
 macro_rules! text {
     ($en:literal, $ko:literal $(, $part:ident)*) => {
         $crate::text::Text {

@@ -1,34 +1,32 @@
 //! Answers the requests that only look at a cluster. A lab and `labkit up` both serve them.
 
 use labkit_cluster::{Cluster, ExplainError};
-use labkit_lab::Language;
+use labkit_lab::text;
 use serde_json::{Value, json};
 
-use crate::control::Request;
 use crate::failure::Failure;
-use crate::screen::localized;
+use crate::protocol::Request;
 
 /// Answers a request of `labkit explain` or `labkit certs`. Other requests need a lab.
-pub async fn answer(cluster: &Cluster, language: Language, request: Request) -> Result<Value, Failure> {
+pub async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failure> {
     match request {
         Request::ExplainSchedule { namespace, name } => {
             let decision = cluster.scheduler_decision(&namespace, &name);
-            Ok(json!(decision.ok_or_else(|| no_decision(language, &namespace, &name))?))
+            Ok(json!(decision.ok_or_else(|| no_decision(&namespace, &name))?))
         }
         Request::ExplainPacket { from, host, port, protocol } => {
             let report = cluster.explain_packet(&from, &host, port, protocol).await;
-            Ok(json!(report.map_err(|error| packet_failure(language, error))?))
+            Ok(json!(report.map_err(|error| packet_failure(error))?))
         }
         Request::ExplainApiCall { audit_id } => {
             let report = cluster.request_reports().find(&audit_id);
-            Ok(json!(report.ok_or_else(|| no_request(language, &audit_id))?))
+            Ok(json!(report.ok_or_else(|| no_request(&audit_id))?))
         }
         Request::RecordedRequests {} => {
             let reports = cluster.request_reports().all();
             // Only a lab keeps bodies, and with them a report on each request of its student.
             if reports.is_empty() && !cluster.world().trace().keeps_bodies() {
-                let failure = Failure::usage(localized!(
-                    language,
+                let failure = Failure::usage(text!(
                     "labkit up records only the changes that an audit policy selects",
                     "labkit up은 감사 정책이 고른 변경 요청만 기록합니다"
                 ));
@@ -39,53 +37,43 @@ pub async fn answer(cluster: &Cluster, language: Language, request: Request) -> 
             Ok(json!(reports))
         }
         Request::ControlPlaneNodes {} => Ok(json!(cluster.spec().control_plane_nodes())),
-        _ => Err(Failure::usage(localized!(
-            language,
-            "this command needs a lab",
-            "이 명령은 실습에서만 쓸 수 있습니다"
-        ))),
+        _ => Err(Failure::usage(text!("this command needs a lab", "이 명령은 실습에서만 쓸 수 있습니다"))),
     }
 }
 
-fn no_decision(language: Language, namespace: &str, name: &str) -> Failure {
-    let failure = Failure::usage(localized!(
-        language,
+fn no_decision(namespace: &str, name: &str) -> Failure {
+    let failure = Failure::usage(text!(
         "the scheduler has made no decision about the pod {namespace}/{name}",
         "스케줄러가 Pod {namespace}/{name}에 대해 결정한 적이 없습니다"
     ));
-    failure.next(localized!(
-        language,
+    failure.next(text!(
         "kubectl get pods -A lists the pods; -n NAMESPACE selects another namespace",
         "Pod 목록: kubectl get pods -A. 다른 네임스페이스: -n NAMESPACE"
     ))
 }
 
-fn no_request(language: Language, audit_id: &str) -> Failure {
-    let failure = Failure::usage(localized!(
-        language,
+fn no_request(audit_id: &str) -> Failure {
+    let failure = Failure::usage(text!(
         "there is no request with the audit ID {audit_id}",
         "감사 ID가 {audit_id}인 요청이 없습니다"
     ));
-    failure.next(localized!(
-        language,
+    failure.next(text!(
         "labkit explain request lists the newest requests; reads by components are not kept",
         "최근 요청 목록: labkit explain request. 컴포넌트가 읽기만 한 요청은 남기지 않습니다"
     ))
 }
 
 /// Says why a packet cannot be explained.
-fn packet_failure(language: Language, error: ExplainError) -> Failure {
+fn packet_failure(error: ExplainError) -> Failure {
     Failure::usage(match error {
         ExplainError::NoPod(pod) => {
-            localized!(language, "no pod {pod} has an address", "주소가 있는 Pod {pod}이(가) 없습니다")
+            text!("no pod {pod} has an address", "주소가 있는 Pod {pod}이(가) 없습니다")
         }
-        ExplainError::UnknownHost(host) => localized!(
-            language,
+        ExplainError::UnknownHost(host) => text!(
             "{host} is no address, no service and no node",
             "{host}은(는) 주소도, 서비스도, 노드도 아닙니다"
         ),
-        ExplainError::NoClusterIp(service) => localized!(
-            language,
+        ExplainError::NoClusterIp(service) => text!(
             "the service {service} has no cluster IP: name the address of a pod",
             "서비스 {service}에는 ClusterIP가 없습니다. Pod의 주소를 쓰세요"
         ),

@@ -1,1 +1,29 @@
-//! A running lab.
+//! A running lab as a library: commands go in, text and events come out.
+//!
+//! - [`commands`]: `labkit check`, `labkit fault` and so on. Each sends requests to a [`Client`] and prints the replies
+//!   on a [`Screen`].
+//! - [`protocol`]: the requests and replies.
+//! - [`LiveLab`]: executes the requests. Its [`Host`] stores the journal and the points, and measures real time.
+//!   [`inspection`]: the requests that need only a cluster.
+//! - [`journal`]: the format of saved work. [`readme`]: a lab's page as plain text.
+//! - [`layout`]: wrapping, columns and durations. [`Failure`]: errors and exit codes.
+//!
+//! Invariants: this crate uses no files, sockets, threads, processes, environment variables or wall clock, so that it can
+//! run in a web page. A message is a `Text` in both languages until it is printed or sent. An error includes the next step.
+
+pub mod commands;
+mod failure;
+mod host;
+pub mod inspection;
+pub mod journal;
+mod lab;
+pub mod layout;
+pub mod protocol;
+pub mod readme;
+mod screen;
+
+pub use failure::{Exit, Failure, Outcome};
+pub use host::{BestScore, BestScores, Host};
+pub use lab::{LiveLab, LiveOptions};
+pub use protocol::Client;
+pub use screen::{Localize, Screen, Style, Terminal};

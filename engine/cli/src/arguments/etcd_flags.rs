@@ -97,9 +97,10 @@ fn add_variables(
         if given.contains_key(&name) {
             return Err(FlagError::Shadowed { variable: variable.to_owned(), flag: format!("--{name}") });
         }
-        let word = match takes_value {
-            true => Some(format_flag(&name, Some(value))),
-            false => parse_bool(&name, &value)?.then(|| format_flag(&name, None)),
+        let word = if *takes_value {
+            Some(format_flag(&name, Some(value)))
+        } else {
+            parse_bool(&name, &value)?.then(|| format_flag(&name, None))
         };
         given.insert(name, word);
     }

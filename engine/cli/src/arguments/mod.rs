@@ -17,9 +17,7 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 
 pub use certs::{CertsArguments, CertsVerb};
 pub use etcd::{ClusterState, CompactionMode, EtcdArguments};
-pub use explain::{
-    ExplainArguments, ExplainPacketArguments, ExplainRequestArguments, ExplainScheduleArguments, ExplainVerb,
-};
+pub use explain::{ExplainArguments, ExplainVerb};
 pub use fault::{FaultArguments, FaultVerb};
 pub use grade::{GradeArguments, GradeFormat, GradeOn, WorkerArguments};
 pub use node::NodeArguments;

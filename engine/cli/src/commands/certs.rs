@@ -1,22 +1,21 @@
 //! `labkit certs`: runs `kubeadm certs` on the nodes of the control plane. A lab records these commands like those of
 //! `labkit node`.
 
+use labkit_lab::text;
+use labkit_live::protocol::{NodeRequest, Request};
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::{Value, json};
 
-use super::live::ask;
 use super::node;
 use crate::arguments::{CertsArguments, CertsVerb};
-use crate::control::Request;
-use crate::failure::{Exit, Failure, Outcome};
-use crate::node_session::NodeRequest;
-use crate::screen::{Screen, Style, localized};
+use crate::control::{ask, select_cluster};
 use crate::state::LabState;
 
 /// Ends the containers of the control plane. The kubelet starts them again.
 const RESTART: &str = "crictl stop $(crictl ps -q)";
 
 pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
-    let place = node::place(screen, arguments.selector.name.as_deref())?;
+    let place = select_cluster(&arguments.selector)?;
     let nodes = nodes(screen, &place, arguments.node.as_deref())?;
     let words = match &arguments.verb {
         CertsVerb::CheckExpiration if screen.json => vec!["check-expiration", "-o", "json"],
@@ -26,9 +25,9 @@ pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
     let is_renewal = arguments.verb != CertsVerb::CheckExpiration;
     let mut results = Vec::new();
     for node in &nodes {
-        let printed = kubeadm(screen, &place, node, &words)?;
+        let printed = kubeadm(&place, node, &words)?;
         if !screen.json {
-            screen.print(&format!("{}\n{printed}", screen.paint(Style::Bold, node)));
+            screen.print(format!("{}\n{printed}", screen.paint(Style::Bold, node)));
         } else if is_renewal {
             results.push(json!({"node": node, "output": printed}));
         } else {
@@ -40,25 +39,22 @@ pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
     if screen.json {
         screen.print_json(&json!({"nodes": results}));
     } else if is_renewal {
-        screen.print(&localized!(
-            screen.language,
+        screen.print(text!(
             "Restart the components, so that they read their certificates:",
             "컴포넌트가 인증서를 읽도록 재시작하세요:"
         ));
-        nodes.iter().for_each(|node| screen.print(&format!("  labkit node {node} -- '{RESTART}'")));
+        nodes.iter().for_each(|node| screen.print(format!("  labkit node {node} -- '{RESTART}'")));
     }
     Ok(Exit::Passed)
 }
 
 /// Returns the nodes of the control plane, or the wanted one of them.
 fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<String>, Failure> {
-    let (all, language): (Vec<String>, _) =
-        (ask(screen, place, &Request::ControlPlaneNodes {})?, screen.language);
+    let all: Vec<String> = ask(screen, place, Request::ControlPlaneNodes {})?;
     let known = all.join(", ");
     match wanted {
         _ if all.is_empty() => {
-            let message = localized!(
-                language,
+            let message = text!(
                 "this cluster has no control-plane nodes, and so no certificate files",
                 "이 클러스터에는 컨트롤 플레인 노드가 없으므로 인증서 파일도 없습니다"
             );
@@ -67,22 +63,19 @@ fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<
         None => Ok(all),
         Some(node) if all.iter().any(|own| own == node) => Ok(vec![node.to_owned()]),
         Some(node) => {
-            let message = localized!(
-                language,
-                "{node} is no control-plane node",
-                "{node}은(는) 컨트롤 플레인 노드가 아닙니다"
-            );
-            Err(Failure::usage(message).next(localized!(language, "the nodes are {known}", "노드: {known}")))
+            let message =
+                text!("{node} is no control-plane node", "{node}은(는) 컨트롤 플레인 노드가 아닙니다");
+            Err(Failure::usage(message).next(text!("the nodes are {known}", "노드: {known}")))
         }
     }
 }
 
 /// Runs `kubeadm certs` on a node. Returns what it prints.
-fn kubeadm(screen: &Screen, place: &LabState, node: &str, words: &[&str]) -> Result<String, Failure> {
+fn kubeadm(place: &LabState, node: &str, words: &[&str]) -> Result<String, Failure> {
     let command = ["kubeadm", "certs"].iter().chain(words).map(|word| (*word).to_owned()).collect();
-    let stream = node::open(screen, place, NodeRequest { node: node.to_owned(), command, tty: false })?;
+    let stream = node::open(place, NodeRequest { node: node.to_owned(), command, tty: false })?;
     let (mut printed, mut errors) = (Vec::new(), Vec::new());
-    if node::receive(screen, stream, &mut printed, &mut errors)? == 0 {
+    if node::receive(stream, &mut printed, &mut errors)? == 0 {
         return Ok(String::from_utf8_lossy(&printed).into_owned());
     }
     let errors = String::from_utf8_lossy(&errors);

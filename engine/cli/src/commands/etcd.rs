@@ -13,14 +13,14 @@ use labkit_cluster::etcd::process::{
 use labkit_cluster::etcd::wal::WalError;
 use labkit_cluster::etcd::{AutoCompaction, EtcdConfig};
 use labkit_lab::duration::LabDuration;
+use labkit_lab::text;
+use labkit_live::{Exit, Failure, Outcome, Screen};
 use labkit_sim::{Pace, World};
 use serde_json::json;
 use tokio::net::TcpListener;
 
 use crate::arguments::{ClusterState, CompactionMode, EtcdArguments};
 use crate::daemon::ShutdownSignals;
-use crate::failure::{Exit, Failure, Outcome};
-use crate::screen::{Screen, localized};
 
 /// Maximum election timeout and default client URL, as in etcd.
 const ELECTION_TIMEOUT_MAX: u64 = 50_000;
@@ -43,11 +43,11 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
     let mut process = tokio::select! {
         biased;
         () = shutdown.wait() => return Ok(Exit::Passed),
-        started = starting => started.map_err(|error| failure_with_advice(screen, error))?,
+        started = starting => started.map_err(failure_with_advice)?,
     };
     let (member, cluster) = (format!("{:x}", process.member_id()), format!("{:x}", process.cluster_id()));
     if screen.json {
-        screen.print_line(&json!({"listening": {
+        screen.print_json_line(&json!({"listening": {
             "name": name, "memberId": member, "clusterId": cluster, "peerURLs": peers, "clientURLs": clients,
             "dataDir": data_dir, "restored": process.restored, "repaired": process.repaired.as_ref().map(
                 |(file, offset, bytes)| json!({"file": file, "offset": offset, "bytes": bytes})),
@@ -55,23 +55,17 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
     } else {
         if let Some(kept) = &process.restored {
             let kept = kept.display();
-            screen.print(&localized!(
-                screen.language,
-                "This directory was created by etcdctl snapshot restore. Its data was imported; etcd's original files are in {kept}.",
+            screen.print(text!("This directory was created by etcdctl snapshot restore. Its data was imported; etcd's original files are in {kept}.",
                 "etcdctl snapshot restore로 만든 디렉터리입니다. 데이터를 가져왔고, etcd 형식의 원래 파일은 {kept}에 있습니다."
             ));
         }
         if let Some((file, offset, bytes)) = &process.repaired {
-            screen.print(&localized!(
-                screen.language,
-                "{file} ended in the middle of a record, at byte {offset}: {bytes} bytes were removed. They were never acknowledged.",
+            screen.print(text!("{file} ended in the middle of a record, at byte {offset}: {bytes} bytes were removed. They were never acknowledged.",
                 "{file}의 마지막 레코드가 {offset}번째 바이트에서 끊겨 있어 {bytes}바이트를 잘라 냈습니다. 확인 응답을 보낸 적이 없는 내용입니다."
             ));
         }
         let data_dir = data_dir.display();
-        screen.print(&localized!(
-            screen.language,
-            "{name} is member {member} of cluster {cluster}. Its data is in {data_dir}.\nClients: {clients}. Peers: {peers}. Ctrl-C ends it.",
+        screen.print(text!("{name} is member {member} of cluster {cluster}. Its data is in {data_dir}.\nClients: {clients}. Peers: {peers}. Ctrl-C ends it.",
             "{name}: 클러스터 {cluster}의 멤버 {member}. 데이터: {data_dir}\n클라이언트: {clients}. 피어: {peers}. Ctrl-C를 누르면 끝납니다."
         ));
     }
@@ -92,11 +86,9 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
                 is_ready = true;
                 let leader = format!("{leader:x}");
                 if screen.json {
-                    screen.print_line(&json!({"ready": {"leader": leader}}));
+                    screen.print_json_line(&json!({"ready": {"leader": leader}}));
                 } else {
-                    screen.print(&localized!(
-                        screen.language,
-                        "Ready: the leader is {leader}.",
+                    screen.print(text!("Ready: the leader is {leader}.",
                         "준비됨. 리더: {leader}"
                     ));
                 }
@@ -110,12 +102,10 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
 fn warn_foreign_peer(screen: &Screen, peer: &ForeignPeer, own: &str) {
     let (url, cluster) = (&peer.url, format!("{:x}", peer.cluster_id));
     if screen.json {
-        screen.print_line(&json!({"clusterIdMismatch": {"peerURLs": url, "clusterId": cluster}}));
+        screen.print_json_line(&json!({"clusterIdMismatch": {"peerURLs": url, "clusterId": cluster}}));
         return;
     }
-    screen.print(&localized!(
-        screen.language,
-        "Cluster ID mismatch: the member at {url} belongs to cluster {cluster}, this one to cluster {own}. They cannot elect a leader together. The members of a new cluster need the same --initial-cluster and --initial-cluster-token; a member that is added to a cluster begins with an empty data directory and --initial-cluster-state existing.",
+    screen.print(text!("Cluster ID mismatch: the member at {url} belongs to cluster {cluster}, this one to cluster {own}. They cannot elect a leader together. The members of a new cluster need the same --initial-cluster and --initial-cluster-token; a member that is added to a cluster begins with an empty data directory and --initial-cluster-state existing.",
         "클러스터 ID 불일치: {url}의 멤버는 클러스터 {cluster}, 이 멤버는 클러스터 {own} 소속이라 함께 리더를 뽑을 수 없습니다. 새 클러스터를 만들 때는 모든 멤버의 --initial-cluster와 --initial-cluster-token이 같아야 합니다. 기존 클러스터에 추가한 멤버는 빈 데이터 디렉터리와 --initial-cluster-state existing으로 시작해야 합니다."
     ));
 }
@@ -123,22 +113,20 @@ fn warn_foreign_peer(screen: &Screen, peer: &ForeignPeer, own: &str) {
 fn ended_by_itself(screen: &Screen, ended: &StopReason) -> Outcome {
     match ended {
         StopReason::Removed => {
-            screen.print(&localized!(
-                screen.language,
+            screen.print(text!(
                 "This member was removed from the cluster. Its data directory can be deleted.",
                 "이 멤버는 클러스터에서 제거되었습니다. 데이터 디렉터리를 지워도 됩니다."
             ));
             Ok(Exit::Passed)
         }
-        StopReason::Failed(reason) => Err(Failure::failed(localized!(
-            screen.language,
+        StopReason::Failed(reason) => Err(Failure::failed(text!(
             "the member cannot go on: {reason}",
             "멤버가 계속할 수 없습니다: {reason}"
         ))),
     }
 }
 
-fn failure_with_advice(screen: &Screen, error: ProcessError) -> Failure {
+fn failure_with_advice(error: ProcessError) -> Failure {
     let failure = match &error {
         ProcessError::Wal(_) | ProcessError::Restored(_) | ProcessError::Raft(_) => {
             Failure::failed(error.to_string())
@@ -146,49 +134,31 @@ fn failure_with_advice(screen: &Screen, error: ProcessError) -> Failure {
         _ => Failure::usage(error.to_string()),
     };
     match &error {
-        ProcessError::Wal(WalError::Corrupt { .. } | WalError::NoSnapshot { .. }) => failure.next(localized!(
-            screen.language,
-            "the data on this disk cannot be trusted. With the other members up: `etcdctl member remove` this one, delete its data directory, `etcdctl member add` it, and start it with --initial-cluster-state existing",
+        ProcessError::Wal(WalError::Corrupt { .. } | WalError::NoSnapshot { .. }) => failure.next(text!("the data on this disk cannot be trusted. With the other members up: `etcdctl member remove` this one, delete its data directory, `etcdctl member add` it, and start it with --initial-cluster-state existing",
             "이 디스크의 데이터는 믿을 수 없습니다. 다른 멤버들이 실행 중일 때 `etcdctl member remove`로 이 멤버를 제거하고, 데이터 디렉터리를 지우고, `etcdctl member add`로 다시 추가한 뒤 --initial-cluster-state existing으로 시작하세요"
         )),
-        ProcessError::Wal(WalError::OtherVersion { .. }) => failure.next(localized!(
-            screen.language,
-            "nothing was changed. Start this member with the version of labkit that it ran with last",
+        ProcessError::Wal(WalError::OtherVersion { .. }) => failure.next(text!("nothing was changed. Start this member with the version of labkit that it ran with last",
             "아무것도 바꾸지 않았습니다. 이 멤버를 마지막으로 실행한 labkit 버전으로 시작하세요"
         )),
-        ProcessError::Wal(WalError::OtherCluster { .. } | WalError::NoLog) => failure.next(localized!(
-            screen.language,
-            "nothing was changed. A member's log and snapshots belong together: put back the folder that was moved or deleted, or give --data-dir another directory",
+        ProcessError::Wal(WalError::OtherCluster { .. } | WalError::NoLog) => failure.next(text!("nothing was changed. A member's log and snapshots belong together: put back the folder that was moved or deleted, or give --data-dir another directory",
             "아무것도 바꾸지 않았습니다. 멤버의 로그와 스냅샷은 함께 있어야 합니다. 옮기거나 지운 폴더를 되돌려 놓거나 --data-dir로 다른 디렉터리를 지정하세요"
         )),
-        ProcessError::Wal(WalError::Io { attempt: "lock", .. }) => failure.next(localized!(
-            screen.language,
-            "another process uses this directory: give each member its own --data-dir",
+        ProcessError::Wal(WalError::Io { attempt: "lock", .. }) => failure.next(text!("another process uses this directory: give each member its own --data-dir",
             "다른 프로세스가 이 디렉터리를 쓰고 있습니다. --data-dir을 멤버마다 다르게 지정하세요"
         )),
-        ProcessError::NotInInitialCluster(_) => failure.next(localized!(
-            screen.language,
-            "give --name and --initial-cluster the same name: --name etcd1 --initial-cluster etcd1=http://127.0.0.1:2380",
+        ProcessError::NotInInitialCluster(_) => failure.next(text!("give --name and --initial-cluster the same name: --name etcd1 --initial-cluster etcd1=http://127.0.0.1:2380",
             "--name과 --initial-cluster에 같은 이름을 쓰세요: --name etcd1 --initial-cluster etcd1=http://127.0.0.1:2380"
         )),
-        ProcessError::AddedToOtherCluster { .. } => failure.next(localized!(
-            screen.language,
-            "start it with --initial-cluster-state existing; to found another cluster at these URLs, stop the members of that one first",
+        ProcessError::AddedToOtherCluster { .. } => failure.next(text!("start it with --initial-cluster-state existing; to found another cluster at these URLs, stop the members of that one first",
             "--initial-cluster-state existing으로 시작하세요. 이 URL에서 다른 클러스터를 새로 만들려면 먼저 그 클러스터의 멤버들을 멈추세요"
         )),
-        ProcessError::AlreadyBootstrapped { id } => failure.next(localized!(
-            screen.language,
-            "its data directory is empty or another one. Give it its own --data-dir; if that is lost, `etcdctl member remove {id:x}`, `etcdctl member add`, and start it with --initial-cluster-state existing",
+        ProcessError::AlreadyBootstrapped { id } => failure.next(text!("its data directory is empty or another one. Give it its own --data-dir; if that is lost, `etcdctl member remove {id:x}`, `etcdctl member add`, and start it with --initial-cluster-state existing",
             "데이터 디렉터리가 비어 있거나 다른 디렉터리입니다. --data-dir로 원래 디렉터리를 지정하세요. 디렉터리를 잃었다면 `etcdctl member remove {id:x}`와 `etcdctl member add`를 차례로 실행한 뒤 --initial-cluster-state existing으로 시작하세요"
         )),
-        ProcessError::NoMemberResponded(_) => failure.next(localized!(
-            screen.language,
-            "start the members that there are; to found a new cluster, leave --initial-cluster-state existing out",
+        ProcessError::NoMemberResponded(_) => failure.next(text!("start the members that there are; to found a new cluster, leave --initial-cluster-state existing out",
             "기존 멤버들을 먼저 시작하세요. 새 클러스터를 만들려면 --initial-cluster-state existing을 빼세요"
         )),
-        ProcessError::Restored(RestoredError::WrittenByEtcd(_)) => failure.next(localized!(
-            screen.language,
-            "start etcd on it, `etcdctl snapshot save backup.db`, `etcdctl snapshot restore backup.db` into a new directory, and give that one as --data-dir",
+        ProcessError::Restored(RestoredError::WrittenByEtcd(_)) => failure.next(text!("start etcd on it, `etcdctl snapshot save backup.db`, `etcdctl snapshot restore backup.db` into a new directory, and give that one as --data-dir",
             "이 디렉터리로 etcd를 시작해서 `etcdctl snapshot save backup.db`로 백업하고, `etcdctl snapshot restore backup.db`로 새 디렉터리에 복원한 다음 --data-dir로 그 디렉터리를 지정하세요"
         )),
         _ => failure,

@@ -1,15 +1,14 @@
 //! `labkit` without a command: shows the course, the student's progress, and the next command.
 
-use labkit_lab::LabFolder;
+use labkit_lab::{LabFolder, shell_quoted, text};
+use labkit_live::layout::{pad, truncate};
+use labkit_live::{BestScores, Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use crate::arguments::Global;
 use crate::course;
-use crate::daemon::shell_quoted;
-use crate::failure::{Exit, Failure, Outcome};
 use crate::journal::JournalSummary;
-use crate::progress::{self, BestScores};
-use crate::screen::{Screen, Style, localized, pad, truncate, wrap};
+use crate::progress;
 use crate::state::State;
 use crate::unfinished::{describe_end, unfinished};
 
@@ -46,7 +45,7 @@ impl StudentProgress {
 }
 
 pub fn run(screen: &Screen, global: &Global) -> Outcome {
-    let course = course::open(screen, global)?;
+    let course = course::open(global)?;
     let student = StudentProgress::of(&course)?;
     let next = next(&course, &student);
     if screen.json {
@@ -62,59 +61,51 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
         }));
         return Ok(Exit::Passed);
     }
-    let language = screen.language;
-    page(screen, &course, &student).iter().for_each(|line| screen.print(line));
+    screen.print_lines(page(screen, &course, &student));
     if student.best.is_empty() && student.running.is_empty() {
-        screen.print_prose(
-            "",
-            &localized!(
-                language,
-                "New here? labkit tour shows it all in 60 seconds.",
-                "처음이신가요? labkit tour가 60초 만에 보여 드립니다."
-            ),
-        );
+        screen.print_prose(text!(
+            "New here? labkit tour shows it all in 60 seconds.",
+            "처음이신가요? labkit tour가 60초 만에 보여 드립니다."
+        ));
     }
     for (name, found) in &student.unfinished {
-        let (end, word) = (describe_end(language, name, found), shell_quoted(&found.header.lab_argument));
-        let text = localized!(
-            language,
-            "{end}: labkit start {word} continues it.",
-            "{end}. 이어서 하기: labkit start {word}"
-        );
-        screen.print_prose("", &screen.paint(Style::Yellow, &text));
+        let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
+        let text =
+            text!("{end}: labkit start {word} continues it.", "{end}. 이어서 하기: labkit start {word}", end);
+        screen.print_prose(screen.paint(Style::Yellow, &text));
     }
-    let label = localized!(language, "Next:", "다음:");
-    screen.print(&format!(
+    let label = screen.localize(text!("Next:", "다음:"));
+    screen.print(format!(
         "{label} {}   {}",
         screen.paint(Style::Cyan, &next),
-        screen
-            .paint(Style::Dim, &localized!(language, "(labkit help lists all)", "(전체 목록: labkit help)"))
+        screen.paint(Style::Dim, text!("(labkit help lists all)", "(전체 목록: labkit help)"))
     ));
     Ok(Exit::Passed)
 }
 
 /// Returns the course's labs with the student's points.
 pub fn labs(screen: &Screen, global: &Global) -> Result<Vec<String>, Failure> {
-    let course = course::open(screen, global)?;
+    let course = course::open(global)?;
     let student = StudentProgress::of(&course)?;
     Ok(page(screen, &course, &student))
 }
 
 fn page(screen: &Screen, course: &course::OpenCourse, student: &StudentProgress) -> Vec<String> {
     let language = screen.language;
-    let mut page = Vec::new();
-    let prose = |text: &str| wrap(text, screen.prose_width(), "");
-    page.push(prose(&screen.paint(Style::Bold, course.loaded.course.title.for_language(language))));
-    let columns = course.labs().map(|(_, lab)| lab.name().len()).max().unwrap_or(0);
+    let mut page =
+        screen.wrap("", screen.paint(Style::Bold, course.loaded.course.title.for_language(language)));
+    let name_width = course.labs().map(|(_, lab)| lab.name().len()).max().unwrap_or(0);
     for session in course.sessions() {
-        page.push("\n".to_owned());
-        page.push(prose(session.title.for_language(language)));
-        page.extend(session.labs.iter().map(|(number, lab)| row(screen, number, lab, student, columns)));
+        page.push(String::new());
+        page.extend(screen.wrap("", &session.title));
+        page.extend(
+            session.labs.iter().flat_map(|(number, lab)| row(screen, number, lab, student, name_width)),
+        );
     }
     let (reached, all) = sum(course, student);
-    page.push("\n".to_owned());
-    page.push(localized!(language, "{reached} of {all} points", "{all}점 중 {reached}점"));
-    page.iter().flat_map(|part| part.lines()).map(str::to_owned).collect()
+    page.push(String::new());
+    page.push(screen.localize(text!("{reached} of {all} points", "{all}점 중 {reached}점")));
+    page
 }
 
 /// Returns the command that the student needs next.
@@ -140,7 +131,13 @@ fn sum(course: &course::OpenCourse, student: &StudentProgress) -> (u32, u32) {
 }
 
 /// Formats a lab: status, number, name, title, points and minutes.
-fn row(screen: &Screen, number: &str, lab: &LabFolder, student: &StudentProgress, columns: usize) -> String {
+fn row(
+    screen: &Screen,
+    number: &str,
+    lab: &LabFolder,
+    student: &StudentProgress,
+    name_width: usize,
+) -> Vec<String> {
     let (name, minutes, max) = (lab.name(), lab.lab.minutes, lab.lab.points_max());
     let title = lab.lab.title.for_language(screen.language);
     let points = student.points(lab);
@@ -154,14 +151,13 @@ fn row(screen: &Screen, number: &str, lab: &LabFolder, student: &StudentProgress
     let head = format!(
         " {} {number:<4} {}",
         screen.paint(style, mark),
-        screen.paint(Style::Bold, &pad(name, columns))
+        screen.paint(Style::Bold, pad(name, name_width))
     );
-    let tail = format!("{points:>6}  {}", localized!(screen.language, "{minutes} min", "{minutes}분"));
+    let tail = format!("{points:>6}  {}", screen.localize(text!("{minutes} min", "{minutes}분")));
     let tail = screen.paint(Style::Dim, &tail);
-    let room = screen.prose_width().saturating_sub(8 + columns + 2 + 16);
+    let room = screen.prose_width().saturating_sub(8 + name_width + 2 + 16);
     if screen.width >= WIDE_MIN && room >= 20 {
-        return format!("{head}  {}  {tail}", pad(&truncate(title, room), room));
+        return vec![format!("{head}  {}  {tail}", pad(&truncate(title, room), room))];
     }
-    let head = format!("{head}\n{tail}").replace('\n', "\n       ");
-    format!("{head}\n{}", wrap(title, screen.prose_width(), "        "))
+    [vec![head, format!("       {tail}")], screen.wrap("        ", title)].concat()
 }

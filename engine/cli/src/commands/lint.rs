@@ -2,18 +2,17 @@
 
 use std::path::Path;
 
-use labkit_lab::{Files, LabFolder, LintResult, Page, lint_lab, load_pages};
+use labkit_lab::{Files, LabFolder, LintResult, Page, lint_lab, load_pages, text};
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
 use crate::arguments::{Global, LintArguments};
 use crate::course;
-use crate::failure::{Exit, Failure, Outcome};
 use crate::files::FolderFiles;
 use crate::parallel;
 use crate::progress_bar::Progress;
-use crate::screen::{Screen, Style, localized};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
-    let labs = labs(screen, global, arguments)?;
+    let labs = labs(global, arguments)?;
     let progress = Progress::of_steps(screen, labs.len() as u64);
     let results = parallel::map(labs.iter().inspect(|lab| progress.set_message(lab.name())), |lab| {
         let result = lint_lab(lab, arguments.seeds);
@@ -31,20 +30,20 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
 }
 
 /// Loads the named labs, or the whole course. Reports the problems of all files together.
-fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<Vec<LabFolder>, Failure> {
+fn labs(global: &Global, arguments: &LintArguments) -> Result<Vec<LabFolder>, Failure> {
     if arguments.labs.is_empty() {
-        return of_course(screen, global);
+        return of_course(global);
     }
     let (mut labs, mut problems) = (Vec::new(), Vec::new());
     for path in &arguments.labs {
         let read = if is_course(path) {
-            of_course(screen, &Global { course: Some(path.clone()), ..global.clone() })
+            of_course(&Global { course: Some(path.clone()), ..global.clone() })
         } else if path.exists() {
             let is_file = path.ends_with("lab.yaml");
             let folder = if is_file { path.parent().unwrap_or(Path::new(".")) } else { path };
-            course::read_lab(screen, folder).map(|lab| vec![lab])
+            course::read_lab(folder).map(|lab| vec![lab])
         } else {
-            course::find(screen, global, &path.to_string_lossy()).map(|found| vec![found.folder])
+            course::find(global, &path.to_string_lossy()).map(|found| vec![found.folder])
         };
         match read {
             Ok(read) => labs.extend(read),
@@ -52,26 +51,21 @@ fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<V
             Err(failure) => problems.extend(failure.diagnostics),
         }
     }
-    if problems.is_empty() { Ok(labs) } else { Err(Failure::diagnostics(screen, problems)) }
+    if problems.is_empty() { Ok(labs) } else { Err(Failure::diagnostics(problems)) }
 }
 
 /// Loads all labs of a course, and checks the pages beside them.
-fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure> {
-    let course = course::open(screen, global)?;
+fn of_course(global: &Global) -> Result<Vec<LabFolder>, Failure> {
+    let course = course::open(global)?;
     if let Some(folder) = course::folder(global)? {
-        pages(screen, &folder, &FolderFiles::new(&folder))?;
+        pages(&folder, &FolderFiles::new(&folder))?;
     }
     Ok(course.labs().map(|(_, lab)| lab.clone()).collect())
 }
 
 /// Loads the pages that a course has beside its labs.
-pub(super) fn pages(screen: &Screen, folder: &Path, files: &dyn Files) -> Result<Vec<Page>, Failure> {
-    load_pages(files).map_err(|mut problems| {
-        for problem in &mut problems {
-            problem.file = folder.join(&problem.file).display().to_string();
-        }
-        Failure::diagnostics(screen, problems)
-    })
+pub(super) fn pages(folder: &Path, files: &dyn Files) -> Result<Vec<Page>, Failure> {
+    load_pages(files).map_err(|problems| Failure::diagnostics(course::with_folder(folder, problems)))
 }
 
 fn is_course(path: &Path) -> bool {
@@ -81,22 +75,21 @@ fn is_course(path: &Path) -> bool {
 fn print(screen: &Screen, result: &LintResult) {
     let (lab, runs, seeds) = (&result.lab, result.runs, result.seeds);
     for warning in &result.warnings {
-        let label = screen.paint(Style::Yellow, &localized!(screen.language, "warning", "경고"));
-        screen.print_prose(
-            "",
-            &format!("{label}: {lab}: cluster.kubeadm: {}", warning.for_language(screen.language)),
-        );
+        let label = screen.paint(Style::Yellow, text!("warning", "경고"));
+        screen.print_prose(format!(
+            "{label}: {lab}: cluster.kubeadm: {}",
+            warning.for_language(screen.language)
+        ));
     }
-    let counts =
-        localized!(screen.language, "{runs} runs over {seeds} seeds", "시드 {seeds}개로 {runs}번 실행");
+    let counts = screen.localize(text!("{runs} runs over {seeds} seeds", "시드 {seeds}개로 {runs}번 실행"));
     if result.problems.is_empty() {
-        screen.print_prose("", &format!("{} {lab}: {counts}", screen.paint(Style::Green, "✓")));
+        screen.print_prose(format!("{} {lab}: {counts}", screen.paint(Style::Green, "✓")));
         print_mutants(screen, result);
         return;
     }
-    screen.print_prose("", &format!("{} {lab}: {counts}", screen.paint(Style::Red, "✗")));
+    screen.print_prose(format!("{} {lab}: {counts}", screen.paint(Style::Red, "✗")));
     for problem in &result.problems {
-        screen.print_prose("    ", problem.for_language(screen.language));
+        screen.print_indented("    ", problem.for_language(screen.language));
     }
 }
 
@@ -106,29 +99,26 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
     let (language, mutants, seeds) = (screen.language, result.mutants, result.mutant_seeds);
     let (declared, survivors) = (result.equivalent.len(), result.survivors.len());
     let caught = mutants.saturating_sub((survivors + declared) as u64);
-    let text = localized!(
-        language,
+    let text = text!(
         "{caught} of {mutants} mutants of the solution lose points on each of {seeds} seeds; {declared} declared equivalent, {survivors} survive",
         "모범 답안의 변이 {mutants}개 중 {caught}개가 시드 {seeds}개 모두에서 점수를 잃었습니다. 같은 답으로 적어 둔 변이 {declared}개, 잡아내지 못한 변이 {survivors}개"
     );
-    screen.print_prose("    ", &text);
+    screen.print_indented("    ", &text);
     for survivor in &result.survivors {
         let (name, what) = (&survivor.mutant, survivor.what.for_language(language));
-        let on = match survivor.seeds.len() as u64 == seeds {
-            true => String::new(),
-            false => {
-                let numbers = survivor.seeds.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-                localized!(language, " (on seeds {numbers} only)", " (시드 {numbers}에서만)")
-            }
+        let on = if survivor.seeds.len() as u64 == seeds {
+            String::new()
+        } else {
+            let numbers = survivor.seeds.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+            screen.localize(text!(" (on seeds {numbers} only)", " (시드 {numbers}에서만)"))
         };
-        screen.print_prose("      ", &format!("- {}: {what}{on}", screen.paint(Style::Yellow, name)));
+        screen.print_indented("      ", format!("- {}: {what}{on}", screen.paint(Style::Yellow, name)));
     }
     if survivors > 0 {
-        let text = localized!(
-            language,
+        let text = text!(
             "Each is a mistake that costs nothing: sharpen a check, or declare it in solution/submission.yaml under `equivalent:` with the reason.",
             "모두 점수를 잃지 않는 실수입니다. 검사를 더 엄격하게 고치거나, solution/submission.yaml의 `equivalent:`에 이유와 함께 적으세요."
         );
-        screen.print_prose("      ", &screen.paint(Style::Dim, &text));
+        screen.print_indented("      ", screen.paint(Style::Dim, &text));
     }
 }

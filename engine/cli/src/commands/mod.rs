@@ -1,83 +1,85 @@
-//! One module for each command.
+//! One module for each command. Those that only talk to a running lab are in `labkit_live::commands`.
 
-#[path = "../../../live/src/commands/answer.rs"]
-mod answer;
 #[cfg(feature = "book")]
 mod book;
 mod certs;
-#[path = "../../../live/src/commands/check.rs"]
-mod check;
-#[path = "../../../live/src/commands/clock.rs"]
-mod clock;
 mod etcd;
-#[path = "../../../live/src/commands/explain/mod.rs"]
-mod explain;
-#[path = "../../../live/src/commands/fault.rs"]
 mod fault;
 mod grade;
-#[path = "../../../live/src/commands/hint.rs"]
-mod hint;
 mod home;
 mod lint;
-mod live;
 mod new;
-#[path = "../../../live/src/commands/next.rs"]
-mod next;
 mod node;
 mod pack;
-#[path = "../../../live/src/commands/pause.rs"]
-mod pause;
-#[path = "../../../live/src/commands/raft.rs"]
-mod raft;
 mod reset;
 mod restore;
 mod run;
 mod schema;
 mod snapshot;
 mod start;
-#[path = "../../../live/src/commands/status.rs"]
-mod status;
 mod stop;
-#[path = "../../../live/src/commands/submit.rs"]
 mod submit;
-#[path = "../../../live/src/commands/timeline.rs"]
 mod timeline;
 mod tour;
 mod up;
 mod watch;
 
-use crate::arguments::{Arguments, Command, NewCommand};
-use crate::failure::Outcome;
-use crate::grading::worker;
-use crate::screen::Screen;
+use labkit_lab::steps::Raft;
+use labkit_live::commands::{answer, check, clock, explain, hint, next, raft, status};
+use labkit_live::{Outcome, Screen};
+
+use crate::arguments::{Arguments, Command, ExplainArguments, ExplainVerb, NewCommand, RaftVerb};
+use crate::control::{Connection, block_on};
+use crate::progress;
 
 /// Runs the command of the command line, or [`home`] if there is none.
 pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
     let global = &arguments.global;
     let Some(command) = arguments.command else { return home::run(screen, global) };
+    let lab = |selector: &_| Connection::to_lab(screen, selector);
     match command {
         Command::Tour(arguments) => tour::run(screen, &arguments),
         Command::Start(arguments) => start::run(screen, global, &arguments),
-        Command::Check(arguments) => check::run(screen, arguments),
+        Command::Check(arguments) => block_on(check::run(screen, &lab(&arguments.selector))),
         Command::Watch(arguments) => watch::run(screen, global, &arguments),
-        Command::Next(arguments) => next::run(screen, &arguments),
-        Command::Hint(arguments) => hint::run(screen, arguments),
-        Command::Answer(arguments) => answer::run(screen, arguments),
-        Command::Fault(arguments) => fault::run(screen, arguments),
-        Command::Clock(arguments) => clock::run(screen, arguments),
-        Command::Pause(arguments) => pause::pause(screen, &arguments),
-        Command::Step(arguments) => pause::step(screen, &arguments),
-        Command::Resume(arguments) => pause::resume(screen, &arguments),
-        Command::Raft(arguments) => raft::run(screen, &arguments),
-        Command::Explain(arguments) => explain::run(screen, &arguments),
+        Command::Next(arguments) => block_on(next::run(screen, &lab(&arguments.selector))),
+        Command::Hint(arguments) => block_on(hint::run(screen, &lab(&arguments.selector))),
+        Command::Answer(arguments) => {
+            let (lab, words) =
+                (lab(&arguments.selector), Vec::from_iter(arguments.value.into_iter().chain(arguments.more)));
+            match arguments.id {
+                Some(id) => block_on(answer::run(screen, &lab, &id, &words)),
+                None => block_on(answer::list(screen, &lab)),
+            }
+        }
+        Command::Fault(arguments) => fault::run(screen, &arguments),
+        Command::Clock(arguments) => {
+            block_on(clock::run(screen, &lab(&arguments.selector), arguments.by.as_deref()))
+        }
+        Command::Pause(arguments) => block_on(clock::pause(screen, &lab(&arguments.selector))),
+        Command::Step(arguments) => {
+            block_on(clock::step(screen, &lab(&arguments.selector), arguments.by.as_deref()))
+        }
+        Command::Resume(arguments) => block_on(clock::resume(screen, &lab(&arguments.selector))),
+        Command::Raft(arguments) => {
+            let verb = arguments.verb.map(|verb| match verb {
+                RaftVerb::Hold => Raft::Hold,
+                RaftVerb::Deliver { count } => Raft::Deliver(count),
+                RaftVerb::Release => Raft::Release,
+            });
+            block_on(raft::run(screen, &lab(&arguments.selector), verb))
+        }
+        Command::Explain(arguments) => block_on(run_explain(screen, arguments)),
         Command::Timeline(arguments) => timeline::run(screen, &arguments),
         Command::Reset(arguments) => reset::run(screen, &arguments),
         Command::Snapshot(arguments) => snapshot::run(screen, &arguments),
         Command::Restore(arguments) => restore::run(screen, &arguments),
         Command::Node(arguments) => node::run(screen, arguments),
         Command::Certs(arguments) => certs::run(screen, &arguments),
-        Command::Status(arguments) => status::run(screen, arguments),
-        Command::Submit(arguments) => submit::run(screen, arguments),
+        Command::Status(arguments) => {
+            block_on(status::run(screen, &lab(&arguments.selector), progress::best_scores_in_course_of))
+        }
+        Command::Submit(arguments) => submit::run(screen, &arguments),
         Command::Stop(arguments) => stop::run(screen, arguments),
         Command::Up(arguments) => up::run(screen, &arguments),
         Command::Run(arguments) => run::run(screen, global, &arguments),
@@ -91,6 +93,22 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         #[cfg(feature = "book")]
         Command::Book(command) => book::run(screen, global, command),
         Command::Daemon(arguments) => start::daemon(screen, global, &arguments),
-        Command::GradeWorker(arguments) => worker::run(screen, global, &arguments),
+        Command::GradeWorker(arguments) => grade::worker(screen, global, &arguments),
+    }
+}
+
+async fn run_explain(screen: &Screen, arguments: ExplainArguments) -> Outcome {
+    let cluster = Connection::to_cluster(screen, &arguments.selector);
+    match arguments.verb {
+        ExplainVerb::Schedule(pod) => {
+            let screen = screen.with_json(screen.json || pod.output.is_some());
+            explain::schedule::run(&screen, &cluster, &pod.namespace, &pod.pod).await
+        }
+        ExplainVerb::Packet(packet) => {
+            explain::packet::run(screen, &cluster, &packet.packet_from, &packet.packet_to, packet.udp).await
+        }
+        ExplainVerb::Request(request) => {
+            explain::request::run(screen, &cluster, request.audit_id.as_deref()).await
+        }
     }
 }

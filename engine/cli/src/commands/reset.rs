@@ -1,33 +1,29 @@
 //! `labkit reset`: restarts the lab on a fresh cluster, with the same ports and files.
 
+use labkit_lab::text;
+use labkit_live::protocol::Request;
+use labkit_live::{Exit, Outcome, Screen};
+
 use crate::arguments::LiveArguments;
-use crate::commands::live::ask;
-use crate::control::{Request, select_lab};
+use crate::control::{ask, select_lab};
 use crate::daemon::Ready;
-use crate::failure::{Exit, Outcome};
-use crate::screen::{Screen, localized};
 
 pub fn run(screen: &Screen, arguments: &LiveArguments) -> Outcome {
-    let lab = select_lab(screen, arguments.selector.name.as_deref())?;
-    let ready: Ready = ask(screen, &lab, &Request::Reset {})?;
+    let lab = select_lab(&arguments.selector)?;
+    let ready: Ready = ask(screen, &lab, Request::Reset {})?;
     if screen.json {
         screen.print_json(&ready);
         return Ok(Exit::Passed);
     }
-    let (name, millis) = (&ready.lab, ready.boot_ms);
-    let text = localized!(
-        screen.language,
-        "Restarted {name} in {millis} ms: the first task, a fresh cluster, the same ports and files. Your terminals keep working.",
-        "{name}을(를) 새로 시작했습니다 ({millis} ms). 새 클러스터에서 첫 과제부터 시작합니다. 포트와 파일이 그대로이므로 열어 둔 터미널을 계속 쓸 수 있습니다."
+    let Ready { lab: name, boot_ms, .. } = &ready;
+    let text = text!(
+        "Restarted {name} in {boot_ms} ms: the first task, a fresh cluster, the same ports and files. Your terminals keep working.",
+        "{name}을(를) 새로 시작했습니다 ({boot_ms} ms). 새 클러스터에서 첫 과제부터 시작합니다. 포트와 파일이 그대로이므로 열어 둔 터미널을 계속 쓸 수 있습니다."
     );
-    screen.print_prose("", &text);
-    screen.print_prose(
-        "",
-        &localized!(
-            screen.language,
-            "labkit check shows your progress; labkit timeline --last shows what happened before.",
-            "지금 상태: labkit check. 그 전에 일어난 일: labkit timeline --last."
-        ),
-    );
+    screen.print_prose(&text);
+    screen.print_prose(text!(
+        "labkit check shows your progress; labkit timeline --last shows what happened before.",
+        "지금 상태: labkit check. 그 전에 일어난 일: labkit timeline --last."
+    ));
     Ok(Exit::Passed)
 }

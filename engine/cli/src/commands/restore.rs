@@ -3,40 +3,36 @@
 use std::fs;
 use std::path::Path;
 
-use labkit_lab::Snapshot;
+use labkit_lab::{Snapshot, text};
+use labkit_live::layout::{counted, format_duration};
+use labkit_live::protocol::Request;
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use crate::arguments::RestoreArguments;
-use crate::commands::live::{ask, format_duration};
 use crate::commands::snapshot;
-use crate::control::{Request, select_lab};
+use crate::control::{ask, select_lab};
 use crate::daemon::Ready;
-use crate::failure::{Exit, Failure, Outcome};
 use crate::journal::Journals;
-use crate::screen::{Screen, Style, localized};
 use crate::state::State;
 use crate::unfinished::describe_end;
 
 pub fn run(screen: &Screen, arguments: &RestoreArguments) -> Outcome {
-    let lab = select_lab(screen, arguments.selector.name.as_deref())?;
+    let lab = select_lab(&arguments.selector)?;
     if arguments.list {
         return list(screen, &lab.name);
     }
-    let file = find_snapshot(screen, &lab.name, &arguments.snapshot)?;
-    let ready: Ready = ask(screen, &lab, &Request::Restore { file })?;
+    let file = find_snapshot(&lab.name, &arguments.snapshot)?;
+    let ready: Ready = ask(screen, &lab, Request::Restore { file: file.display().to_string() })?;
     if screen.json {
         screen.print_json(&ready);
         return Ok(Exit::Passed);
     }
     let name = &arguments.snapshot;
-    screen.print_prose(
-        "",
-        &localized!(
-            screen.language,
-            "The lab is back at the snapshot {name}. Your terminals keep working.",
-            "스냅샷 {name}(으)로 돌아갔습니다. 열어 둔 터미널을 계속 쓸 수 있습니다."
-        ),
-    );
+    screen.print_prose(text!(
+        "The lab is back at the snapshot {name}. Your terminals keep working.",
+        "스냅샷 {name}(으)로 돌아갔습니다. 열어 둔 터미널을 계속 쓸 수 있습니다."
+    ));
     print_differences(screen, &ready);
     Ok(Exit::Passed)
 }
@@ -44,14 +40,14 @@ pub fn run(screen: &Screen, arguments: &RestoreArguments) -> Outcome {
 /// Prints the steps that had another result than in the snapshot.
 pub fn print_differences(screen: &Screen, ready: &Ready) {
     for trouble in &ready.trouble {
-        let text = localized!(screen.language, "different result: {trouble}", "결과가 달라진 것: {trouble}");
-        screen.print_prose("  ", &screen.paint(Style::Yellow, &text));
+        let text = text!("different result: {trouble}", "결과가 달라진 것: {trouble}");
+        screen.print_indented("  ", screen.paint(Style::Yellow, &text));
     }
 }
 
 /// Finds the file of a snapshot or of an archived journal.
-pub fn find_snapshot(screen: &Screen, lab: &str, name: &str) -> Result<std::path::PathBuf, Failure> {
-    let file = snapshot::file(screen, lab, name)?;
+pub fn find_snapshot(lab: &str, name: &str) -> Result<std::path::PathBuf, Failure> {
+    let file = snapshot::file(lab, name)?;
     if file.is_file() {
         return Ok(file);
     }
@@ -62,14 +58,12 @@ pub fn find_snapshot(screen: &Screen, lab: &str, name: &str) -> Result<std::path
     }
     let own = snapshots(&state.snapshots(lab)).into_iter().map(|(name, _)| name);
     let names: Vec<String> = own.chain(previous.into_iter().map(|(name, _)| name)).collect();
-    let message =
-        localized!(screen.language, "{lab} has no snapshot {name}", "{lab}에는 {name} 스냅샷이 없습니다");
-    Err(Failure::usage(message).next(match names.is_empty() {
-        true => localized!(screen.language, "labkit snapshot takes one", "labkit snapshot으로 만드세요"),
-        false => {
-            let names = names.join(", ");
-            localized!(screen.language, "it has {names}", "있는 것: {names}")
-        }
+    let message = text!("{lab} has no snapshot {name}", "{lab}에는 {name} 스냅샷이 없습니다");
+    Err(Failure::usage(message).next(if names.is_empty() {
+        text!("labkit snapshot takes one", "labkit snapshot으로 만드세요")
+    } else {
+        let names = names.join(", ");
+        text!("it has {names}", "있는 것: {names}")
     }))
 }
 
@@ -83,28 +77,22 @@ fn list(screen: &Screen, lab: &str) -> Outcome {
         return Ok(Exit::Passed);
     }
     if found.is_empty() {
-        screen.print_prose(
-            "",
-            &localized!(
-                screen.language,
-                "{lab} has no snapshots yet. labkit snapshot takes one.",
-                "{lab}의 스냅샷이 아직 없습니다. labkit snapshot으로 만드세요."
-            ),
-        );
+        screen.print_prose(text!(
+            "{lab} has no snapshots yet. labkit snapshot takes one.",
+            "{lab}의 스냅샷이 아직 없습니다. labkit snapshot으로 만드세요."
+        ));
     }
     for (name, snapshot) in &found {
-        let (at, steps) = (format_duration(snapshot.at_ms), snapshot.steps().len());
-        let plural = if steps == 1 { "" } else { "s" };
-        let what = localized!(
-            screen.language,
-            "{at} into the lab, {steps} step{plural} done",
-            "시작 후 {at}, 한 일 {steps}개"
-        );
-        screen.print_prose("  ", &format!("{}: {what}", screen.paint(Style::Bold, name)));
+        let (at, count) = (format_duration(snapshot.at_ms), snapshot.steps().len());
+        let steps = counted(count, "step");
+        let what = text!("{at} into the lab, {steps} done", "시작 후 {at}, 한 일 {count}개");
+        screen
+            .print_indented("  ", format!("{}: {}", screen.paint(Style::Bold, name), screen.localize(what)));
     }
     for (name, found) in &previous {
-        let what = describe_end(screen.language, lab, found);
-        screen.print_prose("  ", &format!("{}: {what}", screen.paint(Style::Bold, name)));
+        let what = describe_end(lab, found);
+        screen
+            .print_indented("  ", format!("{}: {}", screen.paint(Style::Bold, name), screen.localize(what)));
     }
     Ok(Exit::Passed)
 }

@@ -1,31 +1,31 @@
 //! `labkit run`: grades a submission for each lab in virtual time, and prints the reports.
 
 use std::fs;
-use std::io::Write;
 use std::path::Path;
 
-use labkit_lab::{GradeOptions, Report, StoreHistory, Submission, grade, grade_with_history, student_seed};
+use labkit_lab::{
+    GradeOptions, Report, StoreHistory, Submission, grade, grade_with_history, student_seed, text,
+};
+use labkit_live::{BestScore, Exit, Failure, Outcome, Screen, Style};
 
 use crate::arguments::{Format, Global, RunArguments};
 use crate::course::{self, SelectedLab};
-use crate::failure::{Exit, Failure, Outcome};
+use crate::files::{cannot_write, write_atomically};
 use crate::last_run;
 use crate::parallel;
-use crate::progress::{self, BestScore};
+use crate::progress;
 use crate::progress_bar::Progress;
-use crate::screen::{Screen, Style, localized};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcome {
     if arguments.submission.is_some() && arguments.labs.len() > 1 {
-        let message = localized!(
-            screen.language,
-            "a submission is one lab's, not {}'s",
-            "제출물은 실습 하나에만 쓸 수 있습니다(지금은 {}개)",
-            arguments.labs.len()
+        let count = arguments.labs.len();
+        let message = text!(
+            "--submission takes one lab, but {count} are given",
+            "제출물은 실습 하나에만 쓸 수 있습니다(지금은 {count}개)"
         );
         return Err(Failure::usage(message).next("labkit run LAB --submission DIR"));
     }
-    let found = course::find_all(screen, global, &arguments.labs)?;
+    let found = course::find_all(global, &arguments.labs)?;
     let mut jobs = Vec::new();
     for found in &found {
         jobs.push((found, GradedSubmission::choose(screen, arguments, found)?));
@@ -52,7 +52,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
     for ((found, submission), report) in jobs.iter().zip(&reports) {
         if submission.is_students {
             let best = BestScore { points: report.points, points_max: report.points_max };
-            progress::record(&found.course, &report.lab, best);
+            progress::record(screen, &found.course, &report.lab, best);
         }
     }
     reports.last().into_iter().for_each(|report| last_run::store(report, history.as_ref()));
@@ -87,8 +87,7 @@ impl GradedSubmission {
         if let Some(folder) = &arguments.submission {
             let submission = course::submission(screen, folder, found)?;
             if submission.script.is_some() {
-                let message = localized!(
-                    screen.language,
+                let message = text!(
                     "this submission is a script, which `labkit run` does not run",
                     "이 제출물은 스크립트입니다. `labkit run`은 스크립트를 실행하지 않습니다"
                 );
@@ -102,17 +101,17 @@ impl GradedSubmission {
             });
         }
         if arguments.solution && found.folder.is_students_copy {
-            let message = localized!(
-                screen.language,
-                "this copy of {} was packed for students: it has no solution",
-                "{}: 학생용 사본이라 모범 답안이 없습니다",
-                found.folder.name()
+            let lab = found.folder.name();
+            let message = text!(
+                "this copy of {lab} was packed for students: it has no solution",
+                "{lab}: 학생용 사본이라 모범 답안이 없습니다"
             );
             return Err(Failure::usage(message).next("labkit start LAB"));
         }
-        let (submission, name) = match arguments.solution {
-            true => (&found.folder.solution, "solution"),
-            false => (&found.folder.start, "start"),
+        let (submission, name) = if arguments.solution {
+            (&found.folder.solution, "solution")
+        } else {
+            (&found.folder.start, "start")
         };
         Ok(GradedSubmission { submission: submission.clone(), name: name.to_owned(), is_students: false })
     }
@@ -132,9 +131,10 @@ impl GradedSubmission {
             // start/ contains open questions. Their answers must not be revealed.
             reveal_answers: self.name == "solution" && !self.is_students,
         };
-        match with_history {
-            true => grade_with_history(&found.folder, &self.submission, &options),
-            false => (grade(&found.folder, &self.submission, &options), None),
+        if with_history {
+            grade_with_history(&found.folder, &self.submission, &options)
+        } else {
+            (grade(&found.folder, &self.submission, &options), None)
         }
     }
 }
@@ -151,11 +151,11 @@ fn show(screen: &Screen, arguments: &RunArguments, reports: &[Report]) -> Result
     };
     match on_screen {
         Format::Text => reports.iter().for_each(|report| print_text(screen, report)),
-        format => screen.print(&render(screen, reports, format)),
+        format => screen.print(render(screen, reports, format)),
     }
     if let (Some(file), Format::Text) = (&arguments.report, on_screen) {
         let file = file.display();
-        screen.print(&localized!(screen.language, "The report is in {file}", "보고서: {file}"));
+        screen.print(text!("The report is in {file}", "보고서: {file}"));
     }
     Ok(())
 }
@@ -163,17 +163,9 @@ fn show(screen: &Screen, arguments: &RunArguments, reports: &[Report]) -> Result
 /// Writes a file atomically. Special files such as /dev/stdout are written directly.
 fn write(file: &Path, text: &str) -> Result<(), Failure> {
     let is_plain = fs::symlink_metadata(file).map_or(true, |metadata| metadata.is_file());
-    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let write = || -> std::io::Result<()> {
-        if !is_plain {
-            return fs::write(file, text);
-        }
-        let readable = std::os::unix::fs::PermissionsExt::from_mode(0o666);
-        let mut fresh = tempfile::Builder::new().permissions(readable).tempfile_in(folder)?;
-        fresh.write_all(text.as_bytes())?;
-        fresh.persist(file).map(drop).map_err(|error| error.error)
-    };
-    write().map_err(|error| Failure::file("write the report to", file, &error))
+    let written =
+        if is_plain { write_atomically(file, text.as_bytes(), 0o666) } else { fs::write(file, text) };
+    written.map_err(|error| cannot_write(file, &error))
 }
 
 /// Formats one report as a document, and several as a list.
@@ -206,7 +198,7 @@ fn render(screen: &Screen, reports: &[Report], format: Format) -> String {
 }
 
 /// Prints a report with colours for its marks.
-pub fn print_text(screen: &Screen, report: &Report) {
+fn print_text(screen: &Screen, report: &Report) {
     let text = report.to_text(screen.language, screen.prose_width());
     for (index, line) in text.lines().enumerate() {
         let style = match line.trim_start().chars().next() {
@@ -220,6 +212,6 @@ pub fn print_text(screen: &Screen, report: &Report) {
                 continue;
             }
         };
-        screen.print(&screen.paint(style, line));
+        screen.print(screen.paint(style, line));
     }
 }

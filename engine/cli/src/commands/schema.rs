@@ -3,12 +3,13 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use labkit_lab::text;
+use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
 use crate::arguments::{Global, SchemaArguments};
 use crate::course;
-use crate::failure::{Exit, Failure, Outcome};
-use crate::screen::{Screen, localized};
+use crate::files::{cannot_create, cannot_write};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Outcome {
     let folder = match &arguments.out {
@@ -21,23 +22,23 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Out
     let stale: Vec<&(PathBuf, String)> =
         files.iter().filter(|(path, text)| fs::read_to_string(path).ok().as_deref() != Some(text)).collect();
     if !arguments.check {
-        fs::create_dir_all(&folder).map_err(|error| Failure::file("make", &folder, &error))?;
+        fs::create_dir_all(&folder).map_err(|error| cannot_create(&folder, &error))?;
         for (path, text) in &stale {
-            fs::write(path, text).map_err(|error| Failure::file("write", path, &error))?;
+            fs::write(path, text).map_err(|error| cannot_write(path, &error))?;
         }
     }
     let names: Vec<String> = stale.iter().map(|(path, _)| path.display().to_string()).collect();
     let (list, folder) = (names.join(", "), folder.display());
     if arguments.check && !names.is_empty() {
-        let message = localized!(screen.language, "not up to date: {list}", "최신이 아닙니다: {list}");
+        let message = text!("not up to date: {list}", "최신이 아닙니다: {list}");
         return Err(Failure::failed(message).next("labkit schema"));
     }
     if screen.json {
         screen.print_json(&json!({ "written": names }));
     } else if names.is_empty() {
-        screen.print(&localized!(screen.language, "Up to date: {folder}", "최신 상태: {folder}"));
+        screen.print(text!("Up to date: {folder}", "최신 상태: {folder}"));
     } else {
-        screen.print_prose("", &localized!(screen.language, "Wrote {list}", "작성: {list}"));
+        screen.print_prose(text!("Wrote {list}", "작성: {list}"));
     }
     Ok(Exit::Passed)
 }
@@ -71,10 +72,8 @@ fn of_course(course: &Path) -> PathBuf {
         Some(parent) if course != Path::new(".") => parent.join("schemas"),
         _ => course.join("../schemas"),
     };
-    let (first, second) = match is_labs {
-        true => (beside, course.join("schemas")),
-        false => (course.join("schemas"), beside),
-    };
+    let (first, second) =
+        if is_labs { (beside, course.join("schemas")) } else { (course.join("schemas"), beside) };
     if !has_schemas(&first) && has_schemas(&second) { second } else { first }
 }
 

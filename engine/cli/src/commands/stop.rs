@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
+use labkit_lab::{shell_quoted, text};
+use labkit_live::protocol::Request;
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use crate::arguments::StopArguments;
-use crate::control::{self, Request, select_lab};
-use crate::daemon::shell_quoted;
-use crate::failure::{Exit, Failure, Outcome};
+use crate::control::{ask, select_lab};
 use crate::journal::Journals;
-use crate::screen::{Screen, Style, localized};
 use crate::state::{LabState, State};
 use crate::unfinished::describe_progress;
 
@@ -17,10 +17,7 @@ use crate::unfinished::describe_progress;
 const END_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
-    let labs = match arguments.all {
-        true => State::open()?.running(),
-        false => vec![select_lab(screen, arguments.selector.name.as_deref())?],
-    };
+    let labs = if arguments.all { State::open()?.running() } else { vec![select_lab(&arguments.selector)?] };
     for lab in &labs {
         end(screen, lab)?;
     }
@@ -28,10 +25,10 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
     if screen.json {
         screen.print_json(&json!({ "stopped": names }));
     } else if names.is_empty() {
-        screen.print(&localized!(screen.language, "No lab was running.", "실행 중인 실습이 없었습니다."));
+        screen.print(text!("No lab was running.", "실행 중인 실습이 없었습니다."));
     } else {
         let names = names.join(", ");
-        screen.print(&localized!(screen.language, "Stopped: {names}", "끝냈습니다: {names}"));
+        screen.print(text!("Stopped: {names}", "끝냈습니다: {names}"));
         print_saved_work(screen, &labs)?;
     }
     Ok(Exit::Passed)
@@ -42,22 +39,21 @@ fn print_saved_work(screen: &Screen, labs: &[LabState]) -> Result<(), Failure> {
     let state = State::open()?;
     for lab in labs {
         let Some(found) = Journals::of(&state, &lab.name).previous() else { continue };
-        let (progress, word) =
-            (describe_progress(screen.language, &found), shell_quoted(&found.header.lab_argument));
-        let text = localized!(
-            screen.language,
+        let (progress, word) = (describe_progress(&found), shell_quoted(&found.header.lab_argument));
+        let text = text!(
             "Your work is saved ({progress}). To continue:",
-            "진행 상황을 저장했습니다({progress}). 이어서 하려면:"
+            "진행 상황을 저장했습니다({progress}). 이어서 하려면:",
+            progress
         );
-        screen.print_prose("", &screen.paint(Style::Dim, &text));
-        screen.print(&screen.paint(Style::Cyan, &format!("  labkit start {word} --continue")));
+        screen.print_prose(screen.paint(Style::Dim, &text));
+        screen.print(screen.paint(Style::Cyan, format!("  labkit start {word} --continue")));
     }
     Ok(())
 }
 
 /// Asks a lab to end. If it does not, sends SIGTERM, then SIGKILL.
 fn end(screen: &Screen, lab: &LabState) -> Result<(), Failure> {
-    let asked = control::ask(lab, &Request::Stop {}, &mut |_, _| {});
+    let asked = ask::<()>(screen, lab, Request::Stop {});
     if asked.is_ok() && lab.wait_until_ended(END_TIMEOUT) {
         return Ok(());
     }
@@ -72,11 +68,7 @@ fn end(screen: &Screen, lab: &LabState) -> Result<(), Failure> {
     }
     if lab.is_running() {
         let name = &lab.name;
-        return Err(Failure::failed(localized!(
-            screen.language,
-            "{name} does not end",
-            "{name}이(가) 끝나지 않습니다"
-        )));
+        return Err(Failure::failed(text!("{name} does not end", "{name}이(가) 끝나지 않습니다")));
     }
     // A killed process has neither deleted its files nor archived its journal.
     let state = State::open()?;

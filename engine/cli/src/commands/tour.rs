@@ -1,18 +1,19 @@
 //! `labkit tour`: runs and explains a small built-in lab. It needs no other programs.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use include_dir::{Dir, include_dir};
 use labkit_cluster::{Cluster, TimelineEntry};
-use labkit_lab::{GradeOptions, LabFolder, Report, grade, load_lab};
+use labkit_lab::{GradeOptions, LabFolder, Report, Text, grade, load_lab, text};
+use labkit_live::commands::check::row;
+use labkit_live::layout::{pad, truncate};
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Pace;
 use serde_json::Value;
 
 use crate::arguments::TourArguments;
-use crate::commands::check::row;
-use crate::failure::{Exit, Failure, Outcome};
 use crate::files::EmbeddedFiles;
-use crate::screen::{Screen, Style, localized, pad, truncate};
+use crate::real_time;
 
 static TOUR: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/tour");
 
@@ -24,7 +25,7 @@ const PAUSE: Duration = Duration::from_millis(900);
 
 pub fn run(screen: &Screen, arguments: &TourArguments) -> Outcome {
     let lab = load_lab(&EmbeddedFiles::of(&TOUR), "")
-        .map_err(|problems| Failure { exit: Exit::Bug, ..Failure::diagnostics(screen, problems) })?;
+        .map_err(|problems| Failure { exit: Exit::Bug, ..Failure::diagnostics(problems) })?;
     let options = GradeOptions {
         seed: SEED,
         trusted: true,
@@ -34,7 +35,7 @@ pub fn run(screen: &Screen, arguments: &TourArguments) -> Outcome {
     };
     let report = grade(&lab, &lab.start, &options);
     if screen.json {
-        screen.print(&report.to_json());
+        screen.print(report.to_json());
         return Ok(if report.bugs.is_empty() { Exit::Passed } else { Exit::Bug });
     }
     let tour = Tour { screen, pauses: screen.is_terminal && !arguments.fast };
@@ -52,14 +53,14 @@ struct Tour<'a> {
 }
 
 impl Tour<'_> {
-    fn say(&self, text: &str) {
-        self.screen.print_prose("", text);
+    fn say(&self, text: Text) {
+        self.screen.print_prose(text);
         self.pause();
     }
 
-    fn head(&self, text: &str) {
+    fn head(&self, text: Text) {
         self.screen.print("");
-        self.screen.print_prose("", &self.screen.paint(Style::Bold, text));
+        self.screen.print_prose(self.screen.paint(Style::Bold, text));
     }
 
     fn pause(&self) {
@@ -70,30 +71,22 @@ impl Tour<'_> {
 
     /// Boots the lab's cluster once, only to measure how long it takes.
     fn boot(&self, lab: &LabFolder) {
-        let language = self.screen.language;
-        self.head(&localized!(language, "1. A control plane boots", "1. 컨트롤 플레인을 시작합니다"));
-        let began = host_now();
+        self.head(text!("1. A control plane boots", "1. 컨트롤 플레인을 시작합니다"));
+        let began = real_time::now();
         let components = labkit_sim::run(Pace::Virtual, SEED, |world| async move {
             let cluster = Cluster::boot(&world, &lab.lab.cluster).await;
             cluster
                 .map(|cluster| crate::daemon::components(&cluster, true).join(", "))
                 .unwrap_or_else(|error| error.to_string())
         });
-        let millis = began.elapsed().as_millis();
-        self.say(&localized!(
-            language,
-            "{components}: ready in {millis} ms, in this process. No container, no root, no network.",
-            "{components}: 이 프로세스 안에서 {millis} ms 만에 준비되었습니다. 컨테이너, root 권한, 네트워크는 쓰지 않습니다."
+        let boot_ms = began.elapsed().as_millis();
+        self.say(text!("{components}: ready in {boot_ms} ms, in this process. No container, no root, no network.",
+            "{components}: 이 프로세스 안에서 {boot_ms} ms 만에 준비되었습니다. 컨테이너, root 권한, 네트워크는 쓰지 않습니다."
         ));
     }
 
     fn crash(&self, report: &Report) {
-        let language = self.screen.language;
-        self.head(&localized!(
-            language,
-            "2. Somebody writes, and the leader dies",
-            "2. 쓰는 도중에 리더가 죽습니다"
-        ));
+        self.head(text!("2. Somebody writes, and the leader dies", "2. 쓰는 도중에 리더가 죽습니다"));
         let Some(fault) = report.faults.first() else { return };
         let (target, at) = (&fault.target, clock(fault.at_ms));
         let load = &report.tables.loads["writer"];
@@ -104,32 +97,24 @@ impl Tour<'_> {
             .find(|entry| entry.kind == "BecomeLeader")
             .map_or(0, |entry| entry.at_ms);
         let elected = clock(elected.saturating_sub(fault.at_ms));
-        self.say(&localized!(
-            language,
+        self.say(text!(
             "A writer puts a hundred keys a second. At {at} we kill {target}, which leads.",
             "클라이언트 하나가 1초에 키를 백 개씩 씁니다. {at}에 리더({target})를 죽입니다."
         ));
-        self.say(&localized!(
-            language,
-            "{elected} later the others have a new leader. {done} writes were acknowledged, and all of them are still there. {unsure} under way got no acknowledgement: it may be there, or not.",
-            "{elected} 뒤에 나머지 멤버가 새 리더를 뽑았습니다. 확인 응답을 받은 쓰기 {done}개는 모두 그대로 있습니다. 처리 중이던 {unsure}개는 응답을 받지 못해서, 저장되었는지 알 수 없습니다.",
+        self.say(text!("{elected} later the others have a new leader. {done} writes were acknowledged, and all of them are still there. {unsure} under way got no acknowledgement: it may be there, or not.",
+            "{elected} 뒤에 나머지 멤버가 새 리더를 뽑았습니다. 확인 응답을 받은 쓰기 {done}개는 모두 그대로 있습니다. 처리 중이던 {unsure}개는 응답을 받지 못해서, 저장되었는지 알 수 없습니다."
         ));
     }
 
     fn timeline(&self, report: &Report) {
-        let language = self.screen.language;
-        self.head(&localized!(
-            language,
-            "3. What the members said to each other",
-            "3. 멤버 사이에 오간 메시지"
-        ));
+        self.head(text!("3. What the members said to each other", "3. 멤버 사이에 오간 메시지"));
         let crash = report.faults.first();
         let (mut crash_shown, mut last_ms) = (false, None);
         for entry in crash_messages(report) {
             if let Some(crash) = crash.filter(|crash| !crash_shown && entry.at_ms > crash.at_ms) {
                 let at = format!("{:>6}", clock(crash.at_ms));
                 let line = format!("  {} {}", pad(&crash.target, 13), crash.verb);
-                self.screen.print(&format!(
+                self.screen.print(format!(
                     "{}{}",
                     self.screen.paint(Style::Dim, &at),
                     self.screen.paint(Style::Red, &line)
@@ -138,7 +123,7 @@ impl Tour<'_> {
             }
             // The messages in between only repeat.
             if last_ms.is_some_and(|last_ms| entry.at_ms > last_ms + 2_000) {
-                self.screen.print(&self.screen.paint(Style::Dim, "     …"));
+                self.screen.print(self.screen.paint(Style::Dim, "     …"));
             }
             last_ms = Some(entry.at_ms);
             self.print_entry(entry, crash_shown);
@@ -146,8 +131,7 @@ impl Tour<'_> {
                 std::thread::sleep(PAUSE / 6);
             }
         }
-        self.say(&localized!(
-            language,
+        self.say(text!(
             "That is the trace of the run, not a drawing. The book's diagrams are made of it.",
             "지어낸 그림이 아니라 실제 실행의 트레이스입니다. 책의 다이어그램도 이 트레이스로 만듭니다."
         ));
@@ -164,7 +148,7 @@ impl Tour<'_> {
         let room = screen.prose_width().saturating_sub(8 + 14);
         let text = truncate(&entry.text, room);
         let style = if after_crash { Style::Cyan } else { Style::Dim };
-        screen.print(&format!(
+        screen.print(format!(
             "{}  {} {}",
             screen.paint(Style::Dim, &at),
             pad(&who, 13),
@@ -174,8 +158,7 @@ impl Tour<'_> {
 
     fn show_checks(&self, report: &Report) {
         let (screen, language) = (self.screen, self.screen.language);
-        self.head(&localized!(
-            language,
+        self.head(text!(
             "4. Checks look at the cluster, and say why",
             "4. 검사는 클러스터를 보고 이유를 알려 줍니다"
         ));
@@ -183,41 +166,37 @@ impl Tour<'_> {
             let title = check.title.for_language(language);
             let (mark, style) =
                 if check.verdict.is_good() { ("✓", Style::Green) } else { ("✗", Style::Red) };
-            screen.print_prose(
+            screen.print_indented(
                 "  ",
-                &format!("{} {title}  {}/{}", screen.paint(style, mark), check.points, check.points_max),
+                format!("{} {title}  {}/{}", screen.paint(style, mark), check.points, check.points_max),
             );
             if !check.verdict.is_good() {
-                screen.print(&row(
-                    screen,
-                    &localized!(language, "expected", "기대"),
-                    check.expected_in(language),
-                ));
-                screen.print(&row(screen, &localized!(language, "found", "실제"), check.actual_in(language)));
+                screen.print_lines(row(screen, text!("expected", "기대"), check.expected_in(language)));
+                screen.print_lines(row(screen, text!("found", "실제"), check.actual_in(language)));
                 let hint = check.hint.as_ref().map(|hint| hint.for_language(language)).unwrap_or_default();
-                screen.print(&row(screen, &localized!(language, "look at", "살펴볼 것"), hint));
+                screen.print_lines(row(screen, text!("look at", "살펴볼 것"), hint));
             }
         }
         self.pause();
         let answer = report.tables.answers.get("leader").and_then(Value::as_str).unwrap_or_default();
-        self.say(&localized!(language, "Our answer was {answer}: the one that had just died. In a lab of yours you would look again, with your own etcdctl, and answer anew.", "방금 죽은 멤버({answer})를 리더라고 답했기 때문입니다. 실습에서는 etcdctl로 다시 확인하고 답을 고치면 됩니다."));
+        self.say(text!("Our answer was {answer}: the one that had just died. In a lab of yours you would look again, with your own etcdctl, and answer anew.", "방금 죽은 멤버({answer})를 리더라고 답했기 때문입니다. 실습에서는 etcdctl로 다시 확인하고 답을 고치면 됩니다."));
     }
 
     fn next_steps(&self) {
-        let (screen, language) = (self.screen, self.screen.language);
-        self.head(&localized!(language, "Now you", "이제 여러분 차례"));
+        let screen = self.screen;
+        self.head(text!("Now you", "이제 여러분 차례"));
         let lines = [
-            ("labkit", localized!(language, "the course and your progress", "강의와 진행 상황")),
-            ("labkit start kill-the-leader", localized!(language, "this lab, live", "이 실습 직접 해 보기")),
-            ("labkit check", localized!(language, "done, not yet, and why", "통과한 것과 남은 것, 그 이유")),
+            ("labkit", text!("the course and your progress", "강의와 진행 상황")),
+            ("labkit start kill-the-leader", text!("this lab, live", "이 실습 직접 해 보기")),
+            ("labkit check", text!("done, not yet, and why", "통과한 것과 남은 것, 그 이유")),
         ];
         for (command, what) in lines {
             let (command, what) =
-                (screen.paint(Style::Cyan, &pad(command, 28)), screen.paint(Style::Dim, &what));
+                (screen.paint(Style::Cyan, pad(command, 28)), screen.paint(Style::Dim, &what));
             if screen.width < 60 {
-                screen.print(&format!("  {}\n    {what}", command.trim_end()));
+                screen.print(format!("  {}\n    {what}", command.trim_end()));
             } else {
-                screen.print(&format!("  {command}  {what}"));
+                screen.print(format!("  {command}  {what}"));
             }
         }
     }
@@ -233,14 +212,6 @@ fn crash_messages(report: &Report) -> Vec<&TimelineEntry> {
 }
 
 /// Formats a time such as `2.31s`.
-fn clock(millis: u64) -> String {
-    format!("{}.{:02}s", millis / 1000, millis % 1000 / 10)
-}
-
-#[expect(
-    clippy::disallowed_methods,
-    reason = "how fast this machine boots a lab is a matter of its own clock"
-)]
-fn host_now() -> Instant {
-    Instant::now()
+fn clock(at_ms: u64) -> String {
+    format!("{}.{:02}s", at_ms / 1000, at_ms % 1000 / 10)
 }

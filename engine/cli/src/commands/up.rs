@@ -14,20 +14,21 @@ use labkit_cluster::{
     Cluster, ClusterSpec, ServeError, ServeOptions, ServedEndpoints, StaticTokens, names_a_file,
     with_referenced_files,
 };
-use labkit_lab::Language;
 use labkit_lab::kubeadm::{self, Kubeadm};
+use labkit_lab::{Text, text};
+use labkit_live::commands::status::{UP_FOLDER, node_port_line, print_env};
+use labkit_live::layout::millis;
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::{Pace, World};
 use serde_json::json;
 use tempfile::TempDir;
 
 use crate::arguments::UpArguments;
-use crate::commands::status::{node_port_line, print_env};
 use crate::daemon::{ShutdownSignals, components, listen};
-use crate::failure::{Exit, Failure, Outcome};
-use crate::node_session::{self, UP_FOLDER};
+use crate::files::{cannot_create, cannot_read};
+use crate::node_session;
 use crate::open_files;
 use crate::progress_bar::Progress;
-use crate::screen::{Screen, Style, localized};
 use crate::state::LabState;
 
 /// Timeout for starting a control plane on an external etcd.
@@ -39,7 +40,7 @@ pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
     let spec = spec(screen, arguments, kubeadm.unwrap_or_default())?;
     let client_ca_pem = match &arguments.client_ca_file {
         None => String::new(),
-        Some(file) => read(screen, file)?,
+        Some(file) => read(file)?,
     };
     let options = ServeOptions {
         secure_port: Some(arguments.secure_port),
@@ -57,31 +58,26 @@ pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
 fn kubeadm(screen: &Screen, file: &Path) -> Result<Kubeadm, Failure> {
     let name = file.display();
     let read_file = |path: &Path| fs::read_to_string(path);
-    let kubeadm = kubeadm::parse(&read(screen, file)?, Some(&read_file)).map_err(|problems| {
+    let kubeadm = kubeadm::parse(&read(file)?, Some(&read_file)).map_err(|problems| {
         let problems: Vec<&str> =
             problems.iter().map(|problem| problem.for_language(screen.language)).collect();
         let problems = problems.join("; ");
         Failure::usage(format!("{name}: {problems}"))
     })?;
     for warning in &kubeadm.warnings {
-        warn(screen, &format!("{name}: {}", warning.for_language(screen.language)));
+        screen.warn(format!("{name}: {}", warning.for_language(screen.language)));
     }
     Ok(kubeadm)
-}
-
-fn warn(screen: &Screen, warning: &str) {
-    let label = localized!(screen.language, "warning", "경고");
-    eprintln!("{}: {warning}", screen.paint_error(Style::Yellow, &label));
 }
 
 /// Combines the arguments and the kubeadm file into a cluster. Invalid values are usage errors.
 fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<ClusterSpec, Failure> {
     let static_tokens = match &arguments.token_auth_file {
         None => StaticTokens::default(),
-        Some(file) => StaticTokens::parse(&read(screen, file)?)
+        Some(file) => StaticTokens::parse(&read(file)?)
             .map_err(|error| Failure::usage(format!("--token-auth-file {}: {error}", file.display())))?,
     };
-    let audit_policy = arguments.audit_policy_file.as_deref().map(|file| read(screen, file)).transpose()?;
+    let audit_policy = arguments.audit_policy_file.as_deref().map(read).transpose()?;
     let named = [
         ("audit-policy-file", &audit_policy),
         ("audit-log-path", &arguments.audit_log_path),
@@ -95,29 +91,21 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     let given = |(name, value): (&str, &Option<String>)| Some((name.to_owned(), value.clone()?));
     let mut flags = kubeadm.api_server;
     if !arguments.control_plane && flags.remove("audit-log-path").is_some() {
-        warn(
-            screen,
-            &localized!(
-                screen.language,
-                "audit-log-path has no effect without --control-plane: the log is a file on the node master",
-                "audit-log-path는 --control-plane과 함께 써야 합니다. 로그는 master 노드의 파일입니다"
-            ),
-        );
+        screen.warn(text!(
+            "audit-log-path has no effect without --control-plane: the log is a file on the node master",
+            "audit-log-path는 --control-plane과 함께 써야 합니다. 로그는 master 노드의 파일입니다"
+        ));
     }
     flags.extend(named.into_iter().filter_map(given));
     for flag in &arguments.api_server_flags {
         let (name, value) = flag.trim_start_matches('-').split_once('=').ok_or_else(|| {
-            Failure::usage(localized!(
-                screen.language,
+            Failure::usage(text!(
                 "--api-server-flag {flag}: write it as NAME=VALUE",
                 "--api-server-flag {flag}: NAME=VALUE 형식으로 쓰세요"
             ))
         })?;
-        let value = if names_a_file(name) {
-            read_flag_file(screen, name, Path::new(value))?
-        } else {
-            value.to_owned()
-        };
+        let value =
+            if names_a_file(name) { read_flag_file(name, Path::new(value))? } else { value.to_owned() };
         flags.insert(name.to_owned(), value);
     }
     let mut controllers = kubeadm.controller_manager;
@@ -126,8 +114,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
         controllers.insert("enable-hostpath-provisioner".to_owned(), "true".to_owned());
     }
     if kubeadm.etcd.external.is_some() && arguments.etcd.is_some_and(|members| members != 1) {
-        return Err(Failure::usage(localized!(
-            screen.language,
+        return Err(Failure::usage(text!(
             "--etcd is for members of this cluster, and the file names an etcd elsewhere",
             "--etcd는 이 클러스터의 etcd 멤버 수이므로, 외부 etcd를 지정한 파일과 함께 쓸 수 없습니다"
         )));
@@ -157,26 +144,23 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     match spec.problems().as_slice() {
         [] => Ok(spec),
         problems => {
-            let messages = problems.iter().map(|problem| match screen.language {
-                Language::En => problem.message.as_str(),
-                Language::Ko => problem.korean.as_str(),
-            });
-            let messages: Vec<&str> = messages.collect();
+            let messages =
+                problems.iter().map(|problem| screen.localize(Text::new(&problem.message, &problem.korean)));
+            let messages: Vec<String> = messages.collect();
             Err(Failure::usage(messages.join("; ")).next("labkit up --help"))
         }
     }
 }
 
 /// Reads the file that a flag of the API server names, with the files that it refers to.
-fn read_flag_file(screen: &Screen, flag: &str, file: &Path) -> Result<String, Failure> {
+fn read_flag_file(flag: &str, file: &Path) -> Result<String, Failure> {
     let read_other = |other: &Path| fs::read_to_string(other).map_err(|error| error.to_string());
-    with_referenced_files(flag, file, read(screen, file)?, &read_other).map_err(Failure::usage)
+    with_referenced_files(flag, file, read(file)?, &read_other).map_err(Failure::usage)
 }
 
-fn read(screen: &Screen, file: &Path) -> Result<String, Failure> {
-    let bytes = fs::read(file).map_err(|error| Failure::file("read", file, &error))?;
-    labkit_lab::decode(&file.to_string_lossy(), &bytes)
-        .map_err(|problem| Failure::diagnostics(screen, vec![problem]))
+fn read(file: &Path) -> Result<String, Failure> {
+    let bytes = fs::read(file).map_err(|error| cannot_read(file, &error))?;
+    labkit_lab::decode(&file.to_string_lossy(), &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))
 }
 
 /// Number of trace records to keep. No lab needs them, so a few minutes of a busy cluster are enough.
@@ -192,7 +176,7 @@ async fn live(
     world.trace().keep(RECORDS_KEPT);
     let mut shutdown = ShutdownSignals::listen(true)?;
     let progress = Progress::spinning(screen);
-    progress.set_message(&localized!(screen.language, "booting a cluster", "클러스터 시작하는 중"));
+    progress.set_message(text!("booting a cluster", "클러스터 시작하는 중"));
     let booted = async {
         let external = spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref());
         let cluster = match external {
@@ -231,12 +215,12 @@ async fn live(
         booted = booted => booted?,
     };
     drop(progress);
-    let folder = TempDir::with_prefix("labkit-up-")
-        .map_err(|error| Failure::file("make a folder in", &std::env::temp_dir(), &error))?;
+    let folder =
+        TempDir::with_prefix("labkit-up-").map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
     let env = write_files(folder.path(), &served, &spec)?;
     let place = LabState { name: "up".to_owned(), dir: folder.path().to_owned() };
     let listener = listen(&place, None)?;
-    let boot_ms = u64::try_from(world.clock().elapsed().as_millis()).unwrap_or(u64::MAX);
+    let boot_ms = millis(world.clock().elapsed());
     say_ready(screen, &cluster, &served, &env, boot_ms);
     tokio::select! {
         biased;
@@ -254,8 +238,8 @@ async fn report_node_ports(screen: &Screen, cluster: &Cluster) {
         let ports = changes.borrow().clone();
         for port in ports.iter().filter(|port| !known.contains(*port)) {
             match port.error {
-                Some(_) => warn(screen, &node_port_line(screen, port)),
-                None => eprintln!("{}", node_port_line(screen, port)),
+                Some(_) => screen.warn(node_port_line(port)),
+                None => screen.print_error(node_port_line(port)),
             }
         }
         known = ports;
@@ -317,19 +301,13 @@ fn say_ready(
         }));
         return;
     }
-    let (language, components) = (screen.language, components.join(", "));
-    screen.print_prose(
-        "",
-        &localized!(
-            language,
-            "Ready in {boot_ms} ms: {components}",
-            "{boot_ms} ms 만에 준비됨: {components}"
-        ),
-    );
-    screen.print(&localized!(language, "API server: {url}", "API 서버: {url}"));
-    screen.print(&localized!(language, "kubeconfig: {kubeconfig}", "kubeconfig: {kubeconfig}"));
+    let components = components.join(", ");
+    screen
+        .print_prose(text!("Ready in {boot_ms} ms: {components}", "{boot_ms} ms 만에 준비됨: {components}"));
+    screen.print(text!("API server: {url}", "API 서버: {url}"));
+    screen.print(format!("kubeconfig: {kubeconfig}"));
     screen.print("");
     print_env(screen, env);
-    let ends = localized!(language, "Ctrl-C ends it.", "Ctrl-C를 누르면 끝납니다.");
-    screen.print(&format!("\n{}", screen.paint(Style::Dim, &ends)));
+    let ends = text!("Ctrl-C ends it.", "Ctrl-C를 누르면 끝납니다.");
+    screen.print(format!("\n{}", screen.paint(Style::Dim, &ends)));
 }

@@ -1,16 +1,20 @@
 //! Serves the control socket to any number of terminals at once.
 
+use std::path::Path;
 use std::sync::Arc;
 
+use labkit_lab::text;
+use labkit_live::Failure;
+use labkit_live::protocol::{Reply, Request};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines, Take};
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};
+use tokio::sync::mpsc::unbounded_channel;
 
-use super::{LiveLab, journal_writer, read_snapshot, verbs};
-use crate::control::{Reply, Request};
-use crate::failure::Failure;
+use super::{Daemon, read_snapshot};
+use crate::control::json_line;
+use crate::files::cannot_create;
 use crate::node_session;
-use crate::screen::localized;
 use crate::state::{LabState, make_private, with_socket_path};
 
 /// Maximum size of a request, in bytes.
@@ -29,15 +33,15 @@ pub fn listen(
             Ok(listener)
         }),
     };
-    listener.map_err(|error| Failure::file("listen on", &place.socket(), &error))
+    listener.map_err(|error| cannot_create(&place.socket(), &error))
 }
 
 /// Serves terminals until the task is dropped.
-pub(super) async fn accept(live: &Arc<LiveLab>, listener: &UnixListener) {
+pub(super) async fn accept(daemon: &Arc<Daemon>, listener: &UnixListener) {
     loop {
         match listener.accept().await {
             Ok((stream, _)) => {
-                labkit_sim::spawn(serve_connection(live.clone(), stream));
+                labkit_sim::spawn(serve_connection(daemon.clone(), stream));
             }
             // The process may be out of file descriptors. Other connections may close and free some.
             Err(_) => tokio::time::sleep(std::time::Duration::from_millis(100)).await,
@@ -45,80 +49,58 @@ pub(super) async fn accept(live: &Arc<LiveLab>, listener: &UnixListener) {
     }
 }
 
-async fn serve_connection(live: Arc<LiveLab>, stream: UnixStream) {
-    let (read, write) = stream.into_split();
-    let mut replies = ReplyWriter { write };
+async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
+    let (read, mut write) = stream.into_split();
     let mut lines = BufReader::new(read.take(REQUEST_MAX)).lines();
+    let (session, options) = (daemon.lab.session(), &daemon.options.live);
     while let Ok(Some(line)) = lines.next_line().await {
-        live.shared().requests += 1;
-        let request: Result<Request, _> = serde_json::from_str(&line);
-        let (stops, is_watching) =
-            (matches!(request, Ok(Request::Stop {})), matches!(request, Ok(Request::CheckOnChange { .. })));
-        let reply = match request {
-            Ok(Request::Restore { ref file }) => {
-                match read_snapshot(live.options.language, file, &live.options.lab) {
-                    Ok(snapshot) => live.shared().restore = Some(snapshot),
-                    Err(failure) => {
-                        if replies.send(&failure.into()).await.is_err() {
-                            return;
-                        }
-                        continue;
-                    }
+        daemon.shared().requests += 1;
+        let request = serde_json::from_str(&line).map_err(|error| {
+            Failure::usage(text!(
+                "this lab does not know the request: {error}",
+                "이 실습이 모르는 요청입니다: {error}"
+            ))
+            .next(text!(
+                "it was started by another version of labkit; labkit stop ends it",
+                "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
+            ))
+        });
+        let stops = matches!(request, Ok(Request::Stop {}));
+        let result = match request {
+            Ok(Request::Reset {}) => return restart(&daemon, lines, write),
+            Ok(Request::Restore { file }) => match read_snapshot(Path::new(&file), &options.lab) {
+                Ok(snapshot) => {
+                    daemon.shared().restore = Some(snapshot);
+                    return restart(&daemon, lines, write);
                 }
-                pass_to_restarted_lab(&live, lines, replies);
-                return;
-            }
+                Err(failure) => Err(failure),
+            },
             Ok(Request::Node(request)) => {
                 let mut input = lines.into_inner();
                 input.get_mut().set_limit(u64::MAX);
-                let (lab, language) = (&live.session, live.options.language);
-                node_session::server::serve(
-                    lab.cluster(),
-                    Some(lab),
-                    language,
+                return node_session::server::serve(
+                    session.cluster(),
+                    Some(session),
+                    options.language,
                     request,
                     input,
-                    replies.write,
+                    write,
                 )
                 .await;
-                return;
             }
-            Ok(Request::Reset {}) => {
-                pass_to_restarted_lab(&live, lines, replies);
-                return;
-            }
-            Ok(Request::CheckOnChange { after }) => tokio::select! {
+            Ok(request @ Request::CheckOnChange { .. }) => tokio::select! {
                 biased;
                 // A client sends nothing while it waits for a change, so a finished read means that it has
                 // disconnected.
                 _ = lines.next_line() => return,
-                reply = verbs::check_on_change(&live, after) => reply,
+                result = execute(&daemon, request, &mut write) => result,
             },
-            Ok(request) => verbs::execute(&live, request, &mut replies).await,
-            Err(error) => {
-                let language = live.options.language;
-                let message = localized!(
-                    language,
-                    "this lab does not know the request: {error}",
-                    "이 실습이 모르는 요청입니다: {error}"
-                );
-                Err(Failure::usage(message).next(localized!(
-                    language,
-                    "it was started by another version of labkit; labkit stop ends it",
-                    "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
-                )))
-            }
+            Ok(request) => execute(&daemon, request, &mut write).await,
+            Err(failure) => Err(failure),
         };
-        if !is_watching {
-            journal_writer::save_changes(&live).await;
-            if let Some(error) = live.journal_writer.error() {
-                // If the terminal has gone, sending the reply fails, too.
-                let _ = replies.send(&Reply::Warning(error)).await;
-            }
-        }
-        let sent = replies.send(&reply.map_or_else(Reply::from, Reply::Done)).await;
+        let sent = write.write_all(&json_line(&Reply::of(result, options.language))).await;
         if stops {
-            live.stop.notify_one();
+            daemon.stop.notify_one();
         }
         if sent.is_err() {
             return;
@@ -126,22 +108,25 @@ async fn serve_connection(live: Arc<LiveLab>, stream: UnixStream) {
     }
 }
 
-/// Passes the connection on to the restarted lab, which replies once it is ready.
-fn pass_to_restarted_lab(live: &LiveLab, lines: Lines<BufReader<Take<OwnedReadHalf>>>, replies: ReplyWriter) {
-    let stream = lines.into_inner().into_inner().into_inner().reunite(replies.write);
-    live.shared().reset_for = stream.ok().and_then(|stream| stream.into_std().ok());
-    live.reset.notify_one();
+/// Executes a request, and sends its progress and warnings meanwhile. It continues even if the terminal has gone.
+async fn execute(
+    daemon: &Daemon,
+    request: Request,
+    write: &mut OwnedWriteHalf,
+) -> Result<serde_json::Value, Failure> {
+    let (sender, mut events) = unbounded_channel();
+    let executing = async move { daemon.lab.execute(request, &move |event| drop(sender.send(event))).await };
+    let sending = async {
+        while let Some(event) = events.recv().await {
+            let _ = write.write_all(&json_line(&event)).await;
+        }
+    };
+    tokio::join!(biased; executing, sending).0
 }
 
-/// Sends replies to one terminal.
-pub(super) struct ReplyWriter {
-    write: OwnedWriteHalf,
-}
-
-impl ReplyWriter {
-    pub async fn send(&mut self, reply: &Reply) -> std::io::Result<()> {
-        let mut line = serde_json::to_vec(reply).expect("replies are plain data");
-        line.push(b'\n');
-        self.write.write_all(&line).await
-    }
+/// Restarts the lab and passes the connection on to the new one, which replies once it is ready.
+fn restart(daemon: &Daemon, lines: Lines<BufReader<Take<OwnedReadHalf>>>, write: OwnedWriteHalf) {
+    let stream = lines.into_inner().into_inner().into_inner().reunite(write);
+    daemon.shared().reset_for = stream.ok().and_then(|stream| stream.into_std().ok());
+    daemon.reset.notify_one();
 }

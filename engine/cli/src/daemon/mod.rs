@@ -2,15 +2,10 @@
 //! ends the simulated world and starts another one with the same seed, ports and files; the control socket stays open.
 
 mod control;
+mod host;
 mod idle;
 mod journal_writer;
 mod ports;
-#[path = "../../../live/src/lab/submit.rs"]
-mod submit;
-#[path = "../../../live/src/lab/targets.rs"]
-mod targets;
-#[path = "../../../live/src/lab/verbs.rs"]
-mod verbs;
 
 use std::hash::{BuildHasher, RandomState};
 use std::io::Write;
@@ -18,32 +13,36 @@ use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use labkit_cluster::{Cluster, ComponentInfo, LocalNodePort, ServedEndpoints};
-use labkit_lab::{LabFolder, Language, Query, Session, Snapshot, Text};
-use labkit_sim::{ComponentState, Pace, World, watch};
+use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
+use labkit_lab::{LabFolder, Query, Session, Snapshot, Text};
+use labkit_live::journal::{EndReason, parse_snapshot};
+use labkit_live::layout::millis;
+use labkit_live::protocol::replies::HostStatus;
+use labkit_live::protocol::{ErrorReply, Reply};
+use labkit_live::{Exit, Failure, LiveLab, LiveOptions, Outcome, Screen};
+use labkit_sim::{ComponentState, Pace, World};
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
-use crate::control::Reply;
-use crate::failure::{Exit, Failure, Outcome};
-use crate::journal::{self, EndReason, Journals};
+use crate::control::json_line;
+use crate::files::cannot_read;
+use crate::journal::Journals;
 use crate::last_run;
 use crate::progress::CourseKey;
-use crate::screen::localized;
 use crate::state::{LabState, RunLock};
+use host::MachineHost;
 use journal_writer::JournalWriter;
 use ports::{Ports, serve};
 
 pub use control::listen;
-pub use labkit_lab::shell_quoted;
 
 /// What the lab's process reports to the terminal that started it, as one line of JSON.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Announcement {
     Ready(Ready),
-    Failed { exit: Exit, message: String, next: Option<String> },
+    Failed(ErrorReply),
 }
 
 /// A lab that is ready to be used.
@@ -83,8 +82,10 @@ pub struct Resumed {
 
 /// Which lab to run, and how.
 #[derive(Debug, Clone)]
-pub struct LabOptions {
-    pub lab: LabFolder,
+pub struct DaemonOptions {
+    pub live: LiveOptions,
+    /// For warnings.
+    pub screen: Screen,
     /// Identifies the course in the record of best scores.
     pub course: CourseKey,
     /// Argument for `labkit start` that finds this lab from any folder.
@@ -93,31 +94,17 @@ pub struct LabOptions {
     pub journals: Journals,
     /// Whether the lab runs in the terminal's foreground. It then ends with the terminal.
     pub foreground: bool,
-    /// Seed of the lab's variants. Other random choices use a random seed.
-    pub variants: u64,
-    /// The student whose variants these are, if one was named.
-    pub student: Option<String>,
     /// The state to restore at the start.
     pub snapshot: Option<Snapshot>,
-    /// Language of the person who started the lab.
-    pub language: Language,
 }
 
 /// A running lab, shared by all requests.
-struct LiveLab {
-    options: LabOptions,
-    world: World,
-    cluster: Cluster,
-    session: Session,
-    served: ServedEndpoints,
-    node_ports: watch::Receiver<Vec<LocalNodePort>>,
-    env: Vec<(String, String)>,
+struct Daemon {
+    lab: LiveLab,
+    options: DaemonOptions,
     stop: Notify,
     reset: Notify,
     shared: Mutex<SharedState>,
-    /// Held while a fault is injected.
-    injecting: tokio::sync::Mutex<()>,
-    journal_writer: JournalWriter,
 }
 
 /// State that requests change.
@@ -125,11 +112,7 @@ struct LiveLab {
 struct SharedState {
     /// Number of requests, to detect an unused lab.
     requests: u64,
-    points: Option<u32>,
-    /// The task whose text was shown last.
-    current_task: usize,
-    /// Number of faults injected by requests. It makes their ids unique.
-    faults: u32,
+
     /// The connection that asked for a reset or a restore, and waits for its reply.
     reset_for: Option<UnixStream>,
     /// The snapshot that the restarted lab begins with.
@@ -155,7 +138,7 @@ struct ResetState {
 /// Runs a lab until it is stopped. Calls `announce` when the lab is ready. If that fails, the terminal has gone, and
 /// the lab ends.
 pub fn run(
-    options: LabOptions,
+    options: DaemonOptions,
     running: RunLock,
     announce: impl FnOnce(&Ready) -> std::io::Result<()>,
 ) -> Outcome {
@@ -163,7 +146,7 @@ pub fn run(
     // it.
     let secret = RandomState::new().hash_one(std::process::id());
     let seed = RandomState::new().hash_one(std::process::id()) >> 32;
-    let (mut announce, mut before) = (Some(announce), None);
+    let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
     let outcome = loop {
         let caller = before.as_ref().and_then(|before: &ResetState| before.caller.as_ref()?.try_clone().ok());
         let on_ready = |ready: &Ready| match (announce.take(), &caller) {
@@ -177,7 +160,7 @@ pub fn run(
         };
         let carried: Option<ResetState> = before.take();
         let snapshot = carried.as_ref().map_or(&options.snapshot, |before| &before.snapshot).clone();
-        let options = LabOptions { snapshot, ..options.clone() };
+        let options = DaemonOptions { snapshot, ..options.clone() };
         let seed = options.snapshot.as_ref().and_then(|snapshot| snapshot.chance).unwrap_or(seed);
         let played = labkit_sim::run_with_secret(Pace::Wall, seed, secret, |world| {
             live(world, options, carried, on_ready)
@@ -187,7 +170,7 @@ pub fn run(
             Ok(WorldEnd::Reset(then)) => before = Some(then),
             Err(failure) => {
                 if let Some(caller) = caller {
-                    let _ = reply(&caller, &Reply::from(failure.clone()));
+                    let _ = reply(&caller, &Reply::of(Err(failure.clone()), language));
                 }
                 break Err(failure);
             }
@@ -199,32 +182,35 @@ pub fn run(
 
 fn reply(mut caller: &UnixStream, reply: &Reply) -> std::io::Result<()> {
     caller.set_nonblocking(false)?;
-    writeln!(caller, "{}", serde_json::to_string(reply)?)
+    caller.write_all(&json_line(reply))
 }
 
 async fn live(
     world: World,
-    options: LabOptions,
+    options: DaemonOptions,
     before: Option<ResetState>,
     announce: impl FnOnce(&Ready) -> std::io::Result<()>,
 ) -> Result<WorldEnd, Failure> {
     let mut shutdown = ShutdownSignals::listen(options.foreground)?;
+    let lab = &options.live.lab;
     let booted = async {
-        let cluster = boot(&world, &options).await?;
+        let cluster = Cluster::boot(&world, &lab.lab.cluster).await;
+        let cluster = cluster
+            .map_err(|error| Failure::bug(format!("the lab's control plane did not start: {error}")))?;
         let ports = match &before {
             Some(before) => Ports::of(&before.served),
             None => Ports::last_used(&options.journals),
         };
         let (served, env) = serve(&cluster, &options, ports).await?;
         let listener = control::listen(&options.place, before.map(|before| before.listener))?;
-        let boot_ms = u64::try_from(world.clock().elapsed().as_millis()).unwrap_or(u64::MAX);
-        let variants = options.snapshot.as_ref().map_or(options.variants, |snapshot| snapshot.seed);
-        let session = Session::start(options.lab.clone(), cluster.clone(), variants).await;
+        let boot_ms = millis(world.clock().elapsed());
+        let variants = options.snapshot.as_ref().map_or(options.live.variants, |snapshot| snapshot.seed);
+        let session = Session::start(lab.clone(), cluster.clone(), variants).await;
         let trouble = match &options.snapshot {
             Some(snapshot) => session.restore(snapshot).await,
             None => Vec::new(),
         };
-        Ok((cluster, served, env, listener, boot_ms, session, trouble))
+        Ok::<_, Failure>((cluster, served, env, listener, boot_ms, session, trouble))
     };
     let (cluster, served, env, listener, boot_ms, session, trouble) = tokio::select! {
         biased;
@@ -233,36 +219,37 @@ async fn live(
     };
     let ready = Ready {
         lab: options.place.name.clone(),
-        title: options.lab.lab.title.clone(),
+        title: lab.lab.title.clone(),
         pid: std::process::id(),
         boot_ms,
         // In a lab that hides its faults, the line must not reveal what is stopped.
-        components: components(&cluster, options.lab.lab.hides_faults),
+        components: components(&cluster, lab.lab.hides_faults),
         env: env.clone(),
         env_file: options.place.env().display().to_string(),
         trouble,
         resumed: None,
     };
-    let (shared, injecting) = Default::default();
-    let (stop, reset) = (Notify::new(), Notify::new());
-    let journal_writer = JournalWriter::open(&options);
-    let live = LiveLab {
-        node_ports: cluster.serve_node_ports(),
-        options,
-        world,
-        cluster,
-        session,
-        served,
+    let status = HostStatus {
+        course: options.course.title.clone(),
+        course_id: options.course.id.clone(),
+        pid: ready.pid,
+        api_server_url: served.api_server_url.clone(),
+        etcd_endpoints: served.etcd_endpoints.clone(),
+        node_ports: Vec::new(),
         env,
-        stop,
-        reset,
-        shared,
-        injecting,
-        journal_writer,
     };
-    let live = Arc::new(live);
-    // Write a first journal, so that an interrupted lab is always found.
-    journal_writer::save_changes(&live).await;
+    let writer = JournalWriter::start(options.journals.clone());
+    let host = MachineHost::new(options.clone(), writer.clone(), status, cluster.serve_node_ports());
+    let lab = LiveLab::new(session, options.live.clone(), host);
+    let daemon = Arc::new(Daemon {
+        lab,
+        options,
+        stop: Notify::new(),
+        reset: Notify::new(),
+        shared: Mutex::default(),
+    });
+    // Write a first journal, so that an interrupted lab is always found. The first request reports an error.
+    let _ = daemon.lab.save(None).await;
     if announce(&ready).is_err() {
         return Ok(WorldEnd::Exited(Exit::Failed));
     }
@@ -272,58 +259,37 @@ async fn live(
             let is_ctrl_c = signal == SignalKind::interrupt();
             Some(if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal })
         }
-        () = live.stop.notified() => Some(EndReason::Stopped),
-        () = live.reset.notified() => None,
-        () = idle::wait_until_idle(&live) => Some(EndReason::Idle),
-        () = control::accept(&live, &listener) => None,
-        () = journal_writer::write_changes(&live) => None,
+        () = daemon.stop.notified() => Some(EndReason::Stopped),
+        () = daemon.reset.notified() => None,
+        () = idle::wait_until_idle(&daemon) => Some(EndReason::Idle),
+        () = control::accept(&daemon, &listener) => None,
+        () = writer.save_changes(&daemon.lab) => None,
     };
     // A reset or a restore also ends the current lab. Its journal is archived like that of a stopped lab.
-    journal_writer::close(&live, end.unwrap_or(EndReason::Stopped)).await;
-    let history = live.session.history().await;
-    last_run::store(&live.session.timeline_report(&Query::default()), history.as_ref());
+    let reason = end.unwrap_or(EndReason::Stopped);
+    let _ = daemon.lab.save(Some(reason)).await;
+    if reason == EndReason::Stopped {
+        daemon.options.journals.archive_or_log();
+    }
+    let history = daemon.lab.session().history().await;
+    last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
     if end.is_none() {
         let listener = listener.into_std();
         let listener =
             listener.map_err(|error| Failure::failed(format!("the lab's socket is lost: {error}")))?;
         let (caller, snapshot) = {
-            let mut shared = live.shared();
+            let mut shared = daemon.shared();
             (shared.reset_for.take(), shared.restore.take())
         };
-        return Ok(WorldEnd::Reset(ResetState { listener, served: live.served.clone(), caller, snapshot }));
+        return Ok(WorldEnd::Reset(ResetState { listener, served, caller, snapshot }));
     }
-    Ok(WorldEnd::Exited(if live.world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))
+    Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))
 }
 
 /// Reads a snapshot, and checks that it fits the lab's current files.
-pub fn read_snapshot(language: Language, file: &Path, lab: &LabFolder) -> Result<Snapshot, Failure> {
-    let bytes = std::fs::read(file).map_err(|error| Failure::file("read the snapshot", file, &error))?;
-    let (mut snapshot, grading_digest) = journal::parse_snapshot(&bytes).map_err(|error| {
-        let file = file.display();
-        Failure::usage(localized!(
-            language,
-            "{file} is no snapshot: {error}",
-            "{file}은(는) 스냅샷이 아닙니다: {error}"
-        ))
-    })?;
-    let is_same =
-        snapshot.digest == lab.digest() || grading_digest == Some(journal::grading_digest(&lab.lab));
-    if snapshot.lab != lab.name() || !is_same {
-        let (own, name) = (&snapshot.lab, lab.name());
-        let failure = Failure::usage(localized!(
-            language,
-            "the snapshot was taken in another {own}: the files of {name} have changed since",
-            "다른 버전의 {own}에서 만든 스냅샷입니다. 그 뒤로 {name}의 파일이 바뀌었습니다"
-        ));
-        return Err(failure.next("labkit reset; labkit snapshot"));
-    }
-    snapshot.digest = lab.digest();
-    Ok(snapshot)
-}
-
-async fn boot(world: &World, options: &LabOptions) -> Result<Cluster, Failure> {
-    let booted = Cluster::boot(world, &options.lab.lab.cluster).await;
-    booted.map_err(|error| Failure::bug(format!("the lab's control plane did not start: {error}")))
+pub fn read_snapshot(file: &Path, lab: &LabFolder) -> Result<Snapshot, Failure> {
+    let bytes = std::fs::read(file).map_err(|error| cannot_read(file, &error))?;
+    parse_snapshot(&file.to_string_lossy(), &bytes, lab)
 }
 
 /// Returns the components in boot order, such as `etcd × 3` and `apiServer`. Without `includes_stopped`, only those that
@@ -379,7 +345,7 @@ impl ShutdownSignals {
     }
 }
 
-impl LiveLab {
+impl Daemon {
     fn shared(&self) -> std::sync::MutexGuard<'_, SharedState> {
         self.shared.lock().expect("no panic happens under this lock")
     }

@@ -7,13 +7,13 @@ use std::path::Path;
 
 use labkit_cluster::{Cluster, ServeOptions, ServedEndpoints};
 use labkit_lab::shell_quoted;
+use labkit_live::Failure;
 use serde::{Deserialize, Serialize};
 
-use super::LabOptions;
-use crate::failure::Failure;
+use super::DaemonOptions;
 use crate::journal::Journals;
-use crate::screen::{LAB_LANGUAGE_VARIABLE, language_of_system};
 use crate::state::LabState;
+use crate::terminal::{LAB_LANGUAGE_VARIABLE, language_of_system};
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -44,7 +44,7 @@ impl Ports {
 /// Opens the ports and writes the kubeconfig, the certificates and the env file.
 pub(super) async fn serve(
     cluster: &Cluster,
-    options: &LabOptions,
+    options: &DaemonOptions,
     ports: Ports,
 ) -> Result<(ServedEndpoints, Vec<(String, String)>), Failure> {
     let place = &options.place;
@@ -63,8 +63,8 @@ pub(super) async fn serve(
     set("LABKIT_LAB", place.name.clone());
     // If the terminal already has this variable, overwrite it. Otherwise its old value would override `--lang`.
     let is_set = std::env::var_os(LAB_LANGUAGE_VARIABLE).is_some();
-    if is_set || options.language != language_of_system() {
-        set(LAB_LANGUAGE_VARIABLE, options.language.code().to_owned());
+    if is_set || options.live.language != language_of_system() {
+        set(LAB_LANGUAGE_VARIABLE, options.live.language.code().to_owned());
     }
     if let Some(kubeconfig) = &served.kubeconfig {
         LabState::write_private(&place.kubeconfig(), kubeconfig)?;

@@ -455,9 +455,12 @@ pub(super) fn translate(command: Command) -> Command {
         "쿠버네티스의 내부 동작을 배우는 실습 도구. 밀리초 만에 시작하는 컨트롤 플레인을 실제 kubectl과 etcdctl로 다룹니다.",
     );
     let command = COMMANDS.iter().fold(command, |command, (path, about, more)| {
-        change_subcommand(command, path, |command| match more.is_empty() {
-            true => command.about(without_full_stop(about)),
-            false => command.about(without_full_stop(about)).long_about(format!("{about}\n\n{more}")),
+        change_subcommand(command, path, |command| {
+            if more.is_empty() {
+                command.about(without_full_stop(about))
+            } else {
+                command.about(without_full_stop(about)).long_about(format!("{about}\n\n{more}"))
+            }
         })
     });
     translate_headings(translate_arguments(command, ""))

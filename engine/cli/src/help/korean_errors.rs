@@ -4,8 +4,7 @@ use std::error::Error as _;
 use std::fmt::Write as _;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-
-use crate::screen::{Screen, Style};
+use labkit_live::{Screen, Style};
 
 /// Returns the message for a wrong command line, or `None` for something that is not an error, such as `--help`.
 pub(super) fn report(error: &clap::Error, screen: &Screen) -> Option<String> {
@@ -90,7 +89,7 @@ mod tests {
 
     #[track_caller]
     fn check(line: &str, expected: &[&str]) {
-        let screen = Screen::new(labkit_lab::Language::Ko, false, true);
+        let screen = crate::terminal::screen(labkit_lab::Language::Ko, false, true);
         let words = std::iter::once("labkit").chain(line.split(' '));
         let error = super::super::command(&screen).try_get_matches_from(words).unwrap_err();
         let report = report(&error, &screen).unwrap();
@@ -113,7 +112,7 @@ mod tests {
 
     #[test]
     fn help_is_not_reported_as_an_error() {
-        let screen = Screen::new(labkit_lab::Language::Ko, false, true);
+        let screen = crate::terminal::screen(labkit_lab::Language::Ko, false, true);
         let error = super::super::command(&screen).try_get_matches_from(["labkit", "--help"]).unwrap_err();
         assert_eq!(report(&error, &screen), None);
     }

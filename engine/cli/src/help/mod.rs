@@ -4,12 +4,13 @@ use std::ffi::OsString;
 use std::io::Write;
 
 use clap::{Arg, ArgAction, ColorChoice, Command, CommandFactory, FromArgMatches};
-use labkit_lab::Language;
+use labkit_lab::{Language, Text, text};
+use labkit_live::layout::{pad, wrap};
+use labkit_live::{Exit, Failure, Screen};
 
 use crate::arguments::Arguments;
 use crate::arguments::etcd_flags::{self, FlagError};
-use crate::failure::{Exit, Failure};
-use crate::screen::{Screen, Style, language, localized, pad, wrap};
+use crate::terminal::{self, language};
 
 mod korean;
 mod korean_errors;
@@ -179,7 +180,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
 pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
     let early = EarlyOptions::of(&arguments);
     let language = language(early.language.as_deref());
-    let screen = Screen::new(language, early.json, early.no_color);
+    let screen = terminal::screen(language, early.json, early.no_color);
     let arguments = translate_etcd_flags(&screen, arguments).map_err(|failure| {
         failure.report(&screen);
         failure.exit
@@ -205,26 +206,21 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
 fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
     let words = etcd_flags::translate(arguments, std::env::vars_os()).map_err(|error| {
         Failure::usage(match error {
-            FlagError::Shadowed { variable, flag } => localized!(
-                screen.language,
+            FlagError::Shadowed { variable, flag } => text!(
                 "{variable} is set and {flag} is given: unset the variable or leave the flag out",
                 "{variable} 변수와 {flag} 플래그를 함께 쓸 수 없습니다. 변수를 지우거나 플래그를 빼세요"
             ),
-            FlagError::NotABoolean { flag, value } => localized!(
-                screen.language,
+            FlagError::NotABoolean { flag, value } => text!(
                 "{flag}: {value:?} is neither true nor false",
                 "{flag}: {value:?}은(는) true도 false도 아닙니다"
             ),
         })
     })?;
     for variable in &words.unknown {
-        let label = localized!(screen.language, "warning", "경고");
-        let warning = localized!(
-            screen.language,
+        screen.warn(text!(
             "unrecognized environment variable {variable}: `labkit etcd` has no such flag",
             "모르는 환경 변수 {variable}: `labkit etcd`에 없는 플래그입니다"
-        );
-        eprintln!("{}: {warning}", screen.paint_error(Style::Yellow, &label));
+        ));
     }
     Ok(words.arguments)
 }
@@ -260,21 +256,17 @@ impl EarlyOptions {
 
 /// Builds the clap command with its help texts.
 pub fn command(screen: &Screen) -> Command {
-    let help = localized!(
-        screen.language,
-        "Print help; --help says more than -h",
-        "도움말 출력. --help가 -h보다 자세합니다"
-    );
+    let help = screen
+        .localize(text!("Print help; --help says more than -h", "도움말 출력. --help가 -h보다 자세합니다"));
     let help = Arg::new("help").short('h').long("help").action(ArgAction::Help).global(true).help(help);
-    let version = localized!(screen.language, "Print version", "버전 출력");
+    let version = screen.localize(text!("Print version", "버전 출력"));
     let version = Arg::new("version").short('V').long("version").action(ArgAction::Version).help(version);
     let mut command =
         Arguments::command().disable_help_flag(true).disable_version_flag(true).arg(help).arg(version);
-    let color =
-        if screen.has_color() || screen.has_color_errors() { ColorChoice::Auto } else { ColorChoice::Never };
+    let color = if screen.color || screen.color_errors { ColorChoice::Auto } else { ColorChoice::Never };
     command = command.color(color).max_term_width(100);
     for (path, lines) in EXAMPLES {
-        let heading = localized!(screen.language, "Examples:", "예:");
+        let heading = screen.localize(text!("Examples:", "예:"));
         let text = lines.iter().fold(heading, |text, line| format!("{text}\n  {line}"));
         command = change_subcommand(command, path, |command| command.after_help(text));
     }
@@ -300,25 +292,24 @@ fn change_subcommand(command: Command, path: &str, change: impl FnOnce(Command) 
 fn root_template(screen: &Screen, command: &Command) -> String {
     let mut groups = String::new();
     for (english, korean, names) in GROUPS {
-        groups.push_str(&format!("\n{}:\n", localized!(screen.language, "{english}", "{korean}")));
+        groups.push_str(&format!("\n{}:\n", screen.localize(Text::new(english, korean))));
         for command in names.iter().filter_map(|name| command.find_subcommand(name)) {
             let about = command.get_about().map(ToString::to_string).unwrap_or_default();
             let about = wrap(&about, screen.prose_width().saturating_sub(12), "");
-            for (index, line) in about.lines().enumerate() {
+            for (index, line) in about.iter().enumerate() {
                 let name = if index == 0 { command.get_name() } else { "" };
                 groups.push_str(&format!("  {}{line}\n", pad(name, 10)));
             }
         }
     }
-    let usage = localized!(screen.language, "Usage:", "사용법:");
-    let options = localized!(screen.language, "Options:", "옵션:");
-    let more = localized!(
-        screen.language,
+    let usage = screen.localize(text!("Usage:", "사용법:"));
+    let options = screen.localize(text!("Options:", "옵션:"));
+    let more = text!(
         "`labkit` alone shows the course and what comes next; `labkit help COMMAND` explains one.",
-        "강의와 다음 할 일을 보려면 `labkit`만 입력하세요. 명령 하나의 설명은 `labkit help COMMAND`에 있습니다.",
+        "강의와 다음 할 일을 보려면 `labkit`만 입력하세요. 명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
     );
-    let more = wrap(&more, screen.prose_width(), "");
-    format!("{{about-with-newline}}\n{usage} {{usage}}\n{groups}\n{options}\n{{options}}\n\n{more}")
+    let more = screen.wrap("", more).join("\n");
+    format!("{{about-with-newline}}\n{usage} {{usage}}\n{groups}\n{options}\n{{options}}\n\n{more}\n")
 }
 
 #[cfg(test)]
@@ -326,7 +317,7 @@ mod tests {
     use super::*;
 
     fn screen(language: &str) -> Screen {
-        Screen::new(super::language(Some(language)), false, true)
+        terminal::screen(super::language(Some(language)), false, true)
     }
 
     #[test]

@@ -4,22 +4,8 @@
 pub mod notes;
 pub mod server;
 
+use labkit_live::protocol::ErrorReply;
 use serde::{Deserialize, Serialize};
-
-use crate::failure::Exit;
-
-/// Environment variable with the folder of a cluster that `labkit up` runs.
-pub const UP_FOLDER: &str = "LABKIT_UP";
-
-/// Starts a session. Without a command, it is a shell.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct NodeRequest {
-    pub node: String,
-    pub command: Vec<String>,
-    /// Whether the client is a terminal.
-    pub tty: bool,
-}
 
 /// What the client sends. Bytes are in base64.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -37,9 +23,5 @@ pub enum NodeOutput {
     Stderr(String),
     /// The command's exit code. It is the last message.
     Exit(i32),
-    Failed {
-        exit: Exit,
-        message: String,
-        next: Option<String>,
-    },
+    Failed(ErrorReply),
 }

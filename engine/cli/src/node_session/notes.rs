@@ -1,52 +1,44 @@
 //! Notes of `labkit node` on outdated commands of the lectures. The command still gives what it gives on a real node.
 
-use labkit_lab::Language;
-
-use crate::screen::localized;
+use labkit_lab::{Text, text};
 
 /// The commands of etcdctl that only version 2 of the API had.
 const VERSION_2: [&str; 5] = ["backup", "cluster-health", "mk", "mkdir", "set"];
 
 /// Returns a note on a command that will wait forever without output.
-pub fn before(language: Language, command: &[String]) -> Option<String> {
+pub fn before(command: &[String]) -> Option<Text> {
     let text = command.join(" ");
     let words: Vec<&str> = text.split_whitespace().collect();
     let lacks_tls =
         words.starts_with(&["etcdctl", "watch"]) && !text.contains("--cacert") && !text.contains(" --help");
     lacks_tls.then(|| {
-        localized!(
-            language,
-            "note: etcd answers only with --cacert, --cert and --key. Their files are in /etc/kubernetes/pki/etcd.",
+        text!("note: etcd answers only with --cacert, --cert and --key. Their files are in /etc/kubernetes/pki/etcd.",
             "참고: etcd는 --cacert, --cert, --key가 있어야 응답합니다. 파일은 /etc/kubernetes/pki/etcd에 있습니다."
         )
     })
 }
 
 /// Returns a note on a command that has failed.
-pub fn after_failure(language: Language, command: &[String]) -> Option<String> {
+pub fn after_failure(command: &[String]) -> Option<Text> {
     let text = command.join(" ");
     let words: Vec<&str> = text.split_whitespace().collect();
     Some(match words.as_slice() {
-        ["etcdctl" | "./etcdctl", verb, ..] if VERSION_2.contains(verb) => localized!(
-            language,
+        ["etcdctl" | "./etcdctl", verb, ..] if VERSION_2.contains(verb) => text!(
             "note: `{verb}` belongs to version 2 of the API. Version 3 has `put`, `endpoint health` and `snapshot save`.",
             "참고: `{verb}` 명령은 API 버전 2의 것입니다. 버전 3에는 `put`, `endpoint health`, `snapshot save`가 있습니다."
         ),
-        ["etcdctl" | "./etcdctl", "--version"] => localized!(
-            language,
+        ["etcdctl" | "./etcdctl", "--version"] => text!(
             "note: since etcdctl 3.4, the command is `etcdctl version`.",
             "참고: etcdctl 3.4부터는 `etcdctl version`을 씁니다."
         ),
-        ["./etcd" | "./etcdctl", ..] | [_, "./etcdctl", ..] => localized!(
-            language,
+        ["./etcd" | "./etcdctl", ..] | [_, "./etcdctl", ..] => text!(
             "note: control-plane nodes have `etcdctl`, without `./`. On your computer, `labkit etcd` starts an etcd of your own.",
             "참고: 컨트롤 플레인 노드에는 `./` 없이 쓰는 `etcdctl`이 있습니다. 내 컴퓨터에서는 `labkit etcd`로 etcd를 따로 시작할 수 있습니다."
         ),
         ["curl" | "wget", ..]
             if ["//github.com/", "//storage.googleapis.com/"].iter().any(|host| text.contains(host)) =>
         {
-            localized!(
-                language,
+            text!(
                 "note: nodes have no internet access. The components run from the manifests in /etc/kubernetes/manifests.",
                 "참고: 노드는 인터넷에 연결되어 있지 않습니다. 컴포넌트는 /etc/kubernetes/manifests의 매니페스트로 실행됩니다."
             )

@@ -5,16 +5,15 @@ use base64::engine::general_purpose::STANDARD;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::node::SessionOptions;
-use labkit_lab::{Language, Session as LabSession};
+use labkit_lab::{Language, Session as LabSession, text};
+use labkit_live::protocol::{ErrorReply, NodeRequest, Reply, Request};
+use labkit_live::{Failure, inspection};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixListener;
 use tokio::net::unix::OwnedWriteHalf;
 
-use super::{NodeInput, NodeOutput, NodeRequest};
-use crate::control::{Reply, Request};
-use crate::failure::Failure;
-use crate::inspection;
-use crate::screen::localized;
+use super::{NodeInput, NodeOutput};
+use crate::control::json_line;
 
 /// Serves the sessions of a cluster that runs without a lab. Never returns.
 pub async fn accept(cluster: &Cluster, listener: &UnixListener, language: Language) {
@@ -29,13 +28,11 @@ pub async fn accept(cluster: &Cluster, listener: &UnixListener, language: Langua
                 Some(Request::Node(request)) => {
                     return serve(&cluster, None, language, request, input, output).await;
                 }
-                Some(request) => inspection::answer(&cluster, language, request)
-                    .await
-                    .map_or_else(Reply::from, Reply::Done),
+                Some(request) => Reply::of(inspection::answer(&cluster, request).await, language),
                 None => return,
             };
-            let line = format!("{}\n", serde_json::json!(reply));
-            let _the_client_may_be_gone = output.write_all(line.as_bytes()).await;
+            // The client may have gone.
+            let _ = output.write_all(&json_line(&reply)).await;
         });
     }
     std::future::pending().await
@@ -50,11 +47,10 @@ pub async fn serve(
     input: impl tokio::io::AsyncBufRead + Unpin,
     mut output: OwnedWriteHalf,
 ) {
-    let session = match open(cluster, lab, language, request) {
+    let session = match open(cluster, lab, request) {
         Ok(session) => session,
-        Err(Failure { exit, message, next, .. }) => {
-            let _the_client_may_be_gone =
-                send(&mut output, &NodeOutput::Failed { exit, message, next }).await;
+        Err(failure) => {
+            let _ = send(&mut output, &NodeOutput::Failed(ErrorReply::of(&failure, language))).await;
             return;
         }
     };
@@ -69,7 +65,8 @@ pub async fn serve(
                 Ok(NodeInput::StdinEnd) => Input::StdinEnd,
                 Err(_) => return,
             };
-            let _the_command_may_have_closed_stdin = keys.send(message).await;
+            // The command may have closed its stdin.
+            let _ = keys.send(message).await;
         }
     };
     let sending = async {
@@ -102,30 +99,20 @@ pub async fn serve(
 /// Exit code of a command that could not start, as in a shell.
 const NOT_STARTED: i32 = 127;
 
-fn open(
-    cluster: &Cluster,
-    lab: Option<&LabSession>,
-    language: Language,
-    request: NodeRequest,
-) -> Result<Session, Failure> {
+fn open(cluster: &Cluster, lab: Option<&LabSession>, request: NodeRequest) -> Result<Session, Failure> {
     let NodeRequest { node, command, tty } = request;
     let Some(machine) = cluster.machine(&node) else {
         let known = cluster.node_names().join(", ");
-        let failure =
-            Failure::usage(localized!(language, "there is no node {node}", "{node}라는 노드는 없습니다"));
+        let failure = Failure::usage(text!("there is no node {node}", "{node}라는 노드는 없습니다"));
         return Err(match known.as_str() {
             "" => failure,
-            known => failure.next(localized!(language, "the nodes are {known}", "노드: {known}")),
+            known => failure.next(text!("the nodes are {known}", "노드: {known}")),
         });
     };
     let session = machine.open_host_session(SessionOptions::on_machine(command.clone(), tty));
     let session = session.ok_or_else(|| {
-        Failure::failed(localized!(
-            language,
-            "the node {node} is switched off",
-            "노드 {node}의 전원이 꺼져 있습니다"
-        ))
-        .next("labkit fault heal")
+        Failure::failed(text!("the node {node} is switched off", "노드 {node}의 전원이 꺼져 있습니다"))
+            .next("labkit fault heal")
     })?;
     Ok(match lab {
         Some(lab) => lab.record_on_node(node, command, tty, session),
@@ -134,7 +121,5 @@ fn open(
 }
 
 async fn send(output: &mut OwnedWriteHalf, message: &NodeOutput) -> std::io::Result<()> {
-    let mut line = serde_json::to_vec(message).expect("messages are plain data");
-    line.push(b'\n');
-    output.write_all(&line).await
+    output.write_all(&json_line(message)).await
 }

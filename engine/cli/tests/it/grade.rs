@@ -106,7 +106,7 @@ fn every_format_has_the_same_grades() {
     assert_eq!((&gradescope["alice"]["score"], &gradescope["bob"]["score"]), (&10.into(), &0.into()));
     let narrow = home.command(&["grade", "vault", "class"]).env("COLUMNS", "40").output().unwrap();
     let narrow = CommandOutput::of(narrow).exits_with(0).out;
-    let wide = narrow.lines().map(unicode_width::UnicodeWidthStr::width).max();
+    let wide = narrow.lines().map(labkit_live::layout::columns).max();
     assert!(wide <= Some(44), "{narrow}");
 }
 
@@ -132,7 +132,7 @@ fn bad_usage_is_reported_with_the_next_step() {
     three_students(&home);
     fs::create_dir(home.path().join("empty")).unwrap();
     let cases: [(&[&str], &str); 6] = [
-        (&["grade", "vault", "nowhere"], "cannot read the class in nowhere"),
+        (&["grade", "vault", "nowhere"], "cannot read nowhere"),
         (&["grade", "vault", "empty"], "there is no submission in empty"),
         (&["grade", "vault", "class", "--out", "class/grades"], "lies within the class's folder"),
         (&["grade", "vault", "class", "--resume"], "--out"),
@@ -234,6 +234,20 @@ fn replacing_workers_changes_no_grade() {
     let whole = home.run(&words).exits_with(0).out;
     let renewed = home.run(&[&words[..], &["--renewed-after", "1"]].concat()).exits_with(0).out;
     assert!(whole == renewed, "a fresh process for each");
+}
+
+#[test]
+fn a_limit_that_the_system_refuses_is_one_warning() {
+    let home = Home::new();
+    three_students(&home);
+    // The hard limit of 32 GiB is below the wanted one. macOS may refuse it, but also refuses that of the workers.
+    let limited =
+        "ulimit -d 33554432; exec \"$0\" grade vault class --memory 65536 --jobs 2 --renewed-after 1";
+    let mut command = Command::new("sh");
+    command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
+    let ran = CommandOutput::of(command.output().unwrap()).exits_with(0);
+    assert_eq!(ran.err.matches("warning: the system refuses").count(), 1, "{}", ran.err);
+    assert!(ran.err.contains("RLIMIT_DATA") && ran.out.contains("alice    10/10"), "{ran:?}");
 }
 
 /// Returns the worker processes of a grader.

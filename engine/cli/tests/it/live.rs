@@ -42,9 +42,10 @@ pub fn client(ready: &Value, program: &str, line: &str) -> Result<String, String
     command.args(line.split(' '));
     command.envs(env.iter().map(|pair| (pair[0].as_str().unwrap(), pair[1].as_str().unwrap())));
     let output = command.stdin(Stdio::null()).output().unwrap();
-    match output.status.success() {
-        true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
-        false => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
+    if output.status.success() {
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    } else {
+        Err(String::from_utf8_lossy(&output.stderr).into_owned())
     }
 }
 
@@ -96,40 +97,6 @@ fn a_lab_can_be_started_used_and_stopped() {
     home.run(&["stop"]).exits_with(0);
     check_nothing_is_left(&home, LAB, pid);
     home.run(&["status"]).exits_with(2);
-}
-
-#[test]
-fn faults_are_injected_listed_and_healed() {
-    let home = Home::new();
-    let (_, _) = start(&home, LAB);
-    let met = home.json(&["fault", "kill", "etcd/etcd1"]);
-    assert_eq!(met["targets"], json!(["etcd/etcd1"]));
-    let state = |home: &Home| {
-        let listed = home.json(&["fault"]);
-        let found = listed["components"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .find(|component| component["target"] == "etcd/etcd1");
-        found.unwrap()["state"].clone()
-    };
-    assert_eq!(state(&home), "down");
-    assert!(home.run(&["fault"]).exits_with(0).out.contains("etcd/etcd1"));
-    home.run(&["fault", "heal", met["id"].as_str().unwrap()]).exits_with(0);
-    assert_eq!(state(&home), "running");
-    home.run(&["fault", "stop", "etcd2"]).exits_with(0);
-    home.run(&["fault", "start", "etcd2"]).exits_with(0);
-    let unknown = home.run(&["fault", "kill", "etcd9"]).exits_with(2);
-    assert!(unknown.err.contains("did you mean etcd/etcd1?"), "{}", unknown.err);
-    let unknown = home.run(&["fault", "heal", "fault-9"]).exits_with(2);
-    assert!(unknown.err.contains("there is no fault fault-9"), "{}", unknown.err);
-    assert_eq!(
-        home.json(&["fault"])["faults"].as_array().unwrap().len(),
-        1,
-        "a fault without a target is not listed"
-    );
-    home.run(&["fault", "partition", "etcd1 | etcd2, etcd3"]).exits_with(0);
-    assert!(home.run(&["fault", "heal"]).exits_with(0).out.contains("Healed"));
 }
 
 #[test]

@@ -1,6 +1,5 @@
 //! End-to-end tests of the `labkit` binary. Each test has its own home folder.
 
-mod answers;
 #[cfg(feature = "book")]
 mod book;
 mod certs;

@@ -253,41 +253,6 @@ fn a_snapshot_of_the_first_release_can_be_restored() {
 }
 
 #[test]
-fn hints_keep_their_numbers() {
-    let home = Home::new();
-    tiny(&home);
-    let lab = fs::read_to_string(home.path().join("tiny/lab.yaml")).unwrap();
-    let hints = "    hints:\n      - {en: First, ko: 하나}\n      - {en: Second, ko: 둘}\n\
-        \x20     - {afterFailed: there, en: For what failed, ko: 틀린 것}\n  - id: name\n";
-    home.write("tiny/lab.yaml", lab.replace("  - id: name\n", hints));
-    home.json(&["start", "./tiny"]);
-    let mut before = Vec::new();
-    for expected in ["First", "For what failed", "Second"] {
-        let given = home.json(&["hint"])["given"].as_array().unwrap().clone();
-        assert_eq!(
-            (&given[..before.len()], &given[before.len()]["text"]["en"]),
-            (&before[..], &json!(expected))
-        );
-        before = given;
-        // Some hints are only given after a check has failed.
-        home.json(&["check"]);
-    }
-}
-
-#[test]
-fn a_hint_is_left_out_once_its_check_has_passed() {
-    let home = Home::new();
-    tiny(&home);
-    let lab = fs::read_to_string(home.path().join("tiny/lab.yaml")).unwrap();
-    let more = "    hints:\n      - {untilPassed: early, en: Wait, ko: 기다리기}\n      - {en: Put it, ko: 넣기}\n    checks:\n\
-        \x20     - {id: early, title: {en: There is a leader, ko: 리더가 있다}, points: 1, etcd: {leader: true}}\n";
-    home.write("tiny/lab.yaml", lab.replacen("    checks:\n", more, 1));
-    home.json(&["start", "./tiny"]);
-    home.json(&["check"]);
-    assert_eq!(home.json(&["hint"])["given"][0]["text"]["en"], "Put it");
-}
-
-#[test]
 fn a_missing_client_is_reported_with_its_url() {
     let home = Home::new();
     let start = |lab: &str| {

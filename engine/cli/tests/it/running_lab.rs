@@ -400,23 +400,6 @@ fn watch_accepts_keys() {
     tmux(&home, &["kill-server"]);
 }
 
-#[test]
-fn next_makes_the_points_of_a_task_final() {
-    let home = Home::new();
-    tiny(&home);
-    home.json(&["start", "./tiny"]);
-    home.run(&["answer", "leader", "etcd1"]).exits_with(2);
-    let next = home.json(&["next"]);
-    assert_eq!((&next["points"], &next["currentTask"]), (&json!(0), &json!(1)));
-    assert!(home.run(&["next"]).exits_with(2).err.contains("last task"));
-    home.run(&["answer", "leader", "etcd1"]).exits_with(0);
-    // `labkit check` was never called.
-    assert_eq!(home.json(&["status"])["points"], 1);
-    home.run(&["submit", "--out", "mine"]).exits_with(0);
-    home.run(&["stop"]).exits_with(0);
-    assert_eq!(home.json(&["run", "./tiny", "--submission", "mine"])["points"], 1);
-}
-
 /// Runs a whole session in a terminal: start, check, watch, hint, clock, reset. `LABKIT_RECORD=DIR` saves the screens.
 #[test]
 fn a_session_fits_80_and_40_columns_in_both_languages() {
@@ -467,7 +450,7 @@ fn a_session_fits_80_and_40_columns_in_both_languages() {
             let copied = ["$ ", "    etcdctl", "    labkit reset &&"];
             let is_copied =
                 copied.iter().any(|start| line.starts_with(start)) || line.contains(".local/state");
-            let width = unicode_width::UnicodeWidthStr::width(line);
+            let width = labkit_live::layout::columns(line);
             assert!(is_copied || width <= columns, "{width} columns: {line}");
         }
         if let Some(folder) = std::env::var_os("LABKIT_RECORD") {

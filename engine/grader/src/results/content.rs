@@ -74,9 +74,10 @@ fn file_digest(path: &Path) -> io::Result<u64> {
 pub fn last_change(submission: &Path) -> io::Result<(i64, i64)> {
     let mut last = (i64::MIN, 0);
     visit_all(path_on_disk(submission)?, |_, metadata| {
-        let at = match metadata.is_dir() {
-            true => (metadata.mtime(), metadata.mtime_nsec()),
-            false => (metadata.ctime(), metadata.ctime_nsec()),
+        let at = if metadata.is_dir() {
+            (metadata.mtime(), metadata.mtime_nsec())
+        } else {
+            (metadata.ctime(), metadata.ctime_nsec())
         };
         last = last.max(at);
         Ok(())

@@ -17,7 +17,7 @@ use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Language, Outcome, Re
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::class::StudentSubmission;
+use crate::class::StudentSubmission;
 use lab_folder::ResultsFolder;
 
 /// Maximum length of a file name that is derived from a student's name, in bytes.
@@ -25,7 +25,7 @@ const NAME_MAX: usize = 120;
 
 /// Options that affect the grades, and the format of the reports.
 #[derive(Debug, Clone, Copy)]
-pub struct Options {
+pub struct ResultsOptions {
     pub language: Language,
     /// Whether to write a `results.json` for Gradescope beside each report.
     pub gradescope: bool,
@@ -38,7 +38,7 @@ pub struct Options {
 #[derive(Debug)]
 pub struct Results {
     lab_folder: ResultsFolder,
-    options: Options,
+    options: ResultsOptions,
     made_with: MadeWith,
     /// Digests of the submissions before grading, by path.
     digests: BTreeMap<PathBuf, String>,
@@ -100,7 +100,7 @@ impl Results {
         out: &Path,
         lab: &LabFolder,
         submissions: &[StudentSubmission],
-        options: Options,
+        options: ResultsOptions,
     ) -> io::Result<Results> {
         let lab_folder = ResultsFolder::find(out, lab.name())?;
         fs::create_dir_all(lab_folder.folder.join("reports"))?;
@@ -126,7 +126,7 @@ impl Results {
     }
 
     /// Writes the reports of one student.
-    pub fn write_reports(
+    pub(crate) fn write_reports(
         &self,
         submitted: &StudentSubmission,
         graded: &GradedSubmission,
@@ -145,7 +145,7 @@ impl Results {
     }
 
     /// Looks up the grade of an earlier run.
-    pub fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
+    pub(crate) fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
         let path = self.report(&submitted.student, "json");
         let kept = fs::read(&path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
         let Some(StoredReport { made_with, submission_digest, graded }) = kept else {
@@ -169,9 +169,10 @@ impl Results {
         }
         // The earlier run may have been without the Gradescope format.
         let is_complete = !self.options.gradescope || self.report(&graded.student, "results.json").exists();
-        match is_complete || self.write_gradescope(&graded).is_ok() {
-            true => EarlierGrade::Valid(Box::new(graded)),
-            false => EarlierGrade::Missing,
+        if is_complete || self.write_gradescope(&graded).is_ok() {
+            EarlierGrade::Valid(Box::new(graded))
+        } else {
+            EarlierGrade::Missing
         }
     }
 
@@ -224,11 +225,10 @@ fn is_older(folder: &Path, report: &Path) -> io::Result<bool> {
 fn file_name(student: &str) -> String {
     let mut name = String::new();
     for (index, c) in student.chars().enumerate() {
-        match c.is_alphanumeric() || c == '-' || c == '_' || ((c == '.' || c == ' ') && index > 0) {
-            true => name.push(c),
-            false => {
-                c.encode_utf8(&mut [0; 4]).bytes().for_each(|byte| name.push_str(&format!("%{byte:02X}")))
-            }
+        if c.is_alphanumeric() || c == '-' || c == '_' || ((c == '.' || c == ' ') && index > 0) {
+            name.push(c)
+        } else {
+            c.encode_utf8(&mut [0; 4]).bytes().for_each(|byte| name.push_str(&format!("%{byte:02X}")))
         }
     }
     if name.len() > NAME_MAX {

@@ -15,13 +15,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use labkit_lab::{Language, Outcome};
+use labkit_lab::{Outcome, Text, text};
 use tempfile::NamedTempFile;
 
-use crate::arguments::{Global, GradeArguments};
-use crate::course;
-use crate::failure::Failure;
-use crate::screen::{Screen, localized};
+use crate::limits::Limits;
 use usage::Usage;
 
 /// How often to check the limits, and for an interruption.
@@ -71,45 +68,26 @@ pub struct ScriptResult {
     /// The content of a submission.yaml.
     pub submission: String,
     /// The error, if the script failed.
-    pub problem: Option<String>,
+    pub problem: Option<Text>,
 }
 
 enum SandboxExit {
     Exited(ExitStatus),
     Interrupted,
     /// The script exceeded a limit, with the message.
-    LimitExceeded(String),
+    LimitExceeded(Text),
 }
 
 /// The options for running scripts.
 #[derive(Debug)]
 pub struct Sandbox {
-    language: Language,
+    /// The labkit executable.
+    program: PathBuf,
+    /// Argument for `labkit start`.
     lab: String,
     /// Folders to mount, and their paths in the sandbox: the course, and a lab that was selected by path.
     folders: Vec<(PathBuf, String)>,
-    seconds: u64,
-    memory_mib: u64,
-}
-
-/// Checks that bubblewrap works on this machine.
-pub fn check_available(screen: &Screen) -> Result<(), Failure> {
-    let tried = Command::new("bwrap").args(ISOLATION).args(system_mounts()).args(["--", "true"]).output();
-    let why = match tried {
-        Ok(output) if output.status.success() => return Ok(()),
-        Ok(output) => String::from_utf8_lossy(&output.stderr).trim().to_owned(),
-        Err(error) => error.to_string(),
-    };
-    let message = localized!(
-        screen.language,
-        "scripts cannot be run here: bubblewrap (bwrap) does not work: {why}",
-        "여기서는 스크립트를 실행할 수 없습니다. bubblewrap(bwrap)이 동작하지 않습니다: {why}"
-    );
-    Err(Failure::usage(message).next(localized!(
-        screen.language,
-        "install it (Debian: apt-get install bubblewrap) and let it make namespaces; or leave --allow-scripts out",
-        "bubblewrap을 설치하고(Debian: apt-get install bubblewrap) 네임스페이스를 만들 권한을 주거나, --allow-scripts를 빼세요"
-    )))
+    limits: Limits,
 }
 
 /// Isolates the sandbox: no network, no view of other processes or users, and no nested user namespaces.
@@ -138,42 +116,48 @@ fn system_mounts() -> Vec<&'static str> {
 }
 
 impl Sandbox {
-    pub fn new(language: Language, global: &Global, arguments: &GradeArguments) -> Sandbox {
+    /// Creates a sandbox in which `program` starts a lab, given by its name in `course` or by its path. Fails with the reason
+    /// if bubblewrap does not work on this machine.
+    pub fn new(program: &Path, course: Option<&Path>, lab: &str, limits: Limits) -> Result<Sandbox, String> {
+        let tried = Command::new("bwrap").args(ISOLATION).args(system_mounts()).args(["--", "true"]).output();
+        let tried = tried.map_err(|error| error.to_string())?;
+        if !tried.status.success() {
+            return Err(String::from_utf8_lossy(&tried.stderr).trim().to_owned());
+        }
         let mut folders = Vec::new();
-        let course = course::folder(global).ok().flatten().and_then(|folder| folder.canonicalize().ok());
+        let course = course.and_then(|folder| folder.canonicalize().ok());
         folders.extend(course.map(|folder| (folder, "/tmp/work/labs".to_owned())));
-        let mut lab = arguments.lab.clone();
+        let mut lab = lab.to_owned();
         let path = Path::new(&lab).canonicalize().ok().filter(|path| path.join("lab.yaml").is_file());
         if let Some((name, path)) = path.and_then(|path| Some((path.file_name()?.to_str()?.to_owned(), path)))
         {
             folders.push((path, format!("/tmp/work/{name}")));
             lab = format!("./{name}");
         }
-        Sandbox { language, lab, folders, seconds: arguments.time_limit, memory_mib: arguments.memory }
+        Ok(Sandbox { program: program.to_owned(), lab, folders, limits })
     }
 
     /// Runs a script and returns the resulting submission, or the reason if there is none. Returns `None` when
     /// interrupted.
-    pub fn run(
+    pub(crate) fn run(
         &self,
         script: &str,
         student: &str,
         interrupted: &AtomicBool,
-    ) -> Option<Result<ScriptResult, (Outcome, String)>> {
-        let bug = |what: String| Some(Err((Outcome::EngineBug, what)));
+    ) -> Option<Result<ScriptResult, (Outcome, Text)>> {
+        let bug = |what: Text| Some(Err((Outcome::EngineBug, what)));
         // The script's file is mounted, so it must exist until the sandbox ends.
         let (mut child, _script) = match self.start(script, student) {
             Ok(started) => started,
             Err(error) => {
-                return bug(localized!(
-                    self.language,
+                return bug(text!(
                     "the sandbox did not start: {error}",
                     "샌드박스가 시작되지 않았습니다: {error}"
                 ));
             }
         };
-        let mut stdout = child.stdout.take().expect("it was asked for").take(SUBMISSION_MAX + 1);
-        let mut stderr = child.stderr.take().expect("it was asked for").take(4096);
+        let mut stdout = child.stdout.take().expect("it is piped").take(SUBMISSION_MAX + 1);
+        let mut stderr = child.stderr.take().expect("it is piped").take(4096);
         thread::scope(|scope| {
             let out = scope.spawn(move || {
                 let mut bytes = Vec::new();
@@ -194,15 +178,13 @@ impl Sandbox {
             match status.code() {
                 Some(0) => {}
                 Some(NO_FOLDER | NO_LAB) => {
-                    return bug(localized!(
-                        self.language,
+                    return bug(text!(
                         "the lab did not start in the sandbox: {err}",
                         "샌드박스에서 실습이 시작되지 않았습니다: {err}"
                     ));
                 }
                 _ => {
-                    let message = localized!(
-                        self.language,
+                    let message = text!(
                         "its script ended the lab, or spoiled what it needs ({status}): {err}",
                         "스크립트가 실습을 끝냈거나 실습에 필요한 파일을 망가뜨렸습니다({status}): {err}"
                     );
@@ -211,11 +193,10 @@ impl Sandbox {
             }
             match String::from_utf8(out) {
                 Ok(text) if text.len() as u64 <= SUBMISSION_MAX => {
-                    Some(Ok(ScriptResult { submission: text, problem: self.script_error(&err) }))
+                    Some(Ok(ScriptResult { submission: text, problem: script_error(&err) }))
                 }
                 _ => {
-                    let message = localized!(
-                        self.language,
+                    let message = text!(
                         "its script led to a submission of more than 1 MiB",
                         "스크립트로 만든 제출물이 1 MiB보다 큽니다"
                     );
@@ -233,7 +214,7 @@ impl Sandbox {
                 Ok(Some(status)) => return SandboxExit::Exited(status),
                 Ok(None) if interrupted.load(Ordering::Relaxed) => break SandboxExit::Interrupted,
                 Ok(None) => {}
-                Err(error) => break SandboxExit::LimitExceeded(error.to_string()),
+                Err(error) => break SandboxExit::LimitExceeded(error.to_string().into()),
             }
             if let Some(message) = self.limit_exceeded(waited, Usage::of_tree(child.id(), PROCESSES_MAX)) {
                 break SandboxExit::LimitExceeded(message);
@@ -248,47 +229,31 @@ impl Sandbox {
     }
 
     /// Returns a message if the script exceeds a limit.
-    fn limit_exceeded(&self, waited: Duration, used: Usage) -> Option<String> {
-        let (seconds, mib) = (self.time_limit().as_secs(), self.memory_mib + LAB_MEMORY_MIB);
+    fn limit_exceeded(&self, waited: Duration, used: Usage) -> Option<Text> {
+        let (seconds, mib) = (self.time_limit().as_secs(), self.limits.memory_mib + LAB_MEMORY_MIB);
         if waited >= self.time_limit() {
-            return Some(localized!(
-                self.language,
+            return Some(text!(
                 "its script did not end within {seconds} s",
                 "스크립트가 {seconds}초 안에 끝나지 않았습니다"
             ));
         }
         if used.processes > PROCESSES_MAX {
-            return Some(localized!(
-                self.language,
+            return Some(text!(
                 "its script ran more than {PROCESSES_MAX} processes at the same time",
                 "스크립트가 동시에 실행한 프로세스가 {PROCESSES_MAX}개를 넘었습니다"
             ));
         }
         (used.kib > mib << 10).then(|| {
-            localized!(
-                self.language,
+            text!(
                 "its script and the lab used more than {mib} MiB of memory together",
                 "스크립트와 실습이 합쳐서 메모리를 {mib} MiB 넘게 썼습니다"
             )
         })
     }
 
-    /// Parses the script's stderr. Its first line is the exit code, and the rest is the last output.
-    fn script_error(&self, stderr: &str) -> Option<String> {
-        let (code, last) = stderr.split_once('\n').unwrap_or((stderr, ""));
-        let code: u8 = code.parse().ok()?;
-        let last: String =
-            last.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect();
-        Some(localized!(
-            self.language,
-            "its script failed with exit code {code}: {last}",
-            "스크립트가 종료 코드 {code}로 실패했습니다: {last}"
-        ))
-    }
-
     /// Limit of real time: four times the limit of CPU time.
     fn time_limit(&self) -> Duration {
-        Duration::from_secs(self.seconds.saturating_mul(4))
+        Duration::from_secs(self.limits.cpu_seconds.saturating_mul(4))
     }
 
     fn start(&self, script: &str, student: &str) -> std::io::Result<(Child, NamedTempFile)> {
@@ -297,9 +262,9 @@ impl Sandbox {
         let mut command = Command::new("bwrap");
         command.args(ISOLATION).args(system_mounts());
         // /tmp is kept in memory, so it may use at most half of the limit.
-        let files = (self.memory_mib << 20) / 2;
+        let files = (self.limits.memory_mib << 20) / 2;
         command.args(["--size", &files.to_string(), "--tmpfs", "/tmp"]);
-        command.arg("--ro-bind").arg(std::env::current_exe()?).arg(LABKIT);
+        command.arg("--ro-bind").arg(&self.program).arg(LABKIT);
         command.arg("--ro-bind").arg(file.path()).arg("/opt/labkit/script");
         for (folder, within) in &self.folders {
             command.arg("--ro-bind").arg(folder).arg(within);
@@ -314,10 +279,22 @@ impl Sandbox {
         ] {
             command.args(["--setenv", name, value]);
         }
-        let (seconds, kib) = (self.seconds, self.memory_mib << 10);
+        let (seconds, kib) = (self.limits.cpu_seconds, self.limits.memory_mib << 10);
         let limits = format!("ulimit -c 0; ulimit -t {seconds}; ulimit -d {kib}; {RUN_SCRIPT}");
         command.args(["--", "sh", "-c", &limits]);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
         Ok((command.spawn()?, file))
     }
+}
+
+/// Parses the script's stderr. Its first line is the exit code, and the rest is the last output.
+fn script_error(stderr: &str) -> Option<Text> {
+    let (code, last) = stderr.split_once('\n').unwrap_or((stderr, ""));
+    let code: u8 = code.parse().ok()?;
+    let last: String =
+        last.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect();
+    Some(text!(
+        "its script failed with exit code {code}: {last}",
+        "스크립트가 종료 코드 {code}로 실패했습니다: {last}"
+    ))
 }

@@ -49,10 +49,12 @@ impl Archive {
         for index in 0..zip.len() {
             let entry = zip.by_index_data(index).map_err(io_error)?;
             let raw = entry.name_raw();
-            let kind = match entry.is_dir() || raw.ends_with(b"/") || raw.ends_with(b"\\") {
-                true => EntryKind::Folder,
-                false if entry.is_symlink() => EntryKind::Link,
-                false => EntryKind::File,
+            let kind = if entry.is_dir() || raw.ends_with(b"/") || raw.ends_with(b"\\") {
+                EntryKind::Folder
+            } else if entry.is_symlink() {
+                EntryKind::Link
+            } else {
+                EntryKind::File
             };
             entries.insert(normalize_path(raw), PackedEntry { index, kind });
         }
@@ -110,8 +112,7 @@ fn normalize_path(raw: &[u8]) -> String {
 fn io_error(error: ZipError) -> io::Error {
     match error {
         ZipError::Io(error) => error,
-        ZipError::InvalidPassword => io::Error::other("a ZIP file that is locked with a password"),
-        ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED) => {
+        ZipError::InvalidPassword | ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED) => {
             io::Error::other("a ZIP file that is locked with a password")
         }
         ZipError::CompressionMethodNotSupported(_) | ZipError::UnsupportedArchive(_) => {

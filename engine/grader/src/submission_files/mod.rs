@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{Diagnostic, Files, Text};
+use labkit_lab::{Diagnostic, Files, Text, text};
 
 use file_tree::{Entry, EntryKind, FileTree};
 use names::{match_name, readable, to_nfc};
@@ -81,9 +81,9 @@ impl SubmissionFiles {
         let (tree, inside, kind) = FileTree::of(path).map_err(|error| unreadable(&error))?;
         let files = match kind {
             EntryKind::Link => {
-                return Err(Text::new(
+                return Err(text!(
                     "the submission is a link, not a folder",
-                    "제출물이 폴더가 아니라 링크입니다",
+                    "제출물이 폴더가 아니라 링크입니다"
                 ));
             }
             EntryKind::Folder => walk(&tree, &inside),
@@ -122,9 +122,10 @@ impl SubmissionFiles {
     /// Replaces the file names in the problems with the paths of the files that were found.
     pub fn with_found_paths(&self, mut problems: Vec<Diagnostic>) -> Vec<Diagnostic> {
         for problem in &mut problems {
-            problem.file = match problem.file == SUBMISSION {
-                true => self.submission.path.clone(),
-                false => join(self.submission.folder(), &problem.file),
+            problem.file = if problem.file == SUBMISSION {
+                self.submission.path.clone()
+            } else {
+                join(self.submission.folder(), &problem.file)
             };
         }
         problems
@@ -272,8 +273,7 @@ fn find_among(
             Ok(found) => return Ok(SubmissionFiles { owns_folder: true, ..found }),
             Err(problem) => {
                 let name = display_path(&file.path);
-                let within = |text: &str| format!("{name}: {text}");
-                refusal.get_or_insert(Text { en: within(&problem.en), ko: within(&problem.ko) });
+                refusal.get_or_insert(text!("{name}: {problem}", "{name}: {problem}", problem));
             }
         }
     }
@@ -307,9 +307,9 @@ fn choose_submission(
     let others = beside.into_iter().filter(|other| content(other) != content(chosen));
     let notes = others.map(|other| {
         let (chosen, other) = (display_path(chosen.name()), display_path(other.name()));
-        Text::new(
-            &format!("{chosen} was graded; {other} beside it has other content"),
-            &format!("{chosen}을(를) 채점했습니다. 옆에 있는 {other}은(는) 내용이 다릅니다"),
+        text!(
+            "{chosen} was graded; {other} beside it has other content",
+            "{chosen}을(를) 채점했습니다. 옆에 있는 {other}은(는) 내용이 다릅니다"
         )
     });
     Ok(Some((chosen.clone(), notes.collect())))
@@ -341,22 +341,22 @@ fn has_line(tree: &FileTree, file: &Path, line: &str) -> bool {
 }
 
 fn unreadable(error: &io::Error) -> Text {
-    Text::new(&format!("cannot be read: {error}"), &format!("읽을 수 없습니다: {error}"))
+    text!("cannot be read: {error}", "읽을 수 없습니다: {error}")
 }
 
 fn ambiguous(candidates: &[&FoundFile]) -> Text {
     let names = list_paths(candidates.iter().copied());
-    Text::new(
-        &format!("there are several submissions, and none is the only one for this lab: {names}"),
-        &format!("제출물이 여러 개인데 이 실습의 것을 하나로 정할 수 없습니다: {names}"),
+    text!(
+        "there are several submissions, and none is the only one for this lab: {names}",
+        "제출물이 여러 개인데 이 실습의 것을 하나로 정할 수 없습니다: {names}"
     )
 }
 
 fn not_found(files: &[FoundFile]) -> Text {
     if files.is_empty() {
-        return Text::new(
+        return text!(
             "there is no submission.yaml: the folder is empty",
-            "submission.yaml이 없습니다. 비어 있습니다",
+            "submission.yaml이 없습니다. 비어 있습니다"
         );
     }
     let is_packed = |file: &&FoundFile| {
@@ -365,18 +365,13 @@ fn not_found(files: &[FoundFile]) -> Text {
     };
     if let Some(packed) = files.iter().find(is_packed) {
         let name = display_path(&packed.path);
-        return Text::new(
-            &format!(
-                "{name} has an archive format that labkit does not support; unpack it, or pack it as ZIP"
-            ),
-            &format!("{name}은(는) labkit이 읽지 않는 압축 형식입니다. 압축을 풀거나 ZIP으로 압축하세요"),
+        return text!(
+            "{name} has an archive format that labkit does not support; unpack it, or pack it as ZIP",
+            "{name}은(는) labkit이 읽지 않는 압축 형식입니다. 압축을 풀거나 ZIP으로 압축하세요"
         );
     }
     let names = list_paths(files);
-    Text::new(
-        &format!("there is no submission.yaml; found {names}"),
-        &format!("submission.yaml이 없습니다. 있는 것: {names}"),
-    )
+    text!("there is no submission.yaml; found {names}", "submission.yaml이 없습니다. 있는 것: {names}")
 }
 
 fn list_paths<'a>(files: impl IntoIterator<Item = &'a FoundFile>) -> String {
@@ -390,7 +385,8 @@ fn list_paths<'a>(files: impl IntoIterator<Item = &'a FoundFile>) -> String {
 
 /// Shortens a path and escapes unprintable characters, for messages.
 fn display_path(path: &str) -> String {
-    crate::screen::truncate(&readable(path.as_ref()), 80)
+    let path = readable(path.as_ref());
+    path.char_indices().nth(80).map_or_else(|| path.clone(), |(end, _)| format!("{}…", &path[..end]))
 }
 
 fn join(folder: &str, name: &str) -> String {

@@ -118,10 +118,7 @@ pub fn readable(name: &OsStr) -> String {
     let mut text = String::new();
     for chunk in name.as_bytes().utf8_chunks() {
         for c in chunk.valid().nfc() {
-            match is_plain(c) {
-                true => text.push(c),
-                false => escape(&mut text, c.encode_utf8(&mut [0; 4]).as_bytes()),
-            }
+            if is_plain(c) { text.push(c) } else { escape(&mut text, c.encode_utf8(&mut [0; 4]).as_bytes()) }
         }
         escape(&mut text, chunk.invalid());
     }

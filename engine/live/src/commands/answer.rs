@@ -1,55 +1,46 @@
 //! `labkit answer`: answers a question of the running lab, or lists the open questions.
 
+use labkit_lab::text;
 use serde_json::{Value, json};
 
-use crate::arguments::AnswerArguments;
-use crate::commands::check::questions;
-use crate::commands::live::ask;
-use crate::control::replies::{CheckResults, CheckUpdate};
-use crate::control::{Request, select_lab};
+use super::check::questions;
 use crate::failure::{Exit, Failure, Outcome};
-use crate::screen::{Screen, localized};
-use crate::state::LabState;
+use crate::protocol::replies::{CheckResults, CheckUpdate};
+use crate::protocol::{Client, Request};
+use crate::screen::Screen;
 
-pub fn run(screen: &Screen, arguments: AnswerArguments) -> Outcome {
-    let lab = select_lab(screen, arguments.selector.name.as_deref())?;
-    let Some(id) = arguments.id else {
-        return list(screen, ask(screen, &lab, &Request::Check {})?);
-    };
-    let (id, value) = question_and_answer(id, arguments.value, arguments.more);
+/// Answers a question. `words` are the rest of the command line.
+pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) -> Outcome {
+    let (id, value) = question_and_answer(id, words);
     // The lab pages use `...` as a placeholder for the answer.
     if matches!(value.trim(), "" | "..." | "…") {
-        return Err(Failure::usage(localized!(
-            screen.language,
+        return Err(Failure::usage(text!(
             "the answer is missing: labkit answer {id} VALUE",
             "답이 없습니다: labkit answer {id} 값"
         )));
     }
     let value = typed(&value);
-    let request = Request::Answer { id: id.clone(), value: value.clone() };
-    let is_task_done: Option<bool> = ask(screen, &lab, &request)?;
+    let request = Request::Answer { id: id.to_owned(), value: value.clone() };
+    let is_task_done: Option<bool> = lab.ask(request).await?;
     if screen.json {
         screen.print_json(&json!({ "id": id, "value": value }));
         return Ok(Exit::Passed);
     }
-    screen.print(&match is_task_done {
-        Some(true) => localized!(
-            screen.language,
+    let is_right = is_task_done == Some(false) && is_right(lab, id).await;
+    screen.print(match is_task_done {
+        Some(true) => text!(
             "{id} is {value}: that is right, and the task is done. Go on: labkit check",
             "{id} = {value}: 맞았고, 과제가 끝났습니다. 다음으로: labkit check"
         ),
-        Some(false) if is_right(screen, &lab, &id) => localized!(
-            screen.language,
+        Some(false) if is_right => text!(
             "{id} is {value}: that is right. The task is not done yet: labkit check shows what is missing.",
             "{id} = {value}: 맞았습니다. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
         ),
-        Some(false) => localized!(
-            screen.language,
+        Some(false) => text!(
             "Noted: {id} is {value}. The task is not done yet: labkit check shows what is missing.",
             "답을 적었습니다: {id} = {value}. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
         ),
-        None => localized!(
-            screen.language,
+        None => text!(
             "Noted: {id} is {value}. labkit check says whether it is right.",
             "답을 적었습니다: {id} = {value}. 맞는지는 labkit check로 확인하세요."
         ),
@@ -58,44 +49,38 @@ pub fn run(screen: &Screen, arguments: AnswerArguments) -> Outcome {
 }
 
 /// Whether the answer to a question is known to be right.
-fn is_right(screen: &Screen, lab: &LabState, id: &str) -> bool {
+async fn is_right(lab: &dyn Client, id: &str) -> bool {
     // `Request::Check` would count as if the student had seen the current task.
-    let update: Result<CheckUpdate, Failure> = ask(screen, lab, &Request::CheckOnChange { after: None });
+    let update: Result<CheckUpdate, Failure> = lab.ask(Request::CheckOnChange { after: None }).await;
     update.is_ok_and(|update| {
         update.checked.questions.iter().any(|question| question.id == id && question.is_right)
     })
 }
 
 /// Returns the question's id and the answer. Accepts `ID=VALUE` and answers of several words, such as `ID a, b`.
-fn question_and_answer(id: String, value: Option<String>, more: Vec<String>) -> (String, String) {
-    match (id.split_once('='), value) {
-        (Some((id, value)), None) => (id.to_owned(), value.to_owned()),
-        (_, value) => (id, value.into_iter().chain(more).collect::<Vec<_>>().join(" ")),
+fn question_and_answer<'a>(id: &'a str, words: &[String]) -> (&'a str, String) {
+    match id.split_once('=') {
+        Some((id, value)) if words.is_empty() => (id, value.to_owned()),
+        _ => (id, words.join(" ")),
     }
 }
 
-fn list(screen: &Screen, checked: CheckResults) -> Outcome {
+/// Lists the open questions.
+pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
+    let checked: CheckResults = lab.ask(Request::Check {}).await?;
     if screen.json {
         screen.print_json(&checked.questions);
     } else if checked.questions.is_empty() {
-        screen.print(&localized!(
-            screen.language,
-            "This lab asks no questions.",
-            "이 실습에는 질문이 없습니다."
-        ));
+        screen.print(text!("This lab asks no questions.", "이 실습에는 질문이 없습니다."));
     } else if checked.questions.iter().all(|question| question.is_right) {
-        screen.print(&localized!(screen.language, "Every question is answered.", "모든 질문에 답했습니다."));
+        screen.print(text!("Every question is answered.", "모든 질문에 답했습니다."));
     } else if checked.questions.iter().all(|question| question.is_right || question.is_over) {
-        screen.print_prose(
-            "",
-            &localized!(
-                screen.language,
-                "There are no open questions. The answers to finished tasks are final.",
-                "지금 답할 질문이 없습니다. 끝난 과제의 답은 바꿀 수 없습니다."
-            ),
-        );
+        screen.print_prose(text!(
+            "There are no open questions. The answers to finished tasks are final.",
+            "지금 답할 질문이 없습니다. 끝난 과제의 답은 바꿀 수 없습니다."
+        ));
     } else {
-        questions(screen, &checked.questions).iter().for_each(|line| screen.print(line));
+        screen.print_lines(questions(screen, &checked.questions));
     }
     Ok(Exit::Passed)
 }
@@ -121,10 +106,9 @@ mod tests {
 
     #[track_caller]
     fn check(words: &[&str], expected: (&str, &str)) {
-        let mut words = words.iter().map(|word| (*word).to_owned());
-        let (id, value) = (words.next().unwrap(), words.next());
-        let (id, value) = question_and_answer(id, value, words.collect());
-        assert_eq!((id.as_str(), value.as_str()), expected);
+        let rest: Vec<String> = words[1..].iter().map(ToString::to_string).collect();
+        let (id, value) = question_and_answer(words[0], &rest);
+        assert_eq!((id, value.as_str()), expected);
     }
 
     #[test]

@@ -1,13 +1,12 @@
 //! `labkit check`: checks the running lab and explains what is still missing.
 
-use labkit_lab::Language;
+use labkit_lab::{Language, Text, text};
 
-use crate::arguments::LiveArguments;
-use crate::commands::live::ask;
-use crate::control::replies::{CheckResults, CheckStatus, CheckView, Question, TaskView};
-use crate::control::{Request, select_lab};
-use crate::failure::{Exit, Outcome};
-use crate::screen::{NO_BREAK, Screen, Style, localized, pad, wrap};
+use crate::failure::Outcome;
+use crate::layout::{NO_BREAK, pad};
+use crate::protocol::replies::{CheckResults, CheckStatus, CheckView, Question};
+use crate::protocol::{Client, Request};
+use crate::screen::{Localize, Screen, Style};
 
 /// How much to print. Each level omits more than the one before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,28 +20,22 @@ pub enum Detail {
     Minimal,
 }
 
-pub fn run(screen: &Screen, arguments: LiveArguments) -> Outcome {
-    let lab = select_lab(screen, arguments.selector.name.as_deref())?;
-    let checked: CheckResults = ask(screen, &lab, &Request::Check {})?;
-    let exit = match (checked.bugs.is_empty(), checked.points == checked.points_max) {
-        (false, _) => Exit::Bug,
-        (true, true) => Exit::Passed,
-        (true, false) => Exit::Failed,
-    };
+pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
+    let checked: CheckResults = lab.ask(Request::Check {}).await?;
     if screen.json {
         screen.print_json(&checked);
-        return Ok(exit);
+    } else {
+        screen.print_lines(page(screen, &checked, Detail::All));
     }
-    page(screen, &checked, Detail::All).iter().for_each(|line| screen.print(line));
-    Ok(exit)
+    Ok(checked.exit())
 }
 
 /// Returns the lines that `labkit check` prints.
-pub fn page(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<String> {
+pub(super) fn page(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<String> {
     let title = checked.title.for_language(screen.language);
     // The name is printed because several labs may be running.
     let head = format!("{}: {title}", screen.paint(Style::Bold, &checked.lab));
-    let mut page: Vec<String> = wrap(&head, screen.prose_width(), "").lines().map(str::to_owned).collect();
+    let mut page: Vec<String> = screen.wrap("", head);
     page.extend(tasks(screen, checked, detail));
     page.push(String::new());
     page.push(points(screen, checked));
@@ -50,6 +43,7 @@ pub fn page(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Stri
     page.extend((!questions.is_empty()).then(String::new));
     page.extend(questions);
     page.extend(bugs(screen, checked));
+    page.push(String::new());
     page.extend(next(screen, checked));
     page
 }
@@ -59,29 +53,29 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
     let language = screen.language;
     let (mut page, mut has_explained) = (Vec::new(), false);
     for (index, task) in checked.tasks.iter().enumerate() {
-        let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
-        let number = localized!(language, "Task {}", "과제 {}", index + 1);
+        let title = task.title(language);
+        let number = format!("{} {}", screen.localize(text!("Task", "과제")), index + 1);
         let is_done = checked.current_task.is_none_or(|current| index < current);
         if !task.begun {
             if detail != Detail::Minimal {
-                page.extend(wrapped(screen, Style::Dim, &format!("{number} {title}"), "  "));
+                page.extend(wrapped(screen, Style::Dim, &format!("{number} {title}")));
             }
             continue;
         }
         if is_done && detail != Detail::All {
             if detail != Detail::Minimal {
-                let (style, text) = match points_of(task) {
+                let (style, text) = match task.points() {
                     (points, max) if points < max => {
                         (Style::Red, format!("✗ {number} {title}  {points}/{max}"))
                     }
                     _ => (Style::Green, format!("✓ {number} {title}")),
                 };
-                page.extend(wrapped(screen, style, &text, "  "));
+                page.extend(wrapped(screen, style, &text));
             }
             continue;
         }
         let head = format!("{} {title}", screen.paint(Style::Bold, &number));
-        page.extend(wrap(&head, screen.prose_width(), "").lines().map(str::to_owned));
+        page.extend(screen.wrap("", head));
         for check in &task.checks {
             let explains = matches!(detail, Detail::All | Detail::CurrentTask) || !has_explained;
             let lines = check_lines(screen, check, explains, is_done);
@@ -92,43 +86,39 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
     page
 }
 
-/// Returns the points of a task and their maximum.
-pub fn points_of(task: &TaskView) -> (u32, u32) {
-    let sum = |points: fn(&CheckView) -> u32| task.checks.iter().map(points).sum();
-    (sum(|check| check.points), sum(|check| check.points_max))
+/// Wraps and paints a text. Lines after the first are indented.
+fn wrapped(screen: &Screen, style: Style, text: impl Localize) -> Vec<String> {
+    let lines = hanging(screen, "", "  ", text);
+    lines.into_iter().map(|line| screen.paint(style, line)).collect()
 }
 
-fn wrapped(screen: &Screen, style: Style, text: &str, hanging: &str) -> Vec<String> {
-    let text = wrap(text, screen.prose_width(), hanging);
-    text.trim_start().lines().map(|line| screen.paint(style, line)).collect()
+/// Wraps a text with an indent. In the first line, `head` takes the place of the indent.
+fn hanging(screen: &Screen, head: &str, indent: &str, text: impl Localize) -> Vec<String> {
+    let text = screen.wrap(indent, text).join("\n");
+    format!("{head}{}", text.trim_start()).lines().map(str::to_owned).collect()
 }
 
 /// `7/15 points`
 pub fn points(screen: &Screen, checked: &CheckResults) -> String {
     let points = format!("{}/{}", checked.points, checked.points_max);
     let style = if checked.points == checked.points_max { Style::Green } else { Style::Yellow };
-    format!("{} {}", screen.paint(style, &points), localized!(screen.language, "points", "점"))
+    format!("{} {}", screen.paint(style, &points), screen.localize(text!("points", "점")))
 }
 
 /// Returns the panics of components. Each is a bug in labkit.
 pub fn bugs(screen: &Screen, checked: &CheckResults) -> Vec<String> {
-    let line = |bug: &String| localized!(screen.language, "bug in labkit: {bug}", "labkit의 버그: {bug}");
-    checked.bugs.iter().flat_map(|bug| wrapped(screen, Style::Red, &line(bug), "  ")).collect()
+    let line = |bug: &String| text!("bug in labkit: {bug}", "labkit의 버그: {bug}");
+    checked.bugs.iter().flat_map(|bug| wrapped(screen, Style::Red, line(bug))).collect()
 }
 
 /// Returns the symbol, style and word for a check's status.
-pub fn status_label(screen: &Screen, check: &CheckView) -> (&'static str, Style, String) {
-    let language = screen.language;
+pub fn status_label(check: &CheckView) -> (&'static str, Style, Text) {
     match check.verdict {
-        CheckStatus::Passed => ("✓", Style::Green, localized!(language, "done", "완료")),
-        CheckStatus::SoFar => ("✓", Style::Cyan, localized!(language, "so far", "현재까지 충족")),
-        CheckStatus::Failed if !check.can_still_pass => {
-            ("✗", Style::Red, localized!(language, "not right", "맞지 않음"))
-        }
-        CheckStatus::NotYet | CheckStatus::Failed => {
-            ("…", Style::Yellow, localized!(language, "not yet", "아직 아님"))
-        }
-        CheckStatus::Skipped => ("-", Style::Dim, localized!(language, "later", "나중에")),
+        CheckStatus::Passed => ("✓", Style::Green, text!("done", "완료")),
+        CheckStatus::SoFar => ("✓", Style::Cyan, text!("so far", "현재까지 충족")),
+        CheckStatus::Failed if !check.can_still_pass => ("✗", Style::Red, text!("not right", "맞지 않음")),
+        CheckStatus::NotYet | CheckStatus::Failed => ("…", Style::Yellow, text!("not yet", "아직 아님")),
+        CheckStatus::Skipped => ("-", Style::Dim, text!("later", "나중에")),
     }
 }
 
@@ -139,25 +129,22 @@ fn is_open(check: &CheckView) -> bool {
 /// Returns the line of a check and, if `explains` is set, what is missing. The hint is omitted once the task is over.
 fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over: bool) -> Vec<String> {
     let language = screen.language;
-    let (mark, style, word) = match status_label(screen, check) {
-        (_, Style::Yellow, _) if is_task_over => {
-            ("-", Style::Dim, localized!(language, "not done", "하지 않음"))
-        }
+    let (mark, style, word) = match status_label(check) {
+        (_, Style::Yellow, _) if is_task_over => ("-", Style::Dim, text!("not done", "하지 않음")),
         label => label,
     };
     let title = check.title.for_language(language);
     let points = format!("{}/{}", check.points, check.points_max);
-    let result = format!("{points}  {word}").replace(' ', &NO_BREAK.to_string());
-    let head = wrap(&format!("{title}  {result}"), screen.prose_width(), "    ");
-    let head = format!("  {} {}", screen.paint(style, mark), head.trim_start());
-    let mut lines: Vec<String> = head.lines().map(str::to_owned).collect();
+    let result = format!("{points}  {}", screen.localize(word)).replace(' ', NO_BREAK);
+    let mut lines =
+        hanging(screen, &format!("  {} ", screen.paint(style, mark)), "    ", format!("{title}  {result}"));
     if !is_open(check) || check.unanswered.is_some() || !explains {
         return lines;
     }
-    let expected = localized!(language, "expected", "기대");
-    let actual = localized!(language, "found", "실제");
-    let error = localized!(language, "error", "오류");
-    let look = localized!(language, "look at", "살펴볼 것");
+    let expected = text!("expected", "기대");
+    let actual = text!("found", "실제");
+    let error = text!("error", "오류");
+    let look = text!("look at", "살펴볼 것");
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
     // Expressions, requests and whole objects are hard to read. They are omitted if the check has a hint.
@@ -171,22 +158,20 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     ];
     for (label, text) in rows {
         if let Some(text) = text.filter(|text| !text.is_empty()) {
-            lines.extend(row(screen, &label, &text).lines().map(str::to_owned));
+            lines.extend(row(screen, label, &text));
         }
     }
     lines
 }
 
 /// Formats a label with its text, such as `expected  a text`. Further lines are aligned with the text.
-pub fn row(screen: &Screen, label: &str, text: &str) -> String {
+pub fn row(screen: &Screen, label: Text, text: &str) -> Vec<String> {
     let columns = match screen.language {
         Language::En => 9,
         Language::Ko => 10,
     };
-    let indent = " ".repeat(4 + columns);
-    let wrapped = wrap(text, screen.prose_width(), &indent);
-    let label = screen.paint(Style::Dim, &pad(label, columns));
-    format!("    {label}{}", wrapped.trim_start())
+    let label = screen.paint(Style::Dim, pad(&screen.localize(label), columns));
+    hanging(screen, &format!("    {label}"), &" ".repeat(4 + columns), text)
 }
 
 /// Returns the questions that can still be answered.
@@ -195,62 +180,52 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
     let mut lines = Vec::new();
     for question in questions.iter().filter(|question| !question.is_right && !question.is_over) {
         if lines.is_empty() {
-            lines.push(screen.paint(Style::Bold, &localized!(language, "Questions", "질문")));
+            lines.push(screen.paint(Style::Bold, text!("Questions", "질문")));
         }
         let title = question.title.for_language(language);
         let given = question.answer.as_ref().map(|answer| {
             let answer = answer.as_str().map_or_else(|| answer.to_string(), str::to_owned);
-            match question.is_wrong {
-                true => localized!(language, "  (not {answer})", "  ({answer} 아님)"),
-                false => localized!(language, "  ({answer}, not judged yet)", "  ({answer}, 아직 판정 전)"),
+            if question.is_wrong {
+                text!("  (not {answer})", "  ({answer} 아님)")
+            } else {
+                text!("  ({answer}, not judged yet)", "  ({answer}, 아직 판정 전)")
             }
         });
-        let text = format!("{title}{}", given.unwrap_or_default());
-        lines.extend(wrap(&text, screen.prose_width(), "  ").lines().map(str::to_owned));
-        let value = localized!(language, "VALUE", "값");
-        let command = screen.paint(Style::Cyan, &format!("labkit answer {} {value}", question.id));
+        let text = format!("{title}{}", screen.localize(given.unwrap_or_default()));
+        lines.extend(screen.wrap("  ", text));
+        let value = screen.localize(text!("VALUE", "값"));
+        let command = screen.paint(Style::Cyan, format!("labkit answer {} {value}", question.id));
         lines.push(format!("    {command}"));
     }
     lines
 }
 
 /// What to do when every task is complete.
-pub fn all_done(screen: &Screen) -> String {
-    localized!(
-        screen.language,
+pub fn all_done() -> Text {
+    text!(
         "All done. The page explains what happened. Next: labkit submit, labkit stop.",
         "모두 끝났습니다. 무슨 일이 있었는지 실습 페이지에서 확인하세요. 다음: labkit submit, labkit stop."
     )
 }
 
 fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
-    let language = screen.language;
-    let mut lines = vec![String::new()];
-    let mut say = |text: &str| lines.extend(wrap(text, screen.prose_width(), "").lines().map(str::to_owned));
-    match checked.current_task.map(|index| (index, &checked.tasks[index])) {
-        None => say(&all_done(screen)),
-        Some((index, task)) if checked.is_new_task => {
-            let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
-            let head = localized!(
-                language,
-                "Next: task {} of {}, {title}",
-                "다음: 과제 {}/{}, {title}",
-                index + 1,
-                checked.tasks.len()
-            );
-            say(&screen.paint(Style::Bold, &head));
-            say(task.text.for_language(language));
+    let count = checked.tasks.len();
+    let text = match checked.current_task.map(|index| (index + 1, &checked.tasks[index])) {
+        None => all_done(),
+        Some((number, task)) if checked.is_new_task => {
+            let title = task.title(screen.language);
+            let head =
+                text!("Next: task {number} of {count}, {title}", "다음: 과제 {number}/{count}, {title}");
+            Text::plain(format!("{}\n{}", screen.paint(Style::Bold, head), screen.localize(&task.text)))
         }
-        Some((index, _)) if index + 1 == checked.tasks.len() => say(&localized!(
-            language,
+        Some((number, _)) if number == count => text!(
             "labkit hint gives a hint; check again after each step. labkit submit writes what you did, whether all is done or not.",
             "힌트가 필요하면 labkit hint를 실행하고, 한 단계를 마칠 때마다 다시 검사하세요. 다 끝내지 못했어도 labkit submit으로 제출물을 쓸 수 있습니다."
-        )),
-        Some(_) => say(&localized!(
-            language,
+        ),
+        Some(_) => text!(
             "labkit hint gives a hint; check again after each step, or let labkit watch do it.",
             "힌트가 필요하면 labkit hint를 실행하세요. 한 단계를 마칠 때마다 다시 검사하거나, labkit watch로 계속 검사하세요."
-        )),
-    }
-    lines
+        ),
+    };
+    screen.wrap("", text)
 }

@@ -1,29 +1,31 @@
-//! `labkit clock`: fast-forwards the lab's time.
+//! `labkit clock`, `pause`, `step` and `resume`: control the lab's time.
 
-use labkit_lab::duration::SkippedTime;
+use labkit_lab::duration::{LabDuration, SkippedTime};
+use labkit_lab::text;
 
-use crate::arguments::ClockArguments;
-use crate::commands::live::{ask, format_duration};
-use crate::control::replies::Clock;
-use crate::control::{Request, select_lab};
-use crate::failure::{Exit, Failure, Outcome, process_language};
-use crate::screen::{Screen, localized};
+use crate::failure::{Exit, Failure, Outcome};
+use crate::layout::{format_duration, millis};
+use crate::protocol::replies::Clock;
+use crate::protocol::{Client, Request};
+use crate::screen::Screen;
 
-pub fn run(screen: &Screen, arguments: ClockArguments) -> Outcome {
-    let by = arguments.by.as_deref().map(forward).transpose()?;
-    let lab = select_lab(screen, arguments.selector.name.as_deref())?;
-    let clock: Clock = ask(screen, &lab, &Request::Clock { forward_ms: by.unwrap_or(0) })?;
+/// Default length of a step.
+const STEP_MS: u64 = 1_000;
+
+/// Fast-forwards the lab. Without a duration, prints its time.
+pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome {
+    let by = by.map(forward).transpose()?;
+    let clock: Clock = lab.ask(Request::Clock { forward_ms: by.unwrap_or(0) }).await?;
     if screen.json {
         screen.print_json(&clock);
         return Ok(Exit::Passed);
     }
     let (now, elapsed) = (clock.now, format_duration(clock.elapsed_ms));
-    let text = localized!(
-        screen.language,
+    let text = text!(
         "It is {now} in the lab, {elapsed} after it began.",
         "실습의 시각은 {now}이고, 시작한 지 {elapsed} 지났습니다."
     );
-    screen.print_prose("", &text);
+    screen.print_prose(&text);
     Ok(Exit::Passed)
 }
 
@@ -31,11 +33,87 @@ pub fn run(screen: &Screen, arguments: ClockArguments) -> Outcome {
 fn forward(text: &str) -> Result<u64, Failure> {
     let span = SkippedTime::parse(text.strip_prefix('+').unwrap_or(text));
     let span = span.map_err(|message| {
-        Failure::usage(message.for_language(process_language())).next(localized!(
-            process_language(),
+        Failure::usage(message).next(text!(
             "labkit clock +5m; time does not go back",
             "labkit clock +5m처럼 쓰세요. 시간을 되돌릴 수는 없습니다"
         ))
     })?;
-    Ok(u64::try_from(span.0.as_millis()).unwrap_or(u64::MAX))
+    Ok(millis(span.0))
+}
+
+pub async fn pause(screen: &Screen, lab: &dyn Client) -> Outcome {
+    print_clock(screen, &lab.ask(Request::Pause {}).await?)
+}
+
+pub async fn resume(screen: &Screen, lab: &dyn Client) -> Outcome {
+    print_clock(screen, &lab.ask(Request::Resume {}).await?)
+}
+
+pub async fn step(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome {
+    let by_ms = by.map(step_ms).transpose()?.unwrap_or(STEP_MS);
+    let clock: Clock = lab.ask(Request::Clock { forward_ms: 0 }).await?;
+    // The lab checks this, too, but answers in its own language.
+    if !clock.paused {
+        return Err(not_paused());
+    }
+    print_clock(screen, &lab.ask(Request::Step { by_ms }).await?)
+}
+
+pub(crate) fn not_paused() -> Failure {
+    let message = text!(
+        "the lab's time is running; only paused time can be stepped",
+        "실습의 시간이 흐르고 있습니다. labkit step은 시간이 멈춰 있을 때만 쓸 수 있습니다"
+    );
+    let next = text!(
+        "labkit pause, then labkit step; labkit clock +1s needs no pause",
+        "먼저 labkit pause를 실행하세요. labkit clock +1s는 멈추지 않고도 쓸 수 있습니다"
+    );
+    Failure::usage(message).next(next)
+}
+
+fn step_ms(text: &str) -> Result<u64, Failure> {
+    let span = LabDuration::parse(text.strip_prefix('+').unwrap_or(text));
+    let span = span.map_err(|message| {
+        Failure::usage(message)
+            .next(text!("labkit step, or labkit step 200ms", "labkit step, 또는 labkit step 200ms"))
+    })?;
+    if millis(span.0) == 0 {
+        let message = text!("a step takes a millisecond at least", "1밀리초 이상이어야 합니다");
+        return Err(Failure::usage(message).next("labkit step 1ms"));
+    }
+    Ok(millis(span.0))
+}
+
+fn print_clock(screen: &Screen, clock: &Clock) -> Outcome {
+    if screen.json {
+        screen.print_json(clock);
+        return Ok(Exit::Passed);
+    }
+    let (now, elapsed) = (&clock.now, format_duration(clock.elapsed_ms));
+    let text = if clock.paused {
+        text!(
+            "Time is paused at {now}, {elapsed} after the lab began. labkit step advances it by a second, labkit resume resumes it.",
+            "실습의 시간이 {now}에 멈춰 있습니다(시작한 지 {elapsed}). 1초 보내기: labkit step. 다시 흐르게 하기: labkit resume."
+        )
+    } else {
+        text!(
+            "Time is running: it is {now} in the lab, {elapsed} after it began.",
+            "시간이 흐릅니다. 실습의 시각은 {now}이고, 시작한 지 {elapsed} 지났습니다."
+        )
+    };
+    screen.print_prose(&text);
+    Ok(Exit::Passed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_has_a_positive_duration() {
+        assert_eq!(step_ms("200ms").unwrap(), 200);
+        assert_eq!(step_ms("+1m30s").unwrap(), 90_000);
+        assert!(step_ms("0s").unwrap_err().exit == Exit::Usage);
+        assert!(step_ms("soon").unwrap_err().message.ko.contains("시간 길이가 아닙니다"));
+    }
 }

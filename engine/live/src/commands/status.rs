@@ -1,60 +1,55 @@
 //! `labkit status`: shows the components, their addresses and the student's points.
 
 use labkit_cluster::LocalNodePort;
+use labkit_lab::{Text, shell_quoted, text};
 
-use crate::arguments::LiveArguments;
-use crate::commands::live::{ask, format_duration};
-use crate::control::replies::{ComponentState, ComponentView, FaultView, Status};
-use crate::control::{Request, select_lab};
-use crate::daemon::shell_quoted;
 use crate::failure::{Exit, Outcome};
-use crate::node_session::UP_FOLDER;
-use crate::progress::{self, BestScore, CourseKey};
-use crate::screen::{Screen, Style, localized, pad};
-use crate::state::State;
+use crate::host::{BestScore, BestScores};
+use crate::layout::{counted, format_duration, pad};
+use crate::protocol::replies::{ComponentState, ComponentView, FaultView, HostStatus, Status};
+use crate::protocol::{Client, Request};
+use crate::screen::{Screen, Style};
 
-pub fn run(screen: &Screen, arguments: LiveArguments) -> Outcome {
-    let lab = select_lab(screen, arguments.selector.name.as_deref())?;
-    let status: Status = ask(screen, &lab, &Request::Status {})?;
+/// Environment variable with the folder of a cluster that `labkit up` runs.
+pub const UP_FOLDER: &str = "LABKIT_UP";
+
+/// `best_scores` looks up the student's scores in the lab's course.
+pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus) -> BestScores) -> Outcome {
+    let status: Status = lab.ask(Request::Status {}).await?;
     if screen.json {
         screen.print_json(&status);
         return Ok(Exit::Passed);
     }
     let language = screen.language;
-    screen.print_prose(
-        "",
-        &format!("{}: {}", screen.paint(Style::Bold, &status.lab), status.title.for_language(language)),
-    );
-    let (elapsed, now, pid) = (format_duration(status.elapsed_ms), &status.now, status.pid);
-    screen.print_prose(
-        "",
-        &localized!(
-            language,
-            "began {elapsed} ago in lab time, it is {now} there; process {pid}",
-            "시작한 지 {elapsed}(실습 시간), 실습의 시각 {now}, 프로세스 {pid}"
-        ),
-    );
+    screen.print_prose(format!(
+        "{}: {}",
+        screen.paint(Style::Bold, &status.lab),
+        status.title.for_language(language)
+    ));
+    let (elapsed, now, pid) = (format_duration(status.elapsed_ms), &status.now, status.host.pid);
+    screen.print_prose(text!(
+        "began {elapsed} ago in lab time, it is {now} there; process {pid}",
+        "시작한 지 {elapsed}(실습 시간), 실습의 시각 {now}, 프로세스 {pid}"
+    ));
     let (points_max, points) = (status.points_max, status.points);
-    screen.print(&match points {
+    screen.print(match points {
         Some(points) => {
-            localized!(language, "{points} of {points_max} points", "{points_max}점 중 {points}점")
+            text!("{points} of {points_max} points", "{points_max}점 중 {points}점")
         }
-        None => localized!(
-            language,
+        None => text!(
             "not judged yet; {points_max} points to reach",
             "아직 판정하지 않았습니다. 만점은 {points_max}점입니다"
         ),
     });
-    if let Some(line) = in_course(screen, &status) {
-        screen.print_prose("", &line);
+    if let Some(line) = in_course(&status.lab, &best_scores(&status.host)) {
+        screen.print_prose(&line);
     }
     if status.paused {
-        let text = localized!(
-            language,
+        let text = text!(
             "time is paused: labkit step advances it, labkit resume resumes it",
             "시간이 멈춰 있습니다. 조금 보내기: labkit step. 다시 흐르게 하기: labkit resume"
         );
-        screen.print_prose("", &screen.paint(Style::Cyan, &text));
+        screen.print_prose(screen.paint(Style::Cyan, &text));
     }
     screen.print("");
     print_components(screen, &status.components);
@@ -62,30 +57,26 @@ pub fn run(screen: &Screen, arguments: LiveArguments) -> Outcome {
         screen.print("");
         print_faults(screen, &status.faults);
     }
-    if !status.node_ports.is_empty() {
+    if !status.host.node_ports.is_empty() {
         screen.print("");
-        status.node_ports.iter().for_each(|port| screen.print_prose("", &node_port_line(screen, port)));
+        status.host.node_ports.iter().for_each(|port| screen.print_prose(node_port_line(port)));
     }
     screen.print("");
-    print_env(screen, &status.env);
+    print_env(screen, &status.host.env);
     for bug in &status.bugs {
-        screen.print(
-            &screen.paint(Style::Red, &localized!(language, "bug in labkit: {bug}", "labkit의 버그: {bug}")),
-        );
+        screen.print(screen.paint(Style::Red, text!("bug in labkit: {bug}", "labkit의 버그: {bug}")));
     }
     Ok(if status.bugs.is_empty() { Exit::Passed } else { Exit::Bug })
 }
 
-pub fn node_port_line(screen: &Screen, node_port: &LocalNodePort) -> String {
+pub fn node_port_line(node_port: &LocalNodePort) -> Text {
     let LocalNodePort { port, service, error } = node_port;
     match error {
-        None => localized!(
-            screen.language,
+        None => text!(
             "node port of {service}: http://127.0.0.1:{port}",
             "{service}의 노드 포트: http://127.0.0.1:{port}"
         ),
-        Some(error) => localized!(
-            screen.language,
+        Some(error) => text!(
             "the node port {port} of {service} is not open on this computer: {error}. End the program that uses it, or choose another nodePort.",
             "{service}의 노드 포트 {port}을(를) 이 컴퓨터에서 열지 못했습니다: {error}. 그 포트를 쓰는 프로그램을 끝내거나 다른 nodePort를 고르세요."
         ),
@@ -93,74 +84,64 @@ pub fn node_port_line(screen: &Screen, node_port: &LocalNodePort) -> String {
 }
 
 /// Summarizes the best scores in the course.
-fn in_course(screen: &Screen, status: &Status) -> Option<String> {
-    let course =
-        CourseKey { id: status.course_id.clone(), title: status.course.clone(), ..CourseKey::default() };
-    let best = progress::best_scores(&State::open().ok()?, &course);
-    let here = best.get(&status.lab)?.counted();
+fn in_course(lab: &str, best: &BestScores) -> Option<Text> {
+    let here = best.get(lab)?.counted();
     let (all, labs) = (best.values().map(BestScore::counted).sum::<u32>(), best.len());
-    let plural = if labs == 1 { "" } else { "s" };
-    Some(localized!(
-        screen.language,
-        "your best here: {here}; in the course: {all} points in {labs} lab{plural} (labkit shows all)",
+    let counted = counted(labs, "lab");
+    Some(text!(
+        "your best here: {here}; in the course: {all} points in {counted} (labkit shows all)",
         "이 실습의 최고 점수 {here}점, 강의 전체에서는 실습 {labs}개에 {all}점 (전체 보기: labkit)"
     ))
 }
 
-pub fn print_components(screen: &Screen, components: &[ComponentView]) {
+pub(super) fn print_components(screen: &Screen, components: &[ComponentView]) {
     let columns = components.iter().map(|component| component.target.len()).max().unwrap_or(0);
     for component in components {
         let (style, word) = match component.state {
-            ComponentState::Running => (Style::Green, localized!(screen.language, "running", "실행 중")),
-            ComponentState::Paused => (Style::Yellow, localized!(screen.language, "paused", "멈춤")),
-            ComponentState::Down => (Style::Red, localized!(screen.language, "down", "꺼짐")),
-            ComponentState::Hidden => (Style::Dim, String::new()),
+            ComponentState::Running => (Style::Green, text!("running", "실행 중")),
+            ComponentState::Paused => (Style::Yellow, text!("paused", "멈춤")),
+            ComponentState::Down => (Style::Red, text!("down", "꺼짐")),
+            ComponentState::Hidden => (Style::Dim, Text::default()),
         };
         let role = match component.role.as_deref() {
-            Some("leader") => localized!(screen.language, "leader", "리더"),
-            other => other.unwrap_or_default().to_owned(),
+            Some("leader") => text!("leader", "리더"),
+            other => Text::plain(other.unwrap_or_default()),
         };
-        let line = format!("  {}  {}", pad(&component.target, columns), screen.paint(style, &pad(&word, 9)));
+        let (word, role) = (screen.localize(word), screen.localize(role));
+        let line = format!("  {}  {}", pad(&component.target, columns), screen.paint(style, pad(&word, 9)));
         screen.print(format!("{line} {role}").trim_end());
     }
     if hides_faults(components) {
-        let text = localized!(
-            screen.language,
+        let text = text!(
             "This lab does not show which of them are running: find it out yourself.",
             "이 실습에서는 무엇이 실행 중인지 보여 주지 않습니다. 직접 알아내세요."
         );
-        screen.print_prose("", &screen.paint(Style::Dim, &text));
+        screen.print_prose(screen.paint(Style::Dim, &text));
     }
 }
 
 /// Whether the lab hides its faults, so that students have to diagnose them.
-pub fn hides_faults(components: &[ComponentView]) -> bool {
+pub(super) fn hides_faults(components: &[ComponentView]) -> bool {
     components.iter().any(|component| component.state == ComponentState::Hidden)
 }
 
-pub fn print_faults(screen: &Screen, faults: &[FaultView]) {
+pub(super) fn print_faults(screen: &Screen, faults: &[FaultView]) {
     for fault in faults {
         let (verb, target, at, id) = (&fault.verb, &fault.target, &fault.at, &fault.id);
         let (style, text) = match (&fault.healed_at, &fault.error) {
-            (_, Some(error)) => (Style::Yellow, format!("{id}: {verb}: {error}")),
+            (_, Some(error)) => (Style::Yellow, Text::plain(format!("{id}: {verb}: {error}"))),
             (Some(healed), None) => (
                 Style::Dim,
-                localized!(
-                    screen.language,
+                text!(
                     "{id}: {verb} {target} at {at}, healed at {healed}",
                     "{id}: {verb} {target}, {at}에 주입, {healed}에 복구"
                 ),
             ),
-            (None, None) => (
-                Style::Red,
-                localized!(
-                    screen.language,
-                    "{id}: {verb} {target} since {at}",
-                    "{id}: {verb} {target}, {at}부터"
-                ),
-            ),
+            (None, None) => {
+                (Style::Red, text!("{id}: {verb} {target} since {at}", "{id}: {verb} {target}, {at}부터"))
+            }
         };
-        screen.print(&screen.paint(style, crate::screen::wrap(&text, screen.prose_width(), "  ").trim_end()));
+        screen.print(screen.paint(style, screen.wrap("  ", text).join("\n")));
     }
 }
 
@@ -168,6 +149,6 @@ pub fn print_faults(screen: &Screen, faults: &[FaultView]) {
 pub fn print_env(screen: &Screen, env: &[(String, String)]) {
     let is_printed = |name: &str| name == UP_FOLDER || !name.starts_with("LABKIT_");
     for (name, value) in env.iter().filter(|(name, _)| is_printed(name)) {
-        screen.print(&screen.paint(Style::Cyan, &format!("  export {name}={}", shell_quoted(value))));
+        screen.print(screen.paint(Style::Cyan, format!("  export {name}={}", shell_quoted(value))));
     }
 }

@@ -1,13 +1,12 @@
 //! Creates a submission from a running lab, and grades it before returning it.
 
 use labkit_lab::{
-    CheckReport, GradeOptions, LabFolder, Language, MemoryFiles, Report, grade, load_submission,
-    render_plain, student_seed,
+    CheckReport, GradeOptions, Language, MemoryFiles, Report, load_submission, render_plain, student_seed,
 };
 
 use super::LiveLab;
-use crate::control::replies::{ExportedSubmission, LostPoints};
 use crate::failure::Failure;
+use crate::protocol::replies::{ExportedSubmission, LostPoints};
 
 /// Maximum number of failed steps in the reply.
 const FAILED_STEPS_MAX: usize = 3;
@@ -19,18 +18,16 @@ pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure
         played.student.clone_from(&live.options.student);
     }
     let text = submission.to_yaml();
-    let (lab, seed, language) = (live.options.lab.clone(), live.options.variants, live.options.language);
+    let lab = &live.options.lab;
     let (name, student) = (lab.name().to_owned(), live.options.student.clone());
     // The submission will be graded under a name that is not known yet. Another seed shows whether the points depend on
     // it.
     let other = (student.is_none() && !lab.lab.variants.is_empty()).then(|| student_seed(&name, "somebody"));
-    let read_back = text.clone();
-    let graded = tokio::task::spawn_blocking(move || {
-        let own = grade_text(&lab, &read_back, seed, language)?;
-        let others = other.map(|seed| grade_text(&lab, &read_back, seed, language)).transpose()?;
-        Ok::<_, Failure>((own, others))
-    });
-    let (own, others) = graded.await.map_err(|error| Failure::bug(error.to_string()))??;
+    let own = grade_text(live, &text, live.options.variants).await?;
+    let others = match other {
+        Some(seed) => Some(grade_text(live, &text, seed).await?),
+        None => None,
+    };
     Ok(ExportedSubmission {
         lab: name,
         student,
@@ -46,11 +43,14 @@ pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure
 }
 
 /// Grades the submission as `labkit run` does.
-fn grade_text(lab: &LabFolder, text: &str, seed: u64, language: Language) -> Result<Report, Failure> {
+async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Failure> {
     let files = MemoryFiles([("submission.yaml".to_owned(), text.as_bytes().to_vec())].into());
-    let submission = load_submission(&files, "", &lab.lab)
-        .map_err(|problems| Failure::bug(format!("the submission: {}", render_plain(&problems, language))))?;
-    Ok(grade(lab, &submission, &GradeOptions { seed, ..GradeOptions::default() }))
+    let submission = load_submission(&files, "", &live.options.lab.lab).map_err(|problems| {
+        Failure::bug(format!("the submission: {}", render_plain(&problems, Language::En)))
+    })?;
+    live.host
+        .grade(live.options.lab.clone(), submission, GradeOptions { seed, ..GradeOptions::default() })
+        .await
 }
 
 /// Returns the checks that got more points in the running lab.

@@ -1,23 +1,21 @@
 //! Checks the targets of faults, and suggests similar names for an unknown one.
 
 use labkit_cluster::{Cluster, FaultError};
-use labkit_lab::{Language, did_you_mean};
+use labkit_lab::{Text, did_you_mean, text};
 use serde_json::Value;
 
 use crate::failure::Failure;
-use crate::screen::localized;
 
 /// Fields of a fault that name no component.
 const WITHOUT_TARGET: [&str; 5] = ["id", "partition", "expireCertificate", "swapAuthority", "wrongNames"];
 
 /// Fails if the target does not exist. Other errors are left to the cluster.
-pub(super) fn check(cluster: &Cluster, language: Language, target: &str) -> Result<(), Failure> {
+pub(super) fn check(cluster: &Cluster, target: &str) -> Result<(), Failure> {
     match cluster.resolve(target) {
-        Err(FaultError::UnknownTarget { known, .. }) => Err(unknown(language, target, &known)),
+        Err(FaultError::UnknownTarget { known, .. }) => Err(unknown(target, &known)),
         Err(FaultError::NoLeader(kind)) => {
-            let message = localized!(language, "{kind} has no leader now", "지금은 {kind}에 리더가 없습니다");
-            let next = localized!(
-                language,
+            let message = text!("{kind} has no leader now", "지금은 {kind}에 리더가 없습니다");
+            let next = text!(
                 "name a member, as labkit fault lists them, or begin anew: labkit reset",
                 "멤버 이름을 쓰세요. 목록: labkit fault. 새로 시작하려면: labkit reset"
             );
@@ -28,7 +26,7 @@ pub(super) fn check(cluster: &Cluster, language: Language, target: &str) -> Resu
 }
 
 /// Fails if the link of a fault has only one side. That happens if `|` was typed without quotes.
-pub(super) fn check_link(language: Language, fault: &Value) -> Result<(), Failure> {
+pub(super) fn check_link(fault: &Value) -> Result<(), Failure> {
     let links = fault.as_object().into_iter().flatten();
     let mut links = links.filter_map(|(verb, value)| match verb.as_str() {
         "partition" => value.as_str(),
@@ -37,9 +35,8 @@ pub(super) fn check_link(language: Language, fault: &Value) -> Result<(), Failur
     match links.find(|link| !link.contains('|')) {
         None => Ok(()),
         Some(link) => {
-            let message = localized!(language, "{link} is only one side", "{link}은(는) 한쪽뿐입니다");
-            let next = localized!(
-                language,
+            let message = text!("{link} is only one side", "{link}은(는) 한쪽뿐입니다");
+            let next = text!(
                 "write both sides in quotes: labkit fault partition \"etcd1 | etcd2, etcd3\"",
                 "양쪽을 따옴표로 묶어 쓰세요: labkit fault partition \"etcd1 | etcd2, etcd3\""
             );
@@ -54,26 +51,22 @@ pub(super) fn of_fault(fault: &Value) -> Option<&str> {
     verbs.filter_map(|(_, verb)| verb.as_str().or_else(|| verb.get("target")?.as_str())).next()
 }
 
-fn unknown(language: Language, target: &str, known: &[String]) -> Failure {
-    let message = localized!(language, "there is no {target} here", "이 실습에 {target}은(는) 없습니다");
-    let suggestions = suggestions(target, known);
-    let next = match suggestions.is_empty() {
-        true => localized!(
-            language,
-            "labkit fault shows what is there and what is broken",
-            "대상과 지금의 장애: labkit fault"
-        ),
-        false => {
-            let (or, suggestions) = (localized!(language, " or ", ", "), suggestions);
-            let suggestions = suggestions.join(&or);
-            localized!(
-                language,
-                "did you mean {suggestions}? labkit fault shows all that is there",
-                "{suggestions}인가요? 전체 목록: labkit fault"
-            )
-        }
-    };
-    Failure::usage(message).next(next)
+pub(super) fn how_to_list() -> Text {
+    text!("labkit fault shows what is there and what is broken", "대상과 지금의 장애: labkit fault")
+}
+
+fn unknown(target: &str, known: &[String]) -> Failure {
+    let failure = Failure::usage(text!("there is no {target} here", "이 실습에 {target}은(는) 없습니다"));
+    let similar = suggestions(target, known);
+    if similar.is_empty() {
+        return failure.next(how_to_list());
+    }
+    let similar = Text::new(&similar.join(" or "), &similar.join(", "));
+    failure.next(text!(
+        "did you mean {similar}? labkit fault shows all that is there",
+        "{similar}인가요? 전체 목록: labkit fault",
+        similar
+    ))
 }
 
 /// Suggests the targets with the same last part, else the most similar name. `worker2` may be a machine or its kubelet.
@@ -113,16 +106,16 @@ mod tests {
         check_suggestions("etcd/etcd9", &["etcd/etcd1"]);
         check_suggestions("worker9", &["node/worker1", "kubelet/worker1"]);
         check_suggestions("frobnicator", &[]);
-        let failure = unknown(Language::Ko, "worker1", &["node/worker1".to_owned()]);
-        assert_eq!(failure.next.as_deref(), Some("node/worker1인가요? 전체 목록: labkit fault"));
+        let failure = unknown("worker1", &["node/worker1".to_owned()]);
+        assert_eq!(failure.next.unwrap().ko, "node/worker1인가요? 전체 목록: labkit fault");
     }
 
     #[test]
     fn a_link_has_two_sides() {
-        assert!(check_link(Language::En, &json!({"partition": "etcd3 "})).is_err());
-        assert!(check_link(Language::En, &json!({"delay": {"link": "etcd3", "by": "1s"}})).is_err());
-        assert!(check_link(Language::En, &json!({"partition": "a | b"})).is_ok());
-        assert!(check_link(Language::En, &json!({"kill": "etcd1"})).is_ok());
+        assert!(check_link(&json!({"partition": "etcd3 "})).is_err());
+        assert!(check_link(&json!({"delay": {"link": "etcd3", "by": "1s"}})).is_err());
+        assert!(check_link(&json!({"partition": "a | b"})).is_ok());
+        assert!(check_link(&json!({"kill": "etcd1"})).is_ok());
     }
 
     #[test]

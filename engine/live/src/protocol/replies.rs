@@ -7,18 +7,16 @@ use labkit_lab::{Language, Text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::failure::Exit;
+
 /// Reply to `status`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
     pub lab: String,
     pub title: Text,
-    /// The course's English title.
-    pub course: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub course_id: Option<String>,
-    /// Process that runs the lab.
-    pub pid: u32,
+    #[serde(flatten)]
+    pub host: HostStatus,
     /// Current date in the lab.
     pub now: String,
     /// Lab time since the lab began.
@@ -27,6 +25,23 @@ pub struct Status {
     pub paused: bool,
     pub components: Vec<ComponentView>,
     pub faults: Vec<FaultView>,
+    /// `None` while the lab cannot be checked, for example because its time has been paused since the start.
+    pub points: Option<u32>,
+    pub points_max: u32,
+    /// Panics of components. Each is a bug in labkit.
+    pub bugs: Vec<String>,
+}
+
+/// The part of [`Status`] that only the lab's host knows.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct HostStatus {
+    /// The course's English title.
+    pub course: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub course_id: Option<String>,
+    /// Process that runs the lab.
+    pub pid: u32,
     pub api_server_url: Option<String>,
     /// Member names and client URLs.
     pub etcd_endpoints: Vec<(String, String)>,
@@ -34,11 +49,6 @@ pub struct Status {
     pub node_ports: Vec<labkit_cluster::LocalNodePort>,
     /// Environment variables for kubectl and etcdctl.
     pub env: Vec<(String, String)>,
-    /// `None` while the lab cannot be checked, for example because its time has been paused since the start.
-    pub points: Option<u32>,
-    pub points_max: u32,
-    /// Panics of components. Each is a bug in labkit.
-    pub bugs: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -102,6 +112,19 @@ pub struct CheckResults {
     pub bugs: Vec<String>,
 }
 
+impl CheckResults {
+    /// Returns the exit code of `labkit check`.
+    pub fn exit(&self) -> Exit {
+        if !self.bugs.is_empty() {
+            Exit::Bug
+        } else if self.points == self.points_max {
+            Exit::Passed
+        } else {
+            Exit::Failed
+        }
+    }
+}
+
 /// Reply to `news`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -125,6 +148,19 @@ pub struct TaskView {
     /// Whether the task is the current one or an earlier one.
     pub begun: bool,
     pub checks: Vec<CheckView>,
+}
+
+impl TaskView {
+    /// Returns the title, or the id if the task has none.
+    pub fn title(&self, language: Language) -> &str {
+        self.title.as_ref().map_or(&self.id, |title| title.for_language(language))
+    }
+
+    /// Returns the points of the task and their maximum.
+    pub fn points(&self) -> (u32, u32) {
+        let sum = |points: fn(&CheckView) -> u32| self.checks.iter().map(points).sum();
+        (sum(|check| check.points), sum(|check| check.points_max))
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

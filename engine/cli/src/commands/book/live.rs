@@ -3,23 +3,20 @@
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::os::unix::net::UnixStream as HostStream;
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
 use labkit_book::Language;
 use labkit_lab::{Query, Report};
-use serde::de::DeserializeOwned;
+use labkit_live::protocol::Request;
+use labkit_live::protocol::replies::CheckUpdate;
 use serde_json::{Value, json};
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
-use tokio::net::UnixStream;
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 use warp::sse::Event;
 use warp::{Filter, Rejection, Reply};
 
-use crate::control::replies::CheckUpdate;
-use crate::control::{self, Request};
-use crate::state::{LabState, State, with_socket_path};
+use crate::control::ask_if_running;
+use crate::state::{LabState, State};
 
 /// How often to check whether a lab has started.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -35,9 +32,10 @@ const DIAGRAM_INTERVAL_MIN: Duration = Duration::from_secs(1);
 pub fn events() -> impl Filter<Extract = (impl Reply,), Error = Rejection> + Clone {
     let host = warp::header::<String>("host").and_then(|host: String| async move {
         let name = host.rsplit_once(':').map_or(host.as_str(), |(name, _)| name);
-        match ["127.0.0.1", "localhost", "[::1]"].contains(&name) {
-            true => Ok(()),
-            false => Err(warp::reject::not_found()),
+        if ["127.0.0.1", "localhost", "[::1]"].contains(&name) {
+            Ok(())
+        } else {
+            Err(warp::reject::not_found())
         }
     });
     let host = host.untuple_one();
@@ -100,9 +98,9 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
         let update = tokio::select! {
             biased;
             () = sender.closed() => return Err(Closed),
-            update = ask::<CheckUpdate>(lab, &request) => update,
+            update = ask_if_running::<CheckUpdate>(lab, request) => update,
         };
-        let Some(update) = update else { return Ok(()) };
+        let Ok(Some(update)) = update else { return Ok(()) };
         after = Some(update.change_count);
         let now = json!({"paused": update.paused, "checked": update.checked});
         if now != checks {
@@ -110,7 +108,8 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
             checks = now;
         }
         if drawn.is_none_or(|drawn| drawn.elapsed() >= DIAGRAM_INTERVAL_MIN) {
-            let Some(report) = ask::<Report>(lab, &Request::Timeline { query: Query::default() }).await
+            let Ok(Some(report)) =
+                ask_if_running::<Report>(lab, Request::Timeline { query: Query::default() }).await
             else {
                 return Ok(());
             };
@@ -123,24 +122,5 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
             }
         }
         tokio::time::sleep(CHECK_PAUSE_MIN.max(Duration::from_millis(update.took_ms) * 2)).await;
-    }
-}
-
-/// Sends a request and returns the reply, or `None` if the lab ends meanwhile.
-async fn ask<T: DeserializeOwned>(lab: &LabState, request: &Request) -> Option<T> {
-    let stream = with_socket_path(lab, |path| HostStream::connect(path)).ok()?;
-    stream.set_nonblocking(true).ok()?;
-    let (read, mut write) = UnixStream::from_std(stream).ok()?.into_split();
-    let mut line = serde_json::to_vec(request).ok()?;
-    line.push(b'\n');
-    write.write_all(&line).await.ok()?;
-    let mut lines = BufReader::new(read).lines();
-    loop {
-        match serde_json::from_str(&lines.next_line().await.ok()??).ok()? {
-            control::Reply::Done(value) => return serde_json::from_value(value).ok(),
-            control::Reply::Failed { .. } => return None,
-            // The lab repeats a warning in its reply to the next command from a terminal.
-            control::Reply::Progress { .. } | control::Reply::Warning(_) => {}
-        }
     }
 }

@@ -9,35 +9,37 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use comfy_table::{
-    Attribute, Cell, CellAlignment, Color, ColumnConstraint, ContentArrangement, Table, TableComponent,
-    presets,
-};
 use include_dir::{Dir, include_dir};
 use labkit_book::{BookError, BuildOptions};
-use labkit_lab::{Files, GradeOptions, LoadedCourse, Page, Report, grade};
+use labkit_lab::{Files, GradeOptions, LoadedCourse, Page, Report, grade, text};
+use labkit_live::layout::{format_duration, truncate};
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
 
 use crate::arguments::{BookBuildArguments, BookCommand, BookServeArguments, Global, PreprocessQuestion};
 use crate::commands::lint::pages;
-use crate::commands::live::format_duration;
 use crate::commands::run::exit;
+use crate::control::block_on;
 use crate::course::{self, OpenCourse};
-use crate::failure::{Exit, Failure, Outcome};
-use crate::files::{EmbeddedFiles, FolderFiles};
+use crate::files::{cannot_create, cannot_read, cannot_write};
 use crate::parallel;
 use crate::progress_bar::Progress;
-use crate::screen::{Screen, Style, localized};
 
 /// The chapters and the theme, for a binary that runs outside its checkout.
 static BOOK: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../book");
 
-/// Returns the Mermaid script, which draws diagrams in a browser.
-pub(super) fn mermaid() -> &'static str {
+/// Prints a run as a Mermaid diagram, or as a page that includes the script to draw it.
+pub(super) fn print_run(screen: &Screen, report: &Report, as_page: bool) -> Exit {
+    let language = labkit_book::Language::of_tag(screen.language.code());
     let script = BOOK.get_file("theme/mermaid.min.js").and_then(|file| file.contents_utf8());
-    script.expect("the theme has it, and it is text")
+    screen.print(if as_page {
+        labkit_book::page_of_run(report, language, script.expect("the theme includes Mermaid"))
+    } else {
+        labkit_book::diagram_of_run(report, language)
+    });
+    Exit::Passed
 }
 
 /// Seed of the runs that the book shows.
@@ -71,14 +73,14 @@ struct Built {
 }
 
 fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Result<Built, Failure> {
-    let course = course::open(screen, global)?;
+    let course = course::open(global)?;
     let source = Source::find(global)?;
-    let pages = source.pages(screen)?;
+    let pages = source.pages()?;
     let reports = graded(screen, &course);
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;
     let progress = Progress::spinning(screen);
-    progress.set_message(&localized!(screen.language, "writing the book", "책 만드는 중"));
+    progress.set_message(text!("writing the book", "책 만드는 중"));
     let built = labkit_book::build(BuildOptions {
         root: source.root.clone(),
         out,
@@ -101,7 +103,7 @@ fn graded(screen: &Screen, course: &OpenCourse) -> Vec<Report> {
     let labs: Vec<_> = course.labs().filter(|(_, lab)| !lab.is_students_copy).collect();
     let progress = Progress::of_steps(screen, labs.len() as u64);
     let labs = labs.into_iter().inspect(|(number, lab)| {
-        progress.set_message(&format!("{number} {}", lab.lab.title.for_language(screen.language)));
+        progress.set_message(format!("{number} {}", lab.lab.title.for_language(screen.language)));
     });
     parallel::map(labs, |(_, lab)| {
         let options = GradeOptions {
@@ -147,10 +149,7 @@ impl Source {
     /// Finds the `book/` beside the course's `labs/`, else unpacks the one in the binary.
     fn find(global: &Global) -> Result<Source, Failure> {
         let own = course::folder(global)?;
-        let files: Box<dyn Files> = match &own {
-            Some(folder) => Box::new(FolderFiles::new(folder)),
-            None => Box::new(EmbeddedFiles::course()),
-        };
+        let files = course::files(own.as_deref());
         let labs = own.clone().map(|labs| labs.canonicalize().unwrap_or(labs));
         let beside =
             labs.as_deref().and_then(Path::parent).filter(|root| root.join("book/book.toml").is_file());
@@ -159,16 +158,15 @@ impl Source {
             return Ok(Source { root, out, files, own: None, _unpacked: None });
         }
         let unpacked = tempfile::Builder::new().prefix("labkit-book-").tempdir();
-        let unpacked =
-            unpacked.map_err(|error| Failure::file("make a folder in", &std::env::temp_dir(), &error))?;
+        let unpacked = unpacked.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
         let root = unpacked.path().to_owned();
-        BOOK.extract(&root).map_err(|error| Failure::file("write to", &root, &error))?;
+        BOOK.extract(&root).map_err(|error| cannot_write(&root, &error))?;
         Ok(Source { root, out: PathBuf::from("labkit-book"), files, own, _unpacked: Some(unpacked) })
     }
 
     /// Loads the pages beside `course.yaml`, for a course without a `book/`.
-    fn pages(&self, screen: &Screen) -> Result<Option<Vec<Page>>, Failure> {
-        self.own.as_deref().map(|folder| pages(screen, folder, self.files.as_ref())).transpose()
+    fn pages(&self) -> Result<Option<Vec<Page>>, Failure> {
+        self.own.as_deref().map(|folder| pages(folder, self.files.as_ref())).transpose()
     }
 }
 
@@ -191,52 +189,39 @@ impl Built {
             screen.print_json(&json!({"index": self.index, "labs": labs}));
             return;
         }
-        screen.print(&table(screen, &self.reports));
-        let (index, language) = (self.index.display(), screen.language);
-        screen.print_prose("", &localized!(language, "The book is in {index}", "책: {index}"));
+        print_table(screen, &self.reports);
+        let index = self.index.display();
+        screen.print_prose(text!("The book is in {index}", "책: {index}"));
     }
 }
 
-/// Formats the results with one row per lab. A narrow terminal gets names instead of titles, and no times.
-fn table(screen: &Screen, reports: &[Report]) -> String {
-    let (language, is_wide) = (screen.language, screen.width >= 60);
-    let mut table = Table::new();
-    table.load_preset(presets::NOTHING).set_content_arrangement(ContentArrangement::Dynamic);
-    for line in [TableComponent::HeaderLines, TableComponent::MiddleHeaderIntersections] {
-        table.set_style(line, '─');
-    }
-    table.set_width(u16::try_from(screen.prose_width()).unwrap_or(80));
-    let mut heads = vec![
-        localized!(language, "Lab", "실습"),
-        localized!(language, "Solution", "모범 답안"),
-        localized!(language, "Result", "결과"),
+/// Prints the results with one row per lab. A narrow terminal gets names instead of titles, and no times.
+fn print_table(screen: &Screen, reports: &[Report]) {
+    let is_wide = screen.width >= 60;
+    let header = [
+        text!("Lab", "실습"),
+        text!("Result", "결과"),
+        text!("Solution", "모범 답안"),
+        text!("Virtual time", "가상 시간"),
     ];
-    if is_wide {
-        heads.insert(2, localized!(language, "Virtual time", "가상 시간"));
-    }
-    table.set_header(heads.into_iter().map(|head| Cell::new(head).add_attribute(Attribute::Bold)));
-    for report in reports {
-        let (word, color) = match (report.bugs.is_empty(), report.passed()) {
-            (false, _) => (localized!(language, "engine bug", "엔진 버그"), Color::Red),
-            (true, true) => (localized!(language, "✓ full marks", "✓ 만점"), Color::Green),
-            (true, false) => (localized!(language, "✗ not full", "✗ 만점 아님"), Color::Red),
+    let header = &header[..if is_wide { 4 } else { 3 }];
+    let rows = reports.iter().map(|report| {
+        let result = match (report.bugs.is_empty(), report.passed()) {
+            (false, _) => screen.paint(Style::Red, text!("engine bug", "엔진 버그")),
+            (true, true) => screen.paint(Style::Green, text!("✓ full marks", "✓ 만점")),
+            (true, false) => screen.paint(Style::Red, text!("✗ not full", "✗ 만점 아님")),
         };
-        let right = |text: String| Cell::new(text).set_alignment(CellAlignment::Right);
-        let title = if is_wide { report.title.for_language(language) } else { &report.lab };
-        let mut cells = vec![Cell::new(title), right(format!("{}/{}", report.points, report.points_max))];
-        cells.extend(is_wide.then(|| right(format_duration(report.virtual_ms))));
-        cells.push(Cell::new(word).fg(color));
-        table.add_row(cells);
-    }
-    if !is_wide && let Some(names) = table.column_mut(0) {
-        names.set_constraint(ColumnConstraint::ContentWidth);
-    }
-    if screen.has_color() {
-        table.enforce_styling();
-    } else {
-        table.force_no_tty();
-    }
-    table.to_string()
+        let title = report.title.for_language(screen.language);
+        let lab = if is_wide { truncate(title, screen.prose_width() - 38) } else { report.lab.clone() };
+        let cells = [
+            lab,
+            result,
+            format!("{}/{}", report.points, report.points_max),
+            format_duration(report.virtual_ms),
+        ];
+        cells[..header.len()].to_vec()
+    });
+    screen.print_table("", header, rows.collect(), 2);
 }
 
 fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Outcome {
@@ -247,31 +232,22 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
         Ok(listener)
     });
     let listener = listener.map_err(|error| {
-        let message = localized!(
-            screen.language,
-            "cannot listen on {address}: {error}",
-            "{address}에서 접속을 받을 수 없습니다: {error}"
-        );
+        let message =
+            text!("cannot listen on {address}: {error}", "{address}에서 접속을 받을 수 없습니다: {error}");
         Failure::usage(message).next("labkit book serve --port 0")
     })?;
     let built = build(screen, global, &arguments.build)?;
     built.show(screen);
     let folder = built.index.parent().unwrap_or(Path::new("."));
     // An absolute path is necessary because `with_socket_path` may change the current directory.
-    let folder = std::path::absolute(folder).map_err(|error| Failure::file("find", folder, &error))?;
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| Failure::failed(format!("cannot serve: {error}")))?;
-    runtime.block_on(async {
+    let folder = std::path::absolute(folder).map_err(|error| cannot_read(folder, &error))?;
+    block_on(async {
         let listener = tokio::net::TcpListener::from_std(listener);
         let failed = |error| Failure::failed(format!("cannot serve: {error}"));
         let listener = listener.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
-        let url = screen.paint(Style::Cyan, &format!("http://{address}/"));
-        screen.print(&localized!(
-            screen.language,
-            "Serving {url} (Ctrl-C ends)",
-            "{url}에서 책을 볼 수 있습니다 (Ctrl-C로 종료)"
-        ));
+        let url = screen.paint(Style::Cyan, format!("http://{address}/"));
+        screen.print(text!("Serving {url} (Ctrl-C ends)", "{url}에서 책을 볼 수 있습니다 (Ctrl-C로 종료)"));
         // The page's script requests live events only if the `Server` header has this value.
         let name = warp::reply::with::header("server", "labkit");
         let routes = live::events().or(warp::fs::dir(folder)).with(name);
@@ -302,8 +278,8 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let beside =
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
     let global = Global { course: global.course.clone().or(beside), ..global.clone() };
-    let course = course::open(screen, &global)?;
-    let reports = graded(&screen.for_programs(), &course);
+    let course = course::open(&global)?;
+    let reports = graded(&screen.with_json(true), &course);
     let loaded: &LoadedCourse = &course.loaded;
     screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&reports)).map_err(failure)?);
     Ok(Exit::Passed)

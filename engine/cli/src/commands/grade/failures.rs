@@ -3,76 +3,109 @@
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
-use labkit_lab::ClassReport;
+use labkit_grader::ClassError;
+use labkit_lab::{ClassReport, Text, text};
+use labkit_live::Failure;
 
 use crate::arguments::GradeArguments;
-use crate::failure::Failure;
-use crate::screen::{Screen, localized};
+use crate::files::cannot_read;
 
 /// Explains to a student why nothing was graded. Problems in the lab's files are not quoted, because they could reveal
 /// answers.
-pub fn why_nothing_is_graded(screen: &Screen, failure: &Failure) -> String {
+pub fn why_nothing_is_graded(failure: &Failure) -> Text {
     let why = match failure.diagnostics.first() {
         Some(problem) => {
             let file = &problem.file;
-            localized!(
-                screen.language,
-                "the lab has a mistake in {file}",
-                "실습의 {file} 파일에 오류가 있습니다"
-            )
+            text!("the lab has a mistake in {file}", "실습의 {file} 파일에 오류가 있습니다")
         }
         None => failure.message.clone(),
     };
     let next = failure.next.as_ref().filter(|_| failure.diagnostics.is_empty());
-    let next = next.map(|next| format!("\n{next}")).unwrap_or_default();
-    localized!(
-        screen.language,
+    let next = next.map(|next| text!("\n{next}", "\n{next}", next)).unwrap_or_default();
+    text!(
         "There are no points, because nothing was graded: {why}{next}",
-        "채점하지 못해 점수가 없습니다: {why}{next}"
+        "채점하지 못해 점수가 없습니다: {why}{next}",
+        why,
+        next
     )
 }
 
 /// Not every report could be written.
-pub fn not_written(screen: &Screen, folder: &Path, error: &io::Error) -> Failure {
+pub fn not_written(folder: &Path, error: &io::Error) -> Failure {
     let folder = folder.display();
-    let message = localized!(
-        screen.language,
+    let message = text!(
         "not every report could be written to {folder}: {error}",
         "{folder}에 쓰지 못한 보고서가 있습니다: {error}"
     );
     let is_forbidden = matches!(error.kind(), ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem);
-    Failure::failed(message).next(match is_forbidden {
-        true => localized!(
-            screen.language,
-            "give a folder that you may write to with --out",
-            "--out으로 쓸 수 있는 폴더를 지정하세요"
-        ),
-        false => localized!(
-            screen.language,
+    Failure::failed(message).next(if is_forbidden {
+        text!("give a folder that you may write to with --out", "--out으로 쓸 수 있는 폴더를 지정하세요")
+    } else {
+        text!(
             "make room, then give the same command with --resume: it writes what is missing",
             "디스크 공간을 만든 뒤 같은 명령에 --resume을 붙이면 빠진 보고서를 씁니다"
-        ),
+        )
     })
 }
 
-pub fn not_finished(screen: &Screen, arguments: &GradeArguments, class: &ClassReport) -> Failure {
+pub fn not_finished(arguments: &GradeArguments, class: &ClassReport) -> Failure {
     let left = class.not_reached.len();
     let all = left + class.submissions.len();
-    let message = localized!(
-        screen.language,
+    let message = text!(
         "interrupted: {left} of {all} submissions are not graded",
         "중단됨: 제출물 {all}개 중 {left}개를 채점하지 못했습니다"
     );
-    Failure::failed(message).next(match arguments.out.is_some() {
-        true => localized!(
-            screen.language,
-            "give the same command with --resume to go on",
-            "같은 명령에 --resume을 붙이면 이어서 합니다"
-        ),
-        false => localized!(
-            screen.language,
+    Failure::failed(message).next(if arguments.out.is_some() {
+        text!("give the same command with --resume to go on", "같은 명령에 --resume을 붙이면 이어서 합니다")
+    } else {
+        text!(
             "with --out DIR, what is done is kept and --resume goes on",
             "--out DIR을 붙이면 끝난 보고서가 남고, --resume으로 이어서 할 수 있습니다"
-        ),
+        )
     })
+}
+
+pub fn no_class(path: &Path, error: ClassError) -> Failure {
+    let shown = path.display();
+    match error {
+        ClassError::Unreadable(error) => cannot_read(path, &error).next(text!(
+            "DIR is a folder of submissions, one folder per student, or a ZIP file of it",
+            "DIR은 학생마다 폴더가 하나씩 있는 폴더나 그 ZIP 파일입니다"
+        )),
+        ClassError::SeveralStudents => Failure::usage(text!(
+            "--student names the student of one submission, but {shown} has several",
+            "--student는 제출물이 하나일 때만 쓸 수 있습니다. {shown}에는 제출물이 여러 개 있습니다"
+        ))
+        .next("labkit grade LAB DIR --student ID"),
+        ClassError::NoSubmissions => {
+            Failure::usage(text!("there is no submission in {shown}", "{shown}에 제출물이 없습니다")).next(
+                text!(
+                    "one folder per student, named after the student, with a submission.yaml in it",
+                    "학생마다 그 이름의 폴더를 만들고 그 안에 submission.yaml을 두세요"
+                ),
+            )
+        }
+    }
+}
+
+pub fn no_sandbox(why: &str) -> Failure {
+    Failure::usage(text!(
+        "scripts cannot be run here: bubblewrap (bwrap) does not work: {why}",
+        "여기서는 스크립트를 실행할 수 없습니다. bubblewrap(bwrap)이 동작하지 않습니다: {why}"
+    ))
+    .next(text!(
+        "on Linux, install it (Debian: apt-get install bubblewrap) and allow it to create namespaces; or omit --allow-scripts",
+        "Linux에서 bubblewrap을 설치하고(Debian: apt-get install bubblewrap) 네임스페이스를 만들 권한을 주거나, --allow-scripts를 빼세요"
+    ))
+}
+
+pub fn no_worker(why: &str) -> Failure {
+    Failure::failed(text!(
+        "a grading process did not start: {why}",
+        "채점 프로세스가 시작되지 않았습니다: {why}"
+    ))
+    .next(text!(
+        "give it more memory: labkit grade ... --memory 512",
+        "메모리를 늘리세요: labkit grade ... --memory 512"
+    ))
 }

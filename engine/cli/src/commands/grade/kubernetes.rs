@@ -2,12 +2,12 @@
 //! grade` for one shard and writes the reports to a shared volume. `--resume` then creates the summary from the reports
 //! without grading again.
 
+use labkit_lab::{Text, text};
+use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::{Value, json};
 
 use crate::arguments::{Global, GradeArguments};
 use crate::course::SelectedLab;
-use crate::failure::{Exit, Failure, Outcome};
-use crate::screen::{Screen, localized};
 
 /// Default number of pods.
 const SHARDS: u64 = 4;
@@ -20,14 +20,12 @@ const POD_MEMORY_MIB: u64 = 256;
 
 pub fn write(screen: &Screen, global: &Global, arguments: &GradeArguments, found: &SelectedLab) -> Outcome {
     if arguments.lab.contains('/') || arguments.lab == "." {
-        let message = localized!(
-            screen.language,
-            "a pod does not see {}: name a lab of the course",
-            "{}: Pod에서 볼 수 없는 경로입니다. 강의에 있는 실습의 이름을 쓰세요",
-            arguments.lab
+        let path = &arguments.lab;
+        let message = text!(
+            "a pod does not see {path}: name a lab of the course",
+            "{path}: Pod에서 볼 수 없는 경로입니다. 강의에 있는 실습의 이름을 쓰세요"
         );
-        return Err(Failure::usage(message).next(localized!(
-            screen.language,
+        return Err(Failure::usage(message).next(text!(
             "for a course of your own, copy its labs/ to the volume and give --course",
             "직접 만든 강의라면 labs/를 볼륨에 복사하고 --course를 붙이세요"
         )));
@@ -38,16 +36,16 @@ pub fn write(screen: &Screen, global: &Global, arguments: &GradeArguments, found
         return Ok(Exit::Passed);
     }
     let yaml = serde_yaml::to_string(&job).expect("a Job is plain data");
-    screen.print(&format!("{}{yaml}", comment(screen, global, arguments, found.folder.name())));
+    screen.print(format!("{}{yaml}", screen.localize(comment(global, arguments, found.folder.name()))));
     Ok(Exit::Passed)
 }
 
 /// Returns instructions as a YAML comment above the Job.
-fn comment(screen: &Screen, global: &Global, arguments: &GradeArguments, lab: &str) -> String {
+fn comment(global: &Global, arguments: &GradeArguments, lab: &str) -> Text {
     let (claim, job, dir) = (&arguments.claim, job_name(lab, shards(arguments)), arguments.dir.display());
     let labs = match global.course {
-        Some(_) => localized!(screen.language, ", and your course's labs/", ", 그리고 강의의 labs/"),
-        None => String::new(),
+        Some(_) => text!(", and your course's labs/", ", 그리고 강의의 labs/"),
+        None => Text::default(),
     };
     // The instructions must repeat these options. With other options, `--resume` would grade the class again.
     let mut same =
@@ -55,8 +53,7 @@ fn comment(screen: &Screen, global: &Global, arguments: &GradeArguments, lab: &s
     if arguments.replay_only {
         same.push_str(" --replay-only");
     }
-    localized!(
-        screen.language,
+    text!(
         "# 1. Copy {dir} to the volume of the claim {claim}, as submissions/{labs}.\n\
          #    Pods on several nodes write to it: its access mode is ReadWriteMany.\n\
          # 2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
@@ -64,7 +61,8 @@ fn comment(screen: &Screen, global: &Global, arguments: &GradeArguments, lab: &s
         "# 1. {claim} 클레임의 볼륨에 {dir}을(를) submissions/로 복사합니다{labs}.\n\
          #    여러 노드의 Pod가 함께 쓰므로 접근 모드가 ReadWriteMany여야 합니다.\n\
          # 2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
-         # 3. 볼륨의 grades/를 가져와서: labkit grade {lab} {dir} --out grades --resume{same}\n"
+         # 3. 볼륨의 grades/를 가져와서: labkit grade {lab} {dir} --out grades --resume{same}\n",
+        labs
     )
 }
 

@@ -3,14 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use include_dir::{Dir, include_dir};
-use labkit_lab::{schema_text, schemas};
+use labkit_lab::{schema_text, schemas, text};
+use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
 use super::template::{TemplateValues, write};
 use super::{LAB, new_folder, steps};
 use crate::arguments::NewCourseArguments;
-use crate::failure::{Exit, Failure, Outcome};
-use crate::screen::{Screen, localized};
+use crate::files::{cannot_read, write_file};
 
 static COURSE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-course");
 
@@ -19,8 +19,8 @@ const FIRST_LAB: &str = "two-replicas";
 
 pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     let (name, language) = (&arguments.new_name, screen.language);
-    let folder = new_folder(screen, "course", name, arguments.dir.as_deref())?;
-    let whole = std::path::absolute(&folder).map_err(|error| Failure::file("find", &folder, &error))?;
+    let folder = new_folder("course", name, arguments.dir.as_deref())?;
+    let whole = std::path::absolute(&folder).map_err(|error| cannot_read(&folder, &error))?;
     let values = TemplateValues {
         names: &[
             ("@@NAME@@: two replicas", "Two replicas"),
@@ -46,43 +46,33 @@ pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
 fn write_schemas(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let write = |(name, schema): (&str, serde_json::Value)| {
         let path = folder.join(name);
-        let written =
-            std::fs::create_dir_all(folder).and_then(|()| std::fs::write(&path, schema_text(&schema)));
-        written.map(|()| path.clone()).map_err(|error| Failure::file("write", &path, &error))
+        write_file(&path, schema_text(&schema)).map(|()| path)
     };
     schemas().into_iter().map(write).collect()
 }
 
 fn print_next_steps(screen: &Screen, folder: &Path) {
-    let (language, shown) = (screen.language, folder.display());
-    let said = localized!(
-        language,
+    let shown = folder.display();
+    let said = text!(
         "Wrote {shown}: a course with one lab that works.",
         "{shown} 작성: 동작하는 실습 하나가 든 강의."
     );
-    screen.print_prose("", &said);
+    screen.print_prose(&said);
     screen.print("");
     steps(
         screen,
         &[
             (
                 format!("cd {shown}"),
-                localized!(
-                    language,
+                text!(
                     "all that follows is about this course",
                     "이 폴더에서는 모든 명령이 이 강의를 대상으로 합니다"
                 ),
             ),
-            ("labkit lint".to_owned(), localized!(language, "proves its labs", "실습이 올바른지 증명")),
-            (format!("labkit start {FIRST_LAB}"), localized!(language, "plays the first", "첫 실습 시작")),
-            (
-                "labkit book build".to_owned(),
-                localized!(language, "makes the course's book", "강의의 책 만들기"),
-            ),
-            (
-                "labkit new lab NAME".to_owned(),
-                localized!(language, "begins the next lab", "다음 실습 만들기"),
-            ),
+            ("labkit lint".to_owned(), text!("proves its labs", "실습이 올바른지 증명")),
+            (format!("labkit start {FIRST_LAB}"), text!("plays the first", "첫 실습 시작")),
+            ("labkit book build".to_owned(), text!("makes the course's book", "강의의 책 만들기")),
+            ("labkit new lab NAME".to_owned(), text!("begins the next lab", "다음 실습 만들기")),
         ],
     );
 }

@@ -6,17 +6,17 @@ mod template;
 use std::path::{Path, PathBuf};
 
 use include_dir::{Dir, include_dir};
-use labkit_lab::{Language, load_course};
+use labkit_lab::{Language, Text, load_course, text};
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use super::schema::nearest;
 use crate::arguments::NewLabArguments;
 use crate::course::course_above;
-use crate::failure::{Exit, Failure, Outcome};
-use crate::files::FolderFiles;
-use crate::screen::{Screen, Style, localized};
-pub use course::course;
+use crate::files::{FolderFiles, cannot_read};
 use template::{TemplateValues, write};
+
+pub use course::course;
 
 static LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-lab");
 
@@ -25,9 +25,9 @@ const NAME_MAX: usize = 63;
 
 pub fn lab(screen: &Screen, arguments: &NewLabArguments) -> Outcome {
     let name = &arguments.new_name;
-    let folder = new_folder(screen, "lab", name, arguments.dir.as_deref())?;
+    let folder = new_folder("lab", name, arguments.dir.as_deref())?;
     let parent = arguments.dir.as_deref().unwrap_or(Path::new("."));
-    let whole = std::path::absolute(parent).map_err(|error| Failure::file("find", parent, &error))?;
+    let whole = std::path::absolute(parent).map_err(|error| cannot_read(parent, &error))?;
     let course = course_above(&whole);
     let values = TemplateValues {
         names: &[("@@NAME@@", name)],
@@ -41,7 +41,7 @@ pub fn lab(screen: &Screen, arguments: &NewLabArguments) -> Outcome {
     }
     print_next_steps(screen, &folder, &written);
     screen.print("");
-    screen.print_prose("", &how_to_add(screen, course.as_deref(), &whole.join(name)));
+    screen.print_prose(how_to_add(course.as_deref(), &whole.join(name)));
     Ok(Exit::Passed)
 }
 
@@ -55,16 +55,12 @@ pub fn schema(kind: &str, target: &Path) -> Option<String> {
 }
 
 /// Returns the path of a new folder. Fails if the name is invalid or the folder exists.
-fn new_folder(screen: &Screen, what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Failure> {
+fn new_folder(what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Failure> {
     if !is_name(name) {
         let (in_korean, suggested) = (if what == "lab" { "실습" } else { "강의" }, suggestion(name, what));
-        let message = localized!(
-            screen.language,
-            "`{name}` is no name of a {what}",
-            "`{name}`은(는) {in_korean} 이름이 될 수 없습니다"
-        );
-        let next = localized!(
-            screen.language,
+        let message =
+            text!("`{name}` is no name of a {what}", "`{name}`은(는) {in_korean} 이름이 될 수 없습니다");
+        let next = text!(
             "names are of lower case letters, digits and dashes: labkit new {what} {suggested}",
             "이름에는 영문 소문자, 숫자, 대시를 쓸 수 있습니다: labkit new {what} {suggested}"
         );
@@ -73,9 +69,8 @@ fn new_folder(screen: &Screen, what: &str, name: &str, dir: Option<&Path>) -> Re
     let folder = dir.map_or_else(|| PathBuf::from(name), |dir| dir.join(name));
     if folder.symlink_metadata().is_ok() {
         let shown = folder.display();
-        let message = localized!(screen.language, "{shown} is there already", "{shown}이(가) 이미 있습니다");
-        let next = localized!(
-            screen.language,
+        let message = text!("{shown} is there already", "{shown}이(가) 이미 있습니다");
+        let next = text!(
             "choose another name, or another folder with --dir",
             "이름을 바꾸거나 --dir로 다른 폴더를 지정하세요"
         );
@@ -105,18 +100,13 @@ fn languages(course: Option<&Path>) -> Vec<Language> {
 }
 
 fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
-    let language = screen.language;
     let (shown, count) = (folder.display(), written.len());
-    screen.print_prose(
-        "",
-        &localized!(
-            language,
-            "Wrote {shown}: {count} files of a lab that works.",
-            "{shown} 작성: 동작하는 실습의 파일 {count}개."
-        ),
-    );
+    screen.print_prose(text!(
+        "Wrote {shown}: {count} files of a lab that works.",
+        "{shown} 작성: 동작하는 실습의 파일 {count}개."
+    ));
     for path in written {
-        screen.print(&screen.paint(Style::Dim, &format!("  {}", path.display())));
+        screen.print(screen.paint(Style::Dim, format!("  {}", path.display())));
     }
     screen.print("");
     let path = shown.to_string();
@@ -126,49 +116,43 @@ fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
         &[
             (
                 format!("labkit lint {shown}"),
-                localized!(language, "proves it: nothing to complain of", "실습 증명: 문제가 없어야 합니다"),
+                text!("proves it: nothing to complain of", "실습 증명: 문제가 없어야 합니다"),
             ),
-            (plays, localized!(language, "plays it", "실습해 보기")),
-            (
-                format!("labkit run {shown}/ --solution"),
-                localized!(language, "grades its solution", "모범 답안 채점"),
-            ),
+            (plays, text!("plays it", "실습해 보기")),
+            (format!("labkit run {shown}/ --solution"), text!("grades its solution", "모범 답안 채점")),
         ],
     );
 }
 
 /// Prints commands with their purpose.
-fn steps(screen: &Screen, steps: &[(String, String)]) {
+fn steps(screen: &Screen, steps: &[(String, Text)]) {
     for (command, why) in steps {
-        screen.print(&format!("  {}", screen.paint(Style::Cyan, command)));
-        screen.print_prose("      ", why);
+        screen.print(format!("  {}", screen.paint(Style::Cyan, command)));
+        screen.print_indented("      ", why);
     }
 }
 
 /// Explains how to add the lab to a course.
-fn how_to_add(screen: &Screen, course: Option<&Path>, lab: &Path) -> String {
+fn how_to_add(course: Option<&Path>, lab: &Path) -> Text {
     let inside = course.and_then(|course| Some((course.join("course.yaml"), lab.strip_prefix(course).ok()?)));
     let add = match inside {
         Some((file, path)) => {
             let (file, path) = (file.display(), path.display());
-            localized!(
-                screen.language,
+            text!(
                 "To make it part of the course, add `{path}` to the `labs:` of a session in {file}.",
                 "강의에 넣으려면 {file}에 있는 세션의 `labs:`에 `{path}`을(를) 추가하세요."
             )
         }
-        None => localized!(
-            screen.language,
+        None => text!(
             "To make it part of a course, name its folder in course.yaml under a session's `labs:`.",
             "강의에 넣으려면 course.yaml에 있는 세션의 `labs:`에 폴더 이름을 추가하세요."
         ),
     };
-    let schemas = localized!(
-        screen.language,
+    let schemas = text!(
         "labkit schema writes the schemas that make your editor complete its files.",
         "labkit schema로 스키마를 만들면 편집기가 파일을 자동 완성합니다."
     );
-    format!("{add} {schemas}")
+    text!("{add} {schemas}", "{add} {schemas}", add, schemas)
 }
 
 #[cfg(test)]

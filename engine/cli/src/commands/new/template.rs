@@ -1,13 +1,13 @@
 //! Creates files from a template in the binary. Inserts names and the schema line for editors, and removes a language
 //! that is not wanted.
 
-use std::fs;
 use std::path::{Component, Path, PathBuf};
 
 use include_dir::{Dir, DirEntry};
 use labkit_lab::Language;
+use labkit_live::Failure;
 
-use crate::failure::Failure;
+use crate::files::write_file;
 
 /// The values to insert into a template.
 #[derive(Debug)]
@@ -29,12 +29,7 @@ pub fn write(
     collect(template, &mut files);
     for (path, text) in files.into_iter().filter(|(path, _)| values.has_language_of(path)) {
         let target = folder.join(path);
-        let text = values.fill(text, &target);
-        let write = || -> std::io::Result<()> {
-            fs::create_dir_all(target.parent().unwrap_or(folder))?;
-            fs::write(&target, text)
-        };
-        write().map_err(|error| Failure::file("write", &target, &error))?;
+        write_file(&target, values.fill(text, &target))?;
         written.push(target);
     }
     Ok(written)

@@ -2,37 +2,32 @@
 
 mod answers;
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::solution::without_solution;
-use labkit_lab::{Files, LabFolder, schema_text, schemas};
+use labkit_lab::{Files, LabFolder, schema_text, schemas, text};
+use labkit_live::layout::counted;
+use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
 use crate::arguments::{Global, PackArguments};
 use crate::course::{self, OpenCourse};
-use crate::failure::{Exit, Failure, Outcome};
-use crate::files::{EmbeddedFiles, FolderFiles};
-use crate::screen::{Screen, localized};
+use crate::files::{cannot_read, write_file};
 
 /// Folders of a lab that students do not get.
 const EXCLUDED: [&str; 2] = ["solution", "wrong"];
 
 pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
-    let open_course = course::open(screen, global)?;
-    let chosen = chosen(screen, &open_course, &arguments.labs)?;
+    let open_course = course::open(global)?;
+    let chosen = chosen(&open_course, &arguments.labs)?;
     let out = &arguments.out;
     if out.symlink_metadata().is_ok() {
         let shown = out.display();
-        let message = localized!(screen.language, "{shown} is there already", "{shown}이(가) 이미 있습니다");
-        let next =
-            localized!(screen.language, "give another folder with --out", "--out으로 다른 폴더를 지정하세요");
+        let message = text!("{shown} is there already", "{shown}이(가) 이미 있습니다");
+        let next = text!("give another folder with --out", "--out으로 다른 폴더를 지정하세요");
         return Err(Failure::usage(message).next(next));
     }
-    let files: Box<dyn Files> = match course::folder(global)? {
-        Some(folder) => Box::new(FolderFiles::new(&folder)),
-        None => Box::new(EmbeddedFiles::course()),
-    };
+    let files = course::files(course::folder(global)?.as_deref());
     let mut texts = vec![(PathBuf::from("labs/course.yaml"), course_of(&open_course, &chosen))];
     for lab in &chosen {
         collect(files.as_ref(), &lab.dir, 0, &mut texts)?;
@@ -54,12 +49,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         return Ok(Exit::Passed);
     }
     let (shown, count, first) = (out.display(), names.len(), names.first().copied().unwrap_or_default());
-    let plural = if count == 1 { "" } else { "s" };
-    screen.print_prose(
-        "",
-        &localized!(
-            screen.language,
-            "Wrote {shown}: {count} lab{plural}, without solutions. Students play there: cd {shown}, then labkit start {first}.",
+    let labs = counted(count, "lab");
+    screen.print_prose(text!("Wrote {shown}: {labs}, without solutions. Students play there: cd {shown}, then labkit start {first}.",
             "{shown} 작성: 모범 답안을 뺀 실습 {count}개. 학생은 이 폴더에서 실습합니다: cd {shown} 다음에 labkit start {first}."
         ),
     );
@@ -77,13 +68,9 @@ fn for_students(path: &Path, bytes: &[u8]) -> Option<String> {
 }
 
 /// Returns the named labs in the order of the course, or all if none is named.
-fn chosen<'a>(
-    screen: &Screen,
-    open_course: &'a OpenCourse,
-    wanted: &[String],
-) -> Result<Vec<&'a LabFolder>, Failure> {
+fn chosen<'a>(open_course: &'a OpenCourse, wanted: &[String]) -> Result<Vec<&'a LabFolder>, Failure> {
     for word in wanted {
-        open_course.lab(screen, word)?;
+        open_course.lab(word)?;
     }
     let is_chosen = |number: &str, lab: &LabFolder| {
         wanted.is_empty() || wanted.iter().any(|word| word == number || word == lab.name())
@@ -118,16 +105,8 @@ fn collect(
         match files.read(&inner) {
             Ok(bytes) => texts.push((Path::new("labs").join(&path), bytes)),
             Err(_) if !files.list(&inner).is_empty() => collect(files, &path, depth + 1, texts)?,
-            Err(error) => return Err(Failure::file("read", &path, &error)),
+            Err(error) => return Err(cannot_read(&path, &error)),
         }
     }
     Ok(())
-}
-
-fn write_file(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
-    let write = || -> std::io::Result<()> {
-        fs::create_dir_all(path.parent().unwrap_or(Path::new(".")))?;
-        fs::write(path, bytes)
-    };
-    write().map_err(|error| Failure::file("write", path, &error))
 }

@@ -8,26 +8,26 @@ use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::process::{Command, Stdio};
 
-use labkit_lab::LabFolder;
+use labkit_lab::{LabFolder, Text, shell_quoted, text};
+use labkit_live::protocol::ErrorReply;
+use labkit_live::{Exit, Failure, Outcome, Screen, Style, readme};
 
 use crate::arguments::{Global, StartArguments};
 use crate::commands::restore;
 use crate::course::{self, SelectedLab};
-use crate::daemon::{self, Announcement, Ready, shell_quoted};
-use crate::failure::{Exit, Failure, Outcome};
+use crate::daemon::{self, Announcement, Ready};
+use crate::files::{cannot_write, executable};
 use crate::progress_bar::Progress;
-use crate::prose;
-use crate::screen::{Screen, Style, localized};
 use crate::state::{LabState, RunLock, State};
 use start_point::StartPoint;
 
 pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
-    let found = course::find(screen, global, &arguments.lab)?;
+    let found = course::find(global, &arguments.lab)?;
     let place = State::open()?.lab(&found.folder.lab.metadata.name);
     if place.is_running() {
-        return Err(running_already(screen, &place));
+        return Err(running_already(&place));
     }
-    let start = StartPoint::of(screen, arguments, &found.folder)?;
+    let start = StartPoint::of(arguments, &found.folder)?;
     if arguments.foreground {
         return foreground(screen, arguments, found, place, start);
     }
@@ -37,20 +37,19 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
     Ok(Exit::Passed)
 }
 
-fn running_already(screen: &Screen, place: &LabState) -> Failure {
+fn running_already(place: &LabState) -> Failure {
     let name = &place.name;
-    let message = localized!(screen.language, "{name} is running already", "{name}은(는) 이미 실행 중입니다");
-    let next = localized!(
-        screen.language,
+    let message = text!("{name} is running already", "{name}은(는) 이미 실행 중입니다");
+    let next = text!(
         "labkit status shows its exports; labkit stop --lab {name} ends it",
         "접속 정보 보기: labkit status. 끝내기: labkit stop --lab {name}"
     );
     Failure::failed(message).next(next)
 }
 
-fn claim(screen: &Screen, place: &LabState) -> Result<RunLock, Failure> {
-    let claimed = place.claim().map_err(|error| Failure::file("use the folder", &place.dir, &error))?;
-    claimed.ok_or_else(|| running_already(screen, place))
+fn claim(place: &LabState) -> Result<RunLock, Failure> {
+    let claimed = place.claim().map_err(|error| cannot_write(&place.dir, &error))?;
+    claimed.ok_or_else(|| running_already(place))
 }
 
 fn foreground(
@@ -60,27 +59,25 @@ fn foreground(
     place: LabState,
     start: StartPoint,
 ) -> Outcome {
-    let running = claim(screen, &place)?;
+    let running = claim(&place)?;
     let lab = found.folder.clone();
     let options = start.clone().options(screen, arguments, found, place, true)?;
     let progress = Progress::spinning(screen);
-    progress.set_message(&booting(screen, &lab));
+    progress.set_message(booting(&lab));
     daemon::run(options, running, |ready| {
         drop(progress);
         say_ready(screen, &lab, ready, &start);
         if !screen.json {
-            screen.print(&screen.paint(
-                Style::Dim,
-                &localized!(screen.language, "Ctrl-C ends the lab.", "Ctrl-C를 누르면 끝납니다."),
-            ));
+            screen
+                .print(screen.paint(Style::Dim, text!("Ctrl-C ends the lab.", "Ctrl-C를 누르면 끝납니다.")));
         }
         Ok(())
     })
 }
 
-fn booting(screen: &Screen, lab: &LabFolder) -> String {
-    let title = lab.lab.title.for_language(screen.language);
-    localized!(screen.language, "booting {title}", "{title} 시작하는 중")
+fn booting(lab: &LabFolder) -> Text {
+    let title = &lab.lab.title;
+    text!("booting {title}", "{title} 시작하는 중", title)
 }
 
 /// Starts `labkit daemon` and waits until the lab is ready.
@@ -92,10 +89,8 @@ fn background(
     place: &LabState,
     start: &StartPoint,
 ) -> Result<Ready, Failure> {
-    let log = open_log(place).map_err(|error| Failure::file("write", &place.log(), &error))?;
-    let executable = std::env::current_exe()
-        .map_err(|error| Failure::bug(format!("labkit does not find itself: {error}")))?;
-    let mut command = Command::new(executable);
+    let log = open_log(place).map_err(|error| cannot_write(&place.log(), &error))?;
+    let mut command = Command::new(executable()?);
     command.arg("daemon").arg(&arguments.lab).args(["--lang", screen.language.code()]).args(start.flags());
     if let Some(course) = &global.course {
         command.arg("--course").arg(course);
@@ -106,16 +101,16 @@ fn background(
     let spawned = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log).spawn();
     let mut child = spawned.map_err(|error| Failure::failed(format!("cannot start a process: {error}")))?;
     let progress = Progress::spinning(screen);
-    progress.set_message(&booting(screen, lab));
+    progress.set_message(booting(lab));
     let line = BufReader::new(child.stdout.take().expect("it is piped")).lines().next();
     drop(progress);
     let announcement = line.and_then(Result::ok).and_then(|line| serde_json::from_str(&line).ok());
     match announcement {
         Some(Announcement::Ready(ready)) => Ok(ready),
-        Some(Announcement::Failed { exit, message, next }) => {
+        Some(Announcement::Failed(error)) => {
             // Wait until the process has deleted its files.
             let _ = child.wait();
-            Err(Failure { exit, message, next, diagnostics: Vec::new() })
+            Err(error.into())
         }
         None => {
             let _ = child.wait();
@@ -150,19 +145,18 @@ pub fn daemon(screen: &Screen, global: &Global, arguments: &StartArguments) -> O
     let _ = nix::unistd::setsid();
     let outcome = detached(screen, global, arguments);
     if let Err(failure) = &outcome {
-        let Failure { exit, message, next, .. } = failure.clone();
         // The error is also written to the log, in case the terminal has gone.
-        let _ = announce(&Announcement::Failed { exit, message, next });
+        let _ = announce(&Announcement::Failed(ErrorReply::of(failure, screen.language)));
     }
     outcome
 }
 
 fn detached(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
-    let found = course::find(screen, global, &arguments.lab)?;
+    let found = course::find(global, &arguments.lab)?;
     let place = State::open()?.lab(&found.folder.lab.metadata.name);
-    let running = claim(screen, &place)?;
+    let running = claim(&place)?;
     let (dir, log) = (place.dir.clone(), place.log());
-    let start = StartPoint::of(screen, arguments, &found.folder)?;
+    let start = StartPoint::of(arguments, &found.folder)?;
     let options = start.options(screen, arguments, found, place, false)?;
     daemon::run(options, running, |ready| {
         announce(&Announcement::Ready(ready.clone()))?;
@@ -186,63 +180,53 @@ fn say_ready(screen: &Screen, lab: &LabFolder, ready: &Ready, start: &StartPoint
         return;
     }
     let language = screen.language;
-    let readme = lab.readme.get(&language).map(String::as_str).unwrap_or_default();
-    screen.print_prose("", &screen.paint(Style::Bold, ready.title.for_language(language)));
+    let page = lab.readme.get(&language).map(String::as_str).unwrap_or_default();
+    screen.print_prose(screen.paint(Style::Bold, ready.title.for_language(language)));
     for message in &start.messages {
         screen.print("");
-        screen.print_prose("", &screen.paint(Style::Cyan, message));
+        screen.print_prose(screen.paint(Style::Cyan, message));
     }
-    let introduction = prose::introduction(readme);
+    let introduction = readme::introduction(page);
     // A student who continues has already read the introduction.
     if !introduction.is_empty() && start.resumed().is_none() {
         screen.print("");
-        screen.print_prose("", &introduction);
+        screen.print_prose(&introduction);
     }
     restore::print_differences(screen, ready);
     let number = start.task(lab);
     if let Some(task) = lab.lab.tasks.get(number) {
         let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
         let (number, count) = (number + 1, lab.lab.tasks.len());
-        let head =
-            localized!(language, "Task {number} of {count}: {title}", "과제 {number}/{count}: {title}");
-        screen.print(&format!("\n{}", screen.paint(Style::Bold, &head)));
-        screen.print_prose("", &prose::task(readme, &task.id));
+        let head = text!("Task {number} of {count}: {title}", "과제 {number}/{count}: {title}");
+        screen.print(format!("\n{}", screen.paint(Style::Bold, &head)));
+        screen.print_prose(readme::task(page, &task.id));
     }
-    let (millis, components) = (ready.boot_ms, ready.components.join(", "));
+    let (boot_ms, components) = (ready.boot_ms, ready.components.join(", "));
     screen.print("");
-    screen.print_prose(
-        "",
-        &localized!(language, "Ready in {millis} ms: {components}", "{millis} ms 만에 준비됨: {components}"),
-    );
+    screen
+        .print_prose(text!("Ready in {boot_ms} ms: {components}", "{boot_ms} ms 만에 준비됨: {components}"));
     programs::say_missing(screen, lab, ready);
     say_how_to_use(screen, ready);
 }
 
 /// Prints the line to type in each terminal, and the next commands.
 fn say_how_to_use(screen: &Screen, ready: &Ready) {
-    let language = screen.language;
     let is_for_kubectl = ready.env.iter().any(|(name, _)| name == "KUBECONFIG");
     let variables = if is_for_kubectl { "KUBECONFIG, ETCDCTL_*" } else { "ETCDCTL_*" };
     let (line, which) = (
-        localized!(
-            language,
+        text!(
             "In every terminal that you use, type this line:",
             "kubectl이나 etcdctl을 쓸 터미널마다 이 줄을 입력하세요:"
         ),
-        localized!(
-            language,
+        text!(
             "It sets {variables}: labkit status shows them.",
             "환경 변수를 설정합니다: {variables}. 값 보기: labkit status"
         ),
     );
-    screen.print_prose("", &line);
-    screen.print(&screen.paint(Style::Cyan, &format!("  . {}", shell_quoted(&ready.env_file))));
-    screen.print_prose("", &screen.paint(Style::Dim, &which));
-    screen.print_prose(
-        "",
-        &localized!(
-            language,
-            "Then, in a terminal of its own: labkit watch. Or one by one: labkit check, labkit hint, labkit status, labkit stop.",
+    screen.print_prose(&line);
+    screen.print(screen.paint(Style::Cyan, format!("  . {}", shell_quoted(&ready.env_file))));
+    screen.print_prose(screen.paint(Style::Dim, &which));
+    screen.print_prose(text!("Then, in a terminal of its own: labkit watch. Or one by one: labkit check, labkit hint, labkit status, labkit stop.",
             "그다음 다른 터미널에서 labkit watch를 실행하세요. 또는 하나씩: labkit check, labkit hint, labkit status, labkit stop."
         ),
     );

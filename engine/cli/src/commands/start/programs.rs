@@ -1,9 +1,9 @@
 //! Warns about missing clients before the first task needs them.
 
-use labkit_lab::LabFolder;
+use labkit_lab::{LabFolder, text};
+use labkit_live::{Screen, Style};
 
 use crate::daemon::Ready;
-use crate::screen::{Screen, Style, localized};
 
 /// Clients and their installation instructions.
 const PROGRAMS: &[(&str, &str)] = &[
@@ -16,12 +16,11 @@ pub fn say_missing(screen: &Screen, lab: &LabFolder, ready: &Ready) {
     for (program, url) in PROGRAMS {
         let is_served = *program != "kubectl" || has_api_server;
         if is_served && is_used(lab, program) && !is_installed(program) {
-            let text = localized!(
-                screen.language,
+            let text = text!(
                 "This lab is played with {program}, which is not installed here. To get it: {url}",
                 "이 실습에는 {program}이(가) 필요하지만 설치되어 있지 않습니다. 설치 방법: {url}"
             );
-            screen.print_prose("", &screen.paint(Style::Yellow, &text));
+            screen.print_prose(screen.paint(Style::Yellow, &text));
         }
     }
 }

@@ -3,16 +3,16 @@
 
 use std::path::PathBuf;
 
-use labkit_lab::{LabFolder, student_seed};
+use labkit_lab::{LabFolder, Text, student_seed, text};
+use labkit_live::{Failure, LiveOptions, Screen};
 
 use crate::arguments::StartArguments;
 use crate::commands::restore;
 use crate::course::SelectedLab;
-use crate::daemon::{self, LabOptions, Resumed};
-use crate::failure::Failure;
+use crate::daemon::{self, DaemonOptions, Resumed};
 use crate::journal::{CurrentJournal, JournalSummary, Journals};
-use crate::screen::{Screen, localized};
 use crate::state::{LabState, State};
+use crate::terminal::variable;
 use crate::unfinished::{describe_end, is_unfinished};
 
 /// The point at which a lab begins, and its student.
@@ -21,7 +21,7 @@ pub struct StartPoint {
     student: Option<String>,
     from: Origin,
     /// Messages about the previous lab, one paragraph each.
-    pub messages: Vec<String>,
+    pub messages: Vec<Text>,
 }
 
 #[derive(Debug, Clone)]
@@ -32,17 +32,16 @@ enum Origin {
 }
 
 impl StartPoint {
-    pub fn of(screen: &Screen, arguments: &StartArguments, lab: &LabFolder) -> Result<StartPoint, Failure> {
-        let named = std::env::var("LABKIT_STUDENT").ok().filter(|student| !student.is_empty());
-        let student = arguments.student.clone().or(named);
+    pub fn of(arguments: &StartArguments, lab: &LabFolder) -> Result<StartPoint, Failure> {
+        let student = arguments.student.clone().or_else(|| variable("LABKIT_STUDENT"));
         let (from, messages) = match &arguments.snapshot {
-            Some(name) => (Origin::Snapshot(restore::find_snapshot(screen, lab.name(), name)?), Vec::new()),
+            Some(name) => (Origin::Snapshot(restore::find_snapshot(lab.name(), name)?), Vec::new()),
             None => {
                 let journals = Journals::of(&State::open()?, lab.name());
                 match (arguments.fresh, arguments.continue_last) {
                     (true, _) => (Origin::Beginning, Vec::new()),
-                    (_, true) => (Origin::Journal(latest(screen, lab, &journals)?), Vec::new()),
-                    _ => continue_interrupted(screen, lab, &journals, student.as_deref()),
+                    (_, true) => (Origin::Journal(latest(lab, &journals)?), Vec::new()),
+                    _ => continue_interrupted(lab, &journals, student.as_deref()),
                 }
             }
         };
@@ -79,14 +78,14 @@ impl StartPoint {
         found: SelectedLab,
         place: LabState,
         foreground: bool,
-    ) -> Result<LabOptions, Failure> {
+    ) -> Result<DaemonOptions, Failure> {
         let (lab, course, language) = (found.folder, found.course, screen.language);
         let file = match &self.from {
             Origin::Beginning => None,
             Origin::Snapshot(file) => Some(file),
             Origin::Journal(found) => Some(&found.file),
         };
-        let mut snapshot = file.map(|file| daemon::read_snapshot(language, file, &lab)).transpose()?;
+        let mut snapshot = file.map(|file| daemon::read_snapshot(file, &lab)).transpose()?;
         if let (Origin::Journal(found), Some(snapshot)) = (&self.from, &mut snapshot) {
             snapshot.at_ms = found.resume_at_ms();
         }
@@ -105,94 +104,75 @@ impl StartPoint {
                 self.student
             }
         };
-        let path = match course.is_of_labs_by_path() {
-            true => std::fs::canonicalize(&arguments.lab).ok().map(|path| path.display().to_string()),
-            false => None,
+        let path = if course.is_of_labs_by_path() {
+            std::fs::canonicalize(&arguments.lab).ok().map(|path| path.display().to_string())
+        } else {
+            None
         };
-        Ok(LabOptions {
-            variants: student.as_deref().map_or(1, |student| student_seed(lab.name(), student)),
-            student,
-            snapshot,
+        let variants = student.as_deref().map_or(1, |student| student_seed(lab.name(), student));
+        Ok(DaemonOptions {
             lab_argument: path.unwrap_or_else(|| lab.name().to_owned()),
-            lab,
+            live: LiveOptions { lab, variants, student, language },
+            screen: screen.clone(),
+            snapshot,
             course,
             place,
             journals,
             foreground,
-            language,
         })
     }
 }
 
 /// With `--continue`: returns the interrupted lab, else the last one that was stopped.
-fn latest(screen: &Screen, lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failure> {
+fn latest(lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failure> {
     let left = match journals.current() {
         CurrentJournal::Readable(found) if found.has_progress() => Some(found),
         _ => None,
     };
-    let (language, name) = (screen.language, lab.name());
+    let name = lab.name();
     let message = match left.or_else(|| journals.previous()) {
         Some(found) if found.is_compatible_with(lab) => return Ok(found),
-        Some(found) => localized!(
-            language,
-            "{}, and its files have changed since",
-            "{}. 그 뒤로 실습 파일이 바뀌었습니다",
-            describe_end(language, name, &found)
-        ),
-        None => localized!(
-            language,
-            "there is no saved work in {name} to continue",
-            "{name}: 이어서 할 기록이 없습니다"
-        ),
+        Some(found) => {
+            let end = describe_end(name, &found);
+            text!("{end}, and its files have changed since", "{end}. 그 뒤로 실습 파일이 바뀌었습니다", end)
+        }
+        None => text!("there is no saved work in {name} to continue", "{name}: 이어서 할 기록이 없습니다"),
     };
     Err(Failure::usage(message).next(format!("labkit start {name} --fresh")))
 }
 
 /// Without a flag: continues an interrupted lab, unless its files have changed.
-fn continue_interrupted(
-    screen: &Screen,
-    lab: &LabFolder,
-    journals: &Journals,
-    student: Option<&str>,
-) -> (Origin, Vec<String>) {
-    let language = screen.language;
+fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&str>) -> (Origin, Vec<Text>) {
     let found = match journals.current() {
         CurrentJournal::Damaged(_) => {
-            let file = journals.file("damaged");
-            let message = localized!(
-                language,
-                "The saved state of the previous lab cannot be read, so the lab starts from the beginning. The file is now {}.",
-                "전에 하던 실습의 기록을 읽을 수 없어 처음부터 시작합니다. 그 파일은 {}(으)로 옮겼습니다.",
-                file.display()
+            let file = journals.file("damaged").display().to_string();
+            let message = text!(
+                "The saved state of the previous lab cannot be read, so the lab starts from the beginning. The file is now {file}.",
+                "전에 하던 실습의 기록을 읽을 수 없어 처음부터 시작합니다. 그 파일은 {file}(으)로 옮겼습니다."
             );
             return (Origin::Beginning, vec![message]);
         }
         CurrentJournal::Readable(found) if is_unfinished(&found) => found,
         // The process was killed before it could archive the journal.
         CurrentJournal::Readable(found) if found.has_progress() => {
-            return (Origin::Beginning, vec![can_be_restored(screen, lab, &found)]);
+            return (Origin::Beginning, vec![can_be_restored(lab, &found)]);
         }
         CurrentJournal::Missing | CurrentJournal::Readable(_) => {
             let previous = journals.previous();
-            return (
-                Origin::Beginning,
-                previous.iter().map(|found| can_be_restored(screen, lab, found)).collect(),
-            );
+            return (Origin::Beginning, previous.iter().map(|found| can_be_restored(lab, found)).collect());
         }
     };
-    let end = describe_end(language, lab.name(), &found);
-    if let Some(why) = why_not_continue(screen, lab, journals, &found, student) {
-        return (Origin::Beginning, vec![format!("{end}. {why}")]);
+    let end = describe_end(lab.name(), &found);
+    if let Some(why) = why_not_continue(lab, journals, &found, student) {
+        return (Origin::Beginning, vec![text!("{end}. {why}", "{end}. {why}", end, why)]);
     }
-    let mut messages = vec![localized!(
-        language,
+    let mut messages = vec![text!(
         "{end}. It continues from there; labkit reset restarts it.",
-        "{end}. 하던 곳에서 이어집니다. 처음부터 하려면: labkit reset"
+        "{end}. 하던 곳에서 이어집니다. 처음부터 하려면: labkit reset",
+        end
     )];
     if found.is_fallback {
-        messages.push(localized!(
-            language,
-            "Its latest saved state cannot be read, so this is the one before: check whether your last step is there.",
+        messages.push(text!("Its latest saved state cannot be read, so this is the one before: check whether your last step is there.",
             "마지막 기록을 읽을 수 없어 바로 전 기록에서 이어집니다. 마지막에 한 일이 남아 있는지 확인하세요."
         ));
     }
@@ -201,51 +181,46 @@ fn continue_interrupted(
 
 /// Returns the reason if an interrupted lab cannot continue.
 fn why_not_continue(
-    screen: &Screen,
     lab: &LabFolder,
     journals: &Journals,
     found: &JournalSummary,
     student: Option<&str>,
-) -> Option<String> {
-    let language = screen.language;
+) -> Option<Text> {
     if !found.has_progress() {
-        return Some(localized!(
-            language,
+        return Some(text!(
             "Nothing had been done in it, so it starts from the beginning.",
             "아직 한 일이 없어 처음부터 시작합니다."
         ));
     }
     if !found.is_compatible_with(lab) {
-        return Some(localized!(
-            language,
-            "The lab's files have changed since, so it starts from the beginning. Your work is saved in {}: with the old files, labkit restore previous brings it back.",
-            "그 뒤로 실습 파일이 바뀌어 처음부터 시작합니다. 한 일은 {}에 남아 있습니다. 그때의 파일이 있으면 labkit restore previous로 되돌릴 수 있습니다.",
-            journals.file("previous").display()
+        let file = journals.file("previous").display().to_string();
+        return Some(text!(
+            "The lab's files have changed since, so it starts from the beginning. Your work is saved in {file}: with the old files, labkit restore previous brings it back.",
+            "그 뒤로 실습 파일이 바뀌어 처음부터 시작합니다. 한 일은 {file}에 남아 있습니다. 그때의 파일이 있으면 labkit restore previous로 되돌릴 수 있습니다."
         ));
     }
     let is_anothers = student.is_some() && found.header.student.as_deref() != student;
     (is_anothers && !lab.lab.variants.is_empty()).then(|| {
-        localized!(
-            language,
-            "It was played under another name, so the lab starts from the beginning. The old one is saved: labkit restore previous.",
+        text!("It was played under another name, so the lab starts from the beginning. The old one is saved: labkit restore previous.",
             "다른 이름으로 하던 실습이라 처음부터 시작합니다. 그 실습은 남아 있습니다: labkit restore previous"
         )
     })
 }
 
 /// Explains how to return to the previous lab.
-fn can_be_restored(screen: &Screen, lab: &LabFolder, found: &JournalSummary) -> String {
-    let end = describe_end(screen.language, lab.name(), found);
-    match found.is_compatible_with(lab) {
-        true => localized!(
-            screen.language,
+fn can_be_restored(lab: &LabFolder, found: &JournalSummary) -> Text {
+    let end = describe_end(lab.name(), found);
+    if found.is_compatible_with(lab) {
+        text!(
             "{end}. This is a new start; to continue the old one: labkit restore previous",
-            "{end}. 이번에는 새로 시작했습니다. 하던 곳에서 이어서 하려면: labkit restore previous"
-        ),
-        false => localized!(
-            screen.language,
+            "{end}. 이번에는 새로 시작했습니다. 하던 곳에서 이어서 하려면: labkit restore previous",
+            end
+        )
+    } else {
+        text!(
             "{end}. Its files have changed since, so it cannot continue.",
-            "{end}. 그 뒤로 실습 파일이 바뀌어 이어서 할 수 없습니다."
-        ),
+            "{end}. 그 뒤로 실습 파일이 바뀌어 이어서 할 수 없습니다.",
+            end
+        )
     }
 }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::io::{IsTerminal, Stdin, stdin};
 use std::task::{Context, Poll};
 
+use labkit_live::Failure;
 use nix::sys::signal::{Signal as Number, raise};
 use nix::sys::termios::{
     LocalFlags, SetArg, SpecialCharacterIndices as Index, Termios, tcgetattr, tcsetattr,
@@ -11,8 +12,6 @@ use nix::sys::termios::{
 use nix::unistd::{getpgrp, read, tcgetpgrp};
 use tokio::io::unix::AsyncFd;
 use tokio::signal::unix::{Signal, SignalKind, signal};
-
-use crate::failure::Failure;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum InputEvent {

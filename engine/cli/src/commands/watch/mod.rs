@@ -3,23 +3,20 @@
 mod input;
 mod view;
 
-use std::os::unix::net::UnixStream as HostStream;
 use std::time::Duration;
 
-use serde::de::DeserializeOwned;
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
-use tokio::net::UnixStream;
+use labkit_lab::text;
+use labkit_live::commands::{check, hint};
+use labkit_live::protocol::Request;
+use labkit_live::protocol::replies::{CheckResults, CheckUpdate, Hints};
+use labkit_live::{Exit, Failure, Outcome, Screen};
 use tokio::time::Instant;
 
 use crate::arguments::{Global, LiveArguments};
-use crate::commands::check::{self, points_of};
-use crate::commands::live::parse_reply;
-use crate::commands::{hint, home};
-use crate::control::replies::{CheckResults, CheckUpdate, Hints};
-use crate::control::{Reply, Request, select_lab};
-use crate::failure::{Exit, Failure, Outcome};
-use crate::screen::{Screen, localized};
-use crate::state::{LabState, with_socket_path};
+use crate::commands::home;
+use crate::control::{ask_if_running, block_on, select_lab};
+use crate::state::LabState;
+use crate::terminal::resized;
 use input::{InputEvent, Key, TerminalInput};
 use view::{Overlay, View};
 
@@ -33,10 +30,8 @@ const PAUSE_PER_CHECK: u32 = 2;
 const RECONNECT_DELAY: Duration = Duration::from_millis(50);
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LiveArguments) -> Outcome {
-    let lab = select_lab(screen, arguments.selector.name.as_deref())?;
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| Failure::failed(format!("cannot watch: {error}")))?;
-    runtime.block_on(async {
+    let lab = select_lab(&arguments.selector)?;
+    block_on(async {
         let mut input = TerminalInput::listen(View::is_page(screen))?;
         let view = View::open(screen, input.has_keys());
         let mut watch =
@@ -44,7 +39,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LiveArguments) -> Outco
         let reason = watch.run(&mut input).await?;
         let Watch { view, last, .. } = watch;
         drop((view, input));
-        Ok(print_summary(&screen.resized(), &reason, last.as_ref()))
+        Ok(print_summary(&resized(screen), &reason, last.as_ref()))
     })
 }
 
@@ -72,7 +67,7 @@ impl Watch<'_> {
             let (lab, last_change, next_check) = (self.lab, self.last_change, self.next_check);
             let reply = async {
                 tokio::time::sleep_until(next_check).await;
-                ask(lab, &Request::CheckOnChange { after: last_change }).await
+                ask_if_running(lab, Request::CheckOnChange { after: last_change }).await
             };
             let reason = tokio::select! {
                 biased;
@@ -137,7 +132,7 @@ impl Watch<'_> {
                 (self.last_change, self.next_check) = (None, Instant::now());
             }
             Key::Hint => {
-                let hints: Result<Option<Hints>, Failure> = ask(self.lab, &Request::Hint {}).await;
+                let hints: Result<Option<Hints>, Failure> = ask_if_running(self.lab, Request::Hint {}).await;
                 self.open(hints, |screen, hints| hint::page(screen, &hints));
             }
             Key::Labs => {
@@ -155,20 +150,18 @@ impl Watch<'_> {
     async fn next(&mut self) {
         let Some(checked) = &self.last else { return };
         let Some(task) = checked.current_task.map(|index| &checked.tasks[index]) else { return };
-        let (points, points_max) = points_of(task);
+        let (points, points_max) = task.points();
         // For the last task, the lab replies that there is no next one.
         let is_last = task.id == checked.tasks[checked.tasks.len() - 1].id;
         if !self.view.confirms(&task.id) && !is_last {
-            let language = self.view.screen().map(|screen| screen.language).unwrap_or_default();
-            let text = localized!(
-                language,
+            let text = text!(
                 "This task has {points} of {points_max} points. n again leaves it so, for good, and begins the next one.",
                 "이 과제는 {points_max}점 중 {points}점입니다. n을 한 번 더 누르면 점수를 확정하고 다음 과제로 넘어갑니다."
             );
             let id = task.id.clone();
             return self.view.ask_to_confirm(id, text);
         }
-        let next: Result<Option<CheckResults>, Failure> = ask(self.lab, &Request::Next {}).await;
+        let next: Result<Option<CheckResults>, Failure> = ask_if_running(self.lab, Request::Next {}).await;
         match next {
             Ok(_) => (self.last_change, self.next_check) = (None, Instant::now()),
             Err(failure) => self.view.note(failure.message),
@@ -194,59 +187,25 @@ async fn wait_for_quit(input: &mut TerminalInput) {
     while !matches!(input.next_event().await, InputEvent::Quit | InputEvent::Key(Key::Quit)) {}
 }
 
-/// Sends a request and returns the reply, or `None` if the lab has ended or is restarting.
-async fn ask<T: DeserializeOwned>(lab: &LabState, request: &Request) -> Result<Option<T>, Failure> {
-    let converse = async {
-        let stream = with_socket_path(lab, |path| HostStream::connect(path))?;
-        stream.set_nonblocking(true)?;
-        let (read, mut write) = UnixStream::from_std(stream)?.into_split();
-        let mut line = serde_json::to_vec(request)?;
-        line.push(b'\n');
-        write.write_all(&line).await?;
-        let mut lines = BufReader::new(read).lines();
-        while let Some(line) = lines.next_line().await? {
-            match serde_json::from_str(&line)? {
-                // The next command in a terminal repeats the warning. Printing it here would damage the page.
-                Reply::Progress { .. } | Reply::Warning(_) => {}
-                reply => return Ok(Some(reply)),
-            }
-        }
-        std::io::Result::Ok(None)
-    };
-    match converse.await {
-        Ok(Some(Reply::Done(value))) => parse_reply(lab, value).map(Some),
-        Ok(Some(Reply::Failed { exit, message, next })) => {
-            Err(Failure { exit, message, next, diagnostics: Vec::new() })
-        }
-        _ => Ok(None),
-    }
-}
-
 fn print_summary(screen: &Screen, reason: &ExitReason, last: Option<&CheckResults>) -> Exit {
-    let exit = match last {
-        Some(checked) if !checked.bugs.is_empty() => Exit::Bug,
-        Some(checked) if checked.points == checked.points_max => Exit::Passed,
-        _ => Exit::Failed,
-    };
+    let exit = last.map_or(Exit::Failed, CheckResults::exit);
     if screen.json {
         return exit;
     }
     if let Some(checked) = last {
-        screen.print(&super::check::points(screen, checked));
+        screen.print(check::points(screen, checked));
     }
     let text = match reason {
-        ExitReason::Quit => localized!(
-            screen.language,
+        ExitReason::Quit => text!(
             "The lab goes on. labkit watch shows it again; labkit stop ends it.",
             "실습은 계속됩니다. 다시 보기: labkit watch. 끝내기: labkit stop."
         ),
-        ExitReason::LabEnded => localized!(
-            screen.language,
+        ExitReason::LabEnded => text!(
             "The lab has ended. labkit timeline tells what happened.",
             "실습이 끝났습니다. 일어난 일 보기: labkit timeline."
         ),
-        ExitReason::AllDone => check::all_done(screen),
+        ExitReason::AllDone => check::all_done(),
     };
-    screen.print_prose("", &text);
+    screen.print_prose(&text);
     exit
 }

@@ -3,11 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::Language;
+use labkit_lab::{Text, text};
+use labkit_live::commands::check::{self, Detail};
+use labkit_live::layout::columns;
+use labkit_live::protocol::replies::{CheckResults, CheckStatus, CheckUpdate};
+use labkit_live::{Screen, Style};
 
-use crate::commands::check::{self, Detail};
-use crate::control::replies::{CheckResults, CheckStatus, CheckUpdate};
-use crate::screen::{Screen, Style, columns, localized, wrap};
+use crate::terminal::{has_cursor_control, print_raw, resized};
 
 /// Switches to the terminal's alternate screen and hides the cursor. `LEAVE` restores the previous content.
 const ENTER: &str = "\u{1b}[?1049h\u{1b}[?25l\u{1b}[H\u{1b}[J";
@@ -27,7 +29,7 @@ pub(super) struct Page {
     has_keys: bool,
     /// A text that was opened with a key. It hides the checks.
     overlay: Option<Overlay>,
-    note: Option<String>,
+    note: Option<Text>,
     /// The task that ends if the key is pressed again.
     confirms: Option<String>,
 }
@@ -48,7 +50,7 @@ impl Overlay {
 impl<'a> View<'a> {
     /// Whether the terminal can show a page.
     pub fn is_page(screen: &Screen) -> bool {
-        !screen.json && screen.is_terminal && !screen.lacks_cursor_control()
+        !screen.json && screen.is_terminal && has_cursor_control()
     }
 
     pub fn open(screen: &'a Screen, has_keys: bool) -> View<'a> {
@@ -58,9 +60,9 @@ impl<'a> View<'a> {
         if !View::is_page(screen) {
             return View::Lines { screen, shown: BTreeMap::new(), task: None };
         }
-        screen.print_raw(ENTER);
+        print_raw(ENTER);
         View::Page(Page {
-            screen: *screen,
+            screen: screen.clone(),
             drawn: String::new(),
             update: None,
             has_keys,
@@ -79,8 +81,7 @@ impl<'a> View<'a> {
             View::Lines { screen, shown, task } => lines(screen, shown, task, &update.checked),
             View::Json { screen, printed } => {
                 if printed.as_ref().is_none_or(|before| differs(before, &update.checked)) {
-                    let line = serde_json::to_string(&update.checked).expect("replies are plain data");
-                    screen.print(&line);
+                    screen.print_json_line(&update.checked);
                     *printed = Some(update.checked.clone());
                 }
             }
@@ -96,22 +97,22 @@ impl<'a> View<'a> {
     /// Redraws the page for the terminal's current size.
     pub fn redraw(&mut self) {
         self.change(|page| {
-            page.screen = page.screen.resized();
+            page.screen = resized(&page.screen);
             page.drawn.clear();
         });
     }
 
     /// Restores the terminal's previous content.
     pub fn leave(&self) {
-        if let View::Page(page) = self {
-            page.screen.print_raw(LEAVE);
+        if let View::Page(_) = self {
+            print_raw(LEAVE);
         }
     }
 
     /// Shows the page again after [`View::leave`].
     pub fn enter(&mut self) {
-        if let View::Page(page) = self {
-            page.screen.print_raw(ENTER);
+        if let View::Page(_) = self {
+            print_raw(ENTER);
         }
         self.redraw();
     }
@@ -141,7 +142,7 @@ impl<'a> View<'a> {
         });
     }
 
-    pub fn note(&mut self, text: String) {
+    pub fn note(&mut self, text: Text) {
         self.change(|page| page.note = Some(text));
     }
 
@@ -152,7 +153,7 @@ impl<'a> View<'a> {
         page.confirms.take().is_some_and(|confirms| confirms == task)
     }
 
-    pub fn ask_to_confirm(&mut self, task: String, text: String) {
+    pub fn ask_to_confirm(&mut self, task: String, text: Text) {
         self.change(|page| (page.overlay, page.confirms, page.note) = (None, Some(task), Some(text)));
     }
 
@@ -174,21 +175,21 @@ impl Page {
         let page: String = rows.iter().map(|row| format!("{row}\u{1b}[K\n")).collect();
         if self.drawn != page {
             // Overwriting the old page instead of clearing it first avoids flicker.
-            self.screen.print_raw(&format!("\u{1b}[H{page}\u{1b}[J"));
+            print_raw(&format!("\u{1b}[H{page}\u{1b}[J"));
             self.drawn = page;
         }
     }
 
     /// Returns the visible part of an overlay, and the keys for it.
     fn visible_rows(&self, overlay: &Overlay) -> Vec<String> {
-        let language = self.screen.language;
         let room = rows_max(&self.screen).saturating_sub(2);
         let (top, is_whole) =
             (overlay.top.min(overlay.rows.len().saturating_sub(room)), overlay.rows.len() <= room);
         let mut rows: Vec<String> = overlay.rows.iter().skip(top).take(room).cloned().collect();
-        let way = match is_whole {
-            true => localized!(language, "any key: back", "아무 키: 돌아가기"),
-            false => localized!(language, "j k: scroll   q: back", "j k: 넘기기   q: 돌아가기"),
+        let way = if is_whole {
+            text!("any key: back", "아무 키: 돌아가기")
+        } else {
+            text!("j k: scroll   q: back", "j k: 넘기기   q: 돌아가기")
         };
         rows.extend([String::new(), self.screen.paint(Style::Dim, &way)]);
         rows
@@ -196,25 +197,24 @@ impl Page {
 
     /// Returns the current note and the available keys.
     fn footer(&self) -> Vec<String> {
-        let (screen, language) = (&self.screen, self.screen.language);
-        let keys = match (self.has_keys, language) {
-            (true, Language::En) => {
-                keys_in_rows(screen, &["n next task", "h hint", "l labs", "c check now", "q quit"])
-            }
-            (true, Language::Ko) => {
-                keys_in_rows(screen, &["n 다음 과제", "h 힌트", "l 실습 목록", "c 지금 검사", "q 나가기"])
-            }
-            (false, _) => prose(
-                screen,
-                &localized!(
-                    language,
+        let screen = &self.screen;
+        let keys = if self.has_keys {
+            let keys = text!(
+                "n next task, h hint, l labs, c check now, q quit",
+                "n 다음 과제, h 힌트, l 실습 목록, c 지금 검사, q 나가기"
+            );
+            keys_in_rows(screen, screen.localize(keys).split(", "))
+        } else {
+            screen.wrap(
+                "",
+                text!(
                     "Stuck? labkit hint, in another terminal. Ctrl-C leaves.",
                     "막혔나요? 다른 터미널에서 labkit hint를 실행하세요. 나가기: Ctrl-C"
                 ),
-            ),
+            )
         };
         let mut rows = vec![String::new()];
-        let note = self.note.iter().flat_map(|note| prose(screen, note));
+        let note = self.note.iter().flat_map(|note| screen.wrap("", note));
         rows.extend(note.map(|row| screen.paint(Style::Yellow, &row)));
         rows.extend(keys.into_iter().map(|row| screen.paint(Style::Dim, &row)));
         rows
@@ -232,19 +232,15 @@ fn rows_max(screen: &Screen) -> usize {
     screen.height.saturating_sub(1).max(4)
 }
 
-fn prose(screen: &Screen, text: &str) -> Vec<String> {
-    wrap(text, screen.prose_width(), "").lines().map(str::to_owned).collect()
-}
-
 /// Puts as many keys into each row as fit.
-fn keys_in_rows(screen: &Screen, keys: &[&str]) -> Vec<String> {
+fn keys_in_rows<'a>(screen: &Screen, keys: impl Iterator<Item = &'a str>) -> Vec<String> {
     let mut rows: Vec<String> = Vec::new();
     for key in keys {
         match rows.last_mut() {
             Some(row) if columns(row) + 3 + columns(key) <= screen.prose_width() => {
                 *row += &format!("   {key}")
             }
-            _ => rows.push((*key).to_owned()),
+            _ => rows.push(key.to_owned()),
         }
     }
     rows
@@ -280,23 +276,21 @@ fn fit_page(screen: &Screen, update: &CheckUpdate, footer: &[String]) -> Vec<Str
 
 fn page(screen: &Screen, update: &CheckUpdate, with_text: bool, detail: Detail) -> Vec<String> {
     let (language, checked) = (screen.language, &update.checked);
-    let prose = |text: &str| prose(screen, text);
     let title = screen.paint(Style::Bold, checked.title.for_language(language));
-    let mut rows = prose(&title);
+    let mut rows = screen.wrap("", &title);
     rows.push(format!("{} {}", bar(screen, checked), check::points(screen, checked)));
     if update.paused {
-        let text = localized!(
-            language,
+        let text = text!(
             "Time is paused: labkit step, labkit resume",
             "시간이 멈춰 있습니다: labkit step, labkit resume"
         );
-        rows.extend(prose(&screen.paint(Style::Cyan, &text)));
+        rows.extend(screen.wrap("", screen.paint(Style::Cyan, &text)));
     }
     rows.push(String::new());
     rows.extend(check::tasks(screen, checked, detail));
     if let Some(task) = checked.current_task.filter(|_| with_text).map(|index| &checked.tasks[index]) {
         rows.push(String::new());
-        rows.extend(prose(task.text.for_language(language)));
+        rows.extend(screen.wrap("", task.text.for_language(language)));
     }
     let questions = check::questions(screen, &checked.questions);
     rows.extend((!questions.is_empty()).then(String::new));
@@ -325,33 +319,26 @@ fn lines(
     for (index, of) in checked.tasks.iter().enumerate().filter(|(_, task)| task.begun) {
         if task.is_none_or(|task| index > task) {
             *task = Some(index);
-            let title = of.title.as_ref().map_or(of.id.as_str(), |title| title.for_language(language));
-            let count = checked.tasks.len();
-            screen.print(&localized!(
-                language,
-                "task {} of {count}: {title}",
-                "과제 {}/{count}: {title}",
-                index + 1
-            ));
+            let (number, count, title) = (index + 1, checked.tasks.len(), of.title(language));
+            screen.print(text!("task {number} of {count}: {title}", "과제 {number}/{count}: {title}"));
         }
         for check in &of.checks {
             let id = format!("{}/{}", of.id, check.id);
             if shown.insert(id.clone(), check.verdict) == Some(check.verdict) {
                 continue;
             }
-            let (_, _, word) = check::status_label(screen, check);
+            let (_, _, word) = check::status_label(check);
             let title = check.title.for_language(language);
             let (expected, actual) = check.expected_and_actual(screen.language);
             let why = match check.verdict {
-                CheckStatus::NotYet | CheckStatus::Failed if check.unanswered.is_none() => localized!(
-                    language,
-                    " (expected {expected}; found {actual})",
-                    " (기대: {expected}; 실제: {actual})"
-                ),
-                _ => String::new(),
+                CheckStatus::NotYet | CheckStatus::Failed if check.unanswered.is_none() => {
+                    text!(" (expected {expected}; found {actual})", " (기대: {expected}; 실제: {actual})")
+                }
+                _ => Text::default(),
             };
             let (points, of) = (checked.points, checked.points_max);
-            screen.print(&format!("{points}/{of} {word}: {id}: {title}{why}"));
+            let (word, why) = (screen.localize(word), screen.localize(why));
+            screen.print(format!("{points}/{of} {word}: {id}: {title}{why}"));
         }
     }
 }
@@ -369,9 +356,10 @@ fn differs(one: &CheckResults, other: &CheckResults) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use labkit_lab::Language;
+    use labkit_live::protocol::replies::{CheckView, TaskView};
+
     use super::*;
-    use crate::control::replies::{CheckView, TaskView};
-    use labkit_lab::Text;
 
     fn update(verdict: CheckStatus) -> CheckUpdate {
         let text = |text: &str| Text::new(text, text);
@@ -414,22 +402,15 @@ mod tests {
         CheckUpdate { change_count: 1, took_ms: 1, paused: false, checked }
     }
 
-    fn sized(width: usize, height: usize) -> Screen {
-        let mut screen = Screen::new(Language::En, false, true);
-        (screen.width, screen.height) = (width, height);
-        screen
-    }
-
-    fn page_of(width: usize, height: usize, language: Language, note: Option<&str>) -> Page {
-        let mut screen = Screen::new(language, false, true);
-        (screen.width, screen.height) = (width, height);
+    fn page_of(width: usize, height: usize, language: Language) -> Page {
+        let screen = Screen { width, height, ..crate::terminal::screen(language, false, true) };
         Page {
             screen,
             drawn: String::new(),
             update: None,
             has_keys: true,
             overlay: None,
-            note: note.map(str::to_owned),
+            note: None,
             confirms: None,
         }
     }
@@ -438,7 +419,7 @@ mod tests {
     fn the_page_fits_every_terminal_and_ends_with_the_keys() {
         for language in [Language::En, Language::Ko] {
             for (width, height) in [(80, 50), (80, 24), (40, 24), (40, 12), (24, 8)] {
-                let page = page_of(width, height, language, None);
+                let page = page_of(width, height, language);
                 let rows = fit_page(&page.screen, &update(CheckStatus::NotYet), &page.footer());
                 assert!(rows.len() < height, "{} rows at {width}x{height}", rows.len());
                 assert!(rows.iter().all(|row| columns(row) <= width), "{rows:#?}");
@@ -450,7 +431,7 @@ mod tests {
 
     #[test]
     fn scrolling_stops_at_the_end_of_a_text() {
-        let page = page_of(40, 10, Language::En, None);
+        let page = page_of(40, 10, Language::En);
         let rows = (0..20).map(|row| row.to_string()).collect();
         let shown = page.visible_rows(&Overlay { rows, top: 19 });
         assert_eq!((shown[0].as_str(), shown[6].as_str(), shown.len()), ("13", "19", 9), "{shown:?}");
@@ -459,7 +440,7 @@ mod tests {
 
     #[test]
     fn completed_tasks_take_one_line_and_open_checks_are_explained() {
-        let screen = sized(80, 50);
+        let screen = page_of(80, 50, Language::En).screen;
         let rows = fit_page(&screen, &update(CheckStatus::NotYet), &[]).join("\n");
         assert!(rows.contains("✓ Task 1 A task\nTask 2 A task") && rows.contains("Do this"), "{rows}");
         assert_eq!(rows.matches("expected").count(), 3, "{rows}");

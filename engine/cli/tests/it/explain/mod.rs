@@ -2,4 +2,3 @@
 
 mod packet;
 mod request;
-mod schedule;

@@ -93,7 +93,9 @@ fn up_explains_requests_and_decisions_of_the_scheduler() {
     wait_for("the request has a report", || {
         explain(&["explain", "request", "--json"]).contains("/api/v1/namespaces/default/pods?")
     });
-    wait_for("the pod is scheduled", || explain(&["explain", "schedule", "web"]).contains("worker1"));
+    wait_for("the pod is scheduled", || {
+        explain(&["explain", "schedule", "web", "-o", "json"]).contains(r#""chosen": "worker1""#)
+    });
     child.kill().unwrap();
     child.wait().unwrap();
 }

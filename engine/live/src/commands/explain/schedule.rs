@@ -3,24 +3,20 @@
 use std::cmp::Reverse;
 
 use labkit_cluster::scheduler::{Decision, NodeResult};
+use labkit_lab::{Text, text};
 
-use crate::arguments::ExplainScheduleArguments;
-use crate::commands::live::ask;
-use crate::commands::node::place;
-use crate::control::Request;
 use crate::failure::{Exit, Outcome};
-use crate::screen::{Screen, Style, aligned, localized};
+use crate::protocol::{Client, Request};
+use crate::screen::{Screen, Style};
 
-pub fn run(screen: &Screen, lab: Option<&str>, arguments: &ExplainScheduleArguments) -> Outcome {
-    let lab = place(screen, lab)?;
-    let (namespace, name) = (arguments.namespace.clone(), arguments.pod.clone());
-    let name = name.strip_prefix("pod/").map(str::to_owned).unwrap_or(name);
-    let decision: Decision = ask(screen, &lab, &Request::ExplainSchedule { namespace, name })?;
-    if screen.json || arguments.output.is_some() {
+pub async fn run(screen: &Screen, lab: &dyn Client, namespace: &str, pod: &str) -> Outcome {
+    let (namespace, name) = (namespace.to_owned(), pod.strip_prefix("pod/").unwrap_or(pod).to_owned());
+    let decision: Decision = lab.ask(Request::ExplainSchedule { namespace, name }).await?;
+    if screen.json {
         screen.print_json(&decision);
         return Ok(Exit::Passed);
     }
-    screen.print_prose("", &screen.paint(Style::Bold, &summary(screen, &decision)));
+    screen.print_prose(screen.paint(Style::Bold, summary(&decision)));
     let mut nodes: Vec<&NodeResult> = decision.nodes.iter().collect();
     nodes.sort_by_key(|node| (Some(&node.node) != decision.chosen.as_ref(), Reverse(node.total)));
     print_rejected(screen, &nodes);
@@ -29,29 +25,25 @@ pub fn run(screen: &Screen, lab: Option<&str>, arguments: &ExplainScheduleArgume
 }
 
 /// Says which node won, and how.
-fn summary(screen: &Screen, decision: &Decision) -> String {
-    let (language, pod) = (screen.language, &decision.pod);
+fn summary(decision: &Decision) -> Text {
+    let pod = &decision.pod;
     let Some(chosen) = &decision.chosen else {
         let message = &decision.message;
-        return localized!(language, "{pod} has no node. {message}", "{pod}에는 노드가 없습니다. {message}");
+        return text!("{pod} has no node. {message}", "{pod}에는 노드가 없습니다. {message}");
     };
     let feasible: Vec<&NodeResult> =
         decision.nodes.iter().filter(|node| node.filtered_by.is_none()).collect();
     let best = feasible.iter().map(|node| node.total).max();
     let tied = feasible.iter().filter(|node| Some(node.total) == best).count();
     match (feasible.len(), tied) {
-        (1, _) => localized!(
-            language,
+        (1, _) => text!(
             "{pod} → {chosen}, the only node that can run it",
             "{pod} → {chosen}. 실행할 수 있는 노드는 여기뿐입니다"
         ),
-        (_, 1) => localized!(
-            language,
-            "{pod} → {chosen}, which has the highest score",
-            "{pod} → {chosen}. 점수가 가장 높습니다"
-        ),
-        _ => localized!(
-            language,
+        (_, 1) => {
+            text!("{pod} → {chosen}, which has the highest score", "{pod} → {chosen}. 점수가 가장 높습니다")
+        }
+        _ => text!(
             "{pod} → {chosen}, chosen at random among the {tied} nodes with the highest score",
             "{pod} → {chosen}. 점수가 가장 높은 노드 {tied}개 중에서 무작위로 골랐습니다"
         ),
@@ -59,30 +51,26 @@ fn summary(screen: &Screen, decision: &Decision) -> String {
 }
 
 fn print_rejected(screen: &Screen, nodes: &[&NodeResult]) {
-    let language = screen.language;
-    let mut rows = vec![vec![
-        localized!(language, "REJECTED NODE", "제외된 노드"),
-        localized!(language, "FILTER", "필터"),
-        localized!(language, "REASON", "이유"),
-    ]];
+    let header = [text!("REJECTED NODE", "제외된 노드"), text!("FILTER", "필터"), text!("REASON", "이유")];
+    let mut rows = Vec::new();
     for node in nodes {
         if let Some(filter) = &node.filtered_by {
             rows.push(vec![node.node.clone(), filter.plugin.clone(), filter.reason.clone()]);
         }
     }
-    print_table(screen, &rows, 3);
+    print_table(screen, &header, rows, 3);
 }
 
 fn print_scores(screen: &Screen, nodes: &[&NodeResult]) {
-    let language = screen.language;
-    let mut rows = vec![vec![
-        localized!(language, "NODE", "노드"),
-        localized!(language, "PLUGIN", "플러그인"),
-        localized!(language, "RAW", "원점수"),
-        localized!(language, "NORMALIZED", "정규화"),
-        localized!(language, "WEIGHT", "가중치"),
-        localized!(language, "SCORE", "점수"),
-    ]];
+    let header = [
+        text!("NODE", "노드"),
+        text!("PLUGIN", "플러그인"),
+        text!("RAW", "원점수"),
+        text!("NORMALIZED", "정규화"),
+        text!("WEIGHT", "가중치"),
+        text!("SCORE", "점수"),
+    ];
+    let mut rows = Vec::new();
     for node in nodes.iter().filter(|node| !node.scores.is_empty()) {
         for (index, score) in node.scores.iter().enumerate() {
             let name = if index == 0 { node.node.clone() } else { String::new() };
@@ -90,22 +78,17 @@ fn print_scores(screen: &Screen, nodes: &[&NodeResult]) {
             let numbers = numbers.iter().map(i64::to_string);
             rows.push([name, score.plugin.clone()].into_iter().chain(numbers).collect());
         }
-        let total = localized!(language, "total", "합계");
+        let total = screen.localize(text!("total", "합계"));
         let blank = String::new;
         rows.push(vec![blank(), total, blank(), blank(), blank(), node.total.to_string()]);
     }
-    print_table(screen, &rows, 2);
+    print_table(screen, &header, rows, 2);
 }
 
-/// Prints a table whose first row is the heading, unless it has no other rows.
-fn print_table(screen: &Screen, rows: &[Vec<String>], text_columns: usize) {
-    if rows.len() < 2 {
-        return;
-    }
-    screen.print("");
-    for (index, row) in aligned(rows, text_columns).iter().enumerate() {
-        let line = format!("  {}", row.join("  "));
-        let line = line.trim_end();
-        screen.print(&if index == 0 { screen.paint(Style::Dim, line) } else { line.to_owned() });
+/// Prints a table, unless it has no rows.
+fn print_table(screen: &Screen, header: &[Text], rows: Vec<Vec<String>>, text_columns: usize) {
+    if !rows.is_empty() {
+        screen.print("");
+        screen.print_table("  ", header, rows, text_columns);
     }
 }

@@ -1,0 +1,91 @@
+//! Prints a graded class on a terminal.
+
+use std::path::Path;
+
+use labkit_lab::{ClassReport, GradedSubmission, Outcome as GradeOutcome, Text, Verdict, text};
+use labkit_live::layout::{columns, pad, truncate};
+use labkit_live::{Screen, Style};
+
+/// Files that were written.
+#[derive(Debug)]
+pub struct WrittenFiles<'a> {
+    /// The folder that contains `reports/`.
+    pub reports: Option<&'a Path>,
+    /// Whether the summary was written.
+    pub summary: bool,
+}
+
+/// Prints a line per student, a line per check, and a summary.
+pub fn print(screen: &Screen, class: &ClassReport, written: &WrittenFiles) {
+    let title = format!("{} ({})", class.title.for_language(screen.language), class.lab);
+    screen.print(screen.paint(Style::Bold, &title));
+    screen.print("");
+    let most = (screen.width / 3).max(10);
+    let names = class.submissions.iter().map(|graded| truncate(&graded.student, most));
+    let column = names.clone().map(|name| columns(&name)).max();
+    for (graded, name) in class.submissions.iter().zip(names) {
+        let points = format!("{:>3}/{}", graded.points, graded.points_max);
+        let (style, note) = note(screen, graded);
+        let head = format!("  {}  {points}  ", pad(&name, column.unwrap_or(0)));
+        let room = screen.width.saturating_sub(columns(&head));
+        screen.print(format!("{head}{}", screen.paint(style, truncate(&note, room.max(8)))).trim_end());
+        for warning in graded.notes(screen.language) {
+            screen.print_indented("    ", text!("warning: {warning}", "경고: {warning}"));
+        }
+    }
+    let verdicts =
+        [Verdict::Passed, Verdict::Failed, Verdict::Skipped].map(|verdict| verdict.word(screen.language));
+    let header: Vec<Text> = [""].into_iter().chain(verdicts).map(Text::plain).collect();
+    let rows = class.statistics().into_iter().map(|row| {
+        let counts = [row.passed, row.failed, row.skipped].map(|count| count.to_string());
+        [truncate(&row.check, screen.width.saturating_sub(28).max(10))].into_iter().chain(counts).collect()
+    });
+    screen.print("");
+    screen.print_table("  ", &header, rows.collect(), 4);
+    screen.print("");
+    screen.print_prose(summary(screen, class));
+    if let Some(folder) = written.reports {
+        let folder = folder.display();
+        let mut text = text!("Reports: {folder}/reports", "보고서: {folder}/reports");
+        if written.summary {
+            let summary = text!(", summary: {folder}/summary.csv", ", 요약: {folder}/summary.csv");
+            text = text!("{text}{summary}", "{text}{summary}", text, summary);
+        }
+        screen.print_prose(&text);
+    }
+}
+
+/// Returns the failed checks of a submission, or why it has no grade.
+fn note(screen: &Screen, graded: &GradedSubmission) -> (Style, String) {
+    if graded.outcome != GradeOutcome::Graded {
+        let why = graded.problems.first().and_then(|problem| problem.lines().next()).unwrap_or_default();
+        return (Style::Red, format!("{}: {why}", graded.outcome.word(screen.language)));
+    }
+    let failed = graded.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
+    let failed: Vec<String> = failed.map(|(task, check)| format!("{task}/{}", check.id)).collect();
+    if failed.is_empty() { (Style::Green, "✓".to_owned()) } else { (Style::Yellow, failed.join(", ")) }
+}
+
+/// Summarizes the class: the mean, and the number of submissions by outcome.
+fn summary(screen: &Screen, class: &ClassReport) -> Text {
+    let outcomes =
+        [GradeOutcome::Graded, GradeOutcome::Refused, GradeOutcome::OverLimit, GradeOutcome::EngineBug];
+    let counts = outcomes.map(|outcome| {
+        let count = class.submissions.iter().filter(|graded| graded.outcome == outcome).count();
+        let word = outcome.word(screen.language);
+        (count > 0).then(|| screen.localize(text!("{count} {word}", "{word} {count}")))
+    });
+    let counts = counts.into_iter().flatten().collect::<Vec<_>>().join(", ");
+    let (mean, most) = (class.mean().unwrap_or_default(), class.points_max);
+    let mut text =
+        text!("Mean {mean:.1} of {most} points; {counts}", "평균 {most}점 만점에 {mean:.1}점. {counts}");
+    let self_reported = class.submissions.iter().filter(|graded| graded.self_reported > 0).count();
+    if self_reported > 0 {
+        text = text!(
+            "{text}. The points of {self_reported} depend partly on observations that the submissions report themselves; --replay-only ignores these",
+            "{text}. {self_reported}명의 점수 일부는 학생의 실행에서 나온 값으로 계산했습니다. --replay-only를 붙이면 다시 실행한 결과만 인정합니다",
+            text
+        );
+    }
+    text
+}

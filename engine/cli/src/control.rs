@@ -1,0 +1,213 @@
+//! Connects a terminal to a running lab. Requests and replies are JSON documents, one per line, on the lab's Unix socket.
+
+use std::io::{self, ErrorKind};
+use std::os::unix::net::UnixStream;
+use std::path::PathBuf;
+use std::sync::OnceLock;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use labkit_lab::{shell_quoted, text};
+use labkit_live::commands::status::UP_FOLDER;
+use labkit_live::layout::format_duration;
+use labkit_live::protocol::{Reply, Request, parse_result};
+use labkit_live::{Client, Failure, Screen};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+
+use crate::arguments::LabSelector;
+use crate::progress_bar::Progress;
+use crate::state::{LabState, State, with_socket_path};
+use crate::terminal::variable;
+use crate::unfinished::{describe_end, unfinished};
+
+/// Number of connection attempts to a lab that is starting, and the time between them.
+const CONNECT_ATTEMPTS: (u32, Duration) = (2000, Duration::from_millis(5));
+
+/// A client of a running lab that prints progress and warnings.
+pub struct Connection<'a> {
+    screen: &'a Screen,
+    /// A missing lab is reported at the first request, so that mistakes in the command line are reported first.
+    lab: Result<LabState, Failure>,
+}
+
+impl<'a> Connection<'a> {
+    pub fn to_lab(screen: &'a Screen, selector: &LabSelector) -> Connection<'a> {
+        Connection { screen, lab: select_lab(selector) }
+    }
+
+    /// Connects to a lab, or to the cluster of `labkit up`.
+    pub fn to_cluster(screen: &'a Screen, selector: &LabSelector) -> Connection<'a> {
+        Connection { screen, lab: select_cluster(selector) }
+    }
+}
+
+#[async_trait]
+impl Client for Connection<'_> {
+    async fn send(&self, request: Request) -> Result<Value, Failure> {
+        let (screen, lab, progress) = (self.screen, self.lab.clone()?, OnceLock::new());
+        let show = |event| match event {
+            Reply::Progress { done, total } => {
+                let progress = progress.get_or_init(|| Progress::of_time(screen, total));
+                progress.set_position(done);
+                if screen.is_terminal {
+                    progress.set_message(format!("{} / {}", format_duration(done), format_duration(total)));
+                }
+            }
+            Reply::Warning(warning) => screen.warn(warning),
+            Reply::Done(_) | Reply::Failed(_) => {}
+        };
+        exchange(&lab, &request, show).await.map_err(|error| {
+            let (name, log) = (&lab.name, lab.log().display().to_string());
+            Failure::failed(text!(
+                "the lab {name} does not answer: {error}",
+                "실습 {name}이(가) 응답하지 않습니다: {error}"
+            ))
+            .next(text!(
+                "its log is {log}; labkit stop --lab {name} ends it",
+                "로그: {log}. 끝내기: labkit stop --lab {name}"
+            ))
+        })?
+    }
+}
+
+/// Sends a request to a running lab and waits for its result.
+pub fn ask<T: DeserializeOwned>(screen: &Screen, lab: &LabState, request: Request) -> Result<T, Failure> {
+    parse_result(block_on(Connection { screen, lab: Ok(lab.clone()) }.send(request))?)
+}
+
+/// Sends a request and returns its result, or `None` if the lab has ended or is restarting. Warnings are dropped: the lab
+/// repeats them for the next command.
+pub async fn ask_if_running<T: DeserializeOwned>(
+    lab: &LabState,
+    request: Request,
+) -> Result<Option<T>, Failure> {
+    exchange(lab, &request, drop).await.ok().map(|result| parse_result(result?)).transpose()
+}
+
+/// Sends a request, and passes the replies before the last one to `on_event`.
+async fn exchange(
+    lab: &LabState,
+    request: &Request,
+    on_event: impl Fn(Reply),
+) -> io::Result<Result<Value, Failure>> {
+    let stream = connect(lab).await?;
+    stream.set_nonblocking(true)?;
+    let mut stream = tokio::net::UnixStream::from_std(stream)?;
+    stream.write_all(&json_line(request)).await?;
+    let mut lines = BufReader::new(stream).lines();
+    while let Some(line) = lines.next_line().await? {
+        match serde_json::from_str(&line)? {
+            Reply::Done(value) => return Ok(Ok(value)),
+            Reply::Failed(error) => return Ok(Err(error.into())),
+            event => on_event(event),
+        }
+    }
+    Err(ErrorKind::UnexpectedEof.into())
+}
+
+/// Opens a connection. Waits for the socket of a lab that another terminal has just started.
+pub async fn connect(lab: &LabState) -> io::Result<UnixStream> {
+    let open = || with_socket_path(lab, |path| UnixStream::connect(path));
+    for _ in 0..CONNECT_ATTEMPTS.0 {
+        match open() {
+            Err(error) if error.kind() == ErrorKind::NotFound && lab.is_running() => {}
+            outcome => return outcome,
+        }
+        tokio::time::sleep(CONNECT_ATTEMPTS.1).await;
+    }
+    open()
+}
+
+/// Encodes a message for the socket.
+pub fn json_line(message: &impl Serialize) -> Vec<u8> {
+    let mut line = serde_json::to_vec(message).expect("messages are plain data");
+    line.push(b'\n');
+    line
+}
+
+/// Runs a future outside a simulated world.
+pub fn block_on<T>(work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    runtime.map_err(|error| Failure::failed(format!("cannot start the event loop: {error}")))?.block_on(work)
+}
+
+/// Selects the cluster of `labkit up` if this terminal has its variables, else a lab.
+pub fn select_cluster(selector: &LabSelector) -> Result<LabState, Failure> {
+    match std::env::var_os(UP_FOLDER)
+        .map(PathBuf::from)
+        .filter(|folder| selector.name.is_none() && folder.exists())
+    {
+        Some(dir) => Ok(LabState { name: "up".to_owned(), dir }),
+        None => select_lab(selector),
+    }
+}
+
+/// Selects the lab that a command is for: the named one, else the lab of this terminal (`LABKIT_LAB`, set by the lab's
+/// env file), else the only running lab. If the terminal's lab has ended, no other lab is selected: a second `labkit
+/// stop` must not stop a different lab.
+pub fn select_lab(selector: &LabSelector) -> Result<LabState, Failure> {
+    let state = State::open()?;
+    let (wanted, own) = (selector.name.as_deref(), variable("LABKIT_LAB"));
+    let mut running = state.running();
+    if let Some(index) = running.iter().position(|lab| Some(lab.name.as_str()) == wanted.or(own.as_deref())) {
+        return Ok(running.swap_remove(index));
+    }
+    match (wanted, own, running.as_slice()) {
+        (Some(wanted), ..) => Err(not_running(wanted, &running)),
+        (None, _, []) => Err(no_lab_running(&state)),
+        (None, Some(own), _) => Err(terminals_lab_not_running(&own, &running)),
+        (None, None, [_]) => Ok(running.remove(0)),
+        (None, None, _) => Err(several_running(&running)),
+    }
+}
+
+fn names(running: &[LabState]) -> String {
+    running.iter().map(|lab| lab.name.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+fn not_running(wanted: &str, running: &[LabState]) -> Failure {
+    let message = text!("the lab {wanted} is not running", "실습 {wanted}은(는) 실행 중이 아닙니다");
+    Failure::usage(message).next(match names(running).as_str() {
+        "" => format!("labkit start {wanted}").into(),
+        names => text!("running now: {names}", "지금 실행 중: {names}"),
+    })
+}
+
+fn no_lab_running(state: &State) -> Failure {
+    let message = text!("no lab is running", "실행 중인 실습이 없습니다");
+    let next = match unfinished(state).first() {
+        Some((name, found)) => {
+            let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
+            text!("{end}; labkit start {word} continues it", "{end}. 이어서 하려면: labkit start {word}", end)
+        }
+        None => text!("labkit start LAB (labkit lists the labs)", "labkit start LAB (실습 목록: labkit)"),
+    };
+    Failure::usage(message).next(next)
+}
+
+fn terminals_lab_not_running(own: &str, running: &[LabState]) -> Failure {
+    let message = text!(
+        "this terminal belongs to the lab {own}, which is not running",
+        "이 터미널은 실습 {own}에 연결되어 있지만, 그 실습은 실행 중이 아닙니다"
+    );
+    let (first, env, names) = (&running[0].name, running[0].env(), names(running));
+    let env = shell_quoted(&env.display().to_string());
+    Failure::usage(message).next(text!("running now: {names}. To use this terminal for {first}: . {env}; for one command: --lab {first}",
+        "지금 실행 중: {names}. 이 터미널을 {first}에 연결하려면: . {env}; 명령 하나에만 지정하려면: --lab {first}"
+    ))
+}
+
+fn several_running(running: &[LabState]) -> Failure {
+    let names = names(running);
+    let message = text!("several labs are running: {names}", "실습 여러 개가 실행 중입니다: {names}");
+    let env = running[0].env();
+    let (first, env) = (&running[0].name, env.display());
+    let next = text!(
+        "choose one: --lab {first}; for every command in this terminal: . {env}",
+        "하나를 지정하세요: --lab {first}. 이 터미널의 모든 명령에 지정하려면: . {env}"
+    );
+    Failure::usage(message).next(next)
+}

@@ -1,0 +1,96 @@
+//! The terminal of this process: its streams, size, colours and language.
+
+use std::io::{ErrorKind, IsTerminal, Write, stderr, stdout};
+use std::sync::Arc;
+
+use labkit_lab::Language;
+use labkit_live::{Screen, Terminal};
+
+/// Exit code of a process that SIGPIPE has ended, as shells report it.
+const EXIT_READER_GONE: i32 = 141;
+
+/// The variable that a lab's env file sets to the lab's language.
+pub const LAB_LANGUAGE_VARIABLE: &str = "LABKIT_LANG";
+
+#[derive(Debug)]
+struct StandardStreams;
+
+impl Terminal for StandardStreams {
+    /// If the reader has gone, as in `labkit run | head`, the process exits without an error message.
+    fn write_output(&self, text: &str) {
+        match write(text) {
+            Ok(()) => {}
+            Err(error) if error.kind() == ErrorKind::BrokenPipe => std::process::exit(EXIT_READER_GONE),
+            Err(error) => {
+                eprintln!("error: cannot write the output: {error}");
+                std::process::exit(1);
+            }
+        }
+    }
+
+    fn write_error(&self, text: &str) {
+        let _ = stderr().write_all(text.as_bytes());
+    }
+}
+
+/// Detects the terminal of this process.
+pub fn screen(language: Language, json: bool, no_color: bool) -> Screen {
+    let color = !no_color && variable("NO_COLOR").is_none() && variable("TERM").as_deref() != Some("dumb");
+    let is_terminal = stdout().is_terminal();
+    resized(&Screen {
+        json,
+        is_terminal,
+        color: color && is_terminal,
+        color_errors: color && stderr().is_terminal(),
+        ..Screen::new(Arc::new(StandardStreams), language)
+    })
+}
+
+/// Returns a copy with the current size of the terminal.
+pub fn resized(screen: &Screen) -> Screen {
+    let size = terminal_size::terminal_size_of(stdout());
+    let width = size.map(|(width, _)| width.0.into()).or_else(|| variable("COLUMNS")?.parse().ok());
+    Screen {
+        width: width.filter(|width| *width > 0).unwrap_or(screen.width).max(24),
+        height: size.map_or(screen.height, |(_, height)| height.0.into()),
+        ..screen.clone()
+    }
+}
+
+/// Whether the terminal can move the cursor.
+pub fn has_cursor_control() -> bool {
+    variable("TERM").is_some_and(|term| term != "dumb")
+}
+
+/// Prints escape sequences and text unchanged. Errors are ignored, because the terminal may be gone.
+pub fn print_raw(text: &str) {
+    let _ = write(text);
+}
+
+fn write(text: &str) -> std::io::Result<()> {
+    let mut stdout = stdout().lock();
+    stdout.write_all(text.as_bytes())?;
+    stdout.flush()
+}
+
+/// Returns the language of `--lang`, else of this terminal's lab, else of the system.
+pub fn language(wanted: Option<&str>) -> Language {
+    let locale = wanted.map(str::to_owned).or_else(|| variable(LAB_LANGUAGE_VARIABLE));
+    locale.map_or_else(language_of_system, |locale| parse_locale(&locale))
+}
+
+/// Returns the language of the locale variables, with the precedence of the C library.
+pub fn language_of_system() -> Language {
+    let locale = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().find_map(variable);
+    locale.map_or(Language::En, |locale| parse_locale(&locale))
+}
+
+/// Returns an environment variable, unless it is empty.
+pub fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
+/// Parses a locale such as `ko` or `ko_KR.UTF-8`.
+fn parse_locale(locale: &str) -> Language {
+    if locale.to_ascii_lowercase().starts_with("ko") { Language::Ko } else { Language::En }
+}

@@ -1,0 +1,111 @@
+//! One run over a class: reuses earlier grades, grades the other submissions, and stores each report when it is done.
+
+use std::io;
+use std::sync::atomic::AtomicBool;
+use std::sync::{Mutex, Once};
+
+use labkit_lab::grade::empty;
+use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome};
+
+use crate::class::StudentSubmission;
+use crate::pool::{GradeResult, Pool, StartError};
+use crate::results::{EarlierGrade, Results};
+
+/// The submissions of a class, with their grades so far.
+#[derive(Debug)]
+pub struct Grading<'a> {
+    lab: &'a LabFolder,
+    submissions: &'a [StudentSubmission],
+    results: Option<&'a Results>,
+    grades: Vec<Option<GradedSubmission>>,
+}
+
+/// Numbers of earlier grades that cannot be reused, by reason.
+#[derive(Debug, Default)]
+pub struct Outdated {
+    pub submission_changed: usize,
+    /// The version of labkit, the lab or the options have changed.
+    pub inputs_changed: usize,
+    /// The submission exceeded its limits or hit a bug.
+    pub not_graded: usize,
+}
+
+/// The progress of [`Grading::run`].
+#[derive(Debug)]
+pub enum Event<'a> {
+    Graded(&'a GradedSubmission),
+    /// The system refuses these limits for workers, so grading continues without them. Reported at most once.
+    LimitsRefused(&'a [String]),
+}
+
+impl<'a> Grading<'a> {
+    pub fn new(
+        lab: &'a LabFolder,
+        submissions: &'a [StudentSubmission],
+        results: Option<&'a Results>,
+    ) -> Grading<'a> {
+        Grading { lab, submissions, results, grades: vec![None; submissions.len()] }
+    }
+
+    /// Reuses the stored grades that are still valid.
+    pub fn resume(&mut self) -> Outdated {
+        let mut outdated = Outdated::default();
+        for (submitted, grade) in self.submissions.iter().zip(&mut self.grades) {
+            match self.results.map(|results| results.earlier_grade(submitted)) {
+                Some(EarlierGrade::Valid(graded)) => *grade = Some(*graded),
+                Some(EarlierGrade::SubmissionChanged) => outdated.submission_changed += 1,
+                Some(EarlierGrade::InputsChanged) => outdated.inputs_changed += 1,
+                Some(EarlierGrade::NotGraded) => outdated.not_graded += 1,
+                Some(EarlierGrade::Missing) | None => {}
+            }
+        }
+        outdated
+    }
+
+    /// Returns the submissions without a grade, with their indexes.
+    pub fn pending(&self) -> impl Iterator<Item = (usize, &'a StudentSubmission)> {
+        self.submissions.iter().enumerate().filter(|(index, _)| self.grades[*index].is_none())
+    }
+
+    /// Grades the pending submissions until `interrupted` is set. A report that cannot be stored does not stop the run;
+    /// the first such error is returned.
+    pub fn run(
+        &mut self,
+        pool: &Pool,
+        interrupted: &AtomicBool,
+        notify: &(dyn Fn(Event<'_>) + Sync),
+    ) -> Result<Option<io::Error>, StartError> {
+        let (indexes, pending): (Vec<usize>, Vec<&StudentSubmission>) = self.pending().unzip();
+        let (lab, results, warning) = (self.lab, self.results, Once::new());
+        let mut write_error = None;
+        let collected = Mutex::new((&mut self.grades, &mut write_error));
+        let refused = |limits: &[String]| warning.call_once(|| notify(Event::LimitsRefused(limits)));
+        pool.grade(&pending, interrupted, &refused, &|index, result| {
+            let submitted = pending[index];
+            let (report, outcome, problems) = match result {
+                GradeResult::Report(report, problems) => (*report, Outcome::Graded, problems),
+                GradeResult::Failed(outcome, problems) => {
+                    (empty(&lab.lab, submitted.seed, &submitted.student), outcome, problems)
+                }
+            };
+            let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
+            let error = results.and_then(|results| results.write_reports(submitted, &graded, &report).err());
+            let (grades, write_error) = &mut *collected.lock().expect("no panic happens under this lock");
+            notify(Event::Graded(&graded));
+            grades[indexes[index]] = Some(graded);
+            **write_error = write_error.take().or(error);
+        })?;
+        Ok(write_error)
+    }
+
+    pub fn into_report(self) -> ClassReport {
+        let not_reached = self.pending().map(|(_, submitted)| submitted.student.clone()).collect();
+        ClassReport {
+            lab: self.lab.name().to_owned(),
+            title: self.lab.lab.title.clone(),
+            points_max: self.lab.lab.points_max(),
+            not_reached,
+            submissions: self.grades.into_iter().flatten().collect(),
+        }
+    }
+}

@@ -1,0 +1,13 @@
+//! The commands for a running lab, one file each. With `--json` they print the lab's reply.
+
+pub mod answer;
+pub mod check;
+pub mod clock;
+pub mod explain;
+pub mod fault;
+pub mod hint;
+pub mod next;
+pub mod raft;
+pub mod status;
+pub mod submit;
+pub mod timeline;

@@ -1,0 +1,90 @@
+//! The journal of a lab: everything that was done in it, so that the lab can continue after it has ended.
+
+use jiff::Timestamp;
+use labkit_lab::{Lab, LabFolder, Snapshot, text};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::failure::Failure;
+
+/// A snapshot of a lab with a header.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Journal<S = Snapshot> {
+    #[serde(rename = "kept")]
+    pub header: JournalHeader,
+    pub snapshot: S,
+}
+
+/// What a journal records in addition to the snapshot.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct JournalHeader {
+    /// Host date of the write.
+    pub at: Timestamp,
+    /// Digest of the parts of the lab that affect grading. See [`grading_digest`].
+    #[serde(rename = "judged")]
+    pub grading_digest: u64,
+    /// Argument for `labkit start` that finds this lab from any folder.
+    #[serde(rename = "word")]
+    pub lab_argument: String,
+    /// The student whose variants the lab has, if one was named.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub student: Option<String>,
+    /// Why the lab ended. `None` if its process was killed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub end: Option<EndReason>,
+}
+
+/// Why a lab ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum EndReason {
+    /// `labkit stop`, or Ctrl-C in the foreground.
+    Stopped,
+    /// The lab was not used for a long time.
+    Idle,
+    /// A signal, for example at shutdown of the machine.
+    Signal,
+}
+
+/// Parses a journal or a snapshot, and checks that it fits the lab's current files. `file` is its name in errors.
+pub fn parse_snapshot(file: &str, bytes: &[u8], lab: &LabFolder) -> Result<Snapshot, Failure> {
+    let (mut snapshot, digest): (Snapshot, _) = match serde_json::from_slice(bytes) {
+        Ok(Journal { header, snapshot }) => Ok((snapshot, Some(header.grading_digest))),
+        Err(_) => serde_json::from_slice(bytes).map(|snapshot| (snapshot, None)),
+    }
+    .map_err(|error| {
+        Failure::usage(text!("{file} is no snapshot: {error}", "{file}은(는) 스냅샷이 아닙니다: {error}"))
+    })?;
+    let is_same = snapshot.digest == lab.digest() || digest == Some(grading_digest(&lab.lab));
+    if snapshot.lab != lab.name() || !is_same {
+        let (own, name) = (&snapshot.lab, lab.name());
+        let failure = Failure::usage(text!(
+            "the snapshot was taken in another {own}: the files of {name} have changed since",
+            "다른 버전의 {own}에서 만든 스냅샷입니다. 그 뒤로 {name}의 파일이 바뀌었습니다"
+        ));
+        return Err(failure.next("labkit reset; labkit snapshot"));
+    }
+    snapshot.digest = lab.digest();
+    Ok(snapshot)
+}
+
+/// Returns a digest of everything in a lab that affects grading. Titles and hints are left out, so that correcting them
+/// does not invalidate the students' journals.
+pub fn grading_digest(lab: &Lab) -> u64 {
+    let mut lab = serde_json::to_value(lab).expect("a lab is plain data");
+    remove_prose(&mut lab);
+    labkit_sim::seed::fnv1a(lab.to_string().as_bytes())
+}
+
+/// Removes texts that only people read. The number of hints stays, because hints are counted.
+fn remove_prose(value: &mut Value) {
+    match value {
+        Value::Object(fields) => {
+            fields.retain(|name, _| !["title", "hint", "minutes", "en", "ko"].contains(&name.as_str()));
+            fields.values_mut().for_each(remove_prose);
+        }
+        Value::Array(items) => items.iter_mut().for_each(remove_prose),
+        _ => {}
+    }
+}

@@ -1,0 +1,206 @@
+//! The requests about tasks: checks, answers and hints.
+
+use std::time::Duration;
+
+use labkit_lab::checks::Check;
+use labkit_lab::{CheckReport, Language, Report, Task, Text, Verdict, text};
+use serde_json::Value;
+
+use super::LiveLab;
+use crate::failure::Failure;
+use crate::host::BestScore;
+use crate::layout::millis;
+use crate::protocol::replies::{
+    CheckResults, CheckStatus, CheckUpdate, CheckView, HintView, Hints, Question, TaskView,
+};
+use crate::readme;
+
+/// Maximum time between two checks of a client that waits for changes.
+const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
+
+/// Timeout of a check that only updates the points.
+const POINTS_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// Checks the lab. `marks_task_shown` is set for requests that show the text of a new task to the student.
+pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
+    let report = live.session.check().await;
+    if live.state().points != Some(report.points) {
+        live.host.record_score(BestScore { points: report.points, points_max: report.points_max });
+    }
+    let lab = live.session.lab();
+    let complete = report.passed();
+    let current = lab.tasks.iter().position(|task| task.id == live.session.task().id).unwrap_or(0);
+    let is_new_task = {
+        let mut state = live.state();
+        state.points = Some(report.points);
+        let is_new = state.shown_task != current;
+        if marks_task_shown {
+            state.shown_task = current;
+        }
+        is_new
+    };
+    let tasks: Vec<TaskView> = lab
+        .tasks
+        .iter()
+        .zip(&report.tasks)
+        .enumerate()
+        .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
+        .collect();
+    CheckResults {
+        questions: questions(&lab.tasks, current, &report),
+        lab: report.lab,
+        title: report.title,
+        points: report.points,
+        points_max: report.points_max,
+        tasks,
+        current_task: (!complete).then_some(current),
+        is_new_task,
+        bugs: report.bugs,
+    }
+}
+
+/// Checks the lab after its next change, or after a while: some checks depend on time alone.
+pub(super) async fn check_on_change(live: &LiveLab, after: Option<u64>) -> Result<CheckUpdate, Failure> {
+    if let Some(after) = after {
+        tokio::select! {
+            biased;
+            () = live.session.wait_for_change(after) => {}
+            () = tokio::time::sleep(CHECK_INTERVAL_MAX) => {}
+        }
+    }
+    let (change_count, began) = (live.session.change_count(), live.host.uptime());
+    let checked = live.with_host_timeout(check(live, false)).await?;
+    let took_ms = millis(live.host.uptime().saturating_sub(began));
+    Ok(CheckUpdate { change_count, took_ms, paused: live.clock().is_frozen(), checked })
+}
+
+/// Checks the lab and records its points. If the check takes too long, returns the points of the last check.
+pub(super) async fn points(live: &LiveLab) -> Option<u32> {
+    let timeout = async {
+        tokio::select! {
+            biased;
+            () = live.clock().frozen() => {}
+            () = tokio::time::sleep(POINTS_TIMEOUT) => {}
+        }
+    };
+    tokio::select! {
+        biased;
+        checked = check(live, false) => Some(checked.points),
+        () = timeout => live.state().points,
+    }
+}
+
+fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -> TaskView {
+    let text =
+        |language: Language| live.options.lab.readme.get(&language).map(|page| readme::task(page, &task.id));
+    TaskView {
+        id: task.id.clone(),
+        title: task.title.clone(),
+        text: Text { en: text(Language::En).unwrap_or_default(), ko: text(Language::Ko).unwrap_or_default() },
+        begun,
+        checks: task.checks.iter().zip(checks).map(|(check, report)| check_view(check, report)).collect(),
+    }
+}
+
+fn check_view(check: &Check, report: &CheckReport) -> CheckView {
+    CheckView {
+        id: report.id.clone(),
+        title: report.title.clone(),
+        points: report.points,
+        points_max: report.points_max,
+        verdict: match report.verdict {
+            Verdict::Passed => CheckStatus::Passed,
+            Verdict::SoFar => CheckStatus::SoFar,
+            Verdict::NotYet => CheckStatus::NotYet,
+            Verdict::Failed => CheckStatus::Failed,
+            Verdict::Skipped => CheckStatus::Skipped,
+        },
+        unanswered: check
+            .answer
+            .as_ref()
+            .filter(|_| report.verdict == Verdict::NotYet)
+            .map(|answer| answer.id.clone()),
+        can_still_pass: report.verdict == Verdict::Failed && check.can_still_pass(),
+        expected: report.expected.clone(),
+        expects_expression: check.cel.is_some(),
+        expects_messages: check.trace.is_some() || check.requests.is_some(),
+        actual: report.actual.clone(),
+        in_korean: report.in_korean.clone(),
+        error: report.error.clone(),
+        hint: report.hint.clone(),
+    }
+}
+
+/// Returns the questions up to the current task, with their answers.
+fn questions(tasks: &[Task], current: usize, report: &Report) -> Vec<Question> {
+    let mut questions = Vec::new();
+    for (index, task) in tasks.iter().enumerate().take(current + 1) {
+        for check in &task.checks {
+            let Some(answer) = &check.answer else { continue };
+            let judged = report.checks().find(|(id, judged)| *id == task.id && judged.id == check.id);
+            let given = report.tables.answers.get(&answer.id).cloned();
+            questions.push(Question {
+                id: answer.id.clone(),
+                title: check.title.clone(),
+                is_right: judged.is_some_and(|(_, judged)| judged.verdict.is_good()),
+                is_wrong: given.is_some()
+                    && judged.is_some_and(|(_, judged)| judged.verdict == Verdict::Failed),
+                is_over: index < current,
+                answer: given,
+            });
+        }
+    }
+    questions
+}
+
+/// Records an answer. Returns whether it has completed its task, or `None` if it cannot be checked now.
+pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Option<bool>, Failure> {
+    match live.with_host_timeout(live.session.answer(id, value.clone())).await {
+        Ok(Ok(is_task_done)) => Ok(Some(is_task_done)),
+        // The answer is recorded, although the time is paused or its task is over.
+        _ if live.session.has_answer(id, &value) => Ok(None),
+        Err(timeout) => Err(timeout),
+        Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
+            "labkit check shows what the present task still wants; labkit next leaves it as it is",
+            "지금 과제에 남은 것: labkit check. 그대로 두고 넘어가기: labkit next"
+        ))),
+        Ok(Err(error)) => Err(Failure::usage(error)
+            .next(text!("labkit answer lists the questions", "질문 목록: labkit answer"))),
+    }
+}
+
+/// Whether the question belongs to a task that has not begun.
+fn is_of_a_later_task(live: &LiveLab, id: &str) -> bool {
+    let present = &live.session.task().id;
+    let later = live.session.lab().tasks.iter().skip_while(|task| task.id != *present).skip(1);
+    later
+        .flat_map(|task| &task.checks)
+        .filter_map(|check| check.answer.as_ref())
+        .any(|answer| answer.id == id)
+}
+
+/// Ends the current task, even if not all checks pass.
+pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
+    let next = live.with_host_timeout(live.session.next()).await?;
+    next.map_err(|error| {
+        Failure::usage(error).next(text!("labkit check shows where you stand", "지금 상태: labkit check"))
+    })?;
+    live.with_host_timeout(check(live, true)).await
+}
+
+pub(super) async fn hint(live: &LiveLab) -> Hints {
+    if live.session.was_checked() {
+        // Check again, because the next hint depends on what the student has done since the last check.
+        points(live).await;
+    }
+    let hints = live.session.hint();
+    let tasks = &live.session.lab().tasks;
+    let number = |id: &str| tasks.iter().position(|task| task.id == id).map_or(0, |index| index + 1);
+    let given = hints.given.into_iter().map(|hint| HintView {
+        task_number: number(&hint.task),
+        task: hint.task,
+        text: hint.text,
+    });
+    let given = given.collect();
+    Hints { given, left: hints.left, is_complete: hints.is_complete }
+}

@@ -1,0 +1,168 @@
+//! A running lab. It executes requests on a session, and keeps the journal up to date.
+
+mod checks;
+mod faults;
+mod submit;
+mod targets;
+mod verbs;
+
+use std::sync::{Mutex, MutexGuard};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use futures::future::BoxFuture;
+use labkit_lab::{LabFolder, Language, Session, Text, text};
+use labkit_sim::Clock;
+use serde_json::Value;
+
+use crate::failure::Failure;
+use crate::host::Host;
+use crate::journal::EndReason;
+use crate::protocol::{Client, Reply, Request};
+
+/// Real time after which a request fails while the lab's time is paused.
+const PAUSED_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// Which lab runs, and for whom.
+#[derive(Debug, Clone)]
+pub struct LiveOptions {
+    pub lab: LabFolder,
+    /// Seed of the lab's variants.
+    pub variants: u64,
+    /// The student whose variants these are, if one was named.
+    pub student: Option<String>,
+    /// Language of the person who started the lab.
+    pub language: Language,
+}
+
+/// A running lab. It serves any number of requests at once.
+pub struct LiveLab {
+    session: Session,
+    options: LiveOptions,
+    host: Box<dyn Host>,
+    state: Mutex<State>,
+    /// Number of faults that requests have injected. It is locked during an injection, so that their ids are unique.
+    faults_injected: tokio::sync::Mutex<u32>,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    /// Points at the last check.
+    points: Option<u32>,
+    /// The task whose text was shown last.
+    shown_task: usize,
+    /// The session's count of changes at the last successful write of the journal.
+    saved: Option<u64>,
+}
+
+/// Receives the replies that precede the result of a request.
+type Events<'a> = &'a (dyn Fn(Reply) + Sync);
+
+impl LiveLab {
+    pub fn new(session: Session, options: LiveOptions, host: impl Host + 'static) -> LiveLab {
+        LiveLab {
+            session,
+            options,
+            host: Box::new(host),
+            state: Mutex::default(),
+            faults_injected: Default::default(),
+        }
+    }
+
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// Executes a request, and returns its result once the journal is stored. `events` receives progress and warnings.
+    ///
+    /// The host itself must act on `Node`, `Restore`, `Reset` and `Stop`, because they need a stream or a new world.
+    pub fn execute<'a>(
+        &'a self,
+        request: Request,
+        events: Events<'a>,
+    ) -> BoxFuture<'a, Result<Value, Failure>> {
+        Box::pin(async move {
+            let is_watching = matches!(request, Request::CheckOnChange { .. });
+            let result = verbs::execute(self, request, events).await;
+            let is_saved = self.state().saved == Some(self.session.snapshot_changes());
+            if !is_watching
+                && !is_saved
+                && let Err(warning) = self.save(None).await
+            {
+                events(Reply::Warning(warning.for_language(self.options.language).to_owned()));
+            }
+            result
+        })
+    }
+
+    /// Waits until the journal is out of date, for example after a request of kubectl.
+    pub async fn wait_for_unsaved_work(&self) {
+        let saved = self.state().saved.unwrap_or(0);
+        self.session.wait_for_snapshot_change(saved).await;
+    }
+
+    /// Writes the journal. If the lab ends, this also records its points.
+    pub fn save(&self, end: Option<EndReason>) -> BoxFuture<'_, Result<(), Text>> {
+        Box::pin(async move {
+            if end.is_some() {
+                checks::points(self).await;
+            }
+            let changes = self.session.snapshot_changes();
+            let written =
+                self.host.write_journal(self.session.snapshot(self.options.lab.digest()), end).await;
+            written.map_err(|error| {
+                text!(
+                    "your work is not being saved: {error}. The lab continues; if its process ends, it will start from the last saved state",
+                    "한 일을 저장하지 못하고 있습니다: {error}. 실습은 계속되지만, 프로세스가 끝나면 마지막으로 저장한 곳에서 다시 시작합니다",
+                    error
+                )
+            })?;
+            self.state().saved = Some(changes);
+            Ok(())
+        })
+    }
+
+    /// Adds a timeout in real time while the lab's time is paused. A timeout in lab time would never fire.
+    async fn with_host_timeout<T>(&self, work: impl Future<Output = T>) -> Result<T, Failure> {
+        let timeout = async {
+            self.clock().frozen().await;
+            self.host.sleep(PAUSED_TIMEOUT).await;
+        };
+        tokio::select! {
+            biased;
+            done = work => return Ok(done),
+            () = timeout => {}
+        }
+        let failure = Failure::failed(text!(
+            "the lab's time is paused, and the answer needs time to pass",
+            "실습의 시간이 멈춰 있습니다. 시간이 흘러야 결과가 나옵니다"
+        ));
+        Err(failure.next(if self.session.cluster().holds_messages() {
+            text!(
+                "Raft's messages are held: labkit raft release delivers them",
+                "Raft 메시지를 붙잡고 있습니다. 모두 보내기: labkit raft release"
+            )
+        } else {
+            text!(
+                "labkit step advances it by a second; labkit resume resumes it",
+                "1초 보내기: labkit step. 다시 흐르게 하기: labkit resume"
+            )
+        }))
+    }
+
+    fn clock(&self) -> &Clock {
+        self.session.cluster().world().clock()
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().expect("no panic happens under this lock")
+    }
+}
+
+/// A client in the lab's own process. It drops progress and warnings.
+#[async_trait]
+impl Client for LiveLab {
+    async fn send(&self, request: Request) -> Result<Value, Failure> {
+        self.execute(request, &|_| {}).await
+    }
+}

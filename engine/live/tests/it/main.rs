@@ -1,0 +1,7 @@
+//! Tests of a running lab through the library alone, in virtual time.
+
+mod explain;
+mod faults;
+mod no_io;
+mod student;
+mod tasks;

@@ -1,0 +1,133 @@
+//! Runs a lab on a host that keeps everything in memory.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use labkit_cluster::Cluster;
+use labkit_lab::{
+    GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Snapshot, Submission, Text, grade,
+    load_lab,
+};
+use labkit_live::commands::answer;
+use labkit_live::journal::EndReason;
+use labkit_live::protocol::Request;
+use labkit_live::protocol::replies::HostStatus;
+use labkit_live::{BestScore, Client, Exit, Failure, Host, LiveLab, LiveOptions, Outcome, Screen, Terminal};
+use labkit_sim::Pace;
+use serde_json::Value;
+
+/// What a lab has printed and stored.
+#[derive(Debug, Default)]
+pub struct Memory {
+    printed: String,
+    pub journal: Option<Snapshot>,
+    pub score: Option<BestScore>,
+    pub is_full: bool,
+}
+
+#[derive(Debug, Clone, Default)]
+struct MemoryHost(Arc<Mutex<Memory>>);
+
+impl Terminal for MemoryHost {
+    fn write_output(&self, text: &str) {
+        self.0.lock().unwrap().printed.push_str(text);
+    }
+
+    fn write_error(&self, text: &str) {
+        self.write_output(text);
+    }
+}
+
+#[async_trait]
+impl Host for MemoryHost {
+    async fn write_journal(&self, snapshot: Snapshot, _: Option<EndReason>) -> Result<(), Text> {
+        let mut memory = self.0.lock().unwrap();
+        if memory.is_full {
+            return Err("storage is full".into());
+        }
+        memory.journal = Some(snapshot);
+        Ok(())
+    }
+
+    fn record_score(&self, score: BestScore) {
+        self.0.lock().unwrap().score = Some(score);
+    }
+
+    fn status(&self) -> HostStatus {
+        HostStatus::default()
+    }
+
+    async fn grade(
+        &self,
+        lab: LabFolder,
+        submission: Submission,
+        options: GradeOptions,
+    ) -> Result<Report, Failure> {
+        Ok(tokio::task::spawn_blocking(move || grade(&lab, &submission, &options)).await.unwrap())
+    }
+
+    fn uptime(&self) -> Duration {
+        Duration::ZERO
+    }
+
+    async fn sleep(&self, _: Duration) {}
+}
+
+pub struct Student {
+    pub screen: Screen,
+    pub lab: LiveLab,
+    pub memory: Arc<Mutex<Memory>>,
+}
+
+/// Starts a lab, from a snapshot if one is given, and runs `work` in it. `body` is the end of its lab.yaml.
+pub fn play<T>(body: &str, snapshot: Option<&Snapshot>, work: impl AsyncFnOnce(&Student) -> T) -> T {
+    let head = "apiVersion: labkit.dev/v1alpha1\n";
+    let tasks = body.lines().filter_map(|line| line.strip_prefix("  - id: "));
+    let files = [
+        (
+            "lab.yaml",
+            format!("{head}kind: Lab\nmetadata: {{name: tiny}}\ntitle: {{en: Tiny}}\nminutes: 1\n{body}"),
+        ),
+        (
+            "README.md",
+            tasks
+                .fold("# Tiny\n".to_owned(), |page, id| page + &format!("\n{{{{task {id}}}}}\n\nDo {id}.\n")),
+        ),
+        ("start/submission.yaml", format!("{head}kind: Submission\nlab: tiny\n")),
+    ];
+    let lab =
+        load_lab(&MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into()), "")
+            .unwrap();
+    labkit_sim::run(Pace::Virtual, 1, |world| async move {
+        let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
+        let session = Session::start(lab.clone(), cluster, 1).await;
+        if let Some(snapshot) = snapshot {
+            assert_eq!(session.restore(snapshot).await, [""; 0]);
+        }
+        let (host, language) = (MemoryHost::default(), Language::En);
+        let lab =
+            LiveLab::new(session, LiveOptions { lab, variants: 1, student: None, language }, host.clone());
+        work(&Student { screen: Screen::new(Arc::new(host.clone()), language), lab, memory: host.0 }).await
+    })
+}
+
+impl Student {
+    /// Runs a command, and checks its exit code and that it prints each of the texts. Returns its output on one line.
+    pub async fn check(&self, command: impl Future<Output = Outcome>, exit: Exit, texts: &[&str]) -> String {
+        let outcome = command.await.inspect_err(|failure| failure.report(&self.screen));
+        let printed = std::mem::take(&mut self.memory.lock().unwrap().printed);
+        let line = printed.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(outcome.unwrap_or_else(|failure| failure.exit), exit, "{printed}");
+        assert!(texts.iter().all(|text| line.contains(text)), "{texts:?} are not all in:\n{printed}");
+        line
+    }
+
+    pub async fn answer(&self, id: &str, value: &str) -> Outcome {
+        answer::run(&self.screen, &self.lab, id, &[value.to_owned()]).await
+    }
+
+    pub async fn send(&self, request: Request) -> Value {
+        self.lab.send(request).await.unwrap()
+    }
+}

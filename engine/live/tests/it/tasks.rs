@@ -1,0 +1,111 @@
+//! Tests checks, answers, hints, the journal and submissions.
+
+use std::sync::Mutex;
+
+use labkit_cluster::etcd::PutRequest;
+use labkit_live::Exit::{Failed, Passed, Usage};
+use labkit_live::commands::{check, clock, hint, next, status, timeline};
+use labkit_live::protocol::{Reply, Request};
+use labkit_live::{BestScore, BestScores};
+
+use crate::student::play;
+
+pub const LAB: &str = "\
+cluster: {etcd: {members: 3}}
+submission: {allow: [etcdctl]}
+tasks:
+  - id: count
+    checks:
+      - {id: members, title: {en: Members}, points: 1, answer: {id: members, equals: '3'}}
+      - {id: quorum, title: {en: Quorum}, points: 1, answer: {id: quorum, equals: '2'}}
+  - id: put
+    hints:
+      - {untilPassed: early, en: Wait}
+      - {en: First}
+      - {en: Second}
+      - {afterFailed: there, en: For the failed check}
+    checks:
+      - {id: early, title: {en: There is a leader}, points: 1, etcd: {leader: true}}
+      - {id: there, title: {en: There}, points: 2, etcd: {keys: [{key: a, value: b}]}}
+  - id: name
+    checks:
+      - {id: first, title: {en: The first member}, points: 1, answer: {id: first, equals: \"'etcd1'\"}}
+";
+
+#[test]
+fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
+    let journal = play(LAB, None, async |student| {
+        let (screen, lab) = (&student.screen, &student.lab);
+        student.check(check::run(screen, lab), Failed, &["0/6 points", "labkit answer quorum VALUE"]).await;
+        student
+            .check(student.answer("members", "5"), Passed, &["members is 5. The task is not done yet"])
+            .await;
+        student
+            .check(student.answer("members", "3"), Passed, &["that is right. The task is not done yet"])
+            .await;
+        student.check(student.answer("quorum", "2"), Passed, &["that is right, and the task is done"]).await;
+        // Repeating an answer is harmless, but it cannot be changed any more.
+        student.check(student.answer("quorum", "2"), Passed, &["quorum is 2."]).await;
+        student.check(student.answer("quorum", "1"), Usage, &["labkit answer lists"]).await;
+        student.check(check::run(screen, lab), Failed, &["Next: task 2 of 3", "Do put."]).await;
+
+        let etcdctl = lab.session().cluster().etcd_client("etcdctl");
+        etcdctl.put(PutRequest::new("a".to_owned(), "b".to_owned())).await.unwrap();
+        student.check(clock::run(screen, lab, Some("+1m")), Passed, &["1m0"]).await;
+        student.check(timeline::at(screen, lab, 0, Some("key/a")), Passed, &["version 1 b"]).await;
+        student.check(student.answer("first", "etcd1"), Passed, &["the task is done"]).await;
+        student
+            .check(status::run(screen, lab, |_| BestScores::new()), Passed, &["6 of 6 points", "leader"])
+            .await;
+        let submitted = student.send(Request::Submit {}).await;
+        assert_eq!((&submitted["points"], submitted.get("lost")), (&6.into(), None), "{submitted}");
+
+        let mut memory = student.memory.lock().unwrap();
+        assert_eq!(memory.score, Some(BestScore { points: 6, points_max: 6 }));
+        memory.journal.take()
+    });
+    play(LAB, journal.as_ref(), async |student| {
+        student.check(check::run(&student.screen, &student.lab), Passed, &["6/6 points", "All done"]).await;
+    });
+}
+
+#[test]
+fn next_makes_the_points_of_a_task_final() {
+    play(LAB, None, async |student| {
+        let (screen, lab) = (&student.screen, &student.lab);
+        student.check(student.answer("first", "etcd1"), Usage, &["labkit next"]).await;
+        student.check(next::run(screen, lab), Passed, &["Task 1 is over with 0 of 2 points"]).await;
+        student.check(next::run(screen, lab), Passed, &["Task 2 is over with 1 of 3 points"]).await;
+        student.check(next::run(screen, lab), Usage, &["last task"]).await;
+        student.check(check::run(screen, lab), Failed, &["There 0/2 not done", "member 0/1 not yet"]).await;
+        student.check(student.answer("first", "etcd1"), Passed, &[]).await;
+        assert_eq!(student.send(Request::Submit {}).await["points"], 2);
+    });
+}
+
+#[test]
+fn hints_follow_the_checks_and_keep_their_numbers() {
+    play(LAB, None, async |student| {
+        student.send(Request::Next {}).await;
+        for expected in
+            ["Hint 1, task 2 For the failed check", "Hint 2, task 2 First", "Hint 3, task 2 Second"]
+        {
+            student.check(hint::run(&student.screen, &student.lab), Passed, &[expected]).await;
+        }
+    });
+}
+
+#[test]
+fn progress_and_a_failed_write_of_the_journal_are_events() {
+    play(LAB, None, async |student| {
+        student.memory.lock().unwrap().is_full = true;
+        let events = Mutex::new(Vec::new());
+        let record = |event| events.lock().unwrap().push(event);
+        student.lab.execute(Request::Clock { forward_ms: 1500 }, &record).await.unwrap();
+        let events = events.into_inner().unwrap();
+        let [Reply::Progress { done: 1000, total: 1500 }, Reply::Warning(warning)] = &events[..] else {
+            panic!("{events:?}")
+        };
+        assert!(warning.contains("not being saved: storage is full"), "{warning}");
+    });
+}
