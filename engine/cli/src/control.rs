@@ -62,11 +62,11 @@ impl Client for Connection<'_> {
         exchange(&lab, &request, show).await.map_err(|error| {
             let (name, log) = (&lab.name, lab.log().display().to_string());
             Failure::failed(text!(
-                "the lab {name} does not answer: {error}",
+                "the lab {name} is not responding: {error}",
                 "실습 {name}이(가) 응답하지 않습니다: {error}"
             ))
             .next(text!(
-                "its log is {log}; labkit stop --lab {name} ends it",
+                "see its log in {log}; to stop it: labkit stop --lab {name}",
                 "로그: {log}. 끝내기: labkit stop --lab {name}"
             ))
         })?
@@ -195,7 +195,8 @@ fn terminals_lab_not_running(own: &str, running: &[LabState]) -> Failure {
     );
     let (first, env, names) = (&running[0].name, running[0].env(), names(running));
     let env = shell_quoted(&env.display().to_string());
-    Failure::usage(message).next(text!("running now: {names}. To use this terminal for {first}: . {env}; for one command: --lab {first}",
+    Failure::usage(message).next(text!(
+        "running now: {names}. To use this terminal for {first}: . {env}; for one command: --lab {first}",
         "지금 실행 중: {names}. 이 터미널을 {first}에 연결하려면: . {env}; 명령 하나에만 지정하려면: --lab {first}"
     ))
 }

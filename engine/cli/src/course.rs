@@ -77,7 +77,7 @@ impl OpenCourse {
             let message =
                 text!("there is no lab {wanted} in this course", "이 강의에는 {wanted} 실습이 없습니다");
             let next = text!(
-                "choose one of: {known}; or give the path of a lab's folder",
+                "choose one of: {known}; or pass the path of a lab folder",
                 "이 중에서 고르거나 실습 폴더의 경로를 쓰세요: {known}"
             );
             Failure::usage(message).next(next)
@@ -123,11 +123,11 @@ pub fn folder(global: &Global) -> Result<Option<PathBuf>, Failure> {
         return found.map(Some).ok_or_else(|| {
             let shown = named.display();
             let message = text!(
-                "there is no course.yaml in {shown} nor in its labs/",
+                "there is no course.yaml in {shown} or in its labs/",
                 "{shown}에도 그 안의 labs/에도 course.yaml이 없습니다"
             );
             Failure::usage(message).next(text!(
-                "give the folder that has course.yaml in it, or leave --course out",
+                "pass the folder that contains course.yaml, or omit --course",
                 "course.yaml이 있는 폴더를 지정하거나 --course를 빼세요"
             ))
         });
@@ -195,13 +195,13 @@ fn as_path(word: &str) -> Option<PathBuf> {
 pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
     let whole = path.canonicalize().map_err(|error| {
         cannot_read(path, &error).next(text!(
-            "LAB is a name of the course, its number, or the path of a lab's folder",
+            "LAB is a name or number of a lab in the course, or the path of a lab folder",
             "LAB은 강의에 있는 이름이나 번호, 또는 실습 폴더의 경로입니다"
         ))
     })?;
     let shown = path.display();
     let (Some(root), Some(name)) = (whole.parent(), whole.file_name()) else {
-        let message = text!("{shown} is no lab's folder", "{shown}은(는) 실습의 폴더가 아닙니다");
+        let message = text!("{shown} is not a lab folder", "{shown}은(는) 실습의 폴더가 아닙니다");
         return Err(Failure::usage(message));
     };
     if !whole.join("lab.yaml").exists() {

@@ -47,11 +47,11 @@ impl Files for FolderFiles {
 fn read_regular(root: &Path, path: &Path) -> io::Result<Vec<u8>> {
     let refused = |kind, message: &str| Err(io::Error::new(kind, message.to_owned()));
     if path.components().any(|part| !matches!(part, Component::Normal(_) | Component::CurDir)) {
-        return refused(ErrorKind::PermissionDenied, "the path leads out of its folder");
+        return refused(ErrorKind::PermissionDenied, "the path points outside its folder");
     }
     let whole = root.join(path).canonicalize()?;
     if !whole.starts_with(root.canonicalize()?) {
-        return refused(ErrorKind::PermissionDenied, "the link leads out of its folder");
+        return refused(ErrorKind::PermissionDenied, "the link points outside its folder");
     }
     // Checked before opening, because opening a pipe blocks until it has a writer.
     if !whole.metadata()?.is_file() {
@@ -60,7 +60,7 @@ fn read_regular(root: &Path, path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     File::open(&whole)?.take(FILE_MAX + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > FILE_MAX {
-        return refused(ErrorKind::FileTooLarge, "larger than 1 MiB, which no file of a lab is");
+        return refused(ErrorKind::FileTooLarge, "larger than 1 MiB, the limit per file");
     }
     Ok(bytes)
 }
@@ -196,8 +196,8 @@ mod tests {
         let refusal = |path: &str| files.read(path).unwrap_err().to_string();
         assert_eq!(files.read("lab.yaml").unwrap(), b"kind: Lab");
         assert!(refusal("big.yaml").contains("larger than 1 MiB"));
-        assert!(refusal("link").contains("leads out"));
-        assert!(refusal("../x").contains("leads out"));
+        assert!(refusal("link").contains("points outside"));
+        assert!(refusal("../x").contains("points outside"));
         assert!(refusal("start").contains("not a regular file"));
         assert_eq!(files.list(""), ["big.yaml", "lab.yaml", "link", "start"]);
         assert!(files.list("nowhere").is_empty());

@@ -186,7 +186,7 @@ impl Journals {
     /// Archives the current journal. Errors are only logged, because the lab must start or end in any case.
     pub fn archive_or_log(&self) {
         if let Err(error) = self.archive() {
-            eprintln!("the journal of the lab before stays where it is: {error}");
+            eprintln!("cannot archive the previous journal: {error}");
         }
     }
 

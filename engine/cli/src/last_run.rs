@@ -33,7 +33,7 @@ impl Client for LastRun {
         match request {
             Request::Timeline { query } => {
                 let missing = text!(
-                    "no lab is running, and none has run",
+                    "no lab is running, and there is no previous run",
                     "실행 중인 실습도, 전에 실행한 실습도 없습니다"
                 );
                 let report = read(&state.last_run_file(), Report::from_json, missing)?;
@@ -41,7 +41,7 @@ impl Client for LastRun {
             }
             Request::Past { revision, object } => {
                 let missing = text!(
-                    "no lab is running, and the last run left no store to look at",
+                    "no lab is running, and the last run did not record its store",
                     "실행 중인 실습이 없고, 마지막 실행의 저장소도 남아 있지 않습니다"
                 );
                 let past = read(&state.last_store_file(), StoreHistory::from_json, missing)?

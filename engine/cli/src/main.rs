@@ -46,7 +46,8 @@ fn main() -> ExitCode {
 
     let outcome = catch_unwind(AssertUnwindSafe(|| commands::run(&screen, arguments)));
     let outcome = outcome.unwrap_or_else(|_| {
-        Err(Failure::bug("a panic, reported above").next("please report it with the command that you gave"))
+        Err(Failure::bug("labkit panicked; the details are above")
+            .next("please report it, with the command that you ran"))
     });
     let exit = outcome.unwrap_or_else(|failure| {
         failure.report(&screen);

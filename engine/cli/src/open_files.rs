@@ -17,7 +17,7 @@ pub fn raise_limit(screen: &Screen) {
     let limit = [hard, LIMIT_MIN, LIMIT_MACOS].into_iter().find(is_set).unwrap_or(soft);
     if limit < LIMIT_MIN {
         screen.print_error(text!(
-            "only {limit} files may be open at once, which limits clients and watches; ulimit -n {LIMIT_MIN} in this shell raises it",
+            "the limit of {limit} open files restricts the number of clients and watches; to raise it, run ulimit -n {LIMIT_MIN} in this shell",
             "동시에 열 수 있는 파일이 {limit}개뿐이라 클라이언트와 watch의 수가 제한됩니다. 늘리려면 이 셸에서 ulimit -n {LIMIT_MIN}을(를) 실행하세요"
         ));
     }

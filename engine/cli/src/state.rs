@@ -27,7 +27,7 @@ impl State {
         let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&root);
         made.map_err(|error| {
             cannot_create(&root, &error).next(text!(
-                "give a folder that you may write to: export XDG_STATE_HOME=DIR",
+                "choose a writable folder: export XDG_STATE_HOME=DIR",
                 "쓸 수 있는 폴더를 지정하세요: export XDG_STATE_HOME=DIR"
             ))
         })?;
@@ -35,11 +35,11 @@ impl State {
         if owner.map_or(true, |owner| owner != nix::unistd::geteuid().as_raw()) {
             let root = root.display();
             let message = text!(
-                "the state folder {root} belongs to somebody else",
+                "the state folder {root} belongs to another user",
                 "상태 폴더 {root}은(는) 다른 사람의 것입니다"
             );
             return Err(Failure::usage(message).next(text!(
-                "give one of your own: export XDG_STATE_HOME=DIR",
+                "choose a folder that you own: export XDG_STATE_HOME=DIR",
                 "다른 폴더를 지정하세요: export XDG_STATE_HOME=DIR"
             )));
         }
@@ -116,7 +116,7 @@ fn root() -> Result<PathBuf, Failure> {
         return Ok(temporary.join(format!("labkit-{}", nix::unistd::geteuid())));
     }
     Err(Failure::usage(text!(
-        "there is neither a home folder nor a temporary one to keep a lab's files in",
+        "cannot find a home folder or a temporary folder for the lab's files",
         "실습의 파일을 둘 홈 폴더나 임시 폴더가 없습니다"
     ))
     .next("export XDG_STATE_HOME=DIR"))

@@ -39,13 +39,13 @@ pub fn describe_end(name: &str, found: &JournalSummary) -> Text {
             place
         ),
         Some(EndReason::Signal) => text!(
-            "{name} was ended by the system {ago} ({place})",
+            "{name} was terminated by the system {ago} ({place})",
             "{name} 실습을 {ago} 시스템이 종료했습니다 ({place})",
             ago,
             place
         ),
         Some(EndReason::Idle) => text!(
-            "{name} ended by itself {ago}, after 12 hours without use ({place})",
+            "{name} stopped automatically {ago}, after 12 hours without use ({place})",
             "{name} 실습을 12시간 동안 쓰지 않아 {ago} 저절로 끝났습니다 ({place})",
             ago,
             place

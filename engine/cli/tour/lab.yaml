@@ -27,5 +27,5 @@ tasks:
         points: 4
         answer: {id: leader, equals: "etcd.leader.name"}
         hint:
-          en: "`etcdctl endpoint status -w table` says of each member whether it leads."
+          en: "`etcdctl endpoint status -w table` shows which member is the leader."
           ko: "`etcdctl endpoint status -w table`은 멤버마다 리더인지 알려 줍니다."

@@ -201,7 +201,7 @@ impl Folder {
                 submitted.student = names.into_iter().find(|name| !taken.contains(name)).unwrap_or_default();
                 taken.insert(submitted.student.clone());
                 let note = text!(
-                    "{count} submissions are named {student}; each is graded, as {student}'s",
+                    "{count} submissions are named {student}; each is graded with the variants of {student}",
                     "이름이 {student}인 제출물이 {count}개입니다. 모두 {student}의 것으로 채점했습니다"
                 );
                 submitted.notes.push(note.for_language(language).to_owned());
@@ -212,7 +212,7 @@ impl Folder {
     }
 }
 
-/// Removes the folders that Moodle creates for its online text field, for students who have handed in files, too.
+/// Removes the folders that Moodle creates for its online text field, for students who have submitted files, too.
 fn without_text_fields(found: Vec<(Owner, &Entry)>) -> Vec<(Owner, &Entry)> {
     let is_typed = |entry: &Entry| entry.name.to_string_lossy().contains("_assignsubmission_onlinetext");
     let with_files: BTreeSet<Owner> =

@@ -170,7 +170,7 @@ impl Pool {
     ) -> Option<Result<ScriptResult, (Outcome, Text)>> {
         let Some(sandbox) = &self.sandbox else {
             let problem = text!(
-                "it is a script, and scripts are run only with --allow-scripts",
+                "the submission is a script, which requires --allow-scripts",
                 "스크립트입니다. 스크립트는 --allow-scripts를 붙여야 실행합니다"
             );
             return Some(Err((Outcome::Refused, problem)));
@@ -188,18 +188,19 @@ impl Pool {
         let over = |message: Text| (Outcome::OverLimit, message);
         match exit.signal {
             Some(signal) if signal == Signal::SIGXCPU as i32 => over(text!(
-                "it used more than {seconds} s of processor time",
+                "the submission used more than {seconds} s of processor time",
                 "CPU 시간을 {seconds}초 넘게 썼습니다"
             )),
-            _ if says("memory allocation of") => {
-                over(text!("it used more than {mib} MiB of memory", "메모리를 {mib} MiB 넘게 썼습니다"))
-            }
+            _ if says("memory allocation of") => over(text!(
+                "the submission used more than {mib} MiB of memory",
+                "메모리를 {mib} MiB 넘게 썼습니다"
+            )),
             Some(signal) if signal == Signal::SIGKILL as i32 => over(text!(
-                "the system killed it: the machine may be out of memory",
+                "the system killed the grading process; the machine may be out of memory",
                 "시스템이 강제로 종료했습니다. 컴퓨터의 메모리가 부족할 수 있습니다"
             )),
             _ if says("overflowed its stack") => over(text!(
-                "it is nested deeper than the grader's stack",
+                "the submission is nested too deeply and overflowed the grader's stack",
                 "채점 프로세스의 스택에 비해 너무 깊이 중첩되어 있습니다"
             )),
             _ => {
@@ -310,7 +311,7 @@ impl Worker {
             }
             WorkerReply::Interrupted => Ok(None),
             WorkerReply::TimedOut => {
-                Err(StartError(format!("the lab is not read within {} s", START_TIMEOUT.as_secs())))
+                Err(StartError(format!("loading the lab took more than {} s", START_TIMEOUT.as_secs())))
             }
             WorkerReply::Answer(_) | WorkerReply::Exited => {
                 let exit = worker.end();

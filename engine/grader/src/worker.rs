@@ -46,7 +46,9 @@ impl Worker {
             // A refusal was reported at the start. The pool's timeout still applies.
             let _ = limits::allow_cpu_seconds(self.limits.cpu_seconds);
             let answer = catch_unwind(AssertUnwindSafe(|| answer(lab, request, language)));
-            send(&answer.unwrap_or_else(|_| Answer::Panicked("a panic while it was read".to_owned())))?;
+            send(&answer.unwrap_or_else(|_| {
+                Answer::Panicked("labkit panicked while reading the submission".to_owned())
+            }))?;
         }
         Ok(())
     }

@@ -58,7 +58,7 @@ fn no_request(audit_id: &str) -> Failure {
         "감사 ID가 {audit_id}인 요청이 없습니다"
     ));
     failure.next(text!(
-        "labkit explain request lists the newest requests; reads by components are not kept",
+        "labkit explain request lists the newest requests; reads by components are not recorded",
         "최근 요청 목록: labkit explain request. 컴포넌트가 읽기만 한 요청은 남기지 않습니다"
     ))
 }
@@ -67,14 +67,14 @@ fn no_request(audit_id: &str) -> Failure {
 fn packet_failure(error: ExplainError) -> Failure {
     Failure::usage(match error {
         ExplainError::NoPod(pod) => {
-            text!("no pod {pod} has an address", "주소가 있는 Pod {pod}이(가) 없습니다")
+            text!("there is no pod {pod} with an IP address", "주소가 있는 Pod {pod}이(가) 없습니다")
         }
         ExplainError::UnknownHost(host) => text!(
-            "{host} is no address, no service and no node",
+            "{host} is not an IP address, a service or a node",
             "{host}은(는) 주소도, 서비스도, 노드도 아닙니다"
         ),
         ExplainError::NoClusterIp(service) => text!(
-            "the service {service} has no cluster IP: name the address of a pod",
+            "the service {service} has no cluster IP; use the address of a pod",
             "서비스 {service}에는 ClusterIP가 없습니다. Pod의 주소를 쓰세요"
         ),
     })

@@ -54,13 +54,13 @@ pub fn parse_snapshot(file: &str, bytes: &[u8], lab: &LabFolder) -> Result<Snaps
         Err(_) => serde_json::from_slice(bytes).map(|snapshot| (snapshot, None)),
     }
     .map_err(|error| {
-        Failure::usage(text!("{file} is no snapshot: {error}", "{file}은(는) 스냅샷이 아닙니다: {error}"))
+        Failure::usage(text!("{file} is not a snapshot: {error}", "{file}은(는) 스냅샷이 아닙니다: {error}"))
     })?;
     let is_same = snapshot.digest == lab.digest() || digest == Some(grading_digest(&lab.lab));
     if snapshot.lab != lab.name() || !is_same {
         let (own, name) = (&snapshot.lab, lab.name());
         let failure = Failure::usage(text!(
-            "the snapshot was taken in another {own}: the files of {name} have changed since",
+            "the snapshot is from another version of {own}: the files of {name} have changed since it was taken",
             "다른 버전의 {own}에서 만든 스냅샷입니다. 그 뒤로 {name}의 파일이 바뀌었습니다"
         ));
         return Err(failure.next("labkit reset; labkit snapshot"));

@@ -32,9 +32,9 @@ fn plain<'a>(lines: impl Iterator<Item = &'a str>) -> String {
             }
         } else {
             let line = line.trim_end().replace("**", "");
-            let starts_anew = line.starts_with(['|', '-', '*', '#', '>', ' ']) || is_numbered(&line);
+            let starts_block = line.starts_with(['|', '-', '*', '#', '>', ' ']) || is_numbered(&line);
             match out.last_mut() {
-                Some(last) if joins && !starts_anew => {
+                Some(last) if joins && !starts_block => {
                     last.push(' ');
                     last.push_str(&line);
                 }

@@ -20,7 +20,7 @@ pub enum ExplainVerb {
     /// For each node: the plugin that rejected it and its message, or the score of each plugin. A plugin's raw score is
     /// normalized to a number from 0 to 100 and multiplied by the plugin's weight; the highest sum wins.
     Schedule(ExplainScheduleArguments),
-    /// Show the rules and policies that the next packet of a pod meets.
+    /// Show the rules and policies that apply to the next packet from a pod.
     Packet(ExplainPacketArguments),
     /// Show what the API server decided about a request.
     ///

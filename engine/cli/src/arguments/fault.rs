@@ -16,7 +16,7 @@ pub struct FaultArguments {
 /// The faults have the names of lab files, in kebab case.
 #[derive(Debug, Clone, PartialEq, Subcommand)]
 pub enum FaultVerb {
-    /// Kill a process at once, like SIGKILL. Its disk stays.
+    /// Kill a process immediately, like SIGKILL. Its disk is preserved.
     Kill {
         /// A component: etcd/leader, etcd/etcd1, apiServer, scheduler, kubelet/worker1.
         target: String,
@@ -31,7 +31,7 @@ pub enum FaultVerb {
         /// A machine: node/worker1.
         target: String,
     },
-    /// Shut a machine down, after its kubelet has ended the pods.
+    /// Shut a machine down, after its kubelet has terminated the pods.
     ShutDown {
         /// A machine: node/worker1.
         target: String,
@@ -106,7 +106,7 @@ pub enum FaultVerb {
         /// A certificate authority: ca, etcd-ca.
         certificate: String,
     },
-    /// Replace the certificate of a server with one for other names.
+    /// Replace a server's certificate with one that was issued for other names.
     WrongNames {
         /// A certificate: apiserver, etcd-server, etcd-peer.
         certificate: String,

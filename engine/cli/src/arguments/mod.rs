@@ -37,7 +37,7 @@ pub struct Arguments {
 
 /// Options of every command.
 #[derive(Debug, Clone, Args)]
-#[command(next_help_heading = "Everywhere")]
+#[command(next_help_heading = "Global options")]
 pub struct Global {
     /// The course's folder [default: the nearest parent folder with labs/course.yaml, else the built-in course].
     #[arg(long, global = true, value_name = "DIR")]
@@ -67,7 +67,7 @@ pub enum Command {
     /// Boots a control plane with three etcd members, kills the leader while a client writes, shows the messages
     /// between the members, and explains one failed check. Begin here.
     Tour(TourArguments),
-    /// Start a lab: its own control plane, for your own kubectl and etcdctl.
+    /// Start a lab with its own control plane, for use with kubectl and etcdctl.
     ///
     /// The control plane runs in the background until `labkit stop`, even after this terminal closes. Prints the line
     /// that points kubectl and etcdctl at it, and the first task. Your ~/.kube/config is not touched. Your work is
@@ -84,9 +84,9 @@ pub enum Command {
     /// second terminal. Keys: n begins the next task, h gives a hint, l lists the labs, c checks now, q quits while the
     /// lab keeps running. Without a terminal it prints a line for each change; with --json, one JSON document per line.
     Watch(LiveArguments),
-    /// End the current task as it is, and begin the next one.
+    /// Finish the current task with its current score, and begin the next one.
     ///
-    /// The current points of the task become final. When all checks of a task pass, the next task begins by itself and
+    /// The current points of the task become final. When all checks of a task pass, the next task begins automatically and
     /// this command is not needed.
     Next(LiveArguments),
     /// Get the next hint for the checks that still fail.
@@ -95,7 +95,7 @@ pub enum Command {
     Hint(LiveArguments),
     /// Answer a question of the lab.
     ///
-    /// Some tasks ask for what you found out. Without an ID, lists the questions.
+    /// Some tasks ask about your observations. Without an ID, lists the questions.
     Answer(AnswerArguments),
     /// Inject a fault, or heal it.
     ///
@@ -105,7 +105,7 @@ pub enum Command {
     Fault(FaultArguments),
     /// Fast-forward the lab's time.
     ///
-    /// Every timer in between fires in order, so "NotReady after 40 s" takes no waiting. Without a duration, prints the
+    /// Every timer in between fires in order, so you do not have to wait 40 s for NotReady. Without a duration, prints the
     /// lab's time.
     Clock(ClockArguments),
     /// Pause the lab's time.
@@ -164,25 +164,25 @@ pub enum Command {
     /// Restarts the lab and replays the steps of the snapshot at their original times, as fast as possible. Ports,
     /// files and generated names stay the same, so your terminals keep working.
     Restore(RestoreArguments),
-    /// Write your work as a submission, to hand in.
+    /// Save your work as a submission.
     ///
     /// Your writes, faults and answers go into DIR/submission.yaml with their times. `labkit run LAB --submission DIR`
     /// grades it as your instructor will.
     Submit(SubmitArguments),
     /// Stop the running lab.
     ///
-    /// Ends the control plane and removes its files. Your work is saved: `labkit start LAB --continue` continues it,
+    /// Stops the control plane and removes its files. Your work is saved: `labkit start LAB --continue` continues it,
     /// and `labkit start LAB` begins from the start.
     Stop(StopArguments),
     /// Run a cluster without a lab, in this terminal.
     ///
     /// For your own experiments, and for test suites that need an API server. The flags are those of kube-apiserver, as
-    /// far as labkit supports them. Prints the line that points kubectl at the cluster; Ctrl-C ends it and removes its
+    /// far as labkit supports them. Prints the line that points kubectl at the cluster; Ctrl-C stops it and removes its
     /// files.
     Up(UpArguments),
-    /// Grade a submission in virtual time, in milliseconds.
+    /// Grade a submission in virtual time.
     ///
-    /// Without a flag it grades start/, which is what a student begins with, so that you see every check fail. The same
+    /// Without a flag, grades start/, the state in which a student begins, so that you see every check fail. The same
     /// lab, submission and seed give the same report, byte for byte.
     Run(RunArguments),
     /// Grade a class: every submission in a folder, on all cores.
@@ -224,7 +224,7 @@ pub enum Command {
     /// Three terminals, or three machines, make a cluster: give each member its own --name and URLs, and all of them
     /// the same --initial-cluster. The standard etcdctl works with it. A write is acknowledged once it is on the disks
     /// of a majority, so you can kill a member at any time and start it again with the same command line. It then reads
-    /// its log and its last snapshot from the data directory; the --initial... flags count only the first time. Ctrl-C
+    /// its log and its last snapshot from the data directory; the --initial... flags apply only to the first start. Ctrl-C
     /// ends it.
     Etcd(EtcdArguments),
     /// Build the course as a book, or serve it.
@@ -250,7 +250,7 @@ pub struct TourArguments {
 pub struct StartArguments {
     /// A lab's name, its number such as 2.4, or the path of its folder.
     pub lab: String,
-    /// Run in this terminal; Ctrl-C ends the lab.
+    /// Run in this terminal; Ctrl-C stops the lab.
     #[arg(long)]
     pub foreground: bool,
     /// The student whose variants the lab uses, as in `labkit grade` [default: LABKIT_STUDENT, else the variants of
@@ -294,7 +294,7 @@ pub struct PackArguments {
     /// Labs: names or numbers such as 2.4 [default: all].
     #[arg(value_name = "LAB")]
     pub labs: Vec<String>,
-    /// Leave out solutions and wrong submissions. Required: there is no other kind of package.
+    /// Leave out solutions and wrong submissions. This flag is required.
     #[arg(long, required = true)]
     pub student: bool,
     /// The folder to write; it must not exist yet.
@@ -382,7 +382,7 @@ pub enum TimelineFormat {
 
 #[derive(Debug, Subcommand)]
 pub enum NewCommand {
-    /// Create a lab that already works, for you to change.
+    /// Create a working lab to use as a starting point.
     ///
     /// Creates a folder with lab.yaml, both READMEs, start/, solution/ and two wrong submissions. `labkit lint` finds
     /// no problem in it; change it one thing at a time.
@@ -396,7 +396,7 @@ pub enum NewCommand {
 
 #[derive(Debug, Args)]
 pub struct NewLabArguments {
-    /// The lab's name: lower case letters, digits and dashes.
+    /// The lab's name: lowercase letters, digits and dashes.
     #[arg(value_name = "NAME")]
     pub new_name: String,
     /// The folder to create the lab's folder in [default: here].
@@ -406,7 +406,7 @@ pub struct NewLabArguments {
 
 #[derive(Debug, Args)]
 pub struct NewCourseArguments {
-    /// The course's name: lower case letters, digits and dashes.
+    /// The course's name: lowercase letters, digits and dashes.
     #[arg(value_name = "NAME")]
     pub new_name: String,
     /// The folder to create the course's folder in [default: here].
@@ -447,7 +447,7 @@ pub struct RunArguments {
     #[arg(long, value_name = "DIR")]
     pub submission: Option<PathBuf>,
     /// The seed of the variants, and of random choices that the submission does not record [default: the seed of the
-    /// student who played the submission, else 1]
+    /// student who recorded the submission, else 1]
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
     /// Grade as for this student, with the same variants and random choices as `labkit grade`.

@@ -23,6 +23,6 @@ pub enum RaftVerb {
         #[arg(default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=1000))]
         count: u32,
     },
-    /// Deliver all messages as they are sent again, and resume the lab's time.
+    /// Deliver messages automatically again, and resume the lab's time.
     Release,
 }

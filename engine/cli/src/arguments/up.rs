@@ -10,7 +10,7 @@ pub struct UpArguments {
     /// it.
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// The number of worker nodes, from 0.
+    /// The number of worker nodes; 0 for none.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(0..=5000))]
     pub nodes: u16,
     /// The number of etcd members: 1, 3 or 5 [default: 1].
@@ -58,7 +58,7 @@ pub struct UpArguments {
     /// Show the control plane as static pods, on a node named master.
     #[arg(long)]
     pub control_plane: bool,
-    /// Start kube-proxy, CoreDNS and network policies, so that services answer.
+    /// Start kube-proxy, CoreDNS and network policies, so that services are reachable.
     #[arg(long)]
     pub network: bool,
     /// The mode of kube-proxy: iptables, ipvs or nftables.

@@ -55,7 +55,7 @@ fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<
     match wanted {
         _ if all.is_empty() => {
             let message = text!(
-                "this cluster has no control-plane nodes, and so no certificate files",
+                "this cluster has no control-plane nodes, so it has no certificate files",
                 "이 클러스터에는 컨트롤 플레인 노드가 없으므로 인증서 파일도 없습니다"
             );
             Err(Failure::usage(message).next("labkit up --control-plane"))
@@ -64,7 +64,7 @@ fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<
         Some(node) if all.iter().any(|own| own == node) => Ok(vec![node.to_owned()]),
         Some(node) => {
             let message =
-                text!("{node} is no control-plane node", "{node}은(는) 컨트롤 플레인 노드가 아닙니다");
+                text!("{node} is not a control-plane node", "{node}은(는) 컨트롤 플레인 노드가 아닙니다");
             Err(Failure::usage(message).next(text!("the nodes are {known}", "노드: {known}")))
         }
     }

@@ -64,7 +64,7 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
     screen.print_lines(page(screen, &course, &student));
     if student.best.is_empty() && student.running.is_empty() {
         screen.print_prose(text!(
-            "New here? labkit tour shows it all in 60 seconds.",
+            "New here? Run labkit tour for a 60-second introduction.",
             "처음이신가요? labkit tour가 60초 만에 보여 드립니다."
         ));
     }
@@ -78,7 +78,7 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
     screen.print(format!(
         "{label} {}   {}",
         screen.paint(Style::Cyan, &next),
-        screen.paint(Style::Dim, text!("(labkit help lists all)", "(전체 목록: labkit help)"))
+        screen.paint(Style::Dim, text!("(all commands: labkit help)", "(전체 목록: labkit help)"))
     ));
     Ok(Exit::Passed)
 }

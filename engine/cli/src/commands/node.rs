@@ -61,7 +61,7 @@ pub(super) fn receive(
 }
 
 fn lost(error: &std::io::Error) -> Failure {
-    Failure::failed(text!("the cluster does not answer: {error}", "클러스터가 응답하지 않습니다: {error}"))
+    Failure::failed(text!("the cluster is not responding: {error}", "클러스터가 응답하지 않습니다: {error}"))
 }
 
 fn forward_stdin(mut stream: UnixStream) {

@@ -30,7 +30,7 @@ pub fn run(screen: &Screen, arguments: &RestoreArguments) -> Outcome {
     }
     let name = &arguments.snapshot;
     screen.print_prose(text!(
-        "The lab is back at the snapshot {name}. Your terminals keep working.",
+        "Restored the snapshot {name}. Your terminals keep working.",
         "스냅샷 {name}(으)로 돌아갔습니다. 열어 둔 터미널을 계속 쓸 수 있습니다."
     ));
     print_differences(screen, &ready);
@@ -63,7 +63,7 @@ pub fn find_snapshot(lab: &str, name: &str) -> Result<std::path::PathBuf, Failur
         text!("labkit snapshot takes one", "labkit snapshot으로 만드세요")
     } else {
         let names = names.join(", ");
-        text!("it has {names}", "있는 것: {names}")
+        text!("available snapshots: {names}", "있는 것: {names}")
     }))
 }
 

@@ -39,7 +39,7 @@ pub fn run(screen: &Screen, arguments: &SnapshotArguments) -> Outcome {
         "last" => "labkit restore".to_owned(),
         name => format!("labkit restore {name}"),
     };
-    screen.print(text!("To come back: {restore}", "되돌리기: {restore}"));
+    screen.print(text!("To restore it: {restore}", "되돌리기: {restore}"));
     Ok(Exit::Passed)
 }
 
@@ -48,9 +48,9 @@ pub fn file(lab: &str, name: &str) -> Result<PathBuf, Failure> {
     let is_plain = |c: char| c.is_alphanumeric() || matches!(c, '-' | '_' | '.');
     if name.is_empty() || name.len() > NAME_MAX || name.starts_with('.') || !name.chars().all(is_plain) {
         let message =
-            text!("`{name}` is no name of a snapshot", "`{name}`은(는) 스냅샷 이름이 될 수 없습니다");
+            text!("`{name}` is not a valid snapshot name", "`{name}`은(는) 스냅샷 이름이 될 수 없습니다");
         let next = text!(
-            "names are of letters, digits, dashes and dots: labkit snapshot before-the-crash",
+            "use letters, digits, dashes and dots: labkit snapshot before-the-crash",
             "이름에는 글자, 숫자, 대시, 점을 쓸 수 있습니다: labkit snapshot before-the-crash"
         );
         return Err(Failure::usage(message).next(next));

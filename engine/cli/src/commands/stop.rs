@@ -68,7 +68,7 @@ fn end(screen: &Screen, lab: &LabState) -> Result<(), Failure> {
     }
     if lab.is_running() {
         let name = &lab.name;
-        return Err(Failure::failed(text!("{name} does not end", "{name}이(가) 끝나지 않습니다")));
+        return Err(Failure::failed(text!("cannot stop {name}", "{name}이(가) 끝나지 않습니다")));
     }
     // A killed process has neither deleted its files nor archived its journal.
     let state = State::open()?;

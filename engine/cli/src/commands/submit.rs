@@ -21,9 +21,9 @@ pub fn run(screen: &Screen, arguments: &SubmitArguments) -> Outcome {
     let path = out.join(SUBMISSION);
     let shown = path.to_string_lossy();
     if path.exists() && !arguments.force {
-        return Err(Failure::usage(text!("{shown} is there already", "{shown}이(가) 이미 있습니다")).next(
+        return Err(Failure::usage(text!("{shown} already exists", "{shown}이(가) 이미 있습니다")).next(
             text!(
-                "give another folder with --out, or replace it with --force",
+                "choose another folder with --out, or replace it with --force",
                 "--out으로 다른 폴더를 지정하거나 --force로 덮어쓰세요"
             ),
         ));

@@ -80,13 +80,14 @@ impl Tour<'_> {
                 .unwrap_or_else(|error| error.to_string())
         });
         let boot_ms = began.elapsed().as_millis();
-        self.say(text!("{components}: ready in {boot_ms} ms, in this process. No container, no root, no network.",
+        self.say(text!(
+            "{components}: ready in {boot_ms} ms, in this process. No container, no root, no network.",
             "{components}: 이 프로세스 안에서 {boot_ms} ms 만에 준비되었습니다. 컨테이너, root 권한, 네트워크는 쓰지 않습니다."
         ));
     }
 
     fn crash(&self, report: &Report) {
-        self.head(text!("2. Somebody writes, and the leader dies", "2. 쓰는 도중에 리더가 죽습니다"));
+        self.head(text!("2. The leader crashes while a client writes", "2. 쓰는 도중에 리더가 죽습니다"));
         let Some(fault) = report.faults.first() else { return };
         let (target, at) = (&fault.target, clock(fault.at_ms));
         let load = &report.tables.loads["writer"];
@@ -98,16 +99,17 @@ impl Tour<'_> {
             .map_or(0, |entry| entry.at_ms);
         let elected = clock(elected.saturating_sub(fault.at_ms));
         self.say(text!(
-            "A writer puts a hundred keys a second. At {at} we kill {target}, which leads.",
+            "A client writes a hundred keys per second. At {at} we kill the leader, {target}.",
             "클라이언트 하나가 1초에 키를 백 개씩 씁니다. {at}에 리더({target})를 죽입니다."
         ));
-        self.say(text!("{elected} later the others have a new leader. {done} writes were acknowledged, and all of them are still there. {unsure} under way got no acknowledgement: it may be there, or not.",
+        self.say(text!(
+            "{elected} later the others have a new leader. {done} writes were acknowledged, and all of them are still there. Writes in flight without an acknowledgement: {unsure}. They may or may not have been stored.",
             "{elected} 뒤에 나머지 멤버가 새 리더를 뽑았습니다. 확인 응답을 받은 쓰기 {done}개는 모두 그대로 있습니다. 처리 중이던 {unsure}개는 응답을 받지 못해서, 저장되었는지 알 수 없습니다."
         ));
     }
 
     fn timeline(&self, report: &Report) {
-        self.head(text!("3. What the members said to each other", "3. 멤버 사이에 오간 메시지"));
+        self.head(text!("3. The messages between the members", "3. 멤버 사이에 오간 메시지"));
         let crash = report.faults.first();
         let (mut crash_shown, mut last_ms) = (false, None);
         for entry in crash_messages(report) {
@@ -132,7 +134,7 @@ impl Tour<'_> {
             }
         }
         self.say(text!(
-            "That is the trace of the run, not a drawing. The book's diagrams are made of it.",
+            "This is the actual trace of the run. The book's diagrams of labs are generated from such traces.",
             "지어낸 그림이 아니라 실제 실행의 트레이스입니다. 책의 다이어그램도 이 트레이스로 만듭니다."
         ));
     }
@@ -159,7 +161,7 @@ impl Tour<'_> {
     fn show_checks(&self, report: &Report) {
         let (screen, language) = (self.screen, self.screen.language);
         self.head(text!(
-            "4. Checks look at the cluster, and say why",
+            "4. Checks inspect the cluster and explain their results",
             "4. 검사는 클러스터를 보고 이유를 알려 줍니다"
         ));
         for (_, check) in report.checks() {
@@ -179,16 +181,19 @@ impl Tour<'_> {
         }
         self.pause();
         let answer = report.tables.answers.get("leader").and_then(Value::as_str).unwrap_or_default();
-        self.say(text!("Our answer was {answer}: the one that had just died. In a lab of yours you would look again, with your own etcdctl, and answer anew.", "방금 죽은 멤버({answer})를 리더라고 답했기 때문입니다. 실습에서는 etcdctl로 다시 확인하고 답을 고치면 됩니다."));
+        self.say(text!(
+            "Our answer was {answer}, the member that had just crashed. In a real lab, you would check with etcdctl and correct the answer.",
+            "방금 죽은 멤버({answer})를 리더라고 답했기 때문입니다. 실습에서는 etcdctl로 다시 확인하고 답을 고치면 됩니다."
+        ));
     }
 
     fn next_steps(&self) {
         let screen = self.screen;
-        self.head(text!("Now you", "이제 여러분 차례"));
+        self.head(text!("Your turn", "이제 여러분 차례"));
         let lines = [
             ("labkit", text!("the course and your progress", "강의와 진행 상황")),
-            ("labkit start kill-the-leader", text!("this lab, live", "이 실습 직접 해 보기")),
-            ("labkit check", text!("done, not yet, and why", "통과한 것과 남은 것, 그 이유")),
+            ("labkit start kill-the-leader", text!("try this lab yourself", "이 실습 직접 해 보기")),
+            ("labkit check", text!("which checks pass, and why others fail", "통과한 것과 남은 것, 그 이유")),
         ];
         for (command, what) in lines {
             let (command, what) =

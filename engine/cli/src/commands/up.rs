@@ -115,7 +115,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     }
     if kubeadm.etcd.external.is_some() && arguments.etcd.is_some_and(|members| members != 1) {
         return Err(Failure::usage(text!(
-            "--etcd is for members of this cluster, and the file names an etcd elsewhere",
+            "--etcd cannot be used with a file that configures an external etcd",
             "--etcd는 이 클러스터의 etcd 멤버 수이므로, 외부 etcd를 지정한 파일과 함께 쓸 수 없습니다"
         )));
     }
@@ -204,7 +204,7 @@ async fn live(
         let served = cluster.serve(&options).await.map_err(|error| match error {
             ServeError::ClientCa(why) => Failure::usage(format!("--client-ca-file: {why}")),
             error => {
-                Failure::failed(format!("the ports did not open: {error}")).next("labkit up --secure-port 0")
+                Failure::failed(format!("cannot open the ports: {error}")).next("labkit up --secure-port 0")
             }
         })?;
         Ok::<_, Failure>((cluster, served))
@@ -308,6 +308,6 @@ fn say_ready(
     screen.print(format!("kubeconfig: {kubeconfig}"));
     screen.print("");
     print_env(screen, env);
-    let ends = text!("Ctrl-C ends it.", "Ctrl-C를 누르면 끝납니다.");
+    let ends = text!("Press Ctrl-C to stop.", "Ctrl-C를 누르면 끝납니다.");
     screen.print(format!("\n{}", screen.paint(Style::Dim, &ends)));
 }

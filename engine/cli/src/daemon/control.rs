@@ -57,11 +57,11 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
         daemon.shared().requests += 1;
         let request = serde_json::from_str(&line).map_err(|error| {
             Failure::usage(text!(
-                "this lab does not know the request: {error}",
+                "this lab does not support the request: {error}",
                 "이 실습이 모르는 요청입니다: {error}"
             ))
             .next(text!(
-                "it was started by another version of labkit; labkit stop ends it",
+                "it was started by another version of labkit; run labkit stop, then start it again",
                 "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
             ))
         });

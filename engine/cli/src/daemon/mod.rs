@@ -112,7 +112,6 @@ struct Daemon {
 struct SharedState {
     /// Number of requests, to detect an unused lab.
     requests: u64,
-
     /// The connection that asked for a reset or a restore, and waits for its reply.
     reset_for: Option<UnixStream>,
     /// The snapshot that the restarted lab begins with.
@@ -276,7 +275,7 @@ async fn live(
     if end.is_none() {
         let listener = listener.into_std();
         let listener =
-            listener.map_err(|error| Failure::failed(format!("the lab's socket is lost: {error}")))?;
+            listener.map_err(|error| Failure::failed(format!("cannot reuse the lab's socket: {error}")))?;
         let (caller, snapshot) = {
             let mut shared = daemon.shared();
             (shared.reset_for.take(), shared.restore.take())

@@ -55,7 +55,7 @@ pub(super) async fn serve(
         ..ServeOptions::default()
     };
     let served = cluster.serve(&serve_options).await;
-    let served = served.map_err(|error| Failure::failed(format!("the lab's ports did not open: {error}")))?;
+    let served = served.map_err(|error| Failure::failed(format!("cannot open the lab's ports: {error}")))?;
     options.journals.store_value("ports", &Ports::of(&served));
     let shown = |path: &Path| path.display().to_string();
     let mut env = Vec::new();

@@ -123,7 +123,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
     ("restore", &["labkit restore", "labkit restore before-the-crash", "labkit restore --list"]),
     ("reset", &["labkit reset"]),
     ("status", &["labkit status", "labkit status --json"]),
-    ("submit", &["labkit submit --out ~/handin/kill-the-leader"]),
+    ("submit", &["labkit submit --out ~/submissions/kill-the-leader"]),
     ("stop", &["labkit stop", "labkit stop --all"]),
     (
         "up",
@@ -140,19 +140,19 @@ const EXAMPLES: &[(&str, &[&str])] = &[
         "run",
         &[
             "labkit run kill-the-leader --solution",
-            "labkit run kill-the-leader --submission ~/handin/kill-the-leader",
-            "labkit run kill-the-leader --submission ~/handin/kill-the-leader --student kim",
+            "labkit run kill-the-leader --submission ~/submissions/kill-the-leader",
+            "labkit run kill-the-leader --submission ~/submissions/kill-the-leader --student kim",
             "labkit run kill-the-leader --seed 7 --report report.json",
         ],
     ),
     (
         "grade",
         &[
-            "labkit grade kill-the-leader handed-in/",
-            "labkit grade kill-the-leader handed-in/ --out grades/",
-            "labkit grade kill-the-leader handed-in/ --out grades/ --resume",
-            "labkit grade kill-the-leader handed-in/ --format csv > grades.csv",
-            "labkit grade kill-the-leader handed-in/ --on kubernetes --image registry.example/labkit --shards 8 > job.yaml",
+            "labkit grade kill-the-leader submissions/",
+            "labkit grade kill-the-leader submissions/ --out grades/",
+            "labkit grade kill-the-leader submissions/ --out grades/ --resume",
+            "labkit grade kill-the-leader submissions/ --format csv > grades.csv",
+            "labkit grade kill-the-leader submissions/ --on kubernetes --image registry.example/labkit --shards 8 > job.yaml",
             "labkit grade kill-the-leader submission/ --student kim --format gradescope > results.json",
         ],
     ),
@@ -207,7 +207,7 @@ fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec
     let words = etcd_flags::translate(arguments, std::env::vars_os()).map_err(|error| {
         Failure::usage(match error {
             FlagError::Shadowed { variable, flag } => text!(
-                "{variable} is set and {flag} is given: unset the variable or leave the flag out",
+                "{variable} is set and {flag} is given: unset the variable or omit the flag",
                 "{variable} 변수와 {flag} 플래그를 함께 쓸 수 없습니다. 변수를 지우거나 플래그를 빼세요"
             ),
             FlagError::NotABoolean { flag, value } => text!(
@@ -257,7 +257,7 @@ impl EarlyOptions {
 /// Builds the clap command with its help texts.
 pub fn command(screen: &Screen) -> Command {
     let help = screen
-        .localize(text!("Print help; --help says more than -h", "도움말 출력. --help가 -h보다 자세합니다"));
+        .localize(text!("Print help; --help shows more than -h", "도움말 출력. --help가 -h보다 자세합니다"));
     let help = Arg::new("help").short('h').long("help").action(ArgAction::Help).global(true).help(help);
     let version = screen.localize(text!("Print version", "버전 출력"));
     let version = Arg::new("version").short('V').long("version").action(ArgAction::Version).help(version);
@@ -305,7 +305,7 @@ fn root_template(screen: &Screen, command: &Command) -> String {
     let usage = screen.localize(text!("Usage:", "사용법:"));
     let options = screen.localize(text!("Options:", "옵션:"));
     let more = text!(
-        "`labkit` alone shows the course and what comes next; `labkit help COMMAND` explains one.",
+        "Run `labkit` without a command to see the course and your next step, or `labkit help COMMAND` for details.",
         "강의와 다음 할 일을 보려면 `labkit`만 입력하세요. 명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
     );
     let more = screen.wrap("", more).join("\n");

@@ -12,7 +12,8 @@ pub fn before(command: &[String]) -> Option<Text> {
     let lacks_tls =
         words.starts_with(&["etcdctl", "watch"]) && !text.contains("--cacert") && !text.contains(" --help");
     lacks_tls.then(|| {
-        text!("note: etcd answers only with --cacert, --cert and --key. Their files are in /etc/kubernetes/pki/etcd.",
+        text!(
+            "note: etcd requires --cacert, --cert and --key. The files are in /etc/kubernetes/pki/etcd.",
             "참고: etcd는 --cacert, --cert, --key가 있어야 응답합니다. 파일은 /etc/kubernetes/pki/etcd에 있습니다."
         )
     })
@@ -32,7 +33,7 @@ pub fn after_failure(command: &[String]) -> Option<Text> {
             "참고: etcdctl 3.4부터는 `etcdctl version`을 씁니다."
         ),
         ["./etcd" | "./etcdctl", ..] | [_, "./etcdctl", ..] => text!(
-            "note: control-plane nodes have `etcdctl`, without `./`. On your computer, `labkit etcd` starts an etcd of your own.",
+            "note: control-plane nodes have `etcdctl`, without `./`. On your computer, `labkit etcd` starts your own etcd.",
             "참고: 컨트롤 플레인 노드에는 `./` 없이 쓰는 `etcdctl`이 있습니다. 내 컴퓨터에서는 `labkit etcd`로 etcd를 따로 시작할 수 있습니다."
         ),
         ["curl" | "wget", ..]

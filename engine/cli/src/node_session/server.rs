@@ -111,7 +111,7 @@ fn open(cluster: &Cluster, lab: Option<&LabSession>, request: NodeRequest) -> Re
     };
     let session = machine.open_host_session(SessionOptions::on_machine(command.clone(), tty));
     let session = session.ok_or_else(|| {
-        Failure::failed(text!("the node {node} is switched off", "노드 {node}의 전원이 꺼져 있습니다"))
+        Failure::failed(text!("the node {node} is powered off", "노드 {node}의 전원이 꺼져 있습니다"))
             .next("labkit fault heal")
     })?;
     Ok(match lab {

@@ -65,7 +65,7 @@ fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
     assert!(renewed.exits_with(0).out.contains("certificate for serving the Kubernetes API renewed"));
     assert_ne!(before, after);
     assert!(unknown.exits_with(1).err.contains("unknown command \"web\""));
-    assert!(elsewhere.exits_with(2).err.contains("worker1 is no control-plane node"));
+    assert!(elsewhere.exits_with(2).err.contains("worker1 is not a control-plane node"));
     if let Some((accepted, foreign)) = verified {
         for (output, purpose) in accepted.iter().zip(PURPOSES) {
             assert_eq!(output.out, "leaf.crt: OK\n", "{purpose:?}: {}", output.err);

@@ -86,7 +86,11 @@ fn every_format_has_the_same_grades() {
     ] {
         assert!(text.out.contains(part), "{part:?} is not in\n{}", text.out);
     }
-    assert!(text.err.contains("grades.xlsx is no submission") && text.err.contains("[3/3]"), "{}", text.err);
+    assert!(
+        text.err.contains("grades.xlsx is not a submission") && text.err.contains("[3/3]"),
+        "{}",
+        text.err
+    );
     let korean = grade(&["--lang", "ko"]).out;
     assert!(korean.contains("금고") && korean.contains("거부됨") && korean.contains("평균 10점"), "{korean}");
     let csv = grade(&["--format", "csv"]).out;
@@ -134,9 +138,9 @@ fn bad_usage_is_reported_with_the_next_step() {
     let cases: [(&[&str], &str); 6] = [
         (&["grade", "vault", "nowhere"], "cannot read nowhere"),
         (&["grade", "vault", "empty"], "there is no submission in empty"),
-        (&["grade", "vault", "class", "--out", "class/grades"], "lies within the class's folder"),
+        (&["grade", "vault", "class", "--out", "class/grades"], "is inside the class folder"),
         (&["grade", "vault", "class", "--resume"], "--out"),
-        (&["grade", "vault", "class", "--student", "x"], "--student names the student of one submission"),
+        (&["grade", "vault", "class", "--student", "x"], "--student requires a single submission"),
         (&["grade", "no-such-lab", "class"], "no lab no-such-lab"),
     ];
     for (words, says) in cases {
@@ -201,11 +205,7 @@ fn a_full_disk_is_reported_and_leaves_no_partial_files() {
     let mut command = Command::new("sh");
     command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
     let ran = CommandOutput::of(command.output().unwrap()).exits_with(1);
-    assert!(
-        ran.err.contains("not every report could be written") && ran.err.contains("--resume"),
-        "{}",
-        ran.err
-    );
+    assert!(ran.err.contains("cannot write all reports") && ran.err.contains("--resume"), "{}", ran.err);
     assert!(ran.out.contains("alice    10/10"), "the grades are printed all the same: {}", ran.out);
     for (path, bytes) in folder_contents(&home.path().join("grades")) {
         assert!(

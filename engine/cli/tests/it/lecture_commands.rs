@@ -112,7 +112,7 @@ const LINES: &[Line] = &[
     (15, NodeUntilStopped, "tail -f /var/log/audit.log | grep \"Pod\"", STOPPED, &["\"kind\":\"Pod\""]),
     (16, NodeUntilStopped, "journalctl -u kubelet -f", STOPPED, &[" master kubelet[812]: I"]),
     (17, NodeUntilStopped, "tcpdump -i any port 6443 -n", STOPPED, &[" > 10.0.0.1.6443: Flags [P.], seq ", ", length "]),
-    (18, NodeUntilStopped, "etcdctl watch --prefix /registry/pods/", STOPPED, &["note: etcd answers only with --cacert"]),
+    (18, NodeUntilStopped, "etcdctl watch --prefix /registry/pods/", STOPPED, &["note: etcd requires --cacert"]),
     (18, NodeUntilStopped, "etcdctl watch --prefix /registry/pods/ --rev 1 $TLS", STOPPED, &["PUT\n/registry/pods/default/nginx-pod\n{"]),
     (19, Computer, "kubectl get pods -n kube-system", 0, &["etcd-master "]),
     (20, Computer, "kubectl exec etcd-master -n kube-system etcdctl get / --prefix -keys-only", 1, &["unknown flag: --prefix\nSee 'kubectl exec --help' for usage."]),

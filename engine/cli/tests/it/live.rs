@@ -62,7 +62,7 @@ fn a_lab_can_be_started_used_and_stopped() {
     assert!(!home.path().join(".kube").exists());
 
     let again = home.run(&["start", LAB]).exits_with(1);
-    assert!(again.err.contains("running already") && again.err.contains("labkit stop"), "{}", again.err);
+    assert!(again.err.contains("already running") && again.err.contains("labkit stop"), "{}", again.err);
 
     if has("etcdctl") {
         assert_eq!(client(&ready, "etcdctl", "put by-hand 1").unwrap(), "OK\n");

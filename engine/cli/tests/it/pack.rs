@@ -20,7 +20,7 @@ fn packed_labs_work_without_solutions() {
     assert!(text.contains("{{task repair}}") && !text.contains("kubectl scale deployment"), "{text}");
     assert!(home.path().join("handout/schemas/lab.schema.json").is_file());
     assert!(
-        home.run(&["pack", "--student", "--out", "handout"]).exits_with(2).err.contains("is there already")
+        home.run(&["pack", "--student", "--out", "handout"]).exits_with(2).err.contains("already exists")
     );
 
     let within = |words: &[&str]| {

@@ -90,7 +90,7 @@ fn grading_resumes_in_a_folder_of_an_older_version() {
     home.write("class/kim/submission.yaml", format!("{HEAD}{STEPS}"));
     let (points, said) = resume();
     assert_eq!(points, [7, 4]);
-    assert!(said.contains("1 graded anew: 1 handed in again"), "{said}");
+    assert!(said.contains("regrading 1: 1 resubmitted"), "{said}");
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn changed_submissions_are_graded_again() {
     let second = resume(&[]);
     assert!(second.out.contains("kim   10/10"), "{}", second.out);
     assert!(
-        second.err.contains("1 graded anew: 1 handed in again") && second.err.contains("[1/1]"),
+        second.err.contains("regrading 1: 1 resubmitted") && second.err.contains("[1/1]"),
         "{}",
         second.err
     );
@@ -139,7 +139,7 @@ fn gradescope_gets_results_after_any_error() {
         (&["vault", "empty"], 2, "submission"),
         (&["vault", "broken/kim"], 0, "refused\nsubmission.yaml:"),
         (&["no-such-lab", "class/kim"], 2, "no-such-lab"),
-        (&["./unfinished", "class/kim"], 2, "the lab has a mistake in ./unfinished/lab.yaml"),
+        (&["./unfinished", "class/kim"], 2, "the lab has an error in ./unfinished/lab.yaml"),
         (&["vault", "class/kim", "--memory", "16"], 1, "did not start"),
     ];
     for (words, code, why) in cases {
@@ -202,5 +202,5 @@ fn a_missing_summary_is_not_announced() {
     command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
     let ran = CommandOutput::of(command.output().unwrap()).exits_with(1);
     assert!(ran.out.contains("kim    0/10") && !ran.out.contains("summary.csv"), "{}", ran.out);
-    assert!(ran.err.contains("make room"), "{}", ran.err);
+    assert!(ran.err.contains("free up space"), "{}", ran.err);
 }

@@ -145,7 +145,10 @@ fn a_truncated_journal_falls_back_to_the_previous_version() {
     fs::copy(journal(&home, "now.json"), journal(&home, "before.json")).unwrap();
     fs::write(journal(&home, "now.json"), "").unwrap();
     let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
-    assert!(output.contains("continues from there") && output.contains("this is the one before"), "{output}");
+    assert!(
+        output.contains("continues from there") && output.contains("the previous one was used"),
+        "{output}"
+    );
     assert!(journal(&home, "damaged.json").exists());
     check_state_is_kept(&home, &ready);
 }
@@ -157,7 +160,7 @@ fn an_interrupted_lab_without_steps_restarts() {
     end_process(&home.json(&["start", "./tiny"])["pid"], "-KILL");
     assert!(home.run(&["check"]).exits_with(2).err.contains("tiny was interrupted"));
     let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
-    assert!(output.contains("Nothing had been done in it") && output.contains("Put it."), "{output}");
+    assert!(output.contains("It had no progress to save") && output.contains("Put it."), "{output}");
 }
 
 #[test]

@@ -214,7 +214,7 @@ fn a_new_lab_passes_lint() {
     assert_eq!(linted[0]["survivors"].as_array().unwrap().len(), 0, "{linted}");
     home.run(&["run", "./my-lab", "--solution"]).exits_with(0);
     let again = home.run(&["new", "lab", "my-lab"]).exits_with(2);
-    assert!(again.err.contains("there already"), "{}", again.err);
+    assert!(again.err.contains("already exists"), "{}", again.err);
     let bad = home.run(&["new", "lab", "My Lab"]).exits_with(2);
     assert!(bad.err.contains("my-lab"), "{}", bad.err);
     let korean = home.run(&["new", "lab", "other", "--dir", "labs/x", "--lang", "ko"]).exits_with(0);
@@ -232,7 +232,7 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     tiny(&home);
     let ready = home.json(&["start", "./tiny"]);
     assert!(home.run(&["restore"]).exits_with(2).err.contains("labkit snapshot"));
-    assert!(home.run(&["snapshot", "../x"]).exits_with(2).err.contains("is no name of a snapshot"));
+    assert!(home.run(&["snapshot", "../x"]).exits_with(2).err.contains("is not a valid snapshot name"));
     if has("etcdctl") {
         client(&ready, "etcdctl", "put a b").unwrap();
         assert_eq!(home.json(&["check"])["points"], 2);
@@ -245,7 +245,7 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     if has("etcdctl") {
         client(&ready, "etcdctl", "put a spoiled").unwrap_err();
     }
-    assert!(home.run(&["restore", "there"]).exits_with(2).err.contains("it has here"));
+    assert!(home.run(&["restore", "there"]).exits_with(2).err.contains("available snapshots: here"));
     assert!(home.run(&["restore", "--list", "--lang", "ko"]).exits_with(0).out.contains("here: 시작 후 10m"));
     let restored = home.json(&["restore", "here"]);
     assert_eq!(
@@ -281,7 +281,7 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     let lab = std::fs::read_to_string(home.path().join("tiny/lab.yaml")).unwrap();
     home.write("tiny/lab.yaml", lab.replace("points: 2", "points: 3"));
     let changed = home.run(&["start", "./tiny", "--snapshot", "here"]).exits_with(2);
-    assert!(changed.err.contains("was taken in another tiny"), "{}", changed.err);
+    assert!(changed.err.contains("is from another version of tiny"), "{}", changed.err);
 }
 
 /// Writes a lab that kills the etcd leader at a time that depends on the student.
@@ -388,7 +388,7 @@ fn watch_accepts_keys() {
     press("q", "Task 1 Put it");
     press("l", LAB);
     press("x", "Task 1 Put it");
-    press("n", "0 of 2 points. n again");
+    press("n", "0 of 2 points. Press n again");
     press("n", "labkit answer leader");
     // The same key with a Korean keyboard layout.
     press("ㅜ", "this is the last task");

@@ -142,7 +142,7 @@ fn a_script_can_use_the_lab_but_not_the_host() {
     assert_eq!(of("fails")["points"], 2, "what was done before it failed counts: {}", of("fails"));
     assert_eq!(
         of("fails")["problems"],
-        serde_json::json!(["its script failed with exit code 7: OK\nfarewell"])
+        serde_json::json!(["the script failed with exit code 7: OK\nfarewell"])
     );
     assert_eq!(of("plays")["problems"], serde_json::json!([]));
     assert_eq!(of("forges")["points"], 2, "{}", of("forges"));

@@ -205,7 +205,7 @@ fn a_hostile_archive_affects_only_its_own_submission() {
     let graded = home.run(&["grade", "dice", "class", "--format", "json"]).exits_with(0).out;
     let class: Value = serde_json::from_str(&graded).unwrap();
     assert_eq!(row(&class, "kim")["points"], 10);
-    for (student, says) in [("link", "a link"), ("out", "leads out"), ("bomb", "larger than 1 MiB")] {
+    for (student, says) in [("link", "a link"), ("out", "points outside"), ("bomb", "larger than 1 MiB")] {
         let row = row(&class, student);
         assert!(row["outcome"] == "refused" && row["problems"].to_string().contains(says), "{row}");
     }

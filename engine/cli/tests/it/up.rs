@@ -170,7 +170,7 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
     assert!(child.wait().unwrap().success());
 
     let twice = home.run(&["up", "--config", "kubeadm.yaml", "--etcd", "3"]).exits_with(2);
-    assert!(twice.err.contains("--etcd is for members of this cluster"), "{}", twice.err);
+    assert!(twice.err.contains("--etcd cannot be used"), "{}", twice.err);
     etcd.kill().unwrap();
     etcd.wait().unwrap();
     let gone = home.run(&["up", "--config", "kubeadm.yaml", "--nodes", "0"]).exits_with(1);

@@ -185,7 +185,7 @@ impl Sandbox {
                 }
                 _ => {
                     let message = text!(
-                        "its script ended the lab, or spoiled what it needs ({status}): {err}",
+                        "the script stopped the lab or damaged its files ({status}): {err}",
                         "스크립트가 실습을 끝냈거나 실습에 필요한 파일을 망가뜨렸습니다({status}): {err}"
                     );
                     return Some(Err((Outcome::Refused, message)));
@@ -197,7 +197,7 @@ impl Sandbox {
                 }
                 _ => {
                     let message = text!(
-                        "its script led to a submission of more than 1 MiB",
+                        "the script produced a submission larger than 1 MiB",
                         "스크립트로 만든 제출물이 1 MiB보다 큽니다"
                     );
                     Some(Err((Outcome::Refused, message)))
@@ -233,19 +233,19 @@ impl Sandbox {
         let (seconds, mib) = (self.time_limit().as_secs(), self.limits.memory_mib + LAB_MEMORY_MIB);
         if waited >= self.time_limit() {
             return Some(text!(
-                "its script did not end within {seconds} s",
+                "the script did not finish within {seconds} s",
                 "스크립트가 {seconds}초 안에 끝나지 않았습니다"
             ));
         }
         if used.processes > PROCESSES_MAX {
             return Some(text!(
-                "its script ran more than {PROCESSES_MAX} processes at the same time",
+                "the script ran more than {PROCESSES_MAX} processes at the same time",
                 "스크립트가 동시에 실행한 프로세스가 {PROCESSES_MAX}개를 넘었습니다"
             ));
         }
         (used.kib > mib << 10).then(|| {
             text!(
-                "its script and the lab used more than {mib} MiB of memory together",
+                "the script and the lab used more than {mib} MiB of memory together",
                 "스크립트와 실습이 합쳐서 메모리를 {mib} MiB 넘게 썼습니다"
             )
         })
@@ -294,7 +294,7 @@ fn script_error(stderr: &str) -> Option<Text> {
     let last: String =
         last.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect();
     Some(text!(
-        "its script failed with exit code {code}: {last}",
+        "the script failed with exit code {code}: {last}",
         "스크립트가 종료 코드 {code}로 실패했습니다: {last}"
     ))
 }

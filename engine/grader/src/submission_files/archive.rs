@@ -113,11 +113,11 @@ fn io_error(error: ZipError) -> io::Error {
     match error {
         ZipError::Io(error) => error,
         ZipError::InvalidPassword | ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED) => {
-            io::Error::other("a ZIP file that is locked with a password")
+            io::Error::other("a password-protected ZIP file")
         }
-        ZipError::CompressionMethodNotSupported(_) | ZipError::UnsupportedArchive(_) => {
-            io::Error::other("a ZIP file of an uncommon kind; pack it with what the system brings along")
-        }
+        ZipError::CompressionMethodNotSupported(_) | ZipError::UnsupportedArchive(_) => io::Error::other(
+            "an unsupported kind of ZIP file; create it with the operating system's own tool",
+        ),
         error => io::Error::other(format!("a damaged ZIP file: {error}")),
     }
 }

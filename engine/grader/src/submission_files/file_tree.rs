@@ -103,7 +103,7 @@ impl FileTree {
             FileTree::Archive(_) => {
                 let bytes = self.read(path, INNER_ARCHIVE_MAX + 1)?;
                 if bytes.len() as u64 > INNER_ARCHIVE_MAX {
-                    let message = "a ZIP file of more than 32 MiB within another";
+                    let message = "a nested ZIP file larger than 32 MiB";
                     return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
                 }
                 Box::new(Cursor::new(bytes))
@@ -145,11 +145,11 @@ fn archive_path(path: &Path) -> io::Result<String> {
 }
 
 fn outside_error() -> io::Error {
-    io::Error::new(io::ErrorKind::PermissionDenied, "the path leads out of its folder")
+    io::Error::new(io::ErrorKind::PermissionDenied, "the path points outside its folder")
 }
 
 pub(super) fn link_error() -> io::Error {
-    io::Error::new(io::ErrorKind::PermissionDenied, "a link, which no submission needs")
+    io::Error::new(io::ErrorKind::PermissionDenied, "a link, which is not allowed in a submission")
 }
 
 impl From<FileType> for EntryKind {

@@ -157,10 +157,10 @@ impl Files for SubmissionFiles {
         let bytes = self.tree.read(&at, FILE_MAX + 1)?;
         let size = bytes.len() as u64;
         if size > FILE_MAX {
-            return refused("larger than 1 MiB, which no file of a lab is");
+            return refused("larger than 1 MiB, the limit per file");
         }
         let Some(left) = self.left.get().checked_sub(size) else {
-            return refused("with this one, the submission is larger than 8 MiB");
+            return refused("the files together are larger than 8 MiB, the limit per submission");
         };
         self.left.set(left);
         Ok(bytes)
@@ -308,7 +308,7 @@ fn choose_submission(
     let notes = others.map(|other| {
         let (chosen, other) = (display_path(chosen.name()), display_path(other.name()));
         text!(
-            "{chosen} was graded; {other} beside it has other content",
+            "{chosen} was graded; {other} in the same folder has different content",
             "{chosen}을(를) 채점했습니다. 옆에 있는 {other}은(는) 내용이 다릅니다"
         )
     });
@@ -347,7 +347,7 @@ fn unreadable(error: &io::Error) -> Text {
 fn ambiguous(candidates: &[&FoundFile]) -> Text {
     let names = list_paths(candidates.iter().copied());
     text!(
-        "there are several submissions, and none is the only one for this lab: {names}",
+        "there are several submissions, and it is unclear which one is for this lab: {names}",
         "제출물이 여러 개인데 이 실습의 것을 하나로 정할 수 없습니다: {names}"
     )
 }
@@ -366,7 +366,7 @@ fn not_found(files: &[FoundFile]) -> Text {
     if let Some(packed) = files.iter().find(is_packed) {
         let name = display_path(&packed.path);
         return text!(
-            "{name} has an archive format that labkit does not support; unpack it, or pack it as ZIP",
+            "{name} has an archive format that labkit does not support; extract it, or use ZIP",
             "{name}은(는) labkit이 읽지 않는 압축 형식입니다. 압축을 풀거나 ZIP으로 압축하세요"
         );
     }

@@ -77,7 +77,7 @@ fn the_best_match_is_used_and_the_other_is_noted() {
         "submission.yaml",
     );
     assert!(
-        found.notes[0].en.contains("submission (1).yaml beside it has other content"),
+        found.notes[0].en.contains("submission (1).yaml in the same folder has different content"),
         "{:?}",
         found.notes
     );
@@ -102,7 +102,7 @@ fn a_missing_submission_is_reported_with_the_files_found() {
         &[("homework.zip", &zipped(&[("a.txt", b"hello")]))],
         "homework.zip: there is no submission.yaml",
     );
-    check_refusal(&[("homework.zip", &zipped(&[("../a.yaml", NOTE.as_bytes())]))], "leads out");
+    check_refusal(&[("homework.zip", &zipped(&[("../a.yaml", NOTE.as_bytes())]))], "points outside");
 }
 
 #[test]
@@ -140,7 +140,10 @@ fn a_submission_can_read_other_files_of_the_same_student() {
     ]);
     let found = SubmissionFiles::find(&dir.path().join("kim_12_1_submission.yaml"), "note").unwrap();
     assert_eq!(found.read("web.yaml").unwrap(), b"kim's");
-    assert!(found.read("lee_14_4_submission.yaml").is_err(), "nobody reads what others handed in");
+    assert!(
+        found.read("lee_14_4_submission.yaml").is_err(),
+        "a submission cannot read those of other students"
+    );
 }
 
 #[test]
@@ -173,7 +176,7 @@ fn links_and_large_submissions_are_refused() {
     for files in [on_disk, packed] {
         let refusal = |path: &str| files.read(path).unwrap_err().to_string();
         for path in ["inner/../inner/0.yaml", "/etc/passwd", "../x"] {
-            assert!(refusal(path).contains("leads out"), "{path}: {}", refusal(path));
+            assert!(refusal(path).contains("points outside"), "{path}: {}", refusal(path));
         }
         assert!(refusal("large.yaml").contains("larger than 1 MiB"));
         (0..8).for_each(|index| drop(files.read(&format!("./inner/{index}.yaml")).unwrap()));

@@ -29,19 +29,19 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
     let is_right = is_task_done == Some(false) && is_right(lab, id).await;
     screen.print(match is_task_done {
         Some(true) => text!(
-            "{id} is {value}: that is right, and the task is done. Go on: labkit check",
+            "{id} is {value}: correct, and the task is done. Next: labkit check",
             "{id} = {value}: 맞았고, 과제가 끝났습니다. 다음으로: labkit check"
         ),
         Some(false) if is_right => text!(
-            "{id} is {value}: that is right. The task is not done yet: labkit check shows what is missing.",
+            "{id} is {value}: correct. The task is not done yet: labkit check shows what is missing.",
             "{id} = {value}: 맞았습니다. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
         ),
         Some(false) => text!(
-            "Noted: {id} is {value}. The task is not done yet: labkit check shows what is missing.",
+            "Recorded: {id} is {value}. The task is not done yet: labkit check shows what is missing.",
             "답을 적었습니다: {id} = {value}. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
         ),
         None => text!(
-            "Noted: {id} is {value}. labkit check says whether it is right.",
+            "Recorded: {id} is {value}. labkit check shows whether it is correct.",
             "답을 적었습니다: {id} = {value}. 맞는지는 labkit check로 확인하세요."
         ),
     });
@@ -71,9 +71,9 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     if screen.json {
         screen.print_json(&checked.questions);
     } else if checked.questions.is_empty() {
-        screen.print(text!("This lab asks no questions.", "이 실습에는 질문이 없습니다."));
+        screen.print(text!("This lab has no questions.", "이 실습에는 질문이 없습니다."));
     } else if checked.questions.iter().all(|question| question.is_right) {
-        screen.print(text!("Every question is answered.", "모든 질문에 답했습니다."));
+        screen.print(text!("You have answered all questions.", "모든 질문에 답했습니다."));
     } else if checked.questions.iter().all(|question| question.is_right || question.is_over) {
         screen.print_prose(text!(
             "There are no open questions. The answers to finished tasks are final.",

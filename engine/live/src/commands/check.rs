@@ -116,7 +116,7 @@ pub fn status_label(check: &CheckView) -> (&'static str, Style, Text) {
     match check.verdict {
         CheckStatus::Passed => ("✓", Style::Green, text!("done", "완료")),
         CheckStatus::SoFar => ("✓", Style::Cyan, text!("so far", "현재까지 충족")),
-        CheckStatus::Failed if !check.can_still_pass => ("✗", Style::Red, text!("not right", "맞지 않음")),
+        CheckStatus::Failed if !check.can_still_pass => ("✗", Style::Red, text!("failed", "맞지 않음")),
         CheckStatus::NotYet | CheckStatus::Failed => ("…", Style::Yellow, text!("not yet", "아직 아님")),
         CheckStatus::Skipped => ("-", Style::Dim, text!("later", "나중에")),
     }
@@ -188,7 +188,7 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
             if question.is_wrong {
                 text!("  (not {answer})", "  ({answer} 아님)")
             } else {
-                text!("  ({answer}, not judged yet)", "  ({answer}, 아직 판정 전)")
+                text!("  ({answer}, not checked yet)", "  ({answer}, 아직 판정 전)")
             }
         });
         let text = format!("{title}{}", screen.localize(given.unwrap_or_default()));
@@ -219,11 +219,11 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
             Text::plain(format!("{}\n{}", screen.paint(Style::Bold, head), screen.localize(&task.text)))
         }
         Some((number, _)) if number == count => text!(
-            "labkit hint gives a hint; check again after each step. labkit submit writes what you did, whether all is done or not.",
+            "Run labkit hint if you are stuck, and check again after each step. You can run labkit submit even if some checks still fail.",
             "힌트가 필요하면 labkit hint를 실행하고, 한 단계를 마칠 때마다 다시 검사하세요. 다 끝내지 못했어도 labkit submit으로 제출물을 쓸 수 있습니다."
         ),
         Some(_) => text!(
-            "labkit hint gives a hint; check again after each step, or let labkit watch do it.",
+            "Run labkit hint if you are stuck. Check again after each step, or run labkit watch to check continuously.",
             "힌트가 필요하면 labkit hint를 실행하세요. 한 단계를 마칠 때마다 다시 검사하거나, labkit watch로 계속 검사하세요."
         ),
     };

@@ -34,7 +34,7 @@ fn forward(text: &str) -> Result<u64, Failure> {
     let span = SkippedTime::parse(text.strip_prefix('+').unwrap_or(text));
     let span = span.map_err(|message| {
         Failure::usage(message).next(text!(
-            "labkit clock +5m; time does not go back",
+            "labkit clock +5m; the clock only moves forward",
             "labkit clock +5m처럼 쓰세요. 시간을 되돌릴 수는 없습니다"
         ))
     })?;
@@ -65,7 +65,7 @@ pub(crate) fn not_paused() -> Failure {
         "실습의 시간이 흐르고 있습니다. labkit step은 시간이 멈춰 있을 때만 쓸 수 있습니다"
     );
     let next = text!(
-        "labkit pause, then labkit step; labkit clock +1s needs no pause",
+        "labkit pause, then labkit step; labkit clock +1s works without pausing",
         "먼저 labkit pause를 실행하세요. labkit clock +1s는 멈추지 않고도 쓸 수 있습니다"
     );
     Failure::usage(message).next(next)
@@ -78,7 +78,7 @@ fn step_ms(text: &str) -> Result<u64, Failure> {
             .next(text!("labkit step, or labkit step 200ms", "labkit step, 또는 labkit step 200ms"))
     })?;
     if millis(span.0) == 0 {
-        let message = text!("a step takes a millisecond at least", "1밀리초 이상이어야 합니다");
+        let message = text!("a step must be at least 1ms", "1밀리초 이상이어야 합니다");
         return Err(Failure::usage(message).next("labkit step 1ms"));
     }
     Ok(millis(span.0))

@@ -22,14 +22,14 @@ pub async fn run(screen: &Screen, lab: &dyn Client, request: Request) -> Outcome
         }
         (Request::Heal { .. }, _) => text!("Healed: {targets}", "{targets}: 복구했습니다."),
         (Request::StopComponent { .. }, _) => text!(
-            "Stopped {targets}. labkit fault start {targets} starts it again.",
+            "Stopped {targets}. To start it again: labkit fault start {targets}",
             "{targets}: 멈췄습니다. 다시 시작: labkit fault start {targets}"
         ),
         (Request::StartComponent { .. }, _) => {
             text!("Started {targets}.", "{targets}: 시작했습니다.")
         }
         (_, Some(id)) => text!(
-            "Injected into {targets}. labkit fault heal {id} heals it.",
+            "Injected a fault into {targets}. To heal it: labkit fault heal {id}",
             "{targets}에 장애를 주입했습니다. 복구: labkit fault heal {id}"
         ),
         (_, None) => Text::plain(targets),
@@ -47,9 +47,9 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     }
     if faults.faults.is_empty() {
         screen.print(if hides_faults(&faults.components) {
-            text!("You have injected no fault.", "주입한 장애가 없습니다.")
+            text!("You have not injected any faults.", "주입한 장애가 없습니다.")
         } else {
-            text!("Nothing is broken.", "주입된 장애가 없습니다.")
+            text!("No faults have been injected.", "주입된 장애가 없습니다.")
         });
     }
     print_faults(screen, &faults.faults);
@@ -57,7 +57,7 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     print_components(screen, &faults.components);
     screen.print("");
     screen.print(text!(
-        "Break one:  labkit fault kill TARGET  (labkit fault --help has more)",
+        "To inject a fault: labkit fault kill TARGET (see labkit fault --help)",
         "장애 주입:   labkit fault kill TARGET  (더 보기: labkit fault --help)"
     ));
     Ok(Exit::Passed)

@@ -87,7 +87,7 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
     }
     let count = view.waiting.len();
     screen.print(text!(
-        "Waiting messages, the next one first: {count}",
+        "Waiting messages, in order of delivery: {count}",
         "기다리는 메시지(다음에 전달할 것부터): {count}"
     ));
     let kinds = view.waiting.iter().take(LISTED).map(|message| columns(&message.kind)).max().unwrap_or(0);
@@ -103,14 +103,14 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
 fn next(view: &RaftView, raft: Option<Raft>) -> Text {
     match (view.held, view.waiting.is_empty()) {
         (false, _) if raft == Some(Raft::Release) => {
-            text!("Messages arrive by themselves again.", "이제 메시지를 보내는 대로 전달합니다.")
+            text!("Messages are delivered automatically again.", "이제 메시지를 보내는 대로 전달합니다.")
         }
         (false, _) => text!(
-            "Messages arrive as they are sent. labkit raft hold lets them wait.",
+            "Messages are delivered automatically. To hold them: labkit raft hold",
             "메시지를 보내는 대로 전달하고 있습니다. 붙잡아 두려면: labkit raft hold"
         ),
         (true, true) => text!(
-            "No message is waiting, and time is paused. Ask for something in another terminal (etcdctl --command-timeout=10m put a 1), \
+            "No message is waiting, and time is paused. Send a request from another terminal (etcdctl --command-timeout=10m put a 1), \
              or let time pass: labkit step 200ms.",
             "기다리는 메시지가 없고 시간은 멈춰 있습니다. 다른 터미널에서 요청을 보내거나(etcdctl --command-timeout=10m put a 1) \
              시간을 앞으로 돌리세요: labkit step 200ms."

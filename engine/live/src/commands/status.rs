@@ -28,7 +28,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus)
     ));
     let (elapsed, now, pid) = (format_duration(status.elapsed_ms), &status.now, status.host.pid);
     screen.print_prose(text!(
-        "began {elapsed} ago in lab time, it is {now} there; process {pid}",
+        "running for {elapsed} in lab time; the lab's date is {now}; process {pid}",
         "시작한 지 {elapsed}(실습 시간), 실습의 시각 {now}, 프로세스 {pid}"
     ));
     let (points_max, points) = (status.points_max, status.points);
@@ -37,7 +37,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus)
             text!("{points} of {points_max} points", "{points_max}점 중 {points}점")
         }
         None => text!(
-            "not judged yet; {points_max} points to reach",
+            "not checked yet; the maximum is {points_max} points",
             "아직 판정하지 않았습니다. 만점은 {points_max}점입니다"
         ),
     });
@@ -77,7 +77,7 @@ pub fn node_port_line(node_port: &LocalNodePort) -> Text {
             "{service}의 노드 포트: http://127.0.0.1:{port}"
         ),
         Some(error) => text!(
-            "the node port {port} of {service} is not open on this computer: {error}. End the program that uses it, or choose another nodePort.",
+            "the node port {port} of {service} is not open on this computer: {error}. Stop the program that uses it, or choose another nodePort.",
             "{service}의 노드 포트 {port}을(를) 이 컴퓨터에서 열지 못했습니다: {error}. 그 포트를 쓰는 프로그램을 끝내거나 다른 nodePort를 고르세요."
         ),
     }
@@ -89,7 +89,7 @@ fn in_course(lab: &str, best: &BestScores) -> Option<Text> {
     let (all, labs) = (best.values().map(BestScore::counted).sum::<u32>(), best.len());
     let counted = counted(labs, "lab");
     Some(text!(
-        "your best here: {here}; in the course: {all} points in {counted} (labkit shows all)",
+        "your best here: {here}; in the course: {all} points in {counted} (run labkit for details)",
         "이 실습의 최고 점수 {here}점, 강의 전체에서는 실습 {labs}개에 {all}점 (전체 보기: labkit)"
     ))
 }
@@ -113,7 +113,7 @@ pub(super) fn print_components(screen: &Screen, components: &[ComponentView]) {
     }
     if hides_faults(components) {
         let text = text!(
-            "This lab does not show which of them are running: find it out yourself.",
+            "This lab hides which components are running, so that you can diagnose it yourself.",
             "이 실습에서는 무엇이 실행 중인지 보여 주지 않습니다. 직접 알아내세요."
         );
         screen.print_prose(screen.paint(Style::Dim, &text));

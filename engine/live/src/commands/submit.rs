@@ -19,7 +19,7 @@ pub fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>,
         screen.print_prose(screen.paint(
             Style::Yellow,
             text!(
-                "Left out, because it does not count in this lab: {left_out}.",
+                "Omitted, because this lab does not grade them: {left_out}.",
                 "이 실습의 채점에 쓰이지 않아 뺀 것: {left_out}."
             ),
         ));
@@ -45,7 +45,7 @@ fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str)
         (
             Style::Yellow,
             text!(
-                "Graded, it earns {points} of {max} points: labkit check shows what is open. To hand in anew: labkit submit{out_flag} --force.",
+                "The submission earns {points} of {max} points. labkit check shows what is missing. To resubmit: labkit submit{out_flag} --force.",
                 "채점해 보니 {max}점 중 {points}점입니다. 남은 검사: labkit check. 다시 제출하기: labkit submit{out_flag} --force."
             ),
         )
@@ -53,7 +53,7 @@ fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str)
         (
             Style::Green,
             text!(
-                "Graded, it earns {points} of {max} points.",
+                "The submission earns {points} of {max} points.",
                 "채점해 보니 {max}점 만점에 {points}점입니다."
             ),
         )
@@ -62,7 +62,7 @@ fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str)
     if let Some(others) = submitted.points_of_others {
         let lab = &submitted.lab;
         let text = text!(
-            "This lab differs from student to student, and was started without a name: graded under yours it earns {others}. Play it as yourself: labkit start {lab} --student ID",
+            "This lab has variants for each student, but was started without a name. Under another name, the submission earns {others} points. Start the lab with your own name: labkit start {lab} --student ID",
             "학생마다 조금씩 다른 실습인데 이름 없이 시작했습니다. 다른 이름으로 채점하면 {others}점입니다. 자기 이름으로 시작하세요: labkit start {lab} --student ID"
         );
         screen.print_prose(screen.paint(Style::Yellow, &text));
@@ -78,7 +78,7 @@ fn print_lost(screen: &Screen, lost: &LostPoints) {
         _ => &lost.actual,
     };
     let text = text!(
-        "{title} ({check}) had {live} points here and has {graded} when it is graded: {actual}",
+        "{title} ({check}) earned {live} points in the running lab, but earns {graded} in grading: {actual}",
         "{title} ({check}): 실습할 때는 {live}점, 채점하면 {graded}점입니다. 이유: {actual}"
     );
     screen.print_prose(screen.paint(Style::Yellow, &text));
@@ -86,7 +86,7 @@ fn print_lost(screen: &Screen, lost: &LostPoints) {
         screen.print_indented("  ", screen.paint(Style::Dim, step));
     }
     let next = text!(
-        "Do that part again and hand in anew. Changes inside a container, by kubectl exec or cp, are not repeated. If it stays so, send your instructor the output of labkit timeline, too.",
+        "Redo that part and resubmit. Changes made inside a container with kubectl exec or cp are not replayed. If the problem persists, also send your instructor the output of labkit timeline.",
         "그 부분을 다시 하고 다시 제출하세요. kubectl exec나 cp로 컨테이너 안을 바꾼 것은 채점할 때 반복되지 않습니다. 그래도 같으면 labkit timeline의 출력을 함께 강사에게 보내세요."
     );
     screen.print_prose(screen.paint(Style::Dim, &next));

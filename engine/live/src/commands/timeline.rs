@@ -151,7 +151,7 @@ fn print_line(screen: &Screen, at_ms: u64, line: &Line<'_>, columns: usize) {
         Line::Message(entry) => message(screen, &time, entry, columns),
         Line::Gap(count) => whole(
             Style::Dim,
-            &screen.localize(text!("… {count} messages are not kept", "… 생략한 메시지 {count}개")),
+            &screen.localize(text!("… {count} messages omitted", "… 생략한 메시지 {count}개")),
         ),
     }
 }
@@ -194,9 +194,9 @@ fn clock(at_ms: u64) -> String {
 pub async fn at(screen: &Screen, lab: &dyn Client, revision: i64, name: Option<&str>) -> Outcome {
     let object = name.map(parse_object).transpose()?;
     if revision < 0 {
-        let message = text!("a revision is a number from 1 on", "리비전은 1부터 시작하는 수입니다");
+        let message = text!("a revision cannot be negative", "리비전은 1부터 시작하는 수입니다");
         let next = text!(
-            "labkit timeline --at 42; 0 is now",
+            "labkit timeline --at 42; 0 is the current revision",
             "labkit timeline --at 42처럼 쓰세요. 0은 현재 리비전입니다"
         );
         return Err(Failure::usage(message).next(next));
@@ -225,10 +225,10 @@ fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
     for key in &past.keys {
         let (created, last, version) = (key.create_revision, key.mod_revision, key.version);
         screen.print_prose(screen.paint(Style::Bold, &key.key));
-        screen.print_prose(text!("at revision {revision} of {present}: created at {created}, last written at {last}, version {version}",
-                "리비전 {revision} / {present}: {created}에 생성, {last}에 마지막으로 씀, 버전 {version}"
-            ),
-        );
+        screen.print_prose(text!(
+            "at revision {revision} of {present}: created at {created}, last written at {last}, version {version}",
+            "리비전 {revision} / {present}: {created}에 생성, {last}에 마지막으로 씀, 버전 {version}"
+        ));
         let value = key.value.as_ref().map(|value| match value.as_str() {
             Some(text) => text.to_owned(),
             None => serde_yaml::to_string(value).unwrap_or_else(|_| value.to_string()),
@@ -237,7 +237,7 @@ fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
         screen.print("");
     }
     if !written.is_empty() {
-        let text = text!("It was written at: {written}", "쓴 리비전: {written}");
+        let text = text!("It was written at revisions: {written}", "쓴 리비전: {written}");
         screen.print_prose(screen.paint(Style::Dim, &text));
     }
 }

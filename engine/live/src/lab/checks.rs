@@ -161,7 +161,7 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         _ if live.session.has_answer(id, &value) => Ok(None),
         Err(timeout) => Err(timeout),
         Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
-            "labkit check shows what the present task still wants; labkit next leaves it as it is",
+            "labkit check shows what the current task still needs; labkit next skips it",
             "지금 과제에 남은 것: labkit check. 그대로 두고 넘어가기: labkit next"
         ))),
         Ok(Err(error)) => Err(Failure::usage(error)
@@ -183,7 +183,7 @@ fn is_of_a_later_task(live: &LiveLab, id: &str) -> bool {
 pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
     let next = live.with_host_timeout(live.session.next()).await?;
     next.map_err(|error| {
-        Failure::usage(error).next(text!("labkit check shows where you stand", "지금 상태: labkit check"))
+        Failure::usage(error).next(text!("labkit check shows your progress", "지금 상태: labkit check"))
     })?;
     live.with_host_timeout(check(live, true)).await
 }

@@ -23,7 +23,7 @@ pub(super) async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedT
         fields.insert("id".to_owned(), Value::from(id.clone()));
     }
     let spec: FaultSpec = serde_json::from_value(fault)
-        .map_err(|error| Failure::usage(text!("no such fault: {error}", "그런 장애는 없습니다: {error}")))?;
+        .map_err(|error| Failure::usage(text!("invalid fault: {error}", "그런 장애는 없습니다: {error}")))?;
     live.session.fault(spec).await.map_err(fault_failure)?;
     *injected += 1;
     let injected = faults(live).into_iter().find(|fault| fault.id == id);

@@ -134,12 +134,12 @@ impl LiveLab {
             () = timeout => {}
         }
         let failure = Failure::failed(text!(
-            "the lab's time is paused, and the answer needs time to pass",
+            "this request cannot complete while the lab's time is paused",
             "실습의 시간이 멈춰 있습니다. 시간이 흘러야 결과가 나옵니다"
         ));
         Err(failure.next(if self.session.cluster().holds_messages() {
             text!(
-                "Raft's messages are held: labkit raft release delivers them",
+                "Raft messages are being held: labkit raft release delivers them",
                 "Raft 메시지를 붙잡고 있습니다. 모두 보내기: labkit raft release"
             )
         } else {

@@ -16,7 +16,7 @@ pub(super) fn check(cluster: &Cluster, target: &str) -> Result<(), Failure> {
         Err(FaultError::NoLeader(kind)) => {
             let message = text!("{kind} has no leader now", "지금은 {kind}에 리더가 없습니다");
             let next = text!(
-                "name a member, as labkit fault lists them, or begin anew: labkit reset",
+                "name a member (labkit fault lists them), or start over: labkit reset",
                 "멤버 이름을 쓰세요. 목록: labkit fault. 새로 시작하려면: labkit reset"
             );
             Err(Failure::usage(message).next(next))
@@ -35,7 +35,7 @@ pub(super) fn check_link(fault: &Value) -> Result<(), Failure> {
     match links.find(|link| !link.contains('|')) {
         None => Ok(()),
         Some(link) => {
-            let message = text!("{link} is only one side", "{link}은(는) 한쪽뿐입니다");
+            let message = text!("{link} names only one side of the link", "{link}은(는) 한쪽뿐입니다");
             let next = text!(
                 "write both sides in quotes: labkit fault partition \"etcd1 | etcd2, etcd3\"",
                 "양쪽을 따옴표로 묶어 쓰세요: labkit fault partition \"etcd1 | etcd2, etcd3\""
@@ -52,18 +52,19 @@ pub(super) fn of_fault(fault: &Value) -> Option<&str> {
 }
 
 pub(super) fn how_to_list() -> Text {
-    text!("labkit fault shows what is there and what is broken", "대상과 지금의 장애: labkit fault")
+    text!("labkit fault lists the targets and the active faults", "대상과 지금의 장애: labkit fault")
 }
 
 fn unknown(target: &str, known: &[String]) -> Failure {
-    let failure = Failure::usage(text!("there is no {target} here", "이 실습에 {target}은(는) 없습니다"));
+    let failure =
+        Failure::usage(text!("there is no target {target} in this lab", "이 실습에 {target}은(는) 없습니다"));
     let similar = suggestions(target, known);
     if similar.is_empty() {
         return failure.next(how_to_list());
     }
     let similar = Text::new(&similar.join(" or "), &similar.join(", "));
     failure.next(text!(
-        "did you mean {similar}? labkit fault shows all that is there",
+        "did you mean {similar}? labkit fault lists all targets",
         "{similar}인가요? 전체 목록: labkit fault",
         similar
     ))

@@ -61,8 +61,10 @@ pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>
         Request::Timeline { query } => json!(session.timeline_report(&query)),
         Request::Past { revision, object } => {
             let past = live.with_host_timeout(session.at_revision(revision, object.as_ref())).await?;
-            let next =
-                text!("labkit timeline shows what happened when", "언제 무슨 일이 있었는지: labkit timeline");
+            let next = text!(
+                "labkit timeline shows the history of the run",
+                "언제 무슨 일이 있었는지: labkit timeline"
+            );
             json!(past.map_err(|error| Failure::usage(error).next(next))?)
         }
         Request::Submit {} => json!(submit::submit(live).await?),

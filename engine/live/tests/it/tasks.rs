@@ -40,10 +40,8 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         student
             .check(student.answer("members", "5"), Passed, &["members is 5. The task is not done yet"])
             .await;
-        student
-            .check(student.answer("members", "3"), Passed, &["that is right. The task is not done yet"])
-            .await;
-        student.check(student.answer("quorum", "2"), Passed, &["that is right, and the task is done"]).await;
+        student.check(student.answer("members", "3"), Passed, &["correct. The task is not done yet"]).await;
+        student.check(student.answer("quorum", "2"), Passed, &["correct, and the task is done"]).await;
         // Repeating an answer is harmless, but it cannot be changed any more.
         student.check(student.answer("quorum", "2"), Passed, &["quorum is 2."]).await;
         student.check(student.answer("quorum", "1"), Usage, &["labkit answer lists"]).await;

@@ -209,7 +209,7 @@ fn print_table(screen: &Screen, reports: &[Report]) {
         let result = match (report.bugs.is_empty(), report.passed()) {
             (false, _) => screen.paint(Style::Red, text!("engine bug", "엔진 버그")),
             (true, true) => screen.paint(Style::Green, text!("✓ full marks", "✓ 만점")),
-            (true, false) => screen.paint(Style::Red, text!("✗ not full", "✗ 만점 아님")),
+            (true, false) => screen.paint(Style::Red, text!("✗ lost points", "✗ 만점 아님")),
         };
         let title = report.title.for_language(screen.language);
         let lab = if is_wide { truncate(title, screen.prose_width() - 38) } else { report.lab.clone() };
@@ -247,7 +247,10 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
         let listener = listener.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
         let url = screen.paint(Style::Cyan, format!("http://{address}/"));
-        screen.print(text!("Serving {url} (Ctrl-C ends)", "{url}에서 책을 볼 수 있습니다 (Ctrl-C로 종료)"));
+        screen.print(text!(
+            "Serving {url} (press Ctrl-C to stop)",
+            "{url}에서 책을 볼 수 있습니다 (Ctrl-C로 종료)"
+        ));
         // The page's script requests live events only if the `Server` header has this value.
         let name = warp::reply::with::header("server", "labkit");
         let routes = live::events().or(warp::fs::dir(folder)).with(name);

@@ -16,7 +16,7 @@ pub fn why_nothing_is_graded(failure: &Failure) -> Text {
     let why = match failure.diagnostics.first() {
         Some(problem) => {
             let file = &problem.file;
-            text!("the lab has a mistake in {file}", "실습의 {file} 파일에 오류가 있습니다")
+            text!("the lab has an error in {file}", "실습의 {file} 파일에 오류가 있습니다")
         }
         None => failure.message.clone(),
     };
@@ -34,15 +34,15 @@ pub fn why_nothing_is_graded(failure: &Failure) -> Text {
 pub fn not_written(folder: &Path, error: &io::Error) -> Failure {
     let folder = folder.display();
     let message = text!(
-        "not every report could be written to {folder}: {error}",
+        "cannot write all reports to {folder}: {error}",
         "{folder}에 쓰지 못한 보고서가 있습니다: {error}"
     );
     let is_forbidden = matches!(error.kind(), ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem);
     Failure::failed(message).next(if is_forbidden {
-        text!("give a folder that you may write to with --out", "--out으로 쓸 수 있는 폴더를 지정하세요")
+        text!("pass a writable folder with --out", "--out으로 쓸 수 있는 폴더를 지정하세요")
     } else {
         text!(
-            "make room, then give the same command with --resume: it writes what is missing",
+            "free up space, then repeat the command with --resume to write the missing reports",
             "디스크 공간을 만든 뒤 같은 명령에 --resume을 붙이면 빠진 보고서를 씁니다"
         )
     })
@@ -56,10 +56,10 @@ pub fn not_finished(arguments: &GradeArguments, class: &ClassReport) -> Failure 
         "중단됨: 제출물 {all}개 중 {left}개를 채점하지 못했습니다"
     );
     Failure::failed(message).next(if arguments.out.is_some() {
-        text!("give the same command with --resume to go on", "같은 명령에 --resume을 붙이면 이어서 합니다")
+        text!("repeat the command with --resume to continue", "같은 명령에 --resume을 붙이면 이어서 합니다")
     } else {
         text!(
-            "with --out DIR, what is done is kept and --resume goes on",
+            "use --out DIR to keep the finished reports, so that --resume can continue",
             "--out DIR을 붙이면 끝난 보고서가 남고, --resume으로 이어서 할 수 있습니다"
         )
     })
@@ -73,7 +73,7 @@ pub fn no_class(path: &Path, error: ClassError) -> Failure {
             "DIR은 학생마다 폴더가 하나씩 있는 폴더나 그 ZIP 파일입니다"
         )),
         ClassError::SeveralStudents => Failure::usage(text!(
-            "--student names the student of one submission, but {shown} has several",
+            "--student requires a single submission, but {shown} has several",
             "--student는 제출물이 하나일 때만 쓸 수 있습니다. {shown}에는 제출물이 여러 개 있습니다"
         ))
         .next("labkit grade LAB DIR --student ID"),

@@ -22,11 +22,11 @@ pub fn write(screen: &Screen, global: &Global, arguments: &GradeArguments, found
     if arguments.lab.contains('/') || arguments.lab == "." {
         let path = &arguments.lab;
         let message = text!(
-            "a pod does not see {path}: name a lab of the course",
+            "pods cannot access {path}; name a lab of the course instead",
             "{path}: Pod에서 볼 수 없는 경로입니다. 강의에 있는 실습의 이름을 쓰세요"
         );
         return Err(Failure::usage(message).next(text!(
-            "for a course of your own, copy its labs/ to the volume and give --course",
+            "for your own course, copy its labs/ to the volume and pass --course",
             "직접 만든 강의라면 labs/를 볼륨에 복사하고 --course를 붙이세요"
         )));
     }

@@ -43,7 +43,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outc
         }
         Err(panic) => {
             report_to_student(text!(
-                "There are no points, because labkit failed: this is no fault of the submission.",
+                "There are no points because of an error in labkit. The submission is not at fault.",
                 "labkit에 문제가 생겨 점수가 없습니다. 제출물의 잘못이 아닙니다."
             ));
             resume_unwind(panic)
@@ -71,7 +71,7 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
     let results = open(screen, arguments, &found, &submissions)?;
     for name in &ignored {
         let note = text!(
-            "{name} is no submission and is not graded; if it is somebody's, put it into a folder with the student's name",
+            "{name} is not a submission and was skipped; to grade it, move it into a folder named after the student",
             "{name}: 제출물이 아니어서 채점하지 않습니다. 학생의 제출물이라면 그 학생 이름의 폴더에 넣으세요"
         );
         screen.print_error(note);
@@ -113,11 +113,11 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
 fn print_outdated(screen: &Screen, outdated: &Outdated) {
     let Outdated { submission_changed: again, inputs_changed: otherwise, not_graded: without } = *outdated;
     let reasons = [
-        (again, text!("{again} handed in again", "다시 제출 {again}개")),
+        (again, text!("{again} resubmitted", "다시 제출 {again}개")),
         (
             otherwise,
             text!(
-                "{otherwise} graded with another lab, labkit or options",
+                "{otherwise} graded with other options or another version of the lab or labkit",
                 "실습이나 labkit, 옵션이 달라짐 {otherwise}개"
             ),
         ),
@@ -127,7 +127,7 @@ fn print_outdated(screen: &Screen, outdated: &Outdated) {
         reasons.into_iter().filter(|(count, _)| *count > 0).map(|(_, reason)| screen.localize(reason));
     let (all, reasons) = (again + otherwise + without, reasons.collect::<Vec<_>>().join(", "));
     if all > 0 {
-        screen.print_error(text!("{all} graded anew: {reasons}", "{all}개를 새로 채점합니다: {reasons}"));
+        screen.print_error(text!("regrading {all}: {reasons}", "{all}개를 새로 채점합니다: {reasons}"));
     }
 }
 
@@ -137,10 +137,12 @@ fn own_shard(shards: u64) -> Result<u64, Failure> {
     let index = std::env::var(INDEX).ok().and_then(|index| index.parse().ok());
     index.filter(|index| *index < shards).ok_or_else(|| {
         let most = shards - 1;
-        let message = text!("--shards {shards} grades one part of the class, but {INDEX} does not say which",
+        let message = text!(
+            "--shards {shards} grades one part of the class, but {INDEX} does not say which",
             "--shards {shards}: 학급의 어느 부분을 채점할지 정하는 환경 변수 {INDEX}이(가) 없거나 잘못되었습니다"
         );
-        Failure::usage(message).next(text!("an Indexed Job sets it, from 0 to {most}; by hand: {INDEX}=0 labkit grade ...",
+        Failure::usage(message).next(text!(
+            "an Indexed Job sets it to a number from 0 to {most}; to set it manually: {INDEX}=0 labkit grade ...",
             "Indexed Job은 이 변수를 0부터 {most}까지로 설정합니다. 직접 실행하려면: {INDEX}=0 labkit grade ..."
         ))
     })
@@ -173,11 +175,11 @@ fn open(
     if inside() == Some(true) {
         let out = out.display();
         let message = text!(
-            "{out} lies within the class's folder, where it would be taken for a submission",
+            "{out} is inside the class folder, where it would be treated as a submission",
             "{out}: 학급 폴더 안에 있으면 제출물로 처리됩니다"
         );
         return Err(Failure::usage(message)
-            .next(text!("choose a folder beside it", "학급 폴더 밖의 폴더를 지정하세요")));
+            .next(text!("choose a folder outside the class folder", "학급 폴더 밖의 폴더를 지정하세요")));
     }
     let options = ResultsOptions {
         language: screen.language,

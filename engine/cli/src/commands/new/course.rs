@@ -53,10 +53,8 @@ fn write_schemas(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 
 fn print_next_steps(screen: &Screen, folder: &Path) {
     let shown = folder.display();
-    let said = text!(
-        "Wrote {shown}: a course with one lab that works.",
-        "{shown} 작성: 동작하는 실습 하나가 든 강의."
-    );
+    let said =
+        text!("Wrote {shown}: a course with one working lab.", "{shown} 작성: 동작하는 실습 하나가 든 강의.");
     screen.print_prose(&said);
     screen.print("");
     steps(
@@ -65,14 +63,14 @@ fn print_next_steps(screen: &Screen, folder: &Path) {
             (
                 format!("cd {shown}"),
                 text!(
-                    "all that follows is about this course",
+                    "the following commands then use this course",
                     "이 폴더에서는 모든 명령이 이 강의를 대상으로 합니다"
                 ),
             ),
-            ("labkit lint".to_owned(), text!("proves its labs", "실습이 올바른지 증명")),
-            (format!("labkit start {FIRST_LAB}"), text!("plays the first", "첫 실습 시작")),
-            ("labkit book build".to_owned(), text!("makes the course's book", "강의의 책 만들기")),
-            ("labkit new lab NAME".to_owned(), text!("begins the next lab", "다음 실습 만들기")),
+            ("labkit lint".to_owned(), text!("tests its labs", "실습이 올바른지 증명")),
+            (format!("labkit start {FIRST_LAB}"), text!("starts the first lab", "첫 실습 시작")),
+            ("labkit book build".to_owned(), text!("builds the course's book", "강의의 책 만들기")),
+            ("labkit new lab NAME".to_owned(), text!("creates another lab", "다음 실습 만들기")),
         ],
     );
 }

@@ -59,9 +59,9 @@ fn new_folder(what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Fai
     if !is_name(name) {
         let (in_korean, suggested) = (if what == "lab" { "실습" } else { "강의" }, suggestion(name, what));
         let message =
-            text!("`{name}` is no name of a {what}", "`{name}`은(는) {in_korean} 이름이 될 수 없습니다");
+            text!("`{name}` is not a valid {what} name", "`{name}`은(는) {in_korean} 이름이 될 수 없습니다");
         let next = text!(
-            "names are of lower case letters, digits and dashes: labkit new {what} {suggested}",
+            "use lowercase letters, digits and dashes: labkit new {what} {suggested}",
             "이름에는 영문 소문자, 숫자, 대시를 쓸 수 있습니다: labkit new {what} {suggested}"
         );
         return Err(Failure::usage(message).next(next));
@@ -69,7 +69,7 @@ fn new_folder(what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Fai
     let folder = dir.map_or_else(|| PathBuf::from(name), |dir| dir.join(name));
     if folder.symlink_metadata().is_ok() {
         let shown = folder.display();
-        let message = text!("{shown} is there already", "{shown}이(가) 이미 있습니다");
+        let message = text!("{shown} already exists", "{shown}이(가) 이미 있습니다");
         let next = text!(
             "choose another name, or another folder with --dir",
             "이름을 바꾸거나 --dir로 다른 폴더를 지정하세요"
@@ -102,7 +102,7 @@ fn languages(course: Option<&Path>) -> Vec<Language> {
 fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
     let (shown, count) = (folder.display(), written.len());
     screen.print_prose(text!(
-        "Wrote {shown}: {count} files of a lab that works.",
+        "Wrote {shown}: a working lab with {count} files.",
         "{shown} 작성: 동작하는 실습의 파일 {count}개."
     ));
     for path in written {
@@ -114,11 +114,8 @@ fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
     steps(
         screen,
         &[
-            (
-                format!("labkit lint {shown}"),
-                text!("proves it: nothing to complain of", "실습 증명: 문제가 없어야 합니다"),
-            ),
-            (plays, text!("plays it", "실습해 보기")),
+            (format!("labkit lint {shown}"), text!("tests the lab", "실습 증명: 문제가 없어야 합니다")),
+            (plays, text!("starts it", "실습해 보기")),
             (format!("labkit run {shown}/ --solution"), text!("grades its solution", "모범 답안 채점")),
         ],
     );
@@ -144,12 +141,12 @@ fn how_to_add(course: Option<&Path>, lab: &Path) -> Text {
             )
         }
         None => text!(
-            "To make it part of a course, name its folder in course.yaml under a session's `labs:`.",
+            "To make it part of a course, add its folder to the `labs:` of a session in course.yaml.",
             "강의에 넣으려면 course.yaml에 있는 세션의 `labs:`에 폴더 이름을 추가하세요."
         ),
     };
     let schemas = text!(
-        "labkit schema writes the schemas that make your editor complete its files.",
+        "labkit schema writes the schemas for autocompletion in your editor.",
         "labkit schema로 스키마를 만들면 편집기가 파일을 자동 완성합니다."
     );
     text!("{add} {schemas}", "{add} {schemas}", add, schemas)

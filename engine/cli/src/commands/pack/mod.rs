@@ -23,8 +23,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     let out = &arguments.out;
     if out.symlink_metadata().is_ok() {
         let shown = out.display();
-        let message = text!("{shown} is there already", "{shown}이(가) 이미 있습니다");
-        let next = text!("give another folder with --out", "--out으로 다른 폴더를 지정하세요");
+        let message = text!("{shown} already exists", "{shown}이(가) 이미 있습니다");
+        let next = text!("choose another folder with --out", "--out으로 다른 폴더를 지정하세요");
         return Err(Failure::usage(message).next(next));
     }
     let files = course::files(course::folder(global)?.as_deref());
@@ -50,10 +50,10 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     }
     let (shown, count, first) = (out.display(), names.len(), names.first().copied().unwrap_or_default());
     let labs = counted(count, "lab");
-    screen.print_prose(text!("Wrote {shown}: {labs}, without solutions. Students play there: cd {shown}, then labkit start {first}.",
-            "{shown} 작성: 모범 답안을 뺀 실습 {count}개. 학생은 이 폴더에서 실습합니다: cd {shown} 다음에 labkit start {first}."
-        ),
-    );
+    screen.print_prose(text!(
+        "Wrote {shown}: {labs}, without solutions. Students run cd {shown}, then labkit start {first}.",
+        "{shown} 작성: 모범 답안을 뺀 실습 {count}개. 학생은 이 폴더에서 실습합니다: cd {shown} 다음에 labkit start {first}."
+    ));
     Ok(Exit::Passed)
 }
 

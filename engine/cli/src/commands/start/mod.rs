@@ -39,9 +39,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
 
 fn running_already(place: &LabState) -> Failure {
     let name = &place.name;
-    let message = text!("{name} is running already", "{name}은(는) 이미 실행 중입니다");
+    let message = text!("{name} is already running", "{name}은(는) 이미 실행 중입니다");
     let next = text!(
-        "labkit status shows its exports; labkit stop --lab {name} ends it",
+        "labkit status shows how to connect; to stop it: labkit stop --lab {name}",
         "접속 정보 보기: labkit status. 끝내기: labkit stop --lab {name}"
     );
     Failure::failed(message).next(next)
@@ -68,8 +68,9 @@ fn foreground(
         drop(progress);
         say_ready(screen, &lab, ready, &start);
         if !screen.json {
-            screen
-                .print(screen.paint(Style::Dim, text!("Ctrl-C ends the lab.", "Ctrl-C를 누르면 끝납니다.")));
+            screen.print(
+                screen.paint(Style::Dim, text!("Press Ctrl-C to stop the lab.", "Ctrl-C를 누르면 끝납니다.")),
+            );
         }
         Ok(())
     })
@@ -123,10 +124,10 @@ fn background(
                 .to_owned();
             let log = place.log();
             let next = match start.resumed() {
-                None => format!("the whole story is in {}", log.display()),
+                None => format!("see the log in {}", log.display()),
                 // Replaying the saved work may be what fails. `--fresh` avoids it.
                 Some(_) => {
-                    format!("labkit start {} --fresh; the whole story is in {}", lab.name(), log.display())
+                    format!("labkit start {} --fresh; see the log in {}", lab.name(), log.display())
                 }
             };
             Err(Failure::bug(format!("the lab ended before it was ready: {why}")).next(next))
@@ -215,7 +216,7 @@ fn say_how_to_use(screen: &Screen, ready: &Ready) {
     let variables = if is_for_kubectl { "KUBECONFIG, ETCDCTL_*" } else { "ETCDCTL_*" };
     let (line, which) = (
         text!(
-            "In every terminal that you use, type this line:",
+            "Run this line in every terminal that you use:",
             "kubectl이나 etcdctl을 쓸 터미널마다 이 줄을 입력하세요:"
         ),
         text!(
@@ -226,8 +227,8 @@ fn say_how_to_use(screen: &Screen, ready: &Ready) {
     screen.print_prose(&line);
     screen.print(screen.paint(Style::Cyan, format!("  . {}", shell_quoted(&ready.env_file))));
     screen.print_prose(screen.paint(Style::Dim, &which));
-    screen.print_prose(text!("Then, in a terminal of its own: labkit watch. Or one by one: labkit check, labkit hint, labkit status, labkit stop.",
-            "그다음 다른 터미널에서 labkit watch를 실행하세요. 또는 하나씩: labkit check, labkit hint, labkit status, labkit stop."
-        ),
-    );
+    screen.print_prose(text!(
+        "Then run labkit watch in a separate terminal. Other commands: `labkit check`, `labkit hint`, `labkit status`, `labkit stop`.",
+        "그다음 다른 터미널에서 labkit watch를 실행하세요. 또는 하나씩: labkit check, labkit hint, labkit status, labkit stop."
+    ));
 }

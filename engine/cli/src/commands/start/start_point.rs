@@ -95,7 +95,7 @@ impl StartPoint {
                 if found.is_fallback
                     && let Err(error) = journals.set_aside_damaged()
                 {
-                    eprintln!("the damaged journal is not kept: {error}");
+                    eprintln!("cannot keep the damaged journal: {error}");
                 }
                 found.header.student.or(self.student)
             }
@@ -172,7 +172,8 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
         end
     )];
     if found.is_fallback {
-        messages.push(text!("Its latest saved state cannot be read, so this is the one before: check whether your last step is there.",
+        messages.push(text!(
+            "Its latest saved state cannot be read, so the previous one was used. Check whether your last step is included.",
             "마지막 기록을 읽을 수 없어 바로 전 기록에서 이어집니다. 마지막에 한 일이 남아 있는지 확인하세요."
         ));
     }
@@ -188,7 +189,7 @@ fn why_not_continue(
 ) -> Option<Text> {
     if !found.has_progress() {
         return Some(text!(
-            "Nothing had been done in it, so it starts from the beginning.",
+            "It had no progress to save, so it starts from the beginning.",
             "아직 한 일이 없어 처음부터 시작합니다."
         ));
     }
@@ -201,7 +202,8 @@ fn why_not_continue(
     }
     let is_anothers = student.is_some() && found.header.student.as_deref() != student;
     (is_anothers && !lab.lab.variants.is_empty()).then(|| {
-        text!("It was played under another name, so the lab starts from the beginning. The old one is saved: labkit restore previous.",
+        text!(
+            "It was started for another student, so the lab starts from the beginning. The old one is saved: labkit restore previous.",
             "다른 이름으로 하던 실습이라 처음부터 시작합니다. 그 실습은 남아 있습니다: labkit restore previous"
         )
     })

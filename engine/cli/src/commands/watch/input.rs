@@ -114,10 +114,7 @@ impl Keyboard {
             return None;
         }
         let before = tcgetattr(stdin()).ok()?;
-        #[expect(
-            deprecated,
-            reason = "nobody closes the standard input: all that the newer, unsafe function asks for"
-        )]
+        #[expect(deprecated, reason = "the replacement is unsafe; stdin is never closed, as it requires")]
         let input = AsyncFd::new(stdin()).ok()?;
         let keyboard = Keyboard { input, before, pressed: VecDeque::new() };
         keyboard.set_mode(&single_key_mode(&keyboard.before));

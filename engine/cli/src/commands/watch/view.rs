@@ -208,7 +208,7 @@ impl Page {
             screen.wrap(
                 "",
                 text!(
-                    "Stuck? labkit hint, in another terminal. Ctrl-C leaves.",
+                    "Stuck? Run labkit hint in another terminal. Press Ctrl-C to quit.",
                     "막혔나요? 다른 터미널에서 labkit hint를 실행하세요. 나가기: Ctrl-C"
                 ),
             )

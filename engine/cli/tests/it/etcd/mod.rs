@@ -489,7 +489,7 @@ fn a_full_disk_ends_the_member_until_there_is_room() {
     let refused = (0..).find(|n| etcdctl(&endpoint, &format!("put k/{n} {value}"), "").is_err()).unwrap();
     let ran = CommandOutput::of(limited.wait_with_output().unwrap()).exits_with(1);
     let said = ran.err.replace("\n  ", " ").replace('\n', " ");
-    assert!(said.contains("cannot go on") && said.contains("write member/wal/"), "{said}");
+    assert!(said.contains("cannot continue") && said.contains("write member/wal/"), "{said}");
     assert!(said.contains("File too large"), "{said}");
     members.start_all();
     let keys = etcdctl(&endpoint, "get k/ --prefix --keys-only", "").unwrap();

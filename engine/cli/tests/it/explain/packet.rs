@@ -63,7 +63,7 @@ fn a_service_answers_and_the_way_to_it_is_explained() {
     }
     home.run(&["explain", "packet", "client", "web:81"]).exits_with(1);
     let refused = home.run(&["explain", "packet", "nobody", "web:80"]).exits_with(2);
-    assert!(refused.err.contains("no pod nobody has an address"), "{}", refused.err);
+    assert!(refused.err.contains("no pod nobody with an IP address"), "{}", refused.err);
     home.run(&["explain", "packet", "client", "web"]).exits_with(2);
 }
 

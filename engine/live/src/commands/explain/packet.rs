@@ -13,7 +13,7 @@ use crate::screen::{Screen, Style};
 pub async fn run(screen: &Screen, lab: &dyn Client, from: &str, to: &str, udp: bool) -> Outcome {
     let target = to.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
     let Some((host, port)) = target.filter(|(host, _)| !host.is_empty()) else {
-        let message = text!("{to} names no port", "{to}에 포트가 없습니다");
+        let message = text!("{to} has no port", "{to}에 포트가 없습니다");
         return Err(Failure::usage(message).next("labkit explain packet client web:80"));
     };
     let protocol = if udp { Protocol::Udp } else { Protocol::Tcp };
@@ -115,7 +115,7 @@ fn outcome(report: &PacketReport) -> Text {
             "호스트에 도달할 수 없음: 주소가 {address}인 Pod나 노드가 없습니다."
         ),
         PacketOutcome::Lost => text!(
-            "No answer: no rule leads {address} to a pod, so the packet leaves the cluster.",
+            "No answer: no rule routes {address} to a pod, so the packet leaves the cluster.",
             "응답 없음: {address}을(를) Pod로 연결하는 규칙이 없어 패킷이 클러스터 밖으로 나갑니다."
         ),
     }

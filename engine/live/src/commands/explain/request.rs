@@ -77,7 +77,7 @@ fn user(report: &RequestReport) -> Text {
     let RequestReport { user, groups, .. } = report;
     let groups = groups.join(", ");
     match &report.impersonated_user {
-        _ if user.is_empty() => text!("no valid user", "올바른 사용자가 아님"),
+        _ if user.is_empty() => text!("not authenticated", "올바른 사용자가 아님"),
         None => Text::plain(format!("{user} ({groups})")),
         Some(other) => text!("{user} ({groups}), as {other}", "{user} ({groups}), {other}(으)로 가장"),
     }
