@@ -2,9 +2,23 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
 
-use crate::home::{Home, wait_for};
+use crate::home::{Home, interrupt};
+
+/// Writes the course `notes`. Its book is quick to build, because it has only one lab to grade.
+fn small_course(home: &Home) {
+    home.run(&["new", "course", "notes"]).exits_with(0);
+}
+
+/// Starts `labkit book serve`, and returns it with its address.
+fn serve(home: &Home, flags: &[&str]) -> (Child, String) {
+    let words = [&["book", "serve", "--port", "0", "--out", "site"], flags].concat();
+    let mut child = home.command(&words).stdout(Stdio::piped()).spawn().unwrap();
+    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
+    let line = lines.find(|line| line.contains("http://")).expect("it prints its address");
+    (child, line.split("http://").nth(1).unwrap().split('/').next().unwrap().to_owned())
+}
 
 #[test]
 fn the_book_is_built_and_its_path_printed() {
@@ -19,8 +33,11 @@ fn the_book_is_built_and_its_path_printed() {
     let page = home.path().join("site/ko/labs/session-2/kill-the-leader/index.html");
     assert!(std::fs::read_to_string(&page).is_ok_and(|page| page.contains("리더")), "{}", page.display());
 
+    assert!(std::fs::read_to_string(home.path().join("site/index.html")).unwrap().contains("한국어"));
+
+    small_course(&home);
     home.write("mine/thesis.txt", "years of work");
-    let refused = home.run(&["book", "build", "--out", "mine"]).exits_with(2);
+    let refused = home.run(&["book", "build", "--out", "mine", "--course", "notes"]).exits_with(2);
     assert!(refused.err.contains("mine") && refused.err.contains("--out"), "{}", refused.err);
     assert!(home.path().join("mine/thesis.txt").exists());
 }
@@ -28,36 +45,24 @@ fn the_book_is_built_and_its_path_printed() {
 #[test]
 fn an_interrupt_leaves_no_partial_book() {
     let home = Home::new();
+    small_course(&home);
     for after_grading in [false, true] {
-        let mut child =
-            home.command(&["book", "build", "--out", "site"]).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = home
+            .command(&["book", "build", "--out", "site", "--course", "notes"])
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
         let mut said = BufReader::new(child.stderr.take().unwrap()).lines();
         while after_grading && said.next().is_some_and(|line| !line.unwrap().contains("writing")) {}
-        assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-        assert!(!child.wait().unwrap().success());
-        let left: Vec<_> =
+        // The build may end before the signal arrives.
+        let code = interrupt(&mut child);
+        assert!(matches!(code, None | Some(0 | 130)), "{code:?}");
+        let mut left: Vec<_> =
             std::fs::read_dir(home.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
+        left.retain(|name| name != "notes");
         let is_whole = home.path().join("site/index.html").exists() && left == ["site"];
         assert!(left.is_empty() || is_whole, "{left:?}");
     }
-}
-
-#[test]
-fn the_book_is_served() {
-    let home = Home::new();
-    let words = ["book", "serve", "--port", "0", "--out", "site"];
-    let mut child = home.command(&words).stdout(Stdio::piped()).spawn().unwrap();
-    let mut said = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
-    let line = said.find(|line| line.contains("http://")).expect("it says where");
-    let address = line.split("http://").nth(1).unwrap().split('/').next().unwrap();
-    let mut stream = TcpStream::connect(address).unwrap();
-    stream.write_all(b"GET / HTTP/1.0\r\n\r\n").unwrap();
-    let mut page = String::new();
-    stream.read_to_string(&mut page).unwrap();
-    assert!(page.starts_with("HTTP/1.0 200 OK") && page.contains("한국어"), "{page}");
-    assert!(page.to_lowercase().contains("\nserver: labkit\r"), "the live page needs this header: {page}");
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    wait_for("it ends", || child.try_wait().unwrap().is_some());
 }
 
 #[test]
@@ -78,19 +83,19 @@ fn event(lines: &mut impl Iterator<Item = String>, kind: &str) -> serde_json::Va
 }
 
 #[test]
-fn the_page_of_a_running_lab_gets_events() {
+fn the_book_and_the_events_of_a_running_lab_are_served() {
     let home = Home::new();
-    let words = ["book", "serve", "--port", "0", "--out", "site"];
-    let mut child = home.command(&words).stdout(Stdio::piped()).spawn().unwrap();
-    let mut said = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
-    let line = said.find(|line| line.contains("http://")).expect("it says where");
-    let address = line.split("http://").nth(1).unwrap().split('/').next().unwrap().to_owned();
+    small_course(&home);
+    let (mut child, address) = serve(&home, &["--course", "notes"]);
     let ask = |path: &str, host: &str| {
         let mut stream = TcpStream::connect(&address).unwrap();
         stream.set_read_timeout(Some(std::time::Duration::from_secs(20))).unwrap();
         write!(stream, "GET {path} HTTP/1.1\r\nHost: {host}\r\n\r\n").unwrap();
         BufReader::new(stream).lines().map_while(Result::ok)
     };
+    let head: Vec<String> = ask("/", &address).take_while(|line| !line.is_empty()).collect();
+    assert_eq!(head[0], "HTTP/1.1 200 OK");
+    assert!(head.iter().any(|line| line == "server: labkit"), "the live page needs this header: {head:?}");
     let mut lines = ask("/live/kill-the-leader?lang=ko", &address);
     assert_eq!(lines.next().unwrap(), "HTTP/1.1 200 OK");
     event(&mut lines, "idle");
@@ -110,8 +115,7 @@ fn the_page_of_a_running_lab_gets_events() {
     while event(&mut lines, "checks")["checked"]["points"].as_u64() <= points {}
     home.run(&["stop"]).exits_with(0);
     event(&mut lines, "idle");
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    wait_for("it ends", || child.try_wait().unwrap().is_some());
+    assert_eq!(interrupt(&mut child), Some(0));
 }
 
 /// Loads a page in Chromium and returns its text once `until` is true. The outer page polls the inner one and then
@@ -174,11 +178,7 @@ fn chromium_shows_a_running_lab_live() {
         return;
     }
     let home = Home::new();
-    let words = ["book", "serve", "--port", "0", "--out", "site"];
-    let mut child = home.command(&words).stdout(Stdio::piped()).spawn().unwrap();
-    let mut said = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
-    let line = said.find(|line| line.contains("http://")).expect("it says where");
-    let address = line.split("http://").nth(1).unwrap().split('/').next().unwrap().to_owned();
+    let (mut child, address) = serve(&home, &[]);
     home.run(&["start", "kill-the-leader"]).exits_with(0);
     let shown = |page: &str, until: &str| shown_when(&home, &address, page, until);
     // The diagram of the reference run must still be there, beside the live one.
@@ -190,8 +190,7 @@ fn chromium_shows_a_running_lab_live() {
     let other =
         shown("en/labs/session-5/a-node-dies", "looked > 20 && !page.querySelector('.live, .live-mark')");
     assert!(other.contains("labkit start a-node-dies") && !other.contains("This lab is running"), "{other}");
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    wait_for("it ends", || child.try_wait().unwrap().is_some());
+    assert_eq!(interrupt(&mut child), Some(0));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::home::{CommandOutput, Home};
+use crate::home::{CommandOutput, Home, interrupt};
 use crate::live::has;
 use crate::up::up;
 
@@ -48,8 +48,7 @@ fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
             verify("apiserver", "etcd/ca", "any"),
         )
     });
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success());
+    assert_eq!(interrupt(&mut child), Some(0));
 
     assert!(
         listed.out.contains("\napiserver-etcd-client ") && listed.out.contains(" 364d "),
@@ -83,8 +82,7 @@ fn the_handshake_names_the_authority_of_clients() {
     let (mut child, ready) = up(&home, &["--nodes", "0"]);
     let address = ready["apiServer"].as_str().unwrap().strip_prefix("https://").unwrap();
     let output = Command::new("openssl").args(["s_client", "-connect", address]).output().unwrap();
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success());
+    assert_eq!(interrupt(&mut child), Some(0));
     let printed = String::from_utf8_lossy(&output.stdout).replace(" = ", "=");
     assert!(printed.contains("Acceptable client certificate CA names\nCN=kubernetes\n"), "{printed}");
 }

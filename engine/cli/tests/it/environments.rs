@@ -6,18 +6,20 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use crate::home::{CommandOutput, Home, wait_for};
+use nix::sys::signal::Signal;
+
+use crate::home::{CommandOutput, Home, send_signal, wait_for};
 
 /// Returns a folder in which not even root can create files.
-fn read_only(home: &Home) -> Option<std::path::PathBuf> {
+fn read_only(home: &Home) -> std::path::PathBuf {
     let folder = home.path().join("read-only");
     std::fs::create_dir_all(&folder).unwrap();
     std::fs::set_permissions(&folder, std::fs::Permissions::from_mode(0o555)).unwrap();
     if File::create(folder.join("probe")).is_err() {
-        return Some(folder);
+        return folder;
     }
     // Root ignores permissions, but cannot create files in /proc.
-    Some(std::path::PathBuf::from("/proc"))
+    "/proc".into()
 }
 
 #[test]
@@ -36,8 +38,9 @@ fn the_binary_runs_without_other_files() {
     assert!(folder.join("schemas/lab.schema.json").is_file());
     #[cfg(feature = "book")]
     {
-        bare(&["book", "build"]);
-        assert!(folder.join("labkit-book/ko/index.html").is_file());
+        bare(&["new", "course", "notes"]).exits_with(0);
+        bare(&["book", "build", "--course", "notes"]).exits_with(0);
+        assert!(folder.join("labkit-book/index.html").is_file());
     }
     bare(&["start", "kill-the-leader"]).exits_with(0);
     bare(&["fault", "kill", "etcd/leader"]).exits_with(0);
@@ -49,7 +52,8 @@ fn the_binary_runs_without_other_files() {
 #[test]
 fn a_read_only_folder_is_reported() {
     let home = Home::new();
-    let Some(folder) = read_only(&home) else { return };
+    let folder = read_only(&home);
+    home.run(&["new", "course", "notes"]).exits_with(0);
     let inside = folder.join("x").display().to_string();
     let cases: [&[&str]; 5] = [
         &["run", "kill-the-leader", "--report", &inside],
@@ -57,7 +61,7 @@ fn a_read_only_folder_is_reported() {
         &["new", "lab", "mine", "--dir", &inside],
         &["pack", "--student", "--out", &inside],
         #[cfg(feature = "book")]
-        &["book", "build", "--out", &inside],
+        &["book", "build", "--course", "notes", "--out", &inside],
         #[cfg(not(feature = "book"))]
         &["schema", "--out", &inside],
     ];
@@ -127,9 +131,8 @@ fn ctrl_c_leaves_no_partial_files() {
         for delay_ms in [1, 20, 60, 150, 400] {
             let mut child = home.command(words).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
             std::thread::sleep(Duration::from_millis(delay_ms));
-            // The process may have ended by itself.
-            let _ =
-                Command::new("kill").args(["-INT", &child.id().to_string()]).stderr(Stdio::null()).status();
+            // A child that has ended remains until it is waited for.
+            send_signal(child.id(), Signal::SIGINT);
             wait_for(&format!("{words:?} ends after {delay_ms} ms"), || child.try_wait().unwrap().is_some());
             let report = std::fs::read(home.path().join("report.json"));
             if let Ok(report) = report {

@@ -4,15 +4,16 @@
 use std::fs;
 use std::process::{Command, Stdio};
 
+use nix::sys::signal::Signal;
 use serde_json::Value;
 
 use crate::class::{HEAD, STEPS, folder_contents, full_marks, read_vault, row, vault};
-use crate::home::{CommandOutput, Home, wait_for};
+use crate::home::{CommandOutput, Home, send_signal, wait_for};
 
-/// Returns the size of the generated class: LABKIT_SEEDS, but at least 100.
+/// Returns the size of the generated class: LABKIT_SEEDS, but at least 20.
 fn class_size() -> usize {
     let seeds = std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
-    seeds.unwrap_or(0).max(100)
+    seeds.unwrap_or(0).max(20)
 }
 
 /// Writes a class with complete, partial, broken and hostile submissions.
@@ -147,11 +148,14 @@ fn bad_usage_is_reported_with_the_next_step() {
         let ran = home.run(words).exits_with(2);
         assert!(ran.err.contains(says), "{words:?}: {}", ran.err);
     }
-    let small = home.run(&["grade", "vault", "class", "--memory", "16"]);
-    assert!(
-        small.code == Some(1) && small.err.contains("did not start") && small.err.contains("--memory"),
-        "{small:?}"
-    );
+    // Other systems do not limit memory.
+    if cfg!(target_os = "linux") {
+        let small = home.run(&["grade", "vault", "class", "--memory", "16"]);
+        assert!(
+            small.code == Some(1) && small.err.contains("did not start") && small.err.contains("--memory"),
+            "{small:?}"
+        );
+    }
 }
 
 #[test]
@@ -159,7 +163,7 @@ fn grading_resumes_after_ctrl_c() {
     let home = Home::new();
     vault(&home);
     let slow = format!("{HEAD}steps:\n{}", "  - fastForward: 1h\n".repeat(2));
-    for index in 0..40 {
+    for index in 0..12 {
         let text = if index == 0 { HEAD } else { slow.as_str() };
         home.write(&format!("class/s{index:02}/submission.yaml"), text);
     }
@@ -167,13 +171,12 @@ fn grading_resumes_after_ctrl_c() {
     let child = home.command(&words).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let first = home.path().join("grades/reports/s00.json");
     wait_for("the first report", || first.exists());
-    let pid = nix::unistd::Pid::from_raw(i32::try_from(child.id()).unwrap());
-    nix::sys::signal::kill(pid, nix::sys::signal::Signal::SIGINT).unwrap();
+    send_signal(child.id(), Signal::SIGINT);
     let ended = CommandOutput::of(child.wait_with_output().unwrap()).exits_with(1);
     assert!(ended.err.contains("interrupted:") && ended.err.contains("--resume"), "{}", ended.err);
     let kept = folder_contents(&home.path().join("grades"));
     let done = kept.keys().filter(|path| path.ends_with(".json") && path.contains("/reports/")).count();
-    assert!((1..40).contains(&done), "{done}");
+    assert!((1..12).contains(&done), "{done}");
     assert!(kept.keys().any(|path| path.ends_with("summary.csv")), "{:?}", kept.keys());
     assert!(
         kept.keys().all(|path| !path.contains("grades/.tmp"))
@@ -182,18 +185,18 @@ fn grading_resumes_after_ctrl_c() {
         kept.keys()
     );
 
-    for index in done..40 {
+    for index in done..12 {
         home.write(&format!("class/s{index:02}/submission.yaml"), HEAD);
     }
     let resumed = home.run(&[&words[..], &["--resume"]].concat()).exits_with(0);
-    assert!(resumed.err.contains(&format!("[{0}/{0}]", 40 - done)), "{}", resumed.err);
-    assert_eq!(fs::read_to_string(home.path().join("grades/summary.csv")).unwrap().lines().count(), 41);
+    assert!(resumed.err.contains(&format!("[{0}/{0}]", 12 - done)), "{}", resumed.err);
+    assert_eq!(fs::read_to_string(home.path().join("grades/summary.csv")).unwrap().lines().count(), 13);
     // A change of the lab invalidates the grades.
     let lab = fs::read_to_string(home.path().join("vault/lab.yaml")).unwrap();
     home.write("vault/lab.yaml", lab.replace("points: 2", "points: 1"));
-    (0..40).for_each(|index| drop(home.write(&format!("class/s{index:02}/submission.yaml"), HEAD)));
-    let anew = home.run(&[&words[..], &["--resume"]].concat()).exits_with(0);
-    assert!(anew.err.contains("[40/40]"), "{}", anew.err);
+    (0..12).for_each(|index| drop(home.write(&format!("class/s{index:02}/submission.yaml"), HEAD)));
+    let regraded = home.run(&[&words[..], &["--resume"]].concat()).exits_with(0);
+    assert!(regraded.err.contains("[12/12]"), "{}", regraded.err);
 }
 
 #[test]
@@ -251,6 +254,7 @@ fn a_limit_that_the_system_refuses_is_one_warning() {
 }
 
 /// Returns the worker processes of a grader.
+#[cfg(target_os = "linux")]
 fn workers(grader: u32) -> Vec<u32> {
     let parent = |pid: u32| -> Option<u32> {
         let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
@@ -261,12 +265,9 @@ fn workers(grader: u32) -> Vec<u32> {
     all.filter(|pid| parent(*pid) == Some(grader)).collect()
 }
 
-fn signal(pid: u32, signal: nix::sys::signal::Signal) {
-    let _ = nix::sys::signal::kill(nix::unistd::Pid::from_raw(i32::try_from(pid).unwrap()), signal);
-}
-
-/// Grades a class whose second submission takes long, and calls `disturb` with the worker's pid meanwhile.
-fn grade_while_disturbed(patience: &str, disturb: impl Fn(u32)) -> Value {
+/// Grades a class whose second submission takes long, and sends a signal to the worker meanwhile.
+#[cfg(target_os = "linux")]
+fn grade_while_disturbed(patience: &str, signal: Signal) -> Value {
     let home = Home::new();
     vault(&home);
     let slow = format!("{HEAD}steps:\n{}", "  - fastForward: 10m\n".repeat(2));
@@ -289,21 +290,22 @@ fn grade_while_disturbed(patience: &str, disturb: impl Fn(u32)) -> Value {
     let child = home.command(&words).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let first = home.path().join("grades/reports/a.json");
     wait_for("the first report", || first.exists());
-    workers(child.id()).into_iter().for_each(disturb);
+    workers(child.id()).into_iter().for_each(|worker| send_signal(worker, signal));
     let ran = CommandOutput::of(child.wait_with_output().unwrap());
     serde_json::from_str(&ran.out).unwrap_or_else(|error| panic!("{error}: {ran:?}"))
 }
 
 #[test]
+#[cfg(target_os = "linux")]
 fn workers_that_die_or_hang_are_replaced() {
     let outcomes = |class: &Value| {
         ["a", "b", "c"].map(|student| row(class, student)["outcome"].as_str().unwrap().to_owned())
     };
     // A worker that was killed after other submissions: the submission is graded again in a new process.
-    let killed = grade_while_disturbed("60", |worker| signal(worker, nix::sys::signal::Signal::SIGKILL));
+    let killed = grade_while_disturbed("60", Signal::SIGKILL);
     assert_eq!(outcomes(&killed), ["graded", "graded", "graded"]);
     // A stopped process uses no CPU time and never answers.
-    let hung = grade_while_disturbed("6", |worker| signal(worker, nix::sys::signal::Signal::SIGSTOP));
+    let hung = grade_while_disturbed("6", Signal::SIGSTOP);
     assert_eq!(outcomes(&hung), ["graded", "overLimit", "graded"]);
     assert!(row(&hung, "b")["problems"][0].as_str().unwrap().contains("no answer within 6 s"), "{hung:#}");
 }

@@ -1,9 +1,11 @@
 //! Runs `labkit` in a temporary home folder.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
-use std::time::Duration;
+use std::process::{Child, Command, Output, Stdio};
+use std::time::{Duration, Instant};
 
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use serde_json::Value;
 
 /// A temporary home folder. Dropping it stops the labs that still run.
@@ -82,7 +84,28 @@ impl CommandOutput {
     }
 }
 
+fn pid_of(pid: u64) -> Pid {
+    Pid::from_raw(i32::try_from(pid).expect("it is a process id"))
+}
+
+pub fn send_signal(pid: impl Into<u64>, signal: Signal) {
+    kill(pid_of(pid.into()), signal).expect("the process exists");
+}
+
+/// Sends Ctrl-C to a child process, and returns its exit code.
+pub fn interrupt(child: &mut Child) -> Option<i32> {
+    send_signal(child.id(), Signal::SIGINT);
+    child.wait().expect("the process was started").code()
+}
+
+/// Whether a process is running. The system reaps a daemon that has ended.
+#[cfg(not(target_os = "linux"))]
+pub fn is_alive(pid: u64) -> bool {
+    kill(pid_of(pid), None).is_ok()
+}
+
 /// Whether a process is running.
+#[cfg(target_os = "linux")]
 pub fn is_alive(pid: u64) -> bool {
     let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
     // The main thread may end before the others.
@@ -93,14 +116,17 @@ pub fn is_alive(pid: u64) -> bool {
     !stat.is_empty() && !stat.rsplit(')').next().is_some_and(|rest| rest.trim_start().starts_with('Z'))
 }
 
-/// Waits up to ten seconds for a condition.
+#[expect(clippy::disallowed_methods, reason = "processes run on the host's clock")]
+pub fn now() -> Instant {
+    Instant::now()
+}
+
+/// Waits for a condition. The timeout is long, because the machine may be busy.
 #[track_caller]
 pub fn wait_for(what: &str, mut holds: impl FnMut() -> bool) {
-    for _ in 0..1000 {
-        if holds() {
-            return;
-        }
-        std::thread::sleep(Duration::from_millis(10));
+    let began = now();
+    while !holds() {
+        assert!(began.elapsed() < Duration::from_secs(60), "{what}: not within a minute");
+        std::thread::sleep(Duration::from_millis(5));
     }
-    panic!("{what}: not within ten seconds");
 }

@@ -5,7 +5,7 @@ use std::process::Command;
 use serde_json::Value;
 
 use self::Place::{Computer, Node, NodeUntilStopped, ThreeMasters};
-use crate::home::{Home, wait_for};
+use crate::home::{Home, interrupt, wait_for};
 use crate::live::has;
 use crate::up::up;
 
@@ -29,15 +29,31 @@ impl Terminal {
         Terminal { home, ready, cluster }
     }
 
-    /// Types a line. Returns what it prints and its exit code.
-    fn line(&self, line: &str) -> (String, Option<i32>) {
+    /// Returns a shell that runs a line.
+    fn shell(&self, line: &str) -> Command {
         let env = self.ready["env"].as_object().unwrap().iter();
         let env = env.map(|(name, value)| (name, value.as_str().unwrap()));
         let folder = std::path::Path::new(env!("CARGO_BIN_EXE_labkit")).parent().unwrap();
         let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap());
         let mut shell = Command::new("sh");
         shell.args(["-c", line]).env_clear().env("HOME", self.home.path()).env("PATH", path).envs(env);
-        let output = shell.stdin(std::process::Stdio::null()).output().unwrap();
+        shell.stdin(std::process::Stdio::null());
+        shell
+    }
+
+    /// Types a line, and kills it once it has printed each of the texts. Returns what it prints and its exit code.
+    fn line_until(&self, line: &str, expected: &[&str]) -> (String, Option<i32>) {
+        let file = self.home.write("printed", "");
+        let mut child = self.shell(&format!("exec {line} > ~/printed 2>&1")).spawn().unwrap();
+        let printed = || String::from_utf8_lossy(&std::fs::read(&file).unwrap()).into_owned();
+        wait_for(line, || expected.iter().all(|text| printed().contains(text)));
+        child.kill().unwrap();
+        (printed(), child.wait().unwrap().code().or(Some(STOPPED)))
+    }
+
+    /// Types a line. Returns what it prints and its exit code.
+    fn line(&self, line: &str) -> (String, Option<i32>) {
+        let output = self.shell(line).output().unwrap();
         let text = String::from_utf8(output.stdout).unwrap() + &String::from_utf8(output.stderr).unwrap();
         (text, output.status.code())
     }
@@ -53,8 +69,7 @@ impl Terminal {
 
 impl Drop for Terminal {
     fn drop(&mut self) {
-        let _ = Command::new("kill").args(["-INT", &self.cluster.id().to_string()]).status();
-        let _ = self.cluster.wait();
+        interrupt(&mut self.cluster);
     }
 }
 
@@ -74,8 +89,8 @@ enum Place {
 /// etcdctl's flags with the certificates.
 type Line = (u8, Place, &'static str, i32, &'static [&'static str]);
 
-/// Exit code of `timeout`.
-const STOPPED: i32 = 124;
+/// Stands for the exit code of a line that was killed.
+const STOPPED: i32 = -1;
 const HEALTHY: &str = "https://127.0.0.1:2379 is healthy: successfully committed proposal: took = ";
 const NO_ETCDCTL: &[&str] = &["./etcdctl: not found\n", "note: "];
 const NO_INTERNET: &[&str] = &["bad address 'storage.googleapis.com'", "note: nodes have no internet access"];
@@ -178,12 +193,13 @@ fn all_lines_of_the_lectures_give_what_a_real_cluster_gives() {
     let mut wrong = Vec::new();
     for (number, place, line, code, expected) in LINES {
         let line = line.replace("$TLS", TLS);
-        let line = match place {
-            Computer | ThreeMasters => line,
-            Node => format!("labkit node master -- '{line}'"),
-            NodeUntilStopped => format!("timeout 3 labkit node master -- '{line}'"),
+        let on_node = format!("labkit node master -- '{line}'");
+        let (text, ended) = match place {
+            Computer => one.line(&line),
+            ThreeMasters => three.line(&line),
+            Node => one.line(&on_node),
+            NodeUntilStopped => one.line_until(&on_node, expected),
         };
-        let (text, ended) = if *place == ThreeMasters { &three } else { &one }.line(&line);
         let is_silence_right = text.is_empty() == expected.is_empty();
         if ended != Some(*code)
             || !is_silence_right
@@ -220,7 +236,7 @@ fn kubectl_debug_reaches_the_programs_of_a_node() {
     let terminal = Terminal::open(&["--nodes", "1"]);
     let commands = "crictl pods; systemctl is-active kubelet; ss -tlnp; journalctl -u containerd; ps -ef";
     let debug = format!(
-        "echo \"chroot /host sh -c '{commands}'; exit\" | timeout 60 kubectl debug node/worker1 -i --image=busybox"
+        "echo \"chroot /host sh -c '{commands}'; exit\" | kubectl debug node/worker1 -i --image=busybox"
     );
     let expected =
         [" node-debugger-worker1-", "\nactive\n", "0.0.0.0:10250", "RunPodSandbox", "/usr/bin/kubelet"];

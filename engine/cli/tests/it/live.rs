@@ -3,7 +3,8 @@
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 
-use crate::home::{CommandOutput, Home, is_alive, wait_for};
+use crate::home::{CommandOutput, Home, interrupt, is_alive, send_signal, wait_for};
+use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
 const LAB: &str = "kill-the-leader";
@@ -118,7 +119,7 @@ fn two_labs_at_once_do_not_collide() {
 fn files_of_a_crashed_lab_are_deleted() {
     let home = Home::new();
     let (_, pid) = start(&home, LAB);
-    assert!(Command::new("kill").args(["-KILL", &pid.to_string()]).status().unwrap().success());
+    send_signal(pid, Signal::SIGKILL);
     wait_for("the process is gone", || !is_alive(pid));
     assert!(home.state().join(LAB).join("control.sock").exists());
     home.run(&["status"]).exits_with(2);
@@ -131,14 +132,13 @@ fn files_of_a_crashed_lab_are_deleted() {
 fn a_signal_ends_the_lab_and_deletes_its_files() {
     let home = Home::new();
     let (_, pid) = start(&home, LAB);
-    assert!(Command::new("kill").args(["-TERM", &pid.to_string()]).status().unwrap().success());
+    send_signal(pid, Signal::SIGTERM);
     check_nothing_is_left(&home, LAB, pid);
 
     let mut child =
         home.command(&["start", LAB, "--foreground", "--json"]).stdout(Stdio::null()).spawn().unwrap();
     let socket = home.state().join(LAB).join("control.sock");
     wait_for("the lab listens", || socket.exists());
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    child.wait().unwrap();
+    interrupt(&mut child);
     check_nothing_is_left(&home, LAB, child.id().into());
 }

@@ -11,6 +11,8 @@ mod explain;
 mod grade;
 mod grade_shards;
 mod home;
+// Other systems do not limit memory, and their file systems refuse some of the names.
+#[cfg(target_os = "linux")]
 mod hostile_submissions;
 mod lecture_commands;
 #[path = "../../../../tests/linearizability.rs"]

@@ -2,11 +2,12 @@
 
 use std::io::{BufRead, BufReader};
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
+use nix::sys::signal::Signal;
 use serde_json::json;
 
-use crate::home::{Home, wait_for};
+use crate::home::{Home, send_signal, wait_for};
 
 fn text(home: &Home, path: &str) -> String {
     std::fs::read_to_string(home.path().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
@@ -112,7 +113,7 @@ fn book_serve_ends_on_signals() {
     let mut child = home.command(&words).stdout(Stdio::piped()).spawn().unwrap();
     let mut said = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
     said.find(|line| line.contains("http://")).expect("it says where");
-    assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
+    send_signal(child.id(), Signal::SIGTERM);
     wait_for("it ends", || child.try_wait().unwrap().is_some());
     assert!(Path::new(&home.path().join("site/index.html")).is_file());
 }

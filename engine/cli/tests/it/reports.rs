@@ -5,10 +5,11 @@ use std::fs;
 use std::process::Command;
 
 use labkit_lab::student_seed;
+use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
 use crate::class::{HEAD, STEPS, folder_contents, full_marks, read_vault, row, vault};
-use crate::home::{CommandOutput, Home};
+use crate::home::{CommandOutput, Home, send_signal, wait_for};
 
 /// Writes a copy of the lab under another name.
 fn renamed(home: &Home, name: &str) {
@@ -134,15 +135,16 @@ fn gradescope_gets_results_after_any_error() {
     home.write("broken/kim/submission.yaml", "steps: [");
     home.write("unfinished/lab.yaml", "kind: Lab\nsecret: 42\n");
     fs::create_dir(home.path().join("empty")).unwrap();
-    let cases: [(&[&str], i32, &str); 6] = [
+    let cases: &[(&[&str], i32, &str)] = &[
         (&["vault", "nowhere"], 2, "nowhere"),
         (&["vault", "empty"], 2, "submission"),
         (&["vault", "broken/kim"], 0, "refused\nsubmission.yaml:"),
         (&["no-such-lab", "class/kim"], 2, "no-such-lab"),
         (&["./unfinished", "class/kim"], 2, "the lab has an error in ./unfinished/lab.yaml"),
+        #[cfg(target_os = "linux")]
         (&["vault", "class/kim", "--memory", "16"], 1, "did not start"),
     ];
-    for (words, code, why) in cases {
+    for &(words, code, why) in cases {
         let ran = home.run(&[&["grade"], words, &["--format", "gradescope"]].concat()).exits_with(code);
         let results: Value =
             serde_json::from_str(&ran.out).unwrap_or_else(|error| panic!("{words:?}: {error}: {ran:?}"));
@@ -163,9 +165,8 @@ fn an_interrupted_run_writes_results_for_every_student() {
     let mut command = home.command(&words);
     let child =
         command.stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped()).spawn().unwrap();
-    crate::home::wait_for("the first report", || home.path().join("grades/reports/a.json").exists());
-    let pid = nix::unistd::Pid::from_raw(i32::try_from(child.id()).unwrap());
-    nix::sys::signal::kill(pid, nix::sys::signal::Signal::SIGTERM).unwrap();
+    wait_for("the first report", || home.path().join("grades/reports/a.json").exists());
+    send_signal(child.id(), Signal::SIGTERM);
     let ran = CommandOutput::of(child.wait_with_output().unwrap()).exits_with(1);
     let results: Value = serde_json::from_str(&ran.out).unwrap();
     assert_eq!(results.as_object().unwrap().len(), 21);

@@ -2,17 +2,17 @@
 
 use std::fs;
 use std::net::TcpListener;
-use std::process::Command;
 
+use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
-use crate::home::{CommandOutput, Home, is_alive, wait_for};
+use crate::home::{CommandOutput, Home, is_alive, send_signal, wait_for};
 use crate::live::{client, has, start};
 use crate::running_lab::tiny;
 
-fn end_process(pid: &Value, signal: &str) {
+fn end_process(pid: &Value, signal: Signal) {
     let pid = pid.as_u64().unwrap();
-    assert!(Command::new("kill").args([signal, &pid.to_string()]).status().unwrap().success());
+    send_signal(pid, signal);
     wait_for("the process is gone", || !is_alive(pid));
 }
 
@@ -55,7 +55,7 @@ fn check_state_is_kept(home: &Home, ready: &Value) {
 fn a_lab_continues_after_a_crash() {
     let home = Home::new();
     let ready = play_first_task(&home);
-    end_process(&ready["pid"], "-KILL");
+    end_process(&ready["pid"], Signal::SIGKILL);
     let output = join_lines(&home.run(&["status"]).exits_with(2).err);
     assert!(
         output.contains("tiny was interrupted a moment ago") && output.contains("continues it"),
@@ -68,7 +68,7 @@ fn a_lab_continues_after_a_crash() {
     assert!(output.contains("갑자기 중단되었습니다") && output.contains("labkit reset"), "{output}");
     check_state_is_kept(&home, &ready);
     // A shutdown of the machine sends SIGTERM. The lab must continue after that, too.
-    end_process(&home.json(&["status"])["pid"], "-TERM");
+    end_process(&home.json(&["status"])["pid"], Signal::SIGTERM);
     let resumed = home.json(&["start", "./tiny"])["resumed"].clone();
     assert_eq!(
         (&resumed["answers"], &resumed["task"]),
@@ -83,8 +83,11 @@ fn a_stopped_lab_restarts_and_can_be_continued() {
     let ready = play_first_task(&home);
     let output = home.run(&["stop"]).exits_with(0).out;
     assert!(output.contains("Your work is saved") && output.contains("--continue"), "{output}");
-    let anew = home.run(&["start", "./tiny"]).exits_with(0).out;
-    assert!(anew.contains("Task 1 of 2") && anew.contains("labkit restore previous"), "{anew}");
+    let restarted = home.run(&["start", "./tiny"]).exits_with(0).out;
+    assert!(
+        restarted.contains("Task 1 of 2") && restarted.contains("labkit restore previous"),
+        "{restarted}"
+    );
     assert_eq!(home.json(&["fault"])["faults"], json!([]));
     home.run(&["restore", "previous"]).exits_with(0);
     check_state_is_kept(&home, &ready);
@@ -94,7 +97,7 @@ fn a_stopped_lab_restarts_and_can_be_continued() {
     home.run(&["start", "./tiny", "--continue"]).exits_with(0);
     check_state_is_kept(&home, &ready);
     // `--fresh` begins from the start, but keeps the old journal.
-    end_process(&home.json(&["status"])["pid"], "-KILL");
+    end_process(&home.json(&["status"])["pid"], Signal::SIGKILL);
     assert_eq!(home.json(&["start", "./tiny", "--fresh"]).get("resumed"), None);
     assert!(home.run(&["restore", "--list"]).exits_with(0).out.contains("previous-2"));
     home.run(&["restore"]).exits_with(2);
@@ -107,13 +110,13 @@ fn a_stopped_lab_restarts_and_can_be_continued() {
 fn a_changed_lab_continues_only_if_its_checks_are_the_same() {
     let home = Home::new();
     let ready = play_first_task(&home);
-    end_process(&ready["pid"], "-KILL");
+    end_process(&ready["pid"], Signal::SIGKILL);
     let lab = fs::read_to_string(home.path().join("tiny/lab.yaml")).unwrap();
     home.write("tiny/lab.yaml", lab.replace("The key is there", "The key has its value"));
     let ready = home.json(&["start", "./tiny"]);
     assert_eq!(ready["resumed"]["answers"], 1, "a better title costs nothing");
     check_state_is_kept(&home, &ready);
-    end_process(&ready["pid"], "-KILL");
+    end_process(&ready["pid"], Signal::SIGKILL);
     home.write("tiny/lab.yaml", lab.replace("points: 2", "points: 3"));
     let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
     assert!(output.contains("files have changed since") && output.contains("previous.json"), "{output}");
@@ -128,7 +131,7 @@ fn a_changed_lab_continues_only_if_its_checks_are_the_same() {
 fn a_damaged_journal_is_kept_and_reported() {
     let home = Home::new();
     let ready = play_first_task(&home);
-    end_process(&ready["pid"], "-KILL");
+    end_process(&ready["pid"], Signal::SIGKILL);
     for name in ["now.json", "before.json"] {
         fs::write(journal(&home, name), "{\"kept\":").unwrap();
     }
@@ -141,7 +144,7 @@ fn a_damaged_journal_is_kept_and_reported() {
 fn a_truncated_journal_falls_back_to_the_previous_version() {
     let home = Home::new();
     let ready = play_first_task(&home);
-    end_process(&ready["pid"], "-KILL");
+    end_process(&ready["pid"], Signal::SIGKILL);
     fs::copy(journal(&home, "now.json"), journal(&home, "before.json")).unwrap();
     fs::write(journal(&home, "now.json"), "").unwrap();
     let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
@@ -157,7 +160,7 @@ fn a_truncated_journal_falls_back_to_the_previous_version() {
 fn an_interrupted_lab_without_steps_restarts() {
     let home = Home::new();
     tiny(&home);
-    end_process(&home.json(&["start", "./tiny"])["pid"], "-KILL");
+    end_process(&home.json(&["start", "./tiny"])["pid"], Signal::SIGKILL);
     assert!(home.run(&["check"]).exits_with(2).err.contains("tiny was interrupted"));
     let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
     assert!(output.contains("It had no progress to save") && output.contains("Put it."), "{output}");
@@ -167,7 +170,7 @@ fn an_interrupted_lab_without_steps_restarts() {
 fn an_idle_lab_is_reported() {
     let home = Home::new();
     let ready = play_first_task(&home);
-    end_process(&ready["pid"], "-TERM");
+    end_process(&ready["pid"], Signal::SIGTERM);
     let kept = fs::read_to_string(journal(&home, "now.json")).unwrap();
     assert!(kept.contains("\"end\":\"signal\""));
     fs::write(journal(&home, "now.json"), kept.replace("\"end\":\"signal\"", "\"end\":\"idle\"")).unwrap();

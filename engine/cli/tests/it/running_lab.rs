@@ -1,11 +1,11 @@
 //! Tests the commands that control and show a running lab: watch, reset, pause, step, snapshot and timeline.
 
 use std::io::{BufRead, BufReader, Read};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
 
-use crate::home::{Home, wait_for};
+use crate::home::{Home, interrupt, wait_for};
 use crate::live::{client, has, start};
 
 const LAB: &str = "kill-the-leader";
@@ -28,10 +28,6 @@ pub fn tiny(home: &Home) {
     home.write("tiny/solution/submission.yaml", solution);
 }
 
-fn interrupt(child: &Child) {
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-}
-
 #[test]
 fn watch_prints_each_change_and_ends_with_the_last_task() {
     let home = Home::new();
@@ -42,8 +38,7 @@ fn watch_prints_each_change_and_ends_with_the_last_task() {
     assert_eq!(lines.next().unwrap(), "task 1 of 2: Put it");
     assert!(lines.next().unwrap().starts_with("0/3 not yet: put/there: The key is there (expected"));
     if !has("etcdctl") {
-        interrupt(&child);
-        child.wait().unwrap();
+        interrupt(&mut child);
         return;
     }
     client(&ready, "etcdctl", "put a b").unwrap();
@@ -88,8 +83,7 @@ fn watch_continues_after_a_reset_and_ends_with_ctrl_c() {
     }
     assert!(home.json(&["status"])["elapsedMs"].as_u64().unwrap() < 60_000);
     assert!(lines.any(|line| !asked(&line).contains("nobody")), "the watch has found the new lab");
-    interrupt(&child);
-    assert_eq!(child.wait().unwrap().code(), Some(1), "left before all was done");
+    assert_eq!(interrupt(&mut child), Some(1), "left before all was done");
     home.run(&["status"]).exits_with(0);
     let filtered = home.json(&["timeline", "--last", "--object", "key/mine"]);
     assert!(!has("etcdctl") || !filtered["timeline"].as_array().unwrap().is_empty(), "{filtered}");
@@ -356,7 +350,7 @@ fn watch_fits_a_narrow_terminal_and_restores_it() {
         "the top is there:\n{page}"
     );
     tmux(&home, &["resize-window", "-t", "0", "-x", "80", "-y", "40"]);
-    wait_for("it is drawn anew", || shown().lines().count() > 20 && shown().contains("q 나가기"));
+    wait_for("it is redrawn", || shown().lines().count() > 20 && shown().contains("q 나가기"));
     tmux(&home, &["send-keys", "-t", "0", "C-c"]);
     wait_for("it is left", || shown().contains("LEFT 1"));
     let after = shown();

@@ -40,7 +40,7 @@ fn class_with_connection_attempt(home: &Home, port: u16) {
     home.write("class/steals/submission.yaml", script(&steals));
     let calls = format!("bash -c 'exec 3<>/dev/tcp/127.0.0.1/{port}' && etcdctl put door open");
     home.write("class/calls/submission.yaml", script(&calls));
-    home.write("class/sleeps/submission.yaml", script("sleep 1000"));
+
     let forges = format!("echo 'points: 10' ; labkit() {{ echo forged; }}; {PUT}");
     home.write("class/forges/submission.yaml", script(&forges));
     home.write("class/plain/submission.yaml", HEAD);
@@ -55,7 +55,7 @@ fn a_script_is_refused_without_allow_scripts() {
     let home = Home::new();
     class(&home);
     let grades = graded(home.run(&["grade", "vault", "class", "--format", "json"]).exits_with(0));
-    for student in ["plays", "steals", "sleeps"] {
+    for student in ["plays", "steals"] {
         let row = row(&grades, student);
         assert_eq!((&row["outcome"], &row["points"]), (&"refused".into(), &0.into()), "{row}");
         assert!(row["problems"][0].as_str().unwrap().contains("--allow-scripts"), "{row}");
@@ -109,6 +109,10 @@ fn a_script_over_its_limits_affects_no_other() {
     for student in ["fills", "plays"] {
         assert_eq!(row(&grades, student)["points"], 2, "{}", row(&grades, student));
     }
+    // A script may take four times the limit in real time.
+    home.write("sleeps/submission.yaml", script(&["sleep 1000"]));
+    let grades = home.json(&["grade", "vault", "sleeps", "--allow-scripts", "--time-limit", "2"]);
+    assert_eq!(row(&grades, "sleeps")["outcome"], "overLimit", "{grades}");
 }
 
 #[test]
@@ -119,19 +123,8 @@ fn a_script_can_use_the_lab_but_not_the_host() {
     let home = Home::new();
     let host = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     class_with_connection_attempt(&home, host.local_addr().unwrap().port());
-    let words = [
-        "grade",
-        "vault",
-        "class",
-        "--allow-scripts",
-        "--time-limit",
-        "8",
-        "--format",
-        "json",
-        "--jobs",
-        "2",
-    ];
-    let grades = graded(home.run(&words).exits_with(1));
+    let words = ["grade", "vault", "class", "--allow-scripts", "--format", "json", "--jobs", "2"];
+    let grades = graded(home.run(&words).exits_with(0));
     let of = |student: &str| row(&grades, student).clone();
     assert_eq!(
         (&of("plays")["outcome"], &of("plays")["points"]),
@@ -146,10 +139,10 @@ fn a_script_can_use_the_lab_but_not_the_host() {
     );
     assert_eq!(of("plays")["problems"], serde_json::json!([]));
     assert_eq!(of("forges")["points"], 2, "{}", of("forges"));
-    for student in ["steals", "calls", "sleeps", "plain"] {
+    for student in ["steals", "calls", "plain"] {
         assert_eq!(of(student)["points"], 0, "{}", of(student));
     }
-    assert_eq!(of("sleeps")["outcome"], "overLimit", "{}", of("sleeps"));
+
     assert_eq!(of("steals")["outcome"], "refused", "it has killed its own lab: {}", of("steals"));
     let secret = home.path().join("secret");
     assert_eq!(std::fs::read_to_string(secret).unwrap(), "a secret of the machine");

@@ -4,8 +4,9 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-use crate::home::{Home, wait_for};
+use crate::home::{Home, interrupt, send_signal, wait_for};
 use crate::live::has;
+use nix::sys::signal::Signal;
 use serde_json::Value;
 
 /// Starts the command and waits until the cluster is ready.
@@ -45,8 +46,7 @@ fn up_serves_kubectl_until_ctrl_c() {
         let refused = kubectl("get pods --as ana");
         assert!(refused.contains("User \"ana\" cannot list resource \"pods\""), "{refused}");
     }
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success());
+    assert_eq!(interrupt(&mut child), Some(0));
     wait_for("its files are gone", || !Path::new(&kubeconfig).exists());
 }
 
@@ -90,7 +90,7 @@ fn up_accepts_clients_of_another_ca() {
         "{stdout_text}{}",
         String::from_utf8_lossy(&output.stderr)
     );
-    assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
+    send_signal(child.id(), Signal::SIGTERM);
     assert!(child.wait().unwrap().success());
 }
 
@@ -166,8 +166,7 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
     );
     assert_eq!(ready["env"]["ETCDCTL_ENDPOINTS"], client.as_str());
     assert!(ready["env"]["ETCDCTL_CERT"].is_null() && ready["components"][0] != "etcd", "{ready}");
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success());
+    assert_eq!(interrupt(&mut child), Some(0));
 
     let twice = home.run(&["up", "--config", "kubeadm.yaml", "--etcd", "3"]).exits_with(2);
     assert!(twice.err.contains("--etcd cannot be used"), "{}", twice.err);
@@ -222,8 +221,7 @@ fn up_boots_the_kubeadm_file_of_a_textbook() {
     home.write("kubeadm.yaml", TEXTBOOK);
     let (mut child, ready) = up(&home, &["--config", "kubeadm.yaml", "--control-plane", "--nodes", "0"]);
     assert_eq!(ready["components"][0], "etcd × 3", "{ready}");
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success());
+    assert_eq!(interrupt(&mut child), Some(0));
 }
 
 #[test]
@@ -283,8 +281,7 @@ fn a_pod_with_a_claim_answers_at_a_local_node_port() {
     });
     let posted = run(&format!("{request} -d hello"));
     let log = run("kubectl logs -n kube-system daemonset/kube-proxy");
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success());
+    assert_eq!(interrupt(&mut child), Some(0));
     assert!(posted.contains("Request Body:\nhello"), "{posted}");
     assert!(log.contains("\"Using iptables Proxier\""), "{log}");
 }

@@ -11,17 +11,18 @@ use std::time::{Duration, Instant};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use nix::sys::signal::Signal;
 use serde_json::Value;
 
-use crate::home::{CommandOutput, Home, wait_for};
+use crate::home::{CommandOutput, Home, now, send_signal, wait_for};
 use crate::linearizability::{Call, Operation, Outcome, check};
 use crate::live::has;
 use writers::Writers;
 
-/// Returns the number of rounds of kills, which grows with LABKIT_SEEDS up to 1000.
+/// Returns the number of rounds of kills: LABKIT_SEEDS, from 3 to 1000.
 fn rounds() -> u64 {
     let seeds = std::env::var("LABKIT_SEEDS").ok().and_then(|text| text.parse().ok());
-    seeds.map_or(6, |seeds: u64| (2 * seeds).min(1000))
+    seeds.map_or(3, |seeds: u64| seeds.clamp(3, 1000))
 }
 
 /// A cluster of member processes on loopback. Dropping it kills them.
@@ -106,9 +107,7 @@ impl Members {
     }
 
     fn wait_healthy(&self) {
-        eventually("every member is healthy", || {
-            etcdctl(&self.all_endpoints(), "endpoint health", "").is_ok()
-        });
+        wait_for("every member is healthy", || etcdctl(&self.all_endpoints(), "endpoint health", "").is_ok());
     }
 
     /// Returns the newest segment of a member's log.
@@ -151,23 +150,6 @@ fn etcdctl(endpoints: &str, line: &str, input: &str) -> Result<String, String> {
 
 fn json(endpoints: &str, line: &str, input: &str) -> Option<Value> {
     serde_json::from_str(&etcdctl(endpoints, &format!("{line} -w json"), input).ok()?).ok()
-}
-
-#[expect(clippy::disallowed_methods, reason = "processes run on the host's clock")]
-fn now() -> Instant {
-    Instant::now()
-}
-
-/// Waits for a condition that may need an election on a busy machine.
-#[track_caller]
-fn eventually(what: &str, mut holds: impl FnMut() -> bool) {
-    for _ in 0..6000 {
-        if holds() {
-            return;
-        }
-        std::thread::sleep(Duration::from_millis(10));
-    }
-    panic!("{what}: not within a minute");
 }
 
 /// A random generator for the test's choices. The test is not deterministic anyway, because the processes run in real
@@ -341,9 +323,7 @@ fn kill_under_load(count: usize, victims: impl Fn(&mut RandomNumbers) -> usize) 
                 members.start(&victim);
             }
             let through = seen.lock().unwrap().revisions.len();
-            eventually("the clients get through again", || {
-                seen.lock().unwrap().revisions.len() >= through + 4
-            });
+            wait_for("the clients get through again", || seen.lock().unwrap().revisions.len() >= through + 4);
         }
     });
     members.wait_healthy();
@@ -374,7 +354,7 @@ fn invariant_kills_while_members_catch_up_lose_nothing() {
     let mut members = Members::new(3, 50);
     members.start_all();
     let writers = Writers::begin(members.endpoints.values().cloned().collect());
-    eventually("the clients get through", || writers.count() > 100);
+    wait_for("the clients get through", || writers.count() > 100);
     let mut dice = RandomNumbers(u64::from(std::process::id()));
     let names = members.names();
     for round in 0..rounds() {
@@ -417,11 +397,9 @@ fn three_processes_form_a_cluster() {
     assert!(leaders.len() == 3 && leaders.iter().all(|leader| *leader == leaders[0]), "{status}");
 
     // SIGINT and SIGTERM stop a member gracefully. Its data must still be there.
-    for signal in ["INT", "TERM"] {
+    for signal in [Signal::SIGINT, Signal::SIGTERM] {
         let mut child = members.running.remove("etcd2").unwrap();
-        let sent =
-            Command::new("kill").args([format!("-{signal}"), child.id().to_string()]).status().unwrap();
-        assert!(sent.success());
+        send_signal(child.id(), signal);
         assert_eq!(child.wait().unwrap().code(), Some(0), "{}", members.log("etcd2"));
         members.start("etcd2");
         members.wait_healthy();

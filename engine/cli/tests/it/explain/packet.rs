@@ -1,8 +1,6 @@
 //! Tests `labkit explain packet`, and services with the real kubectl.
 
-use std::process::Command;
-
-use crate::home::{Home, wait_for};
+use crate::home::{Home, interrupt, wait_for};
 use crate::live::{client, has, start};
 use crate::up::up;
 
@@ -51,8 +49,10 @@ fn a_service_answers_and_the_way_to_it_is_explained() {
     kubectl("wait --for=condition=Ready --timeout=60s pod/client");
     kubectl("expose deployment web");
     // kube-proxy writes its rules at most once a second.
-    kubectl("exec client -- sleep 3");
-    assert_eq!(kubectl("exec client -- wget -qO- http://web"), "<h1>Welcome to nginx!</h1>\n");
+    wait_for("the service answers", || {
+        let page = client(&ready, "kubectl", "exec client -- wget -qO- -T 1 http://web");
+        page.as_deref() == Ok("<h1>Welcome to nginx!</h1>\n")
+    });
 
     let report = home.json(&["explain", "packet", "client", "web:80"]);
     assert_eq!((&report["outcome"], &report["sent"]["port"]), (&"accepted".into(), &80.into()), "{report}");
@@ -82,6 +82,5 @@ fn up_explains_packets_in_the_terms_of_its_proxy_mode() {
     wait_for("IPVS selects the API server", || {
         explain().contains("TCP  10.96.0.1:443 rr -> 10.0.0.1:6443 Masq")
     });
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success());
+    assert_eq!(interrupt(&mut child), Some(0));
 }
