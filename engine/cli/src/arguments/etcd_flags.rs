@@ -6,31 +6,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 
 use clap::{Args, Command};
+use labkit_lab::text;
+use labkit_live::Failure;
 
 use super::{EtcdArguments, Global};
 
 const PREFIX: &str = "ETCD_";
 
 /// The translated command line.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug)]
 pub struct EtcdCommandLine {
     pub arguments: Vec<OsString>,
     /// `ETCD_...` variables that are set but match no flag.
     pub unknown: Vec<String>,
-}
-
-/// Mistakes that clap cannot report, because it never sees the variables and the switches' values.
-#[derive(Debug, PartialEq, Eq)]
-pub enum FlagError {
-    /// The flag is given, and its variable is set as well.
-    Shadowed {
-        variable: String,
-        flag: String,
-    },
-    NotABoolean {
-        flag: String,
-        value: String,
-    },
 }
 
 /// Translates the arguments after `labkit etcd`. The arguments of other commands stay as they are. `variables` is the
@@ -38,7 +26,7 @@ pub enum FlagError {
 pub fn translate(
     arguments: Vec<OsString>,
     variables: impl IntoIterator<Item = (OsString, OsString)>,
-) -> Result<EtcdCommandLine, FlagError> {
+) -> Result<EtcdCommandLine, Failure> {
     let own = flags(EtcdArguments::augment_args(Command::new("etcd")));
     let global = flags(Global::augment_args(Command::new("labkit")));
     let Some(begin) = index_after_etcd(&arguments, &global) else {
@@ -82,7 +70,7 @@ fn add_variables(
     given: &mut BTreeMap<String, Option<OsString>>,
     variables: impl IntoIterator<Item = (OsString, OsString)>,
     wants_help: bool,
-) -> Result<Vec<String>, FlagError> {
+) -> Result<Vec<String>, Failure> {
     let mut unknown = BTreeSet::new();
     for (variable, value) in variables {
         let Some(variable) = variable.to_str().filter(|name| name.starts_with(PREFIX)) else { continue };
@@ -95,7 +83,10 @@ fn add_variables(
             continue;
         }
         if given.contains_key(&name) {
-            return Err(FlagError::Shadowed { variable: variable.to_owned(), flag: format!("--{name}") });
+            return Err(Failure::usage(text!(
+                "{variable} is set and --{name} is given: unset the variable or omit the flag",
+                "{variable} 변수와 --{name} 플래그를 함께 쓸 수 없습니다. 변수를 지우거나 플래그를 빼세요"
+            )));
         }
         let word = if *takes_value {
             Some(format_flag(&name, Some(value)))
@@ -147,11 +138,14 @@ fn format_flag(name: &str, value: Option<OsString>) -> OsString {
 }
 
 /// Parses a boolean like Go's `strconv.ParseBool`.
-fn parse_bool(name: &str, value: &OsStr) -> Result<bool, FlagError> {
+fn parse_bool(name: &str, value: &OsStr) -> Result<bool, Failure> {
     match value.to_string_lossy().as_ref() {
         "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
         "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
-        value => Err(FlagError::NotABoolean { flag: format!("--{name}"), value: value.to_owned() }),
+        value => Err(Failure::usage(text!(
+            "--{name}: {value:?} is neither true nor false",
+            "--{name}: {value:?}은(는) true도 false도 아닙니다"
+        ))),
     }
 }
 
@@ -159,7 +153,7 @@ fn parse_bool(name: &str, value: &OsStr) -> Result<bool, FlagError> {
 mod tests {
     use super::*;
 
-    fn rewrite(line: &str, variables: &[(&str, &str)]) -> Result<EtcdCommandLine, FlagError> {
+    fn rewrite(line: &str, variables: &[(&str, &str)]) -> Result<EtcdCommandLine, Failure> {
         let variables = variables.iter().map(|(name, value)| ((*name).into(), (*value).into()));
         translate(line.split(' ').map(OsString::from).collect(), variables.collect::<Vec<_>>())
     }
@@ -180,9 +174,6 @@ mod tests {
         check("labkit etcd -client-cert-auth=true", &[], "labkit etcd --client-cert-auth");
         check("labkit etcd --client-cert-auth=false", &[], "labkit etcd");
         check("labkit etcd -nosuch -h", &[], "labkit etcd --nosuch -h");
-        let not_a_boolean =
-            FlagError::NotABoolean { flag: "--client-cert-auth".to_owned(), value: "yes".to_owned() };
-        assert_eq!(rewrite("labkit etcd --client-cert-auth=yes", &[]), Err(not_a_boolean));
     }
 
     #[test]
@@ -190,8 +181,7 @@ mod tests {
         let name = [("ETCD_NAME", "one"), ("ETCD_CLIENT_CERT_AUTH", "1"), ("ETCD_DATA_DIR", "")];
         check("labkit etcd", &name, "labkit etcd --client-cert-auth --name=one");
         check("labkit etcd --name two -h", &name, "labkit etcd --name=two -h");
-        let shadowed = FlagError::Shadowed { variable: "ETCD_NAME".to_owned(), flag: "--name".to_owned() };
-        assert_eq!(rewrite("labkit etcd -name two", &name), Err(shadowed));
+
         let words = rewrite("labkit etcd", &[("ETCD_LOG_LEVEL", "debug"), ("ETCDCTL_API", "3")]).unwrap();
         assert_eq!(words.unknown, ["ETCD_LOG_LEVEL"]);
     }

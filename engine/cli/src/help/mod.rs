@@ -9,7 +9,7 @@ use labkit_live::layout::{pad, wrap};
 use labkit_live::{Exit, Failure, Screen};
 
 use crate::arguments::Arguments;
-use crate::arguments::etcd_flags::{self, FlagError};
+use crate::arguments::etcd_flags;
 use crate::terminal::{self, language};
 
 mod korean;
@@ -204,18 +204,7 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
 
 /// Translates the flags and variables of `labkit etcd` into flags that clap knows.
 fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
-    let words = etcd_flags::translate(arguments, std::env::vars_os()).map_err(|error| {
-        Failure::usage(match error {
-            FlagError::Shadowed { variable, flag } => text!(
-                "{variable} is set and {flag} is given: unset the variable or omit the flag",
-                "{variable} 변수와 {flag} 플래그를 함께 쓸 수 없습니다. 변수를 지우거나 플래그를 빼세요"
-            ),
-            FlagError::NotABoolean { flag, value } => text!(
-                "{flag}: {value:?} is neither true nor false",
-                "{flag}: {value:?}은(는) true도 false도 아닙니다"
-            ),
-        })
-    })?;
+    let words = etcd_flags::translate(arguments, std::env::vars_os())?;
     for variable in &words.unknown {
         screen.warn(text!(
             "unrecognized environment variable {variable}: `labkit etcd` has no such flag",
