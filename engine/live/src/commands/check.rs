@@ -1,10 +1,10 @@
 //! `labkit check`: checks the running lab and explains what is still missing.
 
-use labkit_lab::{Language, Text, text};
+use labkit_lab::{Language, Text, Verdict, text};
 
 use crate::failure::Outcome;
 use crate::layout::{NO_BREAK, pad};
-use crate::protocol::replies::{CheckResults, CheckStatus, CheckView, Question};
+use crate::protocol::replies::{CheckResults, CheckView, Question};
 use crate::protocol::{Client, Request};
 use crate::screen::{Localize, Screen, Style};
 
@@ -114,16 +114,16 @@ pub fn bugs(screen: &Screen, checked: &CheckResults) -> Vec<String> {
 /// Returns the symbol, style and word for a check's status.
 pub fn status_label(check: &CheckView) -> (&'static str, Style, Text) {
     match check.verdict {
-        CheckStatus::Passed => ("✓", Style::Green, text!("done", "완료")),
-        CheckStatus::SoFar => ("✓", Style::Cyan, text!("so far", "현재까지 충족")),
-        CheckStatus::Failed if !check.can_still_pass => ("✗", Style::Red, text!("failed", "맞지 않음")),
-        CheckStatus::NotYet | CheckStatus::Failed => ("…", Style::Yellow, text!("not yet", "아직 아님")),
-        CheckStatus::Skipped => ("-", Style::Dim, text!("later", "나중에")),
+        Verdict::Passed => ("✓", Style::Green, text!("done", "완료")),
+        Verdict::SoFar => ("✓", Style::Cyan, text!("so far", "현재까지 충족")),
+        Verdict::Failed if !check.can_still_pass => ("✗", Style::Red, text!("failed", "맞지 않음")),
+        Verdict::NotYet | Verdict::Failed => ("…", Style::Yellow, text!("not yet", "아직 아님")),
+        Verdict::Skipped => ("-", Style::Dim, text!("later", "나중에")),
     }
 }
 
 fn is_open(check: &CheckView) -> bool {
-    !matches!(check.verdict, CheckStatus::Passed | CheckStatus::SoFar | CheckStatus::Skipped)
+    !matches!(check.verdict, Verdict::Passed | Verdict::SoFar | Verdict::Skipped)
 }
 
 /// Returns the line of a check and, if `explains` is set, what is missing. The hint is omitted once the task is over.

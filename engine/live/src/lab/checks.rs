@@ -10,9 +10,7 @@ use super::LiveLab;
 use crate::failure::Failure;
 use crate::host::BestScore;
 use crate::layout::millis;
-use crate::protocol::replies::{
-    CheckResults, CheckStatus, CheckUpdate, CheckView, HintView, Hints, Question, TaskView,
-};
+use crate::protocol::replies::{CheckResults, CheckUpdate, CheckView, HintView, Hints, Question, TaskView};
 use crate::readme;
 
 /// Maximum time between two checks of a client that waits for changes.
@@ -108,13 +106,7 @@ fn check_view(check: &Check, report: &CheckReport) -> CheckView {
         title: report.title.clone(),
         points: report.points,
         points_max: report.points_max,
-        verdict: match report.verdict {
-            Verdict::Passed => CheckStatus::Passed,
-            Verdict::SoFar => CheckStatus::SoFar,
-            Verdict::NotYet => CheckStatus::NotYet,
-            Verdict::Failed => CheckStatus::Failed,
-            Verdict::Skipped => CheckStatus::Skipped,
-        },
+        verdict: report.verdict,
         unanswered: check
             .answer
             .as_ref()

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_lab::report::InKorean;
-use labkit_lab::{Language, Text};
+use labkit_lab::{Language, Text, Verdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -170,7 +170,7 @@ pub struct CheckView {
     pub title: Text,
     pub points: u32,
     pub points_max: u32,
-    pub verdict: CheckStatus,
+    pub verdict: Verdict,
     /// Id of the question that this check waits for.
     pub unanswered: Option<String>,
     /// Whether the check fails now, but will pass as soon as the cluster reaches the expected state.
@@ -199,18 +199,6 @@ impl CheckView {
             _ => (&self.expected, &self.actual),
         }
     }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum CheckStatus {
-    Passed,
-    /// Passes so far, but is only decided at the end of the lab.
-    SoFar,
-    NotYet,
-    Failed,
-    /// Not run because it depends on a check that has not passed.
-    Skipped,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Text, text};
+use labkit_lab::{Text, Verdict, text};
 use labkit_live::commands::check::{self, Detail};
 use labkit_live::layout::columns;
-use labkit_live::protocol::replies::{CheckResults, CheckStatus, CheckUpdate};
+use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
 use labkit_live::{Screen, Style};
 
 use crate::terminal::{has_cursor_control, print_raw, resized};
@@ -17,7 +17,7 @@ const LEAVE: &str = "\u{1b}[?25h\u{1b}[?1049l";
 
 pub(super) enum View<'a> {
     Page(Page),
-    Lines { screen: &'a Screen, shown: BTreeMap<String, CheckStatus>, task: Option<usize> },
+    Lines { screen: &'a Screen, shown: BTreeMap<String, Verdict>, task: Option<usize> },
     Json { screen: &'a Screen, printed: Option<CheckResults> },
 }
 
@@ -311,7 +311,7 @@ fn bar(screen: &Screen, checked: &CheckResults) -> String {
 /// Prints a line for each check whose status has changed.
 fn lines(
     screen: &Screen,
-    shown: &mut BTreeMap<String, CheckStatus>,
+    shown: &mut BTreeMap<String, Verdict>,
     task: &mut Option<usize>,
     checked: &CheckResults,
 ) {
@@ -331,7 +331,7 @@ fn lines(
             let title = check.title.for_language(language);
             let (expected, actual) = check.expected_and_actual(screen.language);
             let why = match check.verdict {
-                CheckStatus::NotYet | CheckStatus::Failed if check.unanswered.is_none() => {
+                Verdict::NotYet | Verdict::Failed if check.unanswered.is_none() => {
                     text!(" (expected {expected}; found {actual})", " (기대: {expected}; 실제: {actual})")
                 }
                 _ => Text::default(),
@@ -361,7 +361,7 @@ mod tests {
 
     use super::*;
 
-    fn update(verdict: CheckStatus) -> CheckUpdate {
+    fn update(verdict: Verdict) -> CheckUpdate {
         let text = |text: &str| Text::new(text, text);
         let check = |id: &str| CheckView {
             id: id.to_owned(),
@@ -420,7 +420,7 @@ mod tests {
         for language in [Language::En, Language::Ko] {
             for (width, height) in [(80, 50), (80, 24), (40, 24), (40, 12), (24, 8)] {
                 let page = page_of(width, height, language);
-                let rows = fit_page(&page.screen, &update(CheckStatus::NotYet), &page.footer());
+                let rows = fit_page(&page.screen, &update(Verdict::NotYet), &page.footer());
                 assert!(rows.len() < height, "{} rows at {width}x{height}", rows.len());
                 assert!(rows.iter().all(|row| columns(row) <= width), "{rows:#?}");
                 let keys = if language == Language::En { "q quit" } else { "q 나가기" };
@@ -441,16 +441,16 @@ mod tests {
     #[test]
     fn completed_tasks_take_one_line_and_open_checks_are_explained() {
         let screen = page_of(80, 50, Language::En).screen;
-        let rows = fit_page(&screen, &update(CheckStatus::NotYet), &[]).join("\n");
+        let rows = fit_page(&screen, &update(Verdict::NotYet), &[]).join("\n");
         assert!(rows.contains("✓ Task 1 A task\nTask 2 A task") && rows.contains("Do this"), "{rows}");
         assert_eq!(rows.matches("expected").count(), 3, "{rows}");
     }
 
     #[test]
     fn changes_of_found_values_are_ignored() {
-        let (mut same, other) = (update(CheckStatus::NotYet).checked, update(CheckStatus::Passed).checked);
+        let (mut same, other) = (update(Verdict::NotYet).checked, update(Verdict::Passed).checked);
         same.tasks[0].checks[0].actual = "something else".to_owned();
-        assert!(!differs(&update(CheckStatus::NotYet).checked, &same));
+        assert!(!differs(&update(Verdict::NotYet).checked, &same));
         assert!(differs(&same, &other));
     }
 }
