@@ -8,8 +8,7 @@ use std::path::PathBuf;
 use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
-use std::sync::{Arc, Mutex};
-use std::thread::{self, Scope};
+use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 use labkit_lab::{Language, Outcome, Report, Text, text};
@@ -72,34 +71,32 @@ impl Pool {
         done: &(dyn Fn(usize, GradeResult) + Sync),
     ) -> Result<(), StartError> {
         let next = AtomicUsize::new(0);
-        let failure: Mutex<Option<StartError>> = Mutex::new(None);
-        let over = AtomicBool::new(false);
-        thread::scope(|scope| {
-            for _ in 0..self.jobs.min(class.len()) {
-                scope.spawn(|| {
-                    let mut worker = None;
-                    while !over.load(Ordering::Relaxed) {
-                        let index = next.fetch_add(1, Ordering::Relaxed);
-                        let Some(submitted) = class.get(index) else { break };
-                        match self.grade_one(scope, &mut worker, submitted, interrupted, refused) {
-                            Ok(Some(result)) => done(index, result),
-                            Ok(None) => over.store(true, Ordering::Relaxed),
-                            Err(error) => {
-                                *failure.lock().expect("no panic happens under this lock") = Some(error);
-                                over.store(true, Ordering::Relaxed);
-                            }
-                        }
+        let work = || {
+            let mut worker = None;
+            loop {
+                let index = next.fetch_add(1, Ordering::Relaxed);
+                let Some(submitted) = class.get(index) else { return Ok(()) };
+                match self.grade_one(&mut worker, submitted, interrupted, refused) {
+                    Ok(Some(result)) => done(index, result),
+                    ended => {
+                        // The other jobs take no further submission.
+                        next.store(class.len(), Ordering::Relaxed);
+                        return ended.map(drop);
                     }
-                });
+                }
             }
-        });
-        failure.into_inner().expect("no panic happens under this lock").map_or(Ok(()), Err)
+        };
+        thread::scope(|scope| {
+            let jobs: Vec<_> = (0..self.jobs.min(class.len())).map(|_| scope.spawn(work)).collect();
+            jobs.into_iter()
+                .try_for_each(|job| job.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+        })
     }
 
     /// Grades one submission. Returns `None` when interrupted.
-    fn grade_one<'scope>(
+    fn grade_one(
         &self,
-        scope: &'scope Scope<'scope, '_>,
+
         worker: &mut Option<Worker>,
         submitted: &StudentSubmission,
         interrupted: &AtomicBool,
@@ -109,7 +106,7 @@ impl Pool {
         loop {
             let mut own = match worker.take().filter(|worker| worker.graded < self.renewed_after) {
                 Some(own) => own,
-                None => match Worker::start(scope, self, interrupted, refused)? {
+                None => match Worker::start(self, interrupted, refused)? {
                     Some(own) => own,
                     None => return Ok(None),
                 },
@@ -153,7 +150,7 @@ impl Pool {
                 WorkerReply::Exited => own.end(),
             };
             let (outcome, message) = self.explain(&exit);
-            let used_up_its_time = exit.signal == Some(Signal::SIGXCPU as i32);
+            let used_up_its_time = exit.status.signal() == Some(Signal::SIGXCPU as i32);
             if own.graded == 0 || used_up_its_time {
                 return Ok(Some(self.failed(outcome, &message)));
             }
@@ -186,7 +183,7 @@ impl Pool {
         let says = |text: &str| exit.stderr_tail.contains(text);
         let Limits { cpu_seconds: seconds, memory_mib: mib } = self.limits;
         let over = |message: Text| (Outcome::OverLimit, message);
-        match exit.signal {
+        match exit.status.signal() {
             Some(signal) if signal == Signal::SIGXCPU as i32 => over(text!(
                 "the submission used more than {seconds} s of processor time",
                 "CPU 시간을 {seconds}초 넘게 썼습니다"
@@ -240,7 +237,8 @@ struct Worker {
     child: Child,
     requests: Option<ChildStdin>,
     answers: Receiver<Answer>,
-    stderr_tail: Arc<Mutex<Vec<u8>>>,
+    /// Returns the end of stderr once it is closed.
+    stderr_tail: Option<JoinHandle<Vec<u8>>>,
     graded: usize,
 }
 
@@ -255,14 +253,13 @@ enum WorkerReply {
 
 struct WorkerExit {
     status: ExitStatus,
-    signal: Option<i32>,
     stderr_tail: String,
 }
 
 impl Worker {
     /// Starts a process and waits until it has read the lab. Returns `None` when interrupted.
-    fn start<'scope>(
-        scope: &'scope Scope<'scope, '_>,
+    #[expect(clippy::disallowed_methods, reason = "this process runs no simulation")]
+    fn start(
         pool: &Pool,
         interrupted: &AtomicBool,
         refused: &dyn Fn(&[String]),
@@ -279,7 +276,7 @@ impl Worker {
         let stdout = child.stdout.take().expect("it is piped");
         let mut stderr = child.stderr.take().expect("it is piped");
         let (sender, answers) = sync_channel(1);
-        scope.spawn(move || {
+        thread::spawn(move || {
             let mut stdout = BufReader::new(stdout);
             let mut line = Vec::new();
             while stdout.by_ref().take(ANSWER_MAX).read_until(b'\n', &mut line).is_ok_and(|read| read > 0) {
@@ -290,17 +287,14 @@ impl Worker {
                 line.clear();
             }
         });
-        let stderr_tail = Arc::new(Mutex::new(Vec::new()));
-        let kept = stderr_tail.clone();
-        scope.spawn(move || {
-            let mut buffer = [0; 1024];
+        let stderr_tail = Some(thread::spawn(move || {
+            let (mut tail, mut buffer) = (Vec::new(), [0; 1024]);
             while let Ok(read @ 1..) = stderr.read(&mut buffer) {
-                let mut kept = kept.lock().expect("no panic happens under this lock");
-                kept.extend_from_slice(&buffer[..read]);
-                let surplus = kept.len().saturating_sub(STDERR_MAX);
-                kept.drain(..surplus);
+                tail.extend_from_slice(&buffer[..read]);
+                tail.drain(..tail.len().saturating_sub(STDERR_MAX));
             }
-        });
+            tail
+        }));
         let mut worker = Worker { child, requests, answers, stderr_tail, graded: 0 };
         match worker.receive(START_TIMEOUT, interrupted) {
             WorkerReply::Answer(Answer::Ready(limits)) => {
@@ -365,13 +359,9 @@ impl Worker {
         }
         let _ = self.child.kill();
         let status = self.child.wait().unwrap_or_default();
-        // The thread that reads stderr holds the other reference. Wait until it has read everything.
-        while Arc::strong_count(&self.stderr_tail) > 1 {
-            thread::sleep(Duration::from_millis(1));
-        }
-        let stderr_tail = self.stderr_tail.lock().expect("no panic happens under this lock");
+        let stderr_tail = self.stderr_tail.take().and_then(|reader| reader.join().ok()).unwrap_or_default();
         let stderr_tail = String::from_utf8_lossy(&stderr_tail).into_owned();
-        WorkerExit { status, signal: status.signal(), stderr_tail }
+        WorkerExit { status, stderr_tail }
     }
 }
 
