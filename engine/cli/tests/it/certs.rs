@@ -4,9 +4,9 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::home::{CommandOutput, Home, interrupt};
+use crate::home::{CommandOutput, Home};
 use crate::live::has;
-use crate::up::up;
+use crate::playground::Playground;
 
 /// Certificates, their authorities, and what they are for.
 const PURPOSES: [(&str, &str, &str); 8] = [
@@ -23,8 +23,8 @@ const PURPOSES: [(&str, &str, &str); 8] = [
 #[test]
 fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
     let home = Home::new();
-    let (mut child, ready) = up(&home, &["--control-plane", "--nodes", "0"]);
-    let folder = ready["env"]["LABKIT_UP"].as_str().unwrap();
+    let cluster = Playground::start(&home, &["--control-plane", "--nodes", "0"]);
+    let folder = cluster.ready["env"]["LABKIT_UP"].as_str().unwrap();
     let run =
         |words: &[&str]| CommandOutput::of(home.command(words).env("LABKIT_UP", folder).output().unwrap());
     let file =
@@ -48,7 +48,6 @@ fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
             verify("apiserver", "etcd/ca", "any"),
         )
     });
-    assert_eq!(interrupt(&mut child), Some(0));
 
     assert!(
         listed.out.contains("\napiserver-etcd-client ") && listed.out.contains(" 364d "),
@@ -79,10 +78,9 @@ fn the_handshake_names_the_authority_of_clients() {
         return;
     }
     let home = Home::new();
-    let (mut child, ready) = up(&home, &["--nodes", "0"]);
-    let address = ready["apiServer"].as_str().unwrap().strip_prefix("https://").unwrap();
+    let cluster = Playground::start(&home, &["--nodes", "0"]);
+    let address = cluster.ready["apiServer"].as_str().unwrap().strip_prefix("https://").unwrap();
     let output = Command::new("openssl").args(["s_client", "-connect", address]).output().unwrap();
-    assert_eq!(interrupt(&mut child), Some(0));
     let printed = String::from_utf8_lossy(&output.stdout).replace(" = ", "=");
     assert!(printed.contains("Acceptable client certificate CA names\nCN=kubernetes\n"), "{printed}");
 }

@@ -59,6 +59,22 @@ impl Home {
         path
     }
 
+    /// Writes a lab whose start and solution are empty, in a folder of its name. `body` is the end of its lab.yaml.
+    pub fn write_lab(&self, name: &str, body: &str) {
+        let head = "apiVersion: labkit.dev/v1alpha1\n";
+        let tasks = body.lines().filter_map(|line| line.strip_prefix("  - id: "));
+        let tasks: String = tasks.map(|id| ["\n{{task ", id, "}}\n"].concat()).collect();
+        let metadata = format!("kind: Lab\nmetadata: {{name: {name}}}\ntitle: {{en: {name}}}\nminutes: 1\n");
+        self.write(&format!("{name}/lab.yaml"), [head, &metadata, body].concat());
+        self.write(&format!("{name}/README.md"), format!("# {name}\n{tasks}"));
+        for folder in ["start", "solution"] {
+            self.write(
+                &format!("{name}/{folder}/submission.yaml"),
+                format!("{head}kind: Submission\nlab: {name}\n"),
+            );
+        }
+    }
+
     /// The folder with the files of running labs.
     pub fn state(&self) -> PathBuf {
         self.path().join(".local/state/labkit")

@@ -1,77 +1,12 @@
 //! Types command lines of the lectures, in a cluster whose control plane runs as pods.
 
-use std::process::Command;
-
-use serde_json::Value;
-
 use self::Place::{Computer, Node, NodeUntilStopped, ThreeMasters};
-use crate::home::{Home, interrupt, wait_for};
+use crate::home::{Home, wait_for};
 use crate::live::has;
-use crate::up::up;
+use crate::playground::{Playground, STOPPED};
 
 const TLS: &str = "--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
                    --key=/etc/kubernetes/pki/etcd/server.key";
-
-/// A cluster of `labkit up`, and a terminal with its variables.
-struct Terminal {
-    home: Home,
-    ready: Value,
-    cluster: std::process::Child,
-}
-
-impl Terminal {
-    fn open(flags: &[&str]) -> Terminal {
-        Terminal::open_in(Home::new(), flags)
-    }
-
-    fn open_in(home: Home, flags: &[&str]) -> Terminal {
-        let (cluster, ready) = up(&home, flags);
-        Terminal { home, ready, cluster }
-    }
-
-    /// Returns a shell that runs a line.
-    fn shell(&self, line: &str) -> Command {
-        let env = self.ready["env"].as_object().unwrap().iter();
-        let env = env.map(|(name, value)| (name, value.as_str().unwrap()));
-        let folder = std::path::Path::new(env!("CARGO_BIN_EXE_labkit")).parent().unwrap();
-        let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap());
-        let mut shell = Command::new("sh");
-        shell.args(["-c", line]).env_clear().env("HOME", self.home.path()).env("PATH", path).envs(env);
-        shell.stdin(std::process::Stdio::null());
-        shell
-    }
-
-    /// Types a line, and kills it once it has printed each of the texts. Returns what it prints and its exit code.
-    fn line_until(&self, line: &str, expected: &[&str]) -> (String, Option<i32>) {
-        let file = self.home.write("printed", "");
-        let mut child = self.shell(&format!("exec {line} > ~/printed 2>&1")).spawn().unwrap();
-        let printed = || String::from_utf8_lossy(&std::fs::read(&file).unwrap()).into_owned();
-        wait_for(line, || expected.iter().all(|text| printed().contains(text)));
-        child.kill().unwrap();
-        (printed(), child.wait().unwrap().code().or(Some(STOPPED)))
-    }
-
-    /// Types a line. Returns what it prints and its exit code.
-    fn line(&self, line: &str) -> (String, Option<i32>) {
-        let output = self.shell(line).output().unwrap();
-        let text = String::from_utf8(output.stdout).unwrap() + &String::from_utf8(output.stderr).unwrap();
-        (text, output.status.code())
-    }
-
-    /// Types a line that must succeed and print each of the texts.
-    #[track_caller]
-    fn check(&self, line: &str, expected: &[&str]) {
-        let (text, code) = self.line(line);
-        let missing: Vec<&&str> = expected.iter().filter(|expected| !text.contains(**expected)).collect();
-        assert!(missing.is_empty() && code == Some(0), "{line}\n{code:?}, missing {missing:?} in:\n{text}");
-    }
-}
-
-impl Drop for Terminal {
-    fn drop(&mut self) {
-        interrupt(&mut self.cluster);
-    }
-}
 
 /// Where a line is typed.
 #[derive(Clone, Copy, PartialEq)]
@@ -89,8 +24,6 @@ enum Place {
 /// etcdctl's flags with the certificates.
 type Line = (u8, Place, &'static str, i32, &'static [&'static str]);
 
-/// Stands for the exit code of a line that was killed.
-const STOPPED: i32 = -1;
 const HEALTHY: &str = "https://127.0.0.1:2379 is healthy: successfully committed proposal: took = ";
 const NO_ETCDCTL: &[&str] = &["./etcdctl: not found\n", "note: "];
 const NO_INTERNET: &[&str] = &["bad address 'storage.googleapis.com'", "note: nodes have no internet access"];
@@ -187,8 +120,8 @@ fn all_lines_of_the_lectures_give_what_a_real_cluster_gives() {
     let home = Home::new();
     home.write("policy.yaml", AUDIT_POLICY);
     let audit = ["--audit-policy-file", "policy.yaml", "--audit-log-path", "/var/log/audit.log"];
-    let one = Terminal::open_in(home, &[&["--control-plane", "--network"], &audit[..]].concat());
-    let three = Terminal::open(&["--control-plane", "--etcd", "3"]);
+    let one = Playground::start(&home, &[&["--control-plane", "--network"], &audit[..]].concat());
+    let three = Playground::start(&home, &["--control-plane", "--etcd", "3"]);
     one.check("kubectl run nginx-pod --image=nginx", &["created"]);
     let mut wrong = Vec::new();
     for (number, place, line, code, expected) in LINES {
@@ -218,7 +151,8 @@ fn an_edited_manifest_restarts_the_api_server() {
     if !has("kubectl") {
         return;
     }
-    let terminal = Terminal::open(&["--control-plane"]);
+    let home = Home::new();
+    let terminal = Playground::start(&home, &["--control-plane"]);
     let edit = "sed -i s/--v=2/--v=3/ /etc/kubernetes/manifests/kube-apiserver.yaml";
     terminal.check(&format!("labkit node master -- {edit}"), &[]);
     wait_for("the API server logs requests", || {
@@ -233,7 +167,8 @@ fn kubectl_debug_reaches_the_programs_of_a_node() {
     if !has("kubectl") {
         return;
     }
-    let terminal = Terminal::open(&["--nodes", "1"]);
+    let home = Home::new();
+    let terminal = Playground::start(&home, &["--nodes", "1"]);
     let commands = "crictl pods; systemctl is-active kubelet; ss -tlnp; journalctl -u containerd; ps -ef";
     let debug = format!(
         "echo \"chroot /host sh -c '{commands}'; exit\" | kubectl debug node/worker1 -i --image=busybox"
@@ -245,7 +180,8 @@ fn kubectl_debug_reaches_the_programs_of_a_node() {
 
 #[test]
 fn commands_on_nodes_have_input_and_exit_codes() {
-    let terminal = Terminal::open(&["--nodes", "1"]);
+    let home = Home::new();
+    let terminal = Playground::start(&home, &["--nodes", "1"]);
     terminal.check("echo hello | labkit node worker1 -- 'cat > /tmp/a'", &[]);
     terminal.check("labkit node worker1 -- cat /tmp/a", &["hello\n"]);
     assert_eq!(terminal.line("labkit node worker1 -- 'exit 7'").1, Some(7));

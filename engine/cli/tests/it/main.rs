@@ -21,6 +21,7 @@ mod live;
 #[cfg(feature = "book")]
 mod new_course;
 mod pack;
+mod playground;
 mod raft;
 mod readmes;
 mod released;

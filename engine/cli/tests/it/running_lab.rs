@@ -278,25 +278,23 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     assert!(changed.err.contains("is from another version of tiny"), "{}", changed.err);
 }
 
-/// Writes a lab that kills the etcd leader at a time that depends on the student.
-fn timed(home: &Home) {
-    let head = "apiVersion: labkit.dev/v1alpha1\n";
-    let lab = "kind: Lab\nmetadata: {name: timed}\ntitle: {en: Timed}\nminutes: 1\ncluster: {etcd: {members: 3}}\n\
-        variants: {killAt: {duration: [2s, 6s]}}\nsubmission: {allow: [fastForward]}\ntasks:\n\
-        \x20 - id: name\n    lasts: 8s\n    faults: [{id: crash, at: \"${killAt}\", kill: etcd/leader}]\n    checks:\n\
-        \x20     - {id: leader, title: {en: The leader}, points: 1, answer: {id: leader, equals: etcd.leader.name}}\n";
-    home.write("timed/lab.yaml", format!("{head}{lab}"));
-    home.write("timed/README.md", "# Timed\n\n{{task name}}\n\nName it.\n");
-    let submission = format!("{head}kind: Submission\nlab: timed\n");
-    home.write("timed/start/submission.yaml", &submission);
-    home.write("timed/solution/submission.yaml", submission + "answers: {leader: \"${etcd.leader.name}\"}\n");
-}
+/// A lab that kills the etcd leader at a time that depends on the student.
+const TIMED: &str = "\
+cluster: {etcd: {members: 3}}
+variants: {killAt: {duration: [2s, 6s]}}
+submission: {allow: [fastForward]}
+tasks:
+  - id: name
+    lasts: 8s
+    faults: [{id: crash, at: '${killAt}', kill: etcd/leader}]
+    checks: [{id: leader, title: {en: The leader}, points: 1, answer: {id: leader, equals: etcd.leader.name}}]
+";
 
 #[test]
 fn a_student_has_the_same_variants_in_the_lab_and_in_grading() {
     const LAB: &str = "./timed";
     let home = Home::new();
-    timed(&home);
+    home.write_lab("timed", TIMED);
     let words = ["timeline", "--format", "json"];
     let killed = |home: &Home, how: &[&str]| {
         home.run(how);
@@ -334,8 +332,8 @@ fn tmux(home: &Home, words: &[&str]) -> String {
 
 #[test]
 fn watch_fits_a_narrow_terminal_and_restores_it() {
-    if Command::new("tmux").arg("-V").output().is_err() {
-        return eprintln!("SKIPPED: tmux is not installed");
+    if !has("tmux") {
+        return;
     }
     let home = Home::new();
     let (_, _) = start(&home, LAB);
@@ -360,8 +358,8 @@ fn watch_fits_a_narrow_terminal_and_restores_it() {
 
 #[test]
 fn watch_accepts_keys() {
-    if Command::new("tmux").arg("-V").output().is_err() {
-        return eprintln!("SKIPPED: tmux is not installed");
+    if !has("tmux") {
+        return;
     }
     let home = Home::new();
     tiny(&home);
@@ -397,8 +395,8 @@ fn watch_accepts_keys() {
 /// Runs a whole session in a terminal: start, check, watch, hint, clock, reset. `LABKIT_RECORD=DIR` saves the screens.
 #[test]
 fn a_session_fits_80_and_40_columns_in_both_languages() {
-    if Command::new("tmux").arg("-V").output().is_err() {
-        return eprintln!("SKIPPED: tmux is not installed");
+    if !has("tmux") {
+        return;
     }
     for (columns, language, done) in [(80, "en", "Restarted"), (40, "ko", "새로 시작했습니다")] {
         let home = Home::new();

@@ -1,27 +1,12 @@
 //! Tests `labkit up`, with kubectl and with a real etcd.
 
-use std::io::{BufRead, BufReader};
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 
-use crate::home::{Home, interrupt, send_signal, wait_for};
+use crate::home::{Home, send_signal, wait_for};
 use crate::live::has;
+use crate::playground::Playground;
 use nix::sys::signal::Signal;
-use serde_json::Value;
-
-/// Starts the command and waits until the cluster is ready.
-pub fn up(home: &Home, words: &[&str]) -> (Child, Value) {
-    let words = [&["up", "--json"], words].concat();
-    let mut child = home.command(&words).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
-    let mut text = String::new();
-    for line in BufReader::new(child.stdout.take().unwrap()).lines() {
-        text.push_str(&line.unwrap());
-        if let Ok(ready) = serde_json::from_str(&text) {
-            return (child, ready);
-        }
-    }
-    panic!("it ended before it was ready: {:?} {text}", child.wait());
-}
 
 #[test]
 fn up_serves_kubectl_until_ctrl_c() {
@@ -29,25 +14,24 @@ fn up_serves_kubectl_until_ctrl_c() {
     home.write("tokens.csv", "secret-1,ana,1,dev\n");
     let flags = ["--nodes", "0", "--authorization-mode", "RBAC", "--token-auth-file", "tokens.csv"];
     let more = ["--service-cluster-ip-range", "10.7.0.0/24", "--controllers", "*,-deployment-controller"];
-    let (mut child, ready) = up(&home, &[&flags[..], &more].concat());
-    let kubeconfig = ready["kubeconfig"].as_str().unwrap().to_owned();
-    assert_eq!(ready["env"]["KUBECONFIG"], ready["kubeconfig"]);
-    assert!(ready["apiServer"].as_str().unwrap().starts_with("https://127.0.0.1:"), "{ready}");
+    let cluster = Playground::start(&home, &[&flags[..], &more].concat());
+    let kubeconfig = cluster.ready["kubeconfig"].as_str().unwrap().to_owned();
+    assert_eq!(cluster.ready["env"]["KUBECONFIG"], cluster.ready["kubeconfig"]);
+    assert!(
+        cluster.ready["apiServer"].as_str().unwrap().starts_with("https://127.0.0.1:"),
+        "{}",
+        cluster.ready
+    );
     if has("kubectl") {
-        let kubectl = |words: &str| {
-            let mut command = Command::new("kubectl");
-            command.args(words.split(' ')).env("KUBECONFIG", &kubeconfig).env("HOME", home.path());
-            let output = command.output().unwrap();
-            String::from_utf8(output.stdout).unwrap() + &String::from_utf8(output.stderr).unwrap()
-        };
+        let kubectl = |words: &str| cluster.line(&format!("kubectl {words}")).0;
         assert_eq!(kubectl("get service kubernetes -o jsonpath={.spec.clusterIP}"), "10.7.0.1");
         assert!(kubectl("get clusterroles").contains("cluster-admin"));
         assert_eq!(kubectl("get nodes"), "No resources found\n");
         let refused = kubectl("get pods --as ana");
         assert!(refused.contains("User \"ana\" cannot list resource \"pods\""), "{refused}");
     }
-    assert_eq!(interrupt(&mut child), Some(0));
-    wait_for("its files are gone", || !Path::new(&kubeconfig).exists());
+    drop(cluster);
+    assert!(!Path::new(&kubeconfig).exists());
 }
 
 #[test]
@@ -68,30 +52,14 @@ fn up_accepts_clients_of_another_ca() {
         let ran = openssl.args(line.split(' ')).current_dir(home.path()).output().unwrap();
         assert!(ran.status.success(), "{line}: {}", String::from_utf8_lossy(&ran.stderr));
     }
-    let (mut child, ready) = up(&home, &["--nodes", "0", "--client-ca-file", "ca.crt"]);
-    let config = std::fs::read_to_string(ready["kubeconfig"].as_str().unwrap()).unwrap();
+    let mut cluster = Playground::start(&home, &["--nodes", "0", "--client-ca-file", "ca.crt"]);
+    let config = std::fs::read_to_string(cluster.ready["kubeconfig"].as_str().unwrap()).unwrap();
     let is_own = |line: &&str| !line.contains("client-certificate-data") && !line.contains("client-key-data");
     home.write("bare", config.lines().filter(is_own).collect::<Vec<_>>().join("\n"));
-    let mut kubectl = Command::new("kubectl");
-    kubectl.args([
-        "--kubeconfig",
-        "bare",
-        "--client-certificate",
-        "bo.crt",
-        "--client-key",
-        "bo.key",
-        "auth",
-        "whoami",
-    ]);
-    let output = kubectl.current_dir(home.path()).env("HOME", home.path()).output().unwrap();
-    let stdout_text = String::from_utf8(output.stdout).unwrap();
-    assert!(
-        stdout_text.contains("[ops system:authenticated]"),
-        "{stdout_text}{}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    send_signal(child.id(), Signal::SIGTERM);
-    assert!(child.wait().unwrap().success());
+    let whoami = "kubectl --kubeconfig bare --client-certificate bo.crt --client-key bo.key auth whoami";
+    cluster.check(whoami, &["[ops system:authenticated]"]);
+    send_signal(cluster.process.id(), Signal::SIGTERM);
+    cluster.process.wait().unwrap();
 }
 
 #[test]
@@ -149,13 +117,8 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
              apiServer: {{extraArgs: [{{name: authorization-mode, value: 'Node,RBAC'}}]}}\n"
         ),
     );
-    let (mut child, ready) = up(&home, &["--config", "kubeadm.yaml", "--nodes", "1"]);
-    let kubectl = |words: &str| {
-        let mut command = Command::new("kubectl");
-        command.args(words.split(' ')).env("KUBECONFIG", ready["kubeconfig"].as_str().unwrap());
-        let output = command.env("HOME", home.path()).output().unwrap();
-        String::from_utf8(output.stdout).unwrap() + &String::from_utf8(output.stderr).unwrap()
-    };
+    let cluster = Playground::start(&home, &["--config", "kubeadm.yaml", "--nodes", "1"]);
+    let kubectl = |words: &str| cluster.line(&format!("kubectl {words}")).0;
     assert_eq!(kubectl("get service kubernetes -o jsonpath={.spec.clusterIP}"), "10.8.0.1");
     assert_eq!(kubectl("create configmap outside"), "configmap/outside created\n");
     assert!(kubectl("config view").contains("name: outside"));
@@ -164,9 +127,13 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
         etcdctl("get /registry/configmaps/default/outside --keys-only").trim(),
         "/registry/configmaps/default/outside"
     );
-    assert_eq!(ready["env"]["ETCDCTL_ENDPOINTS"], client.as_str());
-    assert!(ready["env"]["ETCDCTL_CERT"].is_null() && ready["components"][0] != "etcd", "{ready}");
-    assert_eq!(interrupt(&mut child), Some(0));
+    assert_eq!(cluster.ready["env"]["ETCDCTL_ENDPOINTS"], client.as_str());
+    assert!(
+        cluster.ready["env"]["ETCDCTL_CERT"].is_null() && cluster.ready["components"][0] != "etcd",
+        "{}",
+        cluster.ready
+    );
+    drop(cluster);
 
     let twice = home.run(&["up", "--config", "kubeadm.yaml", "--etcd", "3"]).exits_with(2);
     assert!(twice.err.contains("--etcd cannot be used"), "{}", twice.err);
@@ -219,9 +186,8 @@ fn up_boots_the_kubeadm_file_of_a_textbook() {
     }
     let home = Home::new();
     home.write("kubeadm.yaml", TEXTBOOK);
-    let (mut child, ready) = up(&home, &["--config", "kubeadm.yaml", "--control-plane", "--nodes", "0"]);
-    assert_eq!(ready["components"][0], "etcd × 3", "{ready}");
-    assert_eq!(interrupt(&mut child), Some(0));
+    let cluster = Playground::start(&home, &["--config", "kubeadm.yaml", "--control-plane", "--nodes", "0"]);
+    assert_eq!(cluster.ready["components"][0], "etcd × 3", "{}", cluster.ready);
 }
 
 #[test]
@@ -264,15 +230,8 @@ fn a_pod_with_a_claim_answers_at_a_local_node_port() {
           spec: {type: NodePort, externalTrafficPolicy: Local, selector: {app: echo}, ports: [{port: 8080}]}}
 ",
     );
-    let (mut child, ready) = up(&home, &["--nodes", "2", "--storage", "--network", "--control-plane"]);
-    let run = |line: &str| {
-        let mut command = Command::new("sh");
-        command.args(["-c", line]).current_dir(home.path()).env("HOME", home.path());
-        String::from_utf8(
-            command.env("KUBECONFIG", ready["kubeconfig"].as_str().unwrap()).output().unwrap().stdout,
-        )
-        .unwrap()
-    };
+    let cluster = Playground::start(&home, &["--nodes", "2", "--storage", "--network", "--control-plane"]);
+    let run = |line: &str| cluster.line(line).0;
     run("kubectl apply -f app.yaml && kubectl wait --for=condition=Ready pod/echo");
     let port = run("kubectl get service echo -o jsonpath={.spec.ports[0].nodePort}");
     let request = format!("curl -s --noproxy '*' -m 2 127.0.0.1:{port}");
@@ -281,7 +240,6 @@ fn a_pod_with_a_claim_answers_at_a_local_node_port() {
     });
     let posted = run(&format!("{request} -d hello"));
     let log = run("kubectl logs -n kube-system daemonset/kube-proxy");
-    assert_eq!(interrupt(&mut child), Some(0));
     assert!(posted.contains("Request Body:\nhello"), "{posted}");
     assert!(log.contains("\"Using iptables Proxier\""), "{log}");
 }

@@ -1,15 +1,10 @@
 //! Tests `labkit explain packet`, and services with the real kubectl.
 
-use crate::home::{Home, interrupt, wait_for};
+use crate::home::{Home, wait_for};
 use crate::live::{client, has, start};
-use crate::up::up;
+use crate::playground::Playground;
 
 const LAB: &str = "\
-apiVersion: labkit.dev/v1alpha1
-kind: Lab
-metadata: {name: services}
-title: {en: Services, ko: 서비스}
-minutes: 5
 cluster:
   etcd: {members: 1}
   apiServer: {}
@@ -20,15 +15,7 @@ cluster:
 tasks:
   - id: expose
     checks:
-      - {id: web, title: {en: It exists, ko: 있다}, points: 1, resource: {of: {kind: Service, name: web}}}
-";
-
-const START: &str = "\
-apiVersion: labkit.dev/v1alpha1
-kind: Submission
-lab: services
-steps: []
-answers: {}
+      - {id: web, title: {en: It exists}, points: 1, resource: {of: {kind: Service, name: web}}}
 ";
 
 #[test]
@@ -37,9 +24,7 @@ fn a_service_answers_and_the_way_to_it_is_explained() {
         return;
     }
     let home = Home::new();
-    home.write("services/lab.yaml", LAB);
-    home.write("services/README.md", "# Services\n\n{{task expose}}\n");
-    home.write("services/start/submission.yaml", START);
+    home.write_lab("services", LAB);
     let (ready, _) = start(&home, "./services");
     let kubectl =
         |line: &str| client(&ready, "kubectl", line).unwrap_or_else(|error| panic!("{line}: {error}"));
@@ -72,15 +57,9 @@ fn up_explains_packets_in_the_terms_of_its_proxy_mode() {
     let home = Home::new();
     let refused = home.run(&["up", "--network", "--proxy-mode", "userspace"]).exits_with(2);
     assert!(refused.err.contains("Invalid value: \"userspace\""), "{}", refused.err);
-    let (mut child, ready) = up(&home, &["--network", "--control-plane", "--proxy-mode", "ipvs"]);
-    let explain = || {
-        let mut command =
-            home.command(&["explain", "packet", "kube-system/etcd-master", "kubernetes.default:443"]);
-        let output = command.env("LABKIT_UP", ready["env"]["LABKIT_UP"].as_str().unwrap()).output().unwrap();
-        String::from_utf8(output.stdout).unwrap()
-    };
+    let cluster = Playground::start(&home, &["--network", "--control-plane", "--proxy-mode", "ipvs"]);
+    let explain = || cluster.line("labkit explain packet kube-system/etcd-master kubernetes.default:443").0;
     wait_for("IPVS selects the API server", || {
         explain().contains("TCP  10.96.0.1:443 rr -> 10.0.0.1:6443 Masq")
     });
-    assert_eq!(interrupt(&mut child), Some(0));
 }

@@ -2,14 +2,9 @@
 
 use crate::home::{Home, wait_for};
 use crate::live::{client, has, start};
-use crate::up::up;
+use crate::playground::Playground;
 
 const LAB: &str = "\
-apiVersion: labkit.dev/v1alpha1
-kind: Lab
-metadata: {name: audited}
-title: {en: Audited, ko: 감사}
-minutes: 5
 cluster:
   etcd: {members: 1}
   apiServer:
@@ -24,15 +19,7 @@ cluster:
 tasks:
   - id: look
     checks:
-      - {id: map, title: {en: It exists, ko: 있다}, points: 1, resource: {of: {kind: ConfigMap, name: a}}}
-";
-
-const START: &str = "\
-apiVersion: labkit.dev/v1alpha1
-kind: Submission
-lab: audited
-steps: []
-answers: {}
+      - {id: map, title: {en: It exists}, points: 1, resource: {of: {kind: ConfigMap, name: a}}}
 ";
 
 #[test]
@@ -41,9 +28,7 @@ fn a_request_is_in_the_audit_log_and_is_explained() {
         return;
     }
     let home = Home::new();
-    home.write("audited/lab.yaml", LAB);
-    home.write("audited/README.md", "# Audited\n\n{{task look}}\n");
-    home.write("audited/start/submission.yaml", START);
+    home.write_lab("audited", LAB);
     let (ready, _) = start(&home, "./audited");
     let kubectl =
         |line: &str| client(&ready, "kubectl", line).unwrap_or_else(|error| panic!("{line}: {error}"));
@@ -80,22 +65,14 @@ fn up_explains_requests_and_decisions_of_the_scheduler() {
         "policy.yaml",
         "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, namespaces: [default]}]}",
     );
-    let (mut child, ready) =
-        up(&home, &["--control-plane", "--audit-policy-file", "policy.yaml", "--audit-log-path", "-"]);
-    let mut kubectl = std::process::Command::new("kubectl");
-    kubectl.env("HOME", home.path()).env("KUBECONFIG", ready["kubeconfig"].as_str().unwrap());
-    assert!(kubectl.args(["run", "web", "--image=nginx"]).output().unwrap().status.success());
-    let explain = |words: &[&str]| {
-        let output =
-            home.command(words).env("LABKIT_UP", ready["env"]["LABKIT_UP"].as_str().unwrap()).output();
-        String::from_utf8(output.unwrap().stdout).unwrap()
-    };
+    let cluster = Playground::start(
+        &home,
+        &["--control-plane", "--audit-policy-file", "policy.yaml", "--audit-log-path", "-"],
+    );
+    cluster.check("kubectl run web --image=nginx", &[]);
+    let explain = |words: &str| cluster.line(&format!("labkit explain {words}")).0;
     wait_for("the request has a report", || {
-        explain(&["explain", "request", "--json"]).contains("/api/v1/namespaces/default/pods?")
+        explain("request --json").contains("/api/v1/namespaces/default/pods?")
     });
-    wait_for("the pod is scheduled", || {
-        explain(&["explain", "schedule", "web", "-o", "json"]).contains(r#""chosen": "worker1""#)
-    });
-    child.kill().unwrap();
-    child.wait().unwrap();
+    wait_for("the pod is scheduled", || explain("schedule web -o json").contains(r#""chosen": "worker1""#));
 }
