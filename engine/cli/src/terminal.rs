@@ -76,21 +76,16 @@ fn write(text: &str) -> std::io::Result<()> {
 /// Returns the language of `--lang`, else of this terminal's lab, else of the system.
 pub fn language(wanted: Option<&str>) -> Language {
     let locale = wanted.map(str::to_owned).or_else(|| variable(LAB_LANGUAGE_VARIABLE));
-    locale.map_or_else(language_of_system, |locale| parse_locale(&locale))
+    locale.map_or_else(language_of_system, |locale| Language::of_tag(&locale))
 }
 
 /// Returns the language of the locale variables, with the precedence of the C library.
 pub fn language_of_system() -> Language {
     let locale = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().find_map(variable);
-    locale.map_or(Language::En, |locale| parse_locale(&locale))
+    locale.map_or(Language::En, |locale| Language::of_tag(&locale))
 }
 
 /// Returns an environment variable, unless it is empty.
 pub fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
-}
-
-/// Parses a locale such as `ko` or `ko_KR.UTF-8`.
-fn parse_locale(locale: &str) -> Language {
-    if locale.to_ascii_lowercase().starts_with("ko") { Language::Ko } else { Language::En }
 }

@@ -15,7 +15,7 @@ use labkit_cluster::{
     with_referenced_files,
 };
 use labkit_lab::kubeadm::{self, Kubeadm};
-use labkit_lab::{Text, text};
+use labkit_lab::text;
 use labkit_live::commands::status::{UP_FOLDER, node_port_line, print_env};
 use labkit_live::layout::millis;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
@@ -144,9 +144,10 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     match spec.problems().as_slice() {
         [] => Ok(spec),
         problems => {
-            let messages =
-                problems.iter().map(|problem| screen.localize(Text::new(&problem.message, &problem.korean)));
-            let messages: Vec<String> = messages.collect();
+            let messages = problems
+                .iter()
+                .map(|problem| screen.language.pick(&problem.message, &problem.korean).as_str());
+            let messages: Vec<&str> = messages.collect();
             Err(Failure::usage(messages.join("; ")).next("labkit up --help"))
         }
     }

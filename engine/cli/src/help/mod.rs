@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::Write;
 
 use clap::{Arg, ArgAction, ColorChoice, Command, CommandFactory, FromArgMatches};
-use labkit_lab::{Language, Text, text};
+use labkit_lab::{Language, text};
 use labkit_live::layout::{pad, wrap};
 use labkit_live::{Exit, Failure, Screen};
 
@@ -281,7 +281,7 @@ fn change_subcommand(command: Command, path: &str, change: impl FnOnce(Command) 
 fn root_template(screen: &Screen, command: &Command) -> String {
     let mut groups = String::new();
     for (english, korean, names) in GROUPS {
-        groups.push_str(&format!("\n{}:\n", screen.localize(Text::new(english, korean))));
+        groups.push_str(&format!("\n{}:\n", screen.language.pick(english, korean)));
         for command in names.iter().filter_map(|name| command.find_subcommand(name)) {
             let about = command.get_about().map(ToString::to_string).unwrap_or_default();
             let about = wrap(&about, screen.prose_width().saturating_sub(12), "");

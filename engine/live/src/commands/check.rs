@@ -1,6 +1,6 @@
 //! `labkit check`: checks the running lab and explains what is still missing.
 
-use labkit_lab::{Language, Text, Verdict, text};
+use labkit_lab::{Text, Verdict, text};
 
 use crate::failure::Outcome;
 use crate::layout::{NO_BREAK, pad};
@@ -54,7 +54,7 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
     let (mut page, mut has_explained) = (Vec::new(), false);
     for (index, task) in checked.tasks.iter().enumerate() {
         let title = task.title(language);
-        let number = format!("{} {}", screen.localize(text!("Task", "과제")), index + 1);
+        let number = format!("{} {}", language.pick("Task", "과제"), index + 1);
         let is_done = checked.current_task.is_none_or(|current| index < current);
         if !task.begun {
             if detail != Detail::Minimal {
@@ -166,10 +166,7 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
 
 /// Formats a label with its text, such as `expected  a text`. Further lines are aligned with the text.
 pub fn row(screen: &Screen, label: Text, text: &str) -> Vec<String> {
-    let columns = match screen.language {
-        Language::En => 9,
-        Language::Ko => 10,
-    };
+    let columns = screen.language.pick(9, 10);
     let label = screen.paint(Style::Dim, pad(&screen.localize(label), columns));
     hanging(screen, &format!("    {label}"), &" ".repeat(4 + columns), text)
 }

@@ -6,8 +6,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
-use labkit_book::Language;
-use labkit_lab::{Query, Report};
+
+use labkit_lab::{Language, Query, Report};
 use labkit_live::protocol::Request;
 use labkit_live::protocol::replies::CheckUpdate;
 use serde_json::{Value, json};

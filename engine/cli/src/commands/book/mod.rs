@@ -32,12 +32,11 @@ static BOOK: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../book");
 
 /// Prints a run as a Mermaid diagram, or as a page that includes the script to draw it.
 pub(super) fn print_run(screen: &Screen, report: &Report, as_page: bool) -> Exit {
-    let language = labkit_book::Language::of_tag(screen.language.code());
     let script = BOOK.get_file("theme/mermaid.min.js").and_then(|file| file.contents_utf8());
     screen.print(if as_page {
-        labkit_book::page_of_run(report, language, script.expect("the theme includes Mermaid"))
+        labkit_book::page_of_run(report, screen.language, script.expect("the theme includes Mermaid"))
     } else {
-        labkit_book::diagram_of_run(report, language)
+        labkit_book::diagram_of_run(report, screen.language)
     });
     Exit::Passed
 }

@@ -86,8 +86,8 @@ fn in_one_language(text: &str, language: Language) -> String {
             _ => lines.push(keep_language(line, language)),
         }
     }
-    let readme = if language == Language::En { "README.md" } else { "README.ko.md" };
-    lines.join("\n").replace("README.md and README.ko.md", readme)
+    let readme = language.markdown_file("README");
+    lines.join("\n").replace("README.md and README.ko.md", &readme)
 }
 
 /// Keeps one language of `{en: One, ko: 하나}` in a line.
