@@ -16,7 +16,8 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("controllers", &["api", "sim", "client", "pki"]),
     ("scheduler", &["api", "sim", "client"]),
     ("network", &["api", "sim", "client"]),
-    ("node", &["api", "sim", "client", "pki", "network"]),
+    ("shell", &["sim", "client", "network"]),
+    ("node", &["api", "sim", "client", "pki", "network", "shell"]),
     (
         "cluster",
         &[

@@ -9,7 +9,6 @@
 //! - [`system_program`]: the components of Kubernetes that run as containers. `system_files`: the files that they use.
 //! - [`pod_server`]: servers in ordinary pods that consist of such components.
 //! - `webhooks`: the webhooks of the image agnhost.
-//! - `userland`: the shell, commands and files inside a container.
 //! - [`machine`]: [`Machine`], the containers, images and addresses. They survive a stop of the kubelet.
 //! - `kubelet`: [`run_kubelet`] registers the node, renews its lease, runs the node's pods and reports their status.
 //!   `kubelet_call`: calls to it.
@@ -33,7 +32,6 @@ mod query;
 mod system_files;
 pub mod system_program;
 pub mod usage;
-mod userland;
 mod webhooks;
 
 pub use catalogue::{Catalogue, Image};

@@ -2,7 +2,7 @@
 
 use labkit_sim::World;
 
-use crate::userland::{FileError, Files, absolute};
+use labkit_shell::{FileError, Files, absolute};
 
 /// The files of a container, or of the machine itself. Errors have the C library's text.
 #[derive(Debug, Clone)]

@@ -20,7 +20,7 @@ use super::{service_links, sysctls};
 use crate::catalogue::Image;
 use crate::machine::{MountRequest, Settings};
 use crate::program::ProgramRequest;
-use crate::userland::PATH_DEFAULT;
+use labkit_shell::PATH_DEFAULT;
 
 /// How long a container waits for the first list of services.
 const SERVICES_TIMEOUT: Duration = Duration::from_secs(1);

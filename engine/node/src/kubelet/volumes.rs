@@ -20,7 +20,7 @@ use super::sources::{SourceKind, SourceName, SourceValues};
 use super::tokens::{self, Tokens};
 use crate::catalogue::Image;
 use crate::machine::{MountRequest, VolumeContent};
-use crate::userland::VolumeFiles;
+use labkit_shell::VolumeFiles;
 
 const MODE_DEFAULT: i32 = 0o644;
 /// Interval at which volumes that cannot be set up are tried again.

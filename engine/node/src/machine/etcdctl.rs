@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 use super::Machine;
 use super::system_process::system_program;
 use crate::system_program::{CommandOutput, EtcdctlCall, SystemProgram};
-use crate::userland::{Io, ProcessContext, StreamError, absolute};
+use labkit_shell::{Io, ProcessContext, StreamError, absolute};
 
 /// Name of the program, and of its requests in the trace.
 const NAME: &str = "etcdctl";

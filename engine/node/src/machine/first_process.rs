@@ -11,7 +11,7 @@ use super::process::run_image_program;
 use super::runtime::Settings;
 use crate::catalogue::OnSigterm;
 use crate::program::{FOREVER, OtherProgram, Program};
-use crate::userland::{self, Io, ProcessContext, Sink, Stdin};
+use labkit_shell::{Io, ProcessContext, Sink, Stdin};
 
 /// What a container's first process runs.
 pub(super) enum FirstProcess {
@@ -37,7 +37,7 @@ impl Machine {
         let Some(name) = program.command.first() else { return Ok(FirstProcess::Image) };
         let at = self.process_context(uid, id, &settings, settings.tty, interrupts).ok_or_else(gone)?;
         let mut words = program.command.clone();
-        if let Err(why) = userland::find_program(&words, &at) {
+        if let Err(why) = labkit_shell::find_program(&words, &at) {
             match program.image.find(name) {
                 Some(OtherProgram::OfImage) => return Ok(FirstProcess::Image),
                 Some(OtherProgram::Tool(takes)) => {
@@ -68,21 +68,21 @@ impl Machine {
     ) -> ProcessContext {
         let (machine, uid, id) = (self.clone(), uid.to_owned(), id.to_owned());
         let program = Arc::new(program);
-        let find: userland::OtherPrograms = Arc::new(move |name: &str| {
+        let find: labkit_shell::OtherPrograms = Arc::new(move |name: &str| {
             let (machine, uid, id, program) = (machine.clone(), uid.clone(), id.clone(), program.clone());
             let exits_on_sigterm = program.image.on_sigterm == OnSigterm::Exits;
             match program.image.find(name)? {
                 OtherProgram::Tool(takes) => {
                     let name = name.to_owned();
                     let running = async move { run_tool(&machine, &uid, &id, &name, takes).await }.boxed();
-                    Some(userland::OtherProgram { running, exits_on_sigterm: false })
+                    Some(labkit_shell::OtherProgram { running, exits_on_sigterm: false })
                 }
                 OtherProgram::OfImage => {
                     let running = async move {
                         machine.open_services(&uid, &id);
                         run_image_program(&machine, &uid, &id, &program).await
                     };
-                    Some(userland::OtherProgram { running: running.boxed(), exits_on_sigterm })
+                    Some(labkit_shell::OtherProgram { running: running.boxed(), exits_on_sigterm })
                 }
             }
         });

@@ -12,7 +12,7 @@ use labkit_sim::watch;
 use tokio::sync::mpsc;
 
 use super::Machine;
-use crate::userland::FileView;
+use labkit_shell::FileView;
 
 /// Maximum length of a line, as in containerd. A longer line becomes several lines.
 const LINE_MAX: usize = 16 << 10;
@@ -76,10 +76,10 @@ struct Lines {
 }
 
 /// The CRI's format of log files. `P` marks a part of a line, `F` its end.
-impl FileView for Mutex<Lines> {
+impl FileView for Lines {
     fn content(&self) -> Vec<u8> {
         let mut text = String::new();
-        for (at, line) in &self.lock().expect("no panic happens under this lock").kept {
+        for (at, line) in &self.kept {
             let (tag, line) = line.strip_suffix('\n').map_or(('P', line.as_str()), |line| ('F', line));
             let _writing_to_a_string_cannot_fail = writeln!(text, "{at:.9} stdout {tag} {line}");
         }

@@ -4,7 +4,7 @@
 use jiff::Timestamp;
 
 use super::{Machine, State};
-use crate::userland::{Files, absolute};
+use labkit_shell::{Files, absolute};
 
 const PODS: &str = "/var/log/pods";
 const CONTAINERS: &str = "/var/log/containers";

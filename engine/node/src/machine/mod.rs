@@ -55,7 +55,7 @@ use crate::catalogue::Catalogue;
 use crate::config::NodeConfig;
 use crate::kubelet_call::KubeletCall;
 use crate::metrics_server::ClusterAccess;
-use crate::userland::{Processes, Volume};
+use labkit_shell::{Processes, Volume};
 pub use log::{LogError, LogOptions};
 pub(crate) use network::Connection;
 pub(crate) use runtime::{ContainerState, ContainerView, PodId, PodView, Settings, StoredImage};

@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 
 use super::Machine;
-use crate::userland::absolute;
+use labkit_shell::absolute;
 
 /// How a web server answers for a directory without `index.html`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -15,7 +15,7 @@ use super::runtime::{Container, ContainerState};
 use super::system_process::system_program;
 use crate::catalogue::{Exits, GeneratedLog, OnSigterm, agnhost};
 use crate::program::Program;
-use crate::userland::{self, Disposition, Process, Signal};
+use labkit_shell::{Disposition, Process, Signal};
 
 /// Exit code after SIGKILL: 128 + 9.
 pub(super) const KILLED: i32 = 137;
@@ -68,7 +68,7 @@ pub(super) async fn run(machine: Machine, uid: String, id: String, main: MainPro
     };
     let work = async {
         match kind {
-            FirstProcess::Command { words, at, io } => userland::run_in(process, &words, *at, io).await,
+            FirstProcess::Command { words, at, io } => labkit_shell::run_in(process, &words, *at, io).await,
             FirstProcess::Tool { name, takes } => run_tool(&machine, &uid, &id, &name, takes).await,
             FirstProcess::Image => {
                 let running = async {

@@ -27,7 +27,7 @@ use super::{Machine, State, digest, hex_id, log, process};
 use crate::catalogue::{Exits, HttpService};
 use crate::image_name::ImageName;
 use crate::program::Program;
-use crate::userland::{Files, Mount, Processes};
+use labkit_shell::{Files, Mount, Processes};
 
 /// Time that the registry needs to confirm that the image on the node is up to date.
 const IMAGE_CHECK: Duration = Duration::from_millis(100);

@@ -14,7 +14,7 @@ use super::process::KILLED;
 use super::runtime::{Container, ContainerState, Settings};
 use super::{Machine, cgroup, hex_id};
 use crate::catalogue::agnhost;
-use crate::userland::{self, Files, Io, Mount, ProcessContext, Sink, Stdin, Volume, absolute, parent};
+use labkit_shell::{Files, Io, Mount, ProcessContext, Sink, Stdin, Volume, absolute, parent};
 
 /// Parameters of a session. Counterpart: `PodExecOptions`, `PodAttachOptions`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -103,7 +103,7 @@ impl Machine {
             tokio::select! {
                 biased;
                 Ok(_) = ended.wait_for(|ended| *ended) => Ok(Ok(KILLED)),
-                end = tokio::time::timeout(timeout, userland::run(&command, at, io)) => end,
+                end = tokio::time::timeout(timeout, labkit_shell::run(&command, at, io)) => end,
             }
         });
         match running.await {
@@ -246,7 +246,7 @@ pub(super) async fn exec(
     let Some(at) = (place.context)(interrupts) else { return };
     let receiving = async {
         if options.stdin {
-            userland::forward_input(&mut input, keys, echo, &interrupt).await;
+            labkit_shell::forward_input(&mut input, keys, echo, &interrupt).await;
         }
         // Discards input after the end of stdin.
         while input.recv().await.is_some() {}
@@ -255,7 +255,7 @@ pub(super) async fn exec(
     let end = tokio::select! {
         biased;
         Ok(_) = place.ended.wait_for(|ended| *ended) => Ok(KILLED),
-        ended = userland::run(&command, at, io) => ended,
+        ended = labkit_shell::run(&command, at, io) => ended,
         () = output.closed() => return,
         () = receiving => return,
     };
@@ -279,7 +279,7 @@ async fn attach(machine: Machine, target: Target, options: SessionOptions, serve
     let receiving = async {
         if let Some(stdin) = stdin.filter(|_| options.stdin) {
             let echo = tty.then(|| machine.output(&target.uid, &target.id));
-            userland::forward_input(&mut input, stdin, echo, &interrupts).await;
+            labkit_shell::forward_input(&mut input, stdin, echo, &interrupts).await;
             if target.settings.stdin_once {
                 machine.close_stdin(&target.uid, &target.id);
             }
@@ -289,7 +289,7 @@ async fn attach(machine: Machine, target: Target, options: SessionOptions, serve
     };
     let sending = async {
         while let Some(bytes) = output_receiver.recv().await {
-            let bytes = if tty { userland::for_terminal(&bytes) } else { bytes };
+            let bytes = if tty { labkit_shell::for_terminal(&bytes) } else { bytes };
             if options.stdout && output.send(Output::Stdout(bytes)).await.is_err() {
                 break;
             }

@@ -11,7 +11,7 @@ use labkit_network::{ConnectError, Kernel, Message, Packet, Reply, Sender};
 use super::agnhost::ClientAddress;
 use super::own_server::OwnServer;
 use super::{Connection, Machine};
-use crate::userland::Sockets;
+use labkit_shell::Sockets;
 
 /// TTL of a packet that has passed no router.
 const TTL: u8 = 64;

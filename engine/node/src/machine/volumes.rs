@@ -4,7 +4,7 @@ use jiff::Timestamp;
 
 use super::Machine;
 use super::runtime::{Pod, PodId};
-use crate::userland::{Mount, Volume, VolumeFiles, absolute};
+use labkit_shell::{Mount, Volume, VolumeFiles, absolute};
 
 /// A volume of a pod.
 #[derive(Debug, Clone)]

@@ -98,3 +98,26 @@ fn serve_hostname_and_logs_generator_run() {
         assert!(cluster.log("logs").contains("] 1 "), "{}", cluster.log("logs"));
     });
 }
+
+#[test]
+fn mounttest_prints_what_files_are() {
+    test_cluster::run(1, 1, |cluster| async move {
+        start(&cluster, "web", json!(["pause"])).await;
+        let run = async |words: &str| {
+            cluster.exec("web", &["sh", "-c", &format!("/agnhost {words}; echo $?")]).await
+        };
+        assert_eq!(
+            run("mounttest --file_perm=/tmp/x --new_file_0660=/tmp/x").await,
+            "content of file \"/tmp/x\": mount-tester new file\n\nperms of file \"/tmp/x\": -rw-rw----\n0\n"
+        );
+        assert_eq!(
+            run("mounttest --file_mode=/tmp --fs_type=/tmp --file_content=/x").await,
+            "mount type of \"/tmp\": 61267\nmode of file \"/tmp\": dtrwxrwxrwx\n\
+             error reading file content for \"/x\": open /x: no such file or directory\n1\n"
+        );
+        let began = tokio::time::Instant::now();
+        let printed = run("mounttest --file_content_in_loop=/etc/none --retry_time=4").await;
+        assert_eq!((printed.matches("retrying").count(), began.elapsed().as_secs()), (2, 4));
+        assert_eq!(run("entrypoint-tester a b").await, "[/agnhost entrypoint-tester a b]\n0\n");
+    });
+}

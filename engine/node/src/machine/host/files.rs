@@ -4,7 +4,7 @@ use labkit_sim::watch;
 
 use super::super::Machine;
 use crate::system_files::SystemFiles;
-use crate::userland::{FileError, Files, absolute};
+use labkit_shell::{FileError, Files, absolute};
 
 const BASH: &str = "/bin/bash";
 

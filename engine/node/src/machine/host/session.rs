@@ -9,7 +9,7 @@ use labkit_sim::{ComponentState, watch};
 use super::super::Machine;
 use super::super::session::{Place, SessionOptions, exec};
 use super::programs::HostPrograms;
-use crate::userland::{PATH_DEFAULT, ProcessContext, Sink};
+use labkit_shell::{PATH_DEFAULT, ProcessContext, Sink};
 
 const HOME: &str = "/root";
 

@@ -11,7 +11,7 @@ use crate::catalogue::OwnProgram;
 use crate::machine::{Machine, etcdctl};
 use crate::pod_server::PodProgram;
 use crate::system_program::SystemProgram;
-use crate::userland::{self, Io, MorePrograms, ProcessContext, StreamError};
+use labkit_shell::{Io, MorePrograms, ProcessContext, StreamError};
 
 struct ContainerPrograms {
     machine: Machine,
@@ -89,12 +89,14 @@ impl ContainerPrograms {
         };
         let shell = ["sh".to_owned()];
         let command = if command.is_empty() { &shell[..] } else { command };
-        if userland::find_program(command, &inside).is_err() {
+        if labkit_shell::find_program(command, &inside).is_err() {
             return failure(
                 127,
                 format!("chroot: can't execute '{}': No such file or directory", command[0]),
             );
         }
-        userland::run(command, inside, io.clone()).await.or_else(|why| failure(126, format!("chroot: {why}")))
+        labkit_shell::run(command, inside, io.clone())
+            .await
+            .or_else(|why| failure(126, format!("chroot: {why}")))
     }
 }

@@ -2,7 +2,7 @@
 
 use super::super::super::Machine;
 use super::{ProgramResult, failure};
-use crate::userland::Io;
+use labkit_shell::Io;
 
 struct Options {
     follows: bool,

@@ -2,7 +2,7 @@
 
 use super::super::super::Machine;
 use super::ProgramResult;
-use crate::userland::Io;
+use labkit_shell::Io;
 
 pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> ProgramResult {
     let Some(cluster) = machine.inner.cluster_access.get() else { return Ok(1) };

@@ -15,7 +15,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 
 use super::super::{Machine, etcdctl};
-use crate::userland::{Io, MorePrograms, ProcessContext, StreamError};
+use labkit_shell::{Io, MorePrograms, ProcessContext, StreamError};
 
 /// The programs of a machine.
 pub(super) struct HostPrograms {

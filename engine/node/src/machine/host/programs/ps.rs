@@ -8,7 +8,7 @@ use super::super::super::Machine;
 use super::super::journal::CONTAINERD;
 use super::{ProgramResult, failure};
 use crate::usage::cpu_nanoseconds_used;
-use crate::userland::Io;
+use labkit_shell::Io;
 
 /// Id of the first process of every machine.
 const INIT: u32 = 1;

@@ -11,7 +11,7 @@ use crate::kubelet_call::KUBELET_PORT;
 use crate::machine::Machine;
 use crate::machine::system_process::system_program;
 use crate::system_program::{CONTROLLER_MANAGER_PORT, SCHEDULER_PORT, SystemProgram};
-use crate::userland::{Io, OptionSpec, Options};
+use labkit_shell::{Io, OptionSpec, Options};
 
 const USAGE: &str = "Usage: ss [-alnptuH]";
 const OPTIONS: &[OptionSpec] = &[

@@ -8,7 +8,7 @@ use labkit_sim::ComponentState;
 use super::super::super::Machine;
 use super::super::journal::CONTAINERD;
 use super::{ProgramResult, failure};
-use crate::userland::Io;
+use labkit_shell::Io;
 
 const UNITS: &str = "/etc/systemd/system";
 /// The directory of units that packages install.

@@ -10,7 +10,7 @@ use super::output::{age, pattern, short, table};
 use crate::machine::process::KILLED;
 use crate::machine::runtime::{Container, ContainerState, PodId};
 use crate::machine::{Machine, digest};
-use crate::userland::{self, Io, Options, ProcessContext, Stdin};
+use labkit_shell::{Io, Options, ProcessContext, Stdin};
 
 /// `crictl ps`.
 pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
@@ -120,7 +120,7 @@ pub(super) async fn exec(
     tokio::select! {
         biased;
         _ = async { ended.wait_for(|ended| *ended).await.is_ok() } => Ok(KILLED),
-        code = Box::pin(userland::run(command, inside, Io { stdin, ..io.clone() })) => code.or_else(|why| failed(&why)),
+        code = Box::pin(labkit_shell::run(command, inside, Io { stdin, ..io.clone() })) => code.or_else(|why| failed(&why)),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::output::{short, table};
 use crate::machine::{Machine, digest};
-use crate::userland::Options;
+use labkit_shell::Options;
 
 pub(super) fn list(machine: &Machine, options: &Options) -> String {
     let rows = machine.images().into_iter().map(|(name, image)| {

@@ -10,7 +10,7 @@ mod pods;
 
 use super::super::super::Machine;
 use super::{ProgramResult, failure};
-use crate::userland::{Io, OptionError, OptionSpec, Options, ProcessContext};
+use labkit_shell::{Io, OptionError, OptionSpec, Options, ProcessContext};
 
 const USAGE: &str = "\
 Usage: crictl ps [-a] [-q] [--name NAME] [--pod ID]

@@ -7,7 +7,7 @@ use labkit_api::duration::human_duration;
 use regex::Regex;
 
 use super::super::{ProgramError, failure};
-use crate::userland::Options;
+use labkit_shell::Options;
 
 /// Length of an id in a table.
 const SHORT_ID: usize = 13;

@@ -3,7 +3,7 @@
 use super::super::ProgramError;
 use super::output::{age, pattern, short, table};
 use crate::machine::Machine;
-use crate::userland::Options;
+use labkit_shell::Options;
 
 pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
     let (name, namespace) = (pattern(options, "name")?, pattern(options, "namespace")?);

@@ -9,7 +9,7 @@ use self::filter::Filter;
 use super::packets::{Content, Packet, packet, port_name};
 use super::{ProgramResult, failure};
 use crate::machine::Machine;
-use crate::userland::{Io, OptionError, OptionSpec, Options, ProcessContext};
+use labkit_shell::{Io, OptionError, OptionSpec, Options, ProcessContext};
 
 const USAGE: &str = "Usage: tcpdump [-ln] [-c COUNT] [-i any|eth0|lo|cni0] [EXPRESSION]";
 /// Lines are never buffered, so `-l` has no effect.

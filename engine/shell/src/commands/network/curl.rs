@@ -1,0 +1,187 @@
+//! `curl` with the options that read an HTTP service. Messages and exit codes are those of curl 8.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use labkit_network::ConnectError;
+use tokio::time::Instant;
+
+use super::exchange::{HttpRequest, Url, UrlError, head};
+use super::options::{OptionError, OptionSpec, Options};
+use crate::commands::call::{CommandResult, ProgramCall};
+
+const OPTIONS: &[OptionSpec] = &[
+    ("A", "user-agent", true),
+    ("H", "header", true),
+    ("I", "head", false),
+    ("L", "location", false),
+    ("S", "show-error", false),
+    ("X", "request", true),
+    ("d", "data", true),
+    ("f", "fail", false),
+    ("g", "globoff", false),
+    ("i", "include", false),
+    ("k", "insecure", false),
+    ("m", "max-time", true),
+    ("o", "output", true),
+    ("q", "disable", false),
+    ("s", "silent", false),
+    ("w", "write-out", true),
+    ("", "cacert", true),
+    ("", "connect-timeout", true),
+    // A container has only one interface.
+    ("", "interface", true),
+];
+
+/// An error of curl: its exit code and message.
+struct CurlError(i32, String);
+
+pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+    let options = match Options::parse(OPTIONS, call.arguments()) {
+        Ok(options) => options,
+        Err(error) => {
+            let why = match error {
+                OptionError::Unknown(option) => format!("option {option}: is unknown"),
+                OptionError::ValueMissing(option) => format!("option {option}: requires parameter"),
+            };
+            let help = "curl: try 'curl --help' for more information";
+            call.io.stderr.write(format!("curl: {why}\n{help}\n")).await?;
+            return Ok(2);
+        }
+    };
+    let Some(target) = options.operands.first() else {
+        let help = "curl: (2) no URL specified\ncurl: try 'curl --help' for more information\n";
+        call.io.stderr.write(help).await?;
+        return Ok(2);
+    };
+    let response = match request(call, &options, target).await {
+        Ok(response) => response,
+        Err(CurlError(code, message)) => {
+            if !options.has("s") || options.has("S") {
+                call.io.stderr.write(format!("curl: ({code}) {message}\n")).await?;
+            }
+            write_out(call, &options, None).await?;
+            return Ok(code);
+        }
+    };
+    let status = response.status();
+    if options.has("f") && (status.is_client_error() || status.is_server_error()) {
+        if !options.has("s") || options.has("S") {
+            let message = format!("curl: (22) The requested URL returned error: {}\n", status.as_u16());
+            call.io.stderr.write(message).await?;
+        }
+        write_out(call, &options, Some(&response)).await?;
+        return Ok(22);
+    }
+    let mut shown = Vec::new();
+    if options.has("i") || options.has("I") {
+        shown.extend_from_slice(head(&response).as_bytes());
+    }
+    if !options.has("I") {
+        shown.extend_from_slice(response.body());
+    }
+    match options.value("o") {
+        None | Some("-") => call.print(shown).await?,
+        Some("/dev/null") => {}
+        Some(name) => {
+            if let Err(error) = call.files().write(&call.path(name), &shown, false, call.now()) {
+                let message = format!("curl: (23) Failed to open the file {name}: {error}\n");
+                call.io.stderr.write(message).await?;
+                return Ok(23);
+            }
+        }
+    }
+    write_out(call, &options, Some(&response)).await?;
+    Ok(0)
+}
+
+async fn request(
+    call: &ProgramCall<'_>,
+    options: &Options,
+    target: &str,
+) -> Result<http::Response<Bytes>, CurlError> {
+    let url = Url::parse(target).map_err(|error| match error {
+        UrlError::Scheme(scheme) => CurlError(1, format!("Protocol \"{scheme}\" not supported")),
+        UrlError::Port(_) => {
+            CurlError(3, "URL rejected: Port number was not a decimal number between 0 and 65535".to_owned())
+        }
+    })?;
+    if url.host.is_empty() {
+        return Err(CurlError(3, "URL rejected: No host part in the URL".to_owned()));
+    }
+    let context = call.context;
+    let (began, limit) = (Instant::now(), time_limit(options)?);
+    let timed_out =
+        |what: &str| CurlError(28, format!("{what} timed out after {} milliseconds", millis(began)));
+    let resolved = tokio::time::timeout(limit, context.addresses_of(&url.host)).await;
+    let resolved = resolved.map_err(|_| timed_out("Resolving"))?;
+    let address =
+        *resolved.first().ok_or_else(|| CurlError(6, format!("Could not resolve host: {}", url.host)))?;
+    if url.has_tls && !options.has("k") && options.value("cacert").is_none() {
+        let why = "SSL certificate problem: unable to get local issuer certificate";
+        return Err(CurlError(60, why.to_owned()));
+    }
+    let data: Vec<&str> = options.values("d").collect();
+    let method = options.value("X").or(options.has("I").then_some("HEAD"));
+    let request = HttpRequest {
+        method: method.map(str::to_owned),
+        user_agent: options.value("A").unwrap_or("curl/8.14.1").to_owned(),
+        headers: options.values("H").map(str::to_owned).collect(),
+        body: (!data.is_empty()).then(|| data.join("&")),
+    };
+    let exchanged = context.exchange(address, &url, &request);
+    let exchanged = tokio::time::timeout(limit.saturating_sub(began.elapsed()), exchanged).await;
+    exchanged.map_err(|_| timed_out("Connection"))?.map_err(|error| match error {
+        Some(ConnectError::Reset) if url.has_tls => {
+            CurlError(35, "TLS connect error: error:0A0000C6:SSL routines::packet length too long".to_owned())
+        }
+        Some(ConnectError::Reset) => CurlError(56, "Recv failure: Connection reset by peer".to_owned()),
+        Some(error) => {
+            let code = if error == ConnectError::TimedOut { 28 } else { 7 };
+            let (host, port, took) = (&url.host, url.port, millis(began));
+            let why = "Could not connect to server";
+            CurlError(code, format!("Failed to connect to {host} port {port} after {took} ms: {why}"))
+        }
+        None => CurlError(3, "URL rejected: Malformed input to a URL function".to_owned()),
+    })
+}
+
+/// Returns the shorter of `--max-time` and `--connect-timeout`. Both limit the same time here, because an open
+/// connection transfers its data instantly.
+fn time_limit(options: &Options) -> Result<Duration, CurlError> {
+    let mut limit = Duration::MAX;
+    for name in ["m", "connect-timeout"] {
+        if let Some(text) = options.value(name) {
+            let seconds =
+                text.parse::<f64>().ok().and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
+            let option = if name == "m" { "-m" } else { "--connect-timeout" };
+            let invalid = || CurlError(2, format!("option {option}: expected a proper numerical parameter"));
+            // Zero means no limit.
+            let given = seconds.ok_or_else(invalid)?;
+            limit = if given.is_zero() { limit } else { limit.min(given) };
+        }
+    }
+    Ok(limit)
+}
+
+fn millis(began: Instant) -> u128 {
+    began.elapsed().as_millis()
+}
+
+/// Prints the text of `--write-out`.
+async fn write_out(
+    call: &ProgramCall<'_>,
+    options: &Options,
+    response: Option<&http::Response<Bytes>>,
+) -> Result<(), crate::streams::StreamError> {
+    let Some(format) = options.value("w") else { return Ok(()) };
+    let code = response.map_or(0, |response| response.status().as_u16());
+    let size = response.map_or(0, |response| response.body().len());
+    let text = format
+        .replace("%{http_code}", &format!("{code:03}"))
+        .replace("%{response_code}", &format!("{code:03}"))
+        .replace("%{size_download}", &size.to_string())
+        .replace("\\n", "\n")
+        .replace("\\t", "\t");
+    call.print(text).await
+}

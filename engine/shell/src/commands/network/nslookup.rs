@@ -1,0 +1,89 @@
+//! `nslookup` with the messages of BIND's version, which the image `dnsutils` contains. Unlike busybox's version, it
+//! applies the search list to names with dots.
+
+use labkit_network::dns::{Answer, Question, RecordData, RecordType, ResponseCode};
+
+use crate::commands::call::{CommandResult, ProgramCall};
+
+pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+    let mut record_type = RecordType::A;
+    let mut operands = Vec::new();
+    for word in call.arguments() {
+        let Some(option) = word.strip_prefix('-') else {
+            operands.push(word.as_str());
+            continue;
+        };
+        let value = ["type=", "query=", "q="].into_iter().find_map(|name| option.strip_prefix(name));
+        match value.map(RecordType::parse) {
+            Some(Some(given)) => record_type = given,
+            Some(None) => {
+                call.print(format!("unknown query type: {}\n", value.unwrap_or_default())).await?;
+                return Ok(1);
+            }
+            None => {
+                call.print(format!("*** Invalid option: {option}\n")).await?;
+                return Ok(1);
+            }
+        }
+    }
+    let context = call.context;
+    let mut config = context.resolver_config();
+    let name = match operands.as_slice() {
+        [name] => *name,
+        [name, server] => {
+            config.nameservers = context.addresses_of(server).await;
+            if config.nameservers.is_empty() {
+                let line = format!("nslookup: couldn't get address for '{server}': not found\n");
+                call.io.stderr.write(line).await?;
+                return Ok(1);
+            }
+            *name
+        }
+        _ => {
+            call.io.stderr.write("Usage: nslookup [-type=TYPE] NAME [SERVER]\n").await?;
+            return Ok(1);
+        }
+    };
+    let found = match name.parse() {
+        Ok(address) => {
+            let question = Question::of_address(address);
+            context.ask(&config, &question).await.map(|answer| (question.name, answer))
+        }
+        Err(_) => context.search(&config, name, record_type).await,
+    };
+    let Ok((asked, answer)) = found else {
+        call.print(";; connection timed out; no servers could be reached\n\n").await?;
+        return Ok(1);
+    };
+    if let Some(server) = config.nameservers.first().filter(|_| !is_reverse(&asked)) {
+        call.print(format!("Server:\t\t{server}\nAddress:\t{server}#53\n\n")).await?;
+    }
+    if answer.code != ResponseCode::NoError {
+        let name = if is_reverse(&asked) { &asked } else { name };
+        call.print(format!("** server can't find {name}: {}\n\n", answer.code)).await?;
+        return Ok(1);
+    }
+    let text = text(&answer);
+    call.print(if text.is_empty() { format!("*** Can't find {name}: No answer\n\n") } else { text + "\n" })
+        .await?;
+    Ok(i32::from(answer.records.is_empty()))
+}
+
+fn is_reverse(name: &str) -> bool {
+    name.ends_with(".in-addr.arpa")
+}
+
+fn text(answer: &Answer) -> String {
+    let lines = answer.records.iter().map(|record| {
+        let name = &record.name;
+        match &record.data {
+            RecordData::A(address) => format!("Name:\t{name}\nAddress: {address}\n"),
+            RecordData::Cname(target) => format!("{name}\tcanonical name = {target}.\n"),
+            RecordData::Ptr(target) => format!("{name}\tname = {target}.\n"),
+            RecordData::Srv { weight, port, target } => {
+                format!("{name}\tservice = 0 {weight} {port} {target}.\n")
+            }
+        }
+    });
+    lines.collect()
+}

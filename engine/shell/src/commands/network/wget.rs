@@ -1,0 +1,144 @@
+//! `wget` with busybox's options and messages.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+
+use super::exchange::{HttpRequest, Url, UrlError, head, status_line};
+use super::options::{OptionError, OptionSpec, Options};
+use crate::commands::call::{CommandResult, ProgramCall};
+
+const OPTIONS: &[OptionSpec] = &[
+    ("O", "output-document", true),
+    ("P", "directory-prefix", true),
+    ("S", "server-response", false),
+    ("T", "timeout", true),
+    ("U", "user-agent", true),
+    ("q", "quiet", false),
+    ("", "header", true),
+    ("", "no-check-certificate", false),
+    ("", "post-data", true),
+    ("", "spider", false),
+];
+/// Timeout of a connection in seconds.
+const TIMEOUT: u64 = 900;
+
+pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+    let options = match Options::parse(OPTIONS, call.arguments()) {
+        Ok(options) => options,
+        Err(OptionError::Unknown(option)) => {
+            return call
+                .print_error(format!("unrecognized option: {}", option.trim_start_matches('-')))
+                .await;
+        }
+        Err(OptionError::ValueMissing(option)) => {
+            let option = option.trim_start_matches('-');
+            return call.print_error(format!("option requires an argument: {option}")).await;
+        }
+    };
+    if options.operands.is_empty() {
+        call.io.stderr.write("Usage: wget [-qS] [-O FILE] [-P DIR] [-T SEC] [-U AGENT] URL...\n").await?;
+        return Ok(1);
+    }
+    for text in &options.operands {
+        let code = fetch(call, &options, text).await?;
+        if code != 0 {
+            return Ok(code);
+        }
+    }
+    Ok(0)
+}
+
+async fn fetch(call: &ProgramCall<'_>, options: &Options, text: &str) -> CommandResult {
+    let url = match Url::parse(text) {
+        Ok(url) => url,
+        Err(UrlError::Scheme(_)) => return call.print_error(format!("not an http or ftp url: {text}")).await,
+        Err(UrlError::Port(port)) => return call.print_error(format!("bad port spec '{port}'")).await,
+    };
+    let is_quiet = options.has("q");
+    let context = call.context;
+    let Some(address) = context.addresses_of(&url.host).await.first().copied() else {
+        return call.print_error(format!("bad address '{}'", url.host)).await;
+    };
+    if !is_quiet {
+        let line = format!("Connecting to {} ({address}:{})\n", url.host, url.port);
+        call.io.stderr.write(line).await?;
+    }
+    let request = HttpRequest {
+        user_agent: options.value("U").unwrap_or("Wget").to_owned(),
+        headers: options.values("header").map(str::to_owned).collect(),
+        body: options.value("post-data").map(str::to_owned),
+        method: None,
+    };
+    let seconds = options.value("T").map_or(Ok(TIMEOUT), str::parse);
+    let Ok(seconds) = seconds else {
+        return call
+            .print_error(format!("invalid number '{}'", options.value("T").unwrap_or_default()))
+            .await;
+    };
+    let exchanged = context.exchange(address, &url, &request);
+    let response = match tokio::time::timeout(Duration::from_secs(seconds), exchanged).await {
+        Ok(Ok(response)) => response,
+        Ok(Err(Some(error))) => {
+            return call.print_error(format!("can't connect to remote host ({address}): {error}")).await;
+        }
+        Ok(Err(None)) => return call.print_error("bad header line").await,
+        Err(_) => return call.print_error("download timed out").await,
+    };
+    if options.has("S") {
+        let head = head(&response);
+        let lines = head.lines().filter(|line| !line.is_empty());
+        let shown: String = lines.map(|line| format!("  {line}\n")).collect();
+        call.io.stderr.write(shown).await?;
+    }
+    if !response.status().is_success() {
+        return call.print_error(format!("server returned error: {}", status_line(&response))).await;
+    }
+    if options.has("spider") {
+        if !is_quiet {
+            call.io.stderr.write("remote file exists\n").await?;
+        }
+        return Ok(0);
+    }
+    save(call, options, &url, response.into_body()).await
+}
+
+/// Writes the body to its file, or to stdout for `-O -`.
+async fn save(call: &ProgramCall<'_>, options: &Options, url: &Url, body: Bytes) -> CommandResult {
+    let is_quiet = options.has("q");
+    let of_path = url.path.split('?').next().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
+    let of_path = if of_path.is_empty() { "index.html" } else { of_path };
+    let given = options.value("O");
+    let name = match (given, options.value("P")) {
+        (Some(name), _) => name.to_owned(),
+        (None, Some(directory)) => format!("{}/{of_path}", directory.trim_end_matches('/')),
+        (None, None) => of_path.to_owned(),
+    };
+    let (begin, end) = match name.as_str() {
+        "-" => ("writing to stdout".to_owned(), "written to stdout".to_owned()),
+        name => (format!("saving to '{name}'"), format!("'{name}' saved")),
+    };
+    if name == "-" {
+        if !is_quiet {
+            call.io.stderr.write(format!("{begin}\n")).await?;
+        }
+        call.print(&body).await?;
+    } else {
+        let path = call.path(&name);
+        if given.is_none() && call.files().node(&path).is_some() {
+            return call.print_error(format!("can't open '{name}': File exists")).await;
+        }
+        if let Err(error) = call.files().write(&path, &body, false, call.now()) {
+            return call.print_error(format!("can't open '{name}': {error}")).await;
+        }
+        if !is_quiet {
+            call.io.stderr.write(format!("{begin}\n")).await?;
+        }
+    }
+    if !is_quiet {
+        let bar = "*".repeat(31);
+        let progress = format!("{name:<20.20}  100% |{bar}| {:>5}  0:00:00 ETA\n", body.len());
+        call.io.stderr.write(format!("{progress}{end}\n")).await?;
+    }
+    Ok(0)
+}

@@ -1,0 +1,88 @@
+//! The programs inside a simulated container: a shell, its commands, and a file system in memory. Messages and exit codes
+//! are those of busybox.
+//!
+//! - `volume`: a directory tree in memory. `files`: a container's file system, a tree with mounted volumes.
+//! - `streams`: stdin, stdout, stderr, and pipes between commands. `terminal`: line editing of a tty.
+//! - `processes`, `signals`: the processes of a container, and what ends them.
+//! - `syntax`: parses commands. `words`, `arithmetic`: expand words to fields. `shell`: runs the commands.
+//! - `sockets`: connections to other containers. `resolver`: resolves host names.
+//! - `commands`: one module per group of commands, and the list of their names.
+//!
+//! Invariants: only connections reach outside the container, and nothing outlives it. Every loop takes simulated time,
+//! and files, variables and processes are limited, so that no script can block the simulation. Not implemented: hard
+//! links, file owners, stopped processes, listening sockets.
+
+mod arithmetic;
+mod commands;
+mod context;
+mod files;
+mod processes;
+mod resolver;
+mod shell;
+mod signals;
+mod sockets;
+mod streams;
+mod syntax;
+mod terminal;
+mod volume;
+mod words;
+
+use std::sync::Arc;
+
+pub use commands::{OptionError, OptionSpec, Options};
+use context::path_of;
+pub use context::{MorePrograms, OtherProgram, OtherPrograms, PATH_DEFAULT, ProcessContext};
+pub use files::{Files, Mount, absolute, parent};
+pub use processes::{Disposition, Process, Processes};
+pub use signals::Signal;
+pub use sockets::Sockets;
+pub use streams::{Io, Sink, Stdin, StreamError, for_terminal};
+pub use terminal::forward_input;
+pub use volume::{FileError, FileView, Volume, VolumeFiles};
+
+use self::commands::Lookup;
+use self::shell::Shell;
+
+/// Checks that a command's program exists. The error is the OCI runtime's.
+pub fn find_program(words: &[String], at: &ProcessContext) -> Result<(), String> {
+    let Some(name) = words.first() else { return Err("args must not be empty".to_owned()) };
+    if at.find_more(name).is_some() {
+        return Ok(());
+    }
+    let why = match commands::look_up(&at.files, &at.working_directory, path_of(&at.environment), name) {
+        Lookup::Program(_) | Lookup::Script(_) => return Ok(()),
+        Lookup::NotFound if name.contains('/') => format!("stat {name}: no such file or directory"),
+        Lookup::NotFound => "executable file not found in $PATH".to_owned(),
+        Lookup::NotExecutable => "permission denied".to_owned(),
+    };
+    Err(format!("exec: {name:?}: {why}"))
+}
+
+/// Runs a command in a new process and returns its exit code, or the runtime's error message if it cannot start.
+pub async fn run(words: &[String], at: ProcessContext, io: Io) -> Result<i32, String> {
+    find_program(words, &at).map_err(|why| start_failed(&why))?;
+    let process = at.processes.start(words.join(" "), at.ids.0, at.world.clock().now());
+    let process = process.ok_or_else(|| start_failed("resource temporarily unavailable"))?;
+    Ok(run_in(process, words, at, io).await)
+}
+
+/// Runs an existing command in a process and returns its exit code.
+pub async fn run_in(process: Arc<Process>, words: &[String], at: ProcessContext, io: Io) -> i32 {
+    let mut interrupts = at.interrupts.clone();
+    interrupts.mark_unchanged();
+    let handles_them = at.is_terminal && words.len() == 1 && commands::is_shell(&words[0]);
+    let (stdin, shells) = (io.stdin.clone(), io.stdin.interactive_shells());
+    let mut shell = Shell::new(at, process);
+    tokio::select! {
+        biased;
+        code = shell.replace(words, io) => code,
+        () = stdin.interrupted(&mut interrupts, shells), if !handles_them => Signal::INTERRUPT.exit_code(),
+    }
+}
+
+fn start_failed(why: &str) -> String {
+    format!("OCI runtime exec failed: exec failed: unable to start container process: {why}: unknown")
+}
+
+#[cfg(test)]
+mod tests;

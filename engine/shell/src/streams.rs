@@ -1,0 +1,250 @@
+//! The standard streams of a process, and pipes.
+
+use std::sync::{Arc, Mutex};
+
+use bytes::{Bytes, BytesMut};
+use jiff::Timestamp;
+use labkit_client::Output;
+use tokio::sync::mpsc;
+
+use super::files::{FileError, Files};
+
+/// Number of chunks that a pipe buffers.
+const PIPE_MAX: usize = 16;
+/// Length from which a line without a newline counts as several lines.
+const LINE_MAX: usize = 1 << 20;
+/// Maximum output of a command substitution.
+const CAPTURE_MAX: usize = 1 << 20;
+
+/// The standard streams of a process. Clones share them, as a child process shares its parent's.
+#[derive(Clone)]
+pub struct Io {
+    pub stdin: Stdin,
+    pub stdout: Sink,
+    pub stderr: Sink,
+}
+
+/// The input of a process. An empty chunk marks the end of a terminal's input: the current reader stops, and a later
+/// one can continue.
+#[derive(Clone)]
+pub struct Stdin {
+    reader: Arc<tokio::sync::Mutex<Reader>>,
+    is_terminal: bool,
+    /// Present on a terminal.
+    shells: Option<Arc<Shells>>,
+}
+
+/// Counts the interactive shells on a terminal: each of them holds a clone of the field.
+#[derive(Default)]
+struct Shells(Arc<()>);
+
+struct Reader {
+    pieces: mpsc::Receiver<Bytes>,
+    rest: BytesMut,
+}
+
+/// Receives the output of a process.
+pub type Listener = Arc<dyn Fn(&[u8]) + Send + Sync>;
+
+/// The output of a process.
+#[derive(Clone)]
+pub enum Sink {
+    /// The client of a session, with its stdout or its stderr. A terminal needs a carriage return before each newline.
+    Session {
+        to: mpsc::Sender<Output>,
+        is_stderr: bool,
+        is_terminal: bool,
+    },
+    Pipe(mpsc::Sender<Bytes>),
+    File {
+        files: Files,
+        path: String,
+        now: Timestamp,
+    },
+    /// Output that a command substitution or a caller collects.
+    Captured(Arc<Mutex<Vec<u8>>>),
+    /// The log of a container.
+    Log(Listener),
+    Null,
+}
+
+/// The reader has closed the stream, or the stream has reached its limit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StreamError {
+    Pipe,
+    Full,
+}
+
+impl Stdin {
+    pub fn new(pieces: mpsc::Receiver<Bytes>, is_terminal: bool) -> Stdin {
+        let reader = Reader { pieces, rest: BytesMut::new() };
+        Stdin {
+            reader: Arc::new(tokio::sync::Mutex::new(reader)),
+            is_terminal,
+            shells: is_terminal.then(Arc::default),
+        }
+    }
+
+    /// Creates an input with fixed content.
+    pub fn from_bytes(bytes: &[u8]) -> Stdin {
+        let (_, pieces) = mpsc::channel(1);
+        let reader = Reader { pieces, rest: BytesMut::from(bytes) };
+        Stdin { reader: Arc::new(tokio::sync::Mutex::new(reader)), is_terminal: false, shells: None }
+    }
+
+    /// Creates a pipe and returns its two ends.
+    pub fn pipe() -> (Sink, Stdin) {
+        let (writer, reader) = mpsc::channel(PIPE_MAX);
+        (Sink::Pipe(writer), Stdin::new(reader, false))
+    }
+
+    pub fn is_terminal(&self) -> bool {
+        self.is_terminal
+    }
+
+    /// Counts an interactive shell on the terminal until the result is dropped.
+    pub fn enter_shell(&self) -> Option<Arc<()>> {
+        self.shells.as_deref().map(|shells| shells.0.clone())
+    }
+
+    /// Returns the number of interactive shells on the terminal.
+    pub fn interactive_shells(&self) -> usize {
+        self.shells.as_deref().map_or(0, |shells| Arc::strong_count(&shells.0) - 1)
+    }
+
+    /// Waits for a Ctrl-C while the terminal has at most `shells` interactive shells. A further shell handles it itself.
+    pub async fn interrupted(&self, interrupts: &mut labkit_sim::watch::Receiver<()>, shells: usize) {
+        while interrupts.changed().await.is_ok() {
+            if self.interactive_shells() <= shells {
+                return;
+            }
+        }
+        std::future::pending().await
+    }
+
+    /// Returns the next chunk, or `None` at the end of the input.
+    pub async fn chunk(&self) -> Option<Bytes> {
+        self.chunk_at_most(usize::MAX).await
+    }
+
+    /// Like [`Stdin::chunk`]. The bytes after the first `length` stay in the input.
+    pub async fn chunk_at_most(&self, length: usize) -> Option<Bytes> {
+        let mut reader = self.reader.lock().await;
+        let mut chunk = match reader.rest.is_empty() {
+            true => reader.pieces.recv().await.filter(|piece| !piece.is_empty())?,
+            false => reader.rest.split().freeze(),
+        };
+        reader.rest.extend_from_slice(&chunk.split_off(length.min(chunk.len())));
+        Some(chunk)
+    }
+
+    /// Returns the next chunk of text, or `None` at the end of the input. A character is never split.
+    pub async fn text(&self) -> Option<String> {
+        let mut reader = self.reader.lock().await;
+        loop {
+            let complete = match std::str::from_utf8(&reader.rest) {
+                Err(error) if error.error_len().is_none() => error.valid_up_to(),
+                _ => reader.rest.len(),
+            };
+            if complete > 0 {
+                return Some(String::from_utf8_lossy(&reader.rest.split_to(complete)).into_owned());
+            }
+            match reader.pieces.recv().await.filter(|piece| !piece.is_empty()) {
+                Some(piece) => reader.rest.extend_from_slice(&piece),
+                None if reader.rest.is_empty() => return None,
+                None => return Some(String::from_utf8_lossy(&reader.rest.split()).into_owned()),
+            }
+        }
+    }
+
+    /// Returns the next line without its newline, or `None` at the end of the input. The last line may lack the
+    /// newline.
+    pub async fn read_line(&self) -> Option<String> {
+        let mut reader = self.reader.lock().await;
+        loop {
+            if let Some(end) = reader.rest.iter().position(|byte| *byte == b'\n') {
+                let line = reader.rest.split_to(end + 1);
+                return Some(String::from_utf8_lossy(&line[..end]).into_owned());
+            }
+            if reader.rest.len() > LINE_MAX {
+                return Some(String::from_utf8_lossy(&reader.rest.split()).into_owned());
+            }
+            match reader.pieces.recv().await.filter(|piece| !piece.is_empty()) {
+                Some(piece) => reader.rest.extend_from_slice(&piece),
+                None if reader.rest.is_empty() => return None,
+                None => return Some(String::from_utf8_lossy(&reader.rest.split()).into_owned()),
+            }
+        }
+    }
+
+    /// Reads to the end of the input. Fails if it is longer than `max` bytes.
+    pub async fn read_to_end(&self, max: usize) -> Result<Vec<u8>, StreamError> {
+        let mut whole = Vec::new();
+        while let Some(piece) = self.chunk().await {
+            if whole.len() + piece.len() > max {
+                return Err(StreamError::Full);
+            }
+            whole.extend_from_slice(&piece);
+        }
+        Ok(whole)
+    }
+}
+
+impl Sink {
+    pub fn captured() -> (Sink, Arc<Mutex<Vec<u8>>>) {
+        let captured = Arc::new(Mutex::new(Vec::new()));
+        (Sink::Captured(captured.clone()), captured)
+    }
+
+    /// Opens a file for writing. The file is truncated unless `append` is set.
+    pub fn file(files: &Files, path: String, append: bool, now: Timestamp) -> Result<Sink, FileError> {
+        files.write(&path, &[], append, now)?;
+        Ok(Sink::File { files: files.clone(), path, now })
+    }
+
+    pub async fn write(&self, bytes: impl AsRef<[u8]>) -> Result<(), StreamError> {
+        let bytes = bytes.as_ref();
+        if bytes.is_empty() {
+            return Ok(());
+        }
+        match self {
+            Sink::Session { to, is_stderr, is_terminal } => {
+                let bytes = if *is_terminal { for_terminal(bytes) } else { Bytes::copy_from_slice(bytes) };
+                let output = if *is_stderr { Output::Stderr(bytes) } else { Output::Stdout(bytes) };
+                to.send(output).await.map_err(|_| StreamError::Pipe)
+            }
+            Sink::Pipe(pipe) => pipe.send(Bytes::copy_from_slice(bytes)).await.map_err(|_| StreamError::Pipe),
+            Sink::File { files, path, now } => {
+                files.write(path, bytes, true, *now).map_err(|_| StreamError::Full)
+            }
+            Sink::Captured(captured) => {
+                let mut captured = captured.lock().expect("no panic happens under this lock");
+                if captured.len() + bytes.len() > CAPTURE_MAX {
+                    return Err(StreamError::Full);
+                }
+                captured.extend_from_slice(bytes);
+                Ok(())
+            }
+            Sink::Log(log) => {
+                log(bytes);
+                Ok(())
+            }
+            Sink::Null => Ok(()),
+        }
+    }
+}
+
+/// Replaces `
+/// ` with `\r
+/// `, because `
+/// ` alone does not move a terminal's cursor to the start of the line.
+pub fn for_terminal(bytes: &[u8]) -> Bytes {
+    let mut shown = BytesMut::with_capacity(bytes.len() + 8);
+    for byte in bytes {
+        if *byte == b'\n' {
+            shown.extend_from_slice(b"\r");
+        }
+        shown.extend_from_slice(&[*byte]);
+    }
+    shown.freeze()
+}
