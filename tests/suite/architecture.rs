@@ -17,7 +17,8 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("scheduler", &["api", "sim", "client"]),
     ("network", &["api", "sim", "client"]),
     ("shell", &["sim", "client", "network"]),
-    ("node", &["api", "sim", "client", "pki", "network", "shell"]),
+    ("images", &["api"]),
+    ("node", &["api", "sim", "client", "pki", "network", "shell", "images"]),
     (
         "cluster",
         &[

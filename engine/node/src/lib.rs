@@ -2,13 +2,9 @@
 //! runs: the image catalogue declares what each image's containers do.
 //!
 //! - [`config`]: [`NodeConfig`], a node's size, addresses and periods.
-//! - [`catalogue`]: [`Catalogue`], the behaviour of each image's containers.
-//! - [`image_name`]: normalizes image names, `nginx` to `docker.io/library/nginx:latest`.
-//! - `program`: decides whether a container runs a command or its image's own program.
 //! - [`usage`]: resource usage of containers. [`metrics_server`]: the metrics server, which scrapes every kubelet.
 //! - [`system_program`]: the components of Kubernetes that run as containers. `system_files`: the files that they use.
 //! - [`pod_server`]: servers in ordinary pods that consist of such components.
-//! - `webhooks`: the webhooks of the image agnhost.
 //! - [`machine`]: [`Machine`], the containers, images and addresses. They survive a stop of the kubelet.
 //! - `kubelet`: [`run_kubelet`] registers the node, renews its lease, runs the node's pods and reports their status.
 //!   `kubelet_call`: calls to it.
@@ -19,25 +15,20 @@
 //! Not implemented: image garbage collection. Volumes of other drivers are
 //! empty directories.
 
-pub mod catalogue;
 pub mod config;
-pub mod image_name;
 mod kubelet;
 mod kubelet_call;
 pub mod machine;
 pub mod metrics_server;
 pub mod pod_server;
-mod program;
-mod query;
 mod system_files;
 pub mod system_program;
 pub mod usage;
-mod webhooks;
 
-pub use catalogue::{Catalogue, Image};
 pub use config::NodeConfig;
 pub use kubelet::run_kubelet;
 pub use kubelet_call::KUBELET_PORT;
+pub use labkit_images::{Catalogue, Image};
 pub use machine::{LogError, LogOptions, Machine, SessionError, SessionOptions};
 pub use metrics_server::ClusterAccess;
 pub use system_files::SystemFiles;

@@ -5,23 +5,7 @@ use std::fmt::Debug;
 
 use futures::future::BoxFuture;
 use labkit_client::{Client, Request, Response};
-
-/// The program of a [`PodServer`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum PodProgram {
-    Etcd,
-    /// The extension API server of Kubernetes' documentation, for the group `wardle.example.com`.
-    SampleApiServer,
-}
-
-impl PodProgram {
-    pub fn name(self) -> &'static str {
-        match self {
-            PodProgram::Etcd => "etcd",
-            PodProgram::SampleApiServer => "sample-apiserver",
-        }
-    }
-}
+pub use labkit_images::components::PodProgram;
 
 /// A container whose process is a [`PodServer`].
 #[derive(Debug)]

@@ -6,6 +6,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use jiff::Timestamp;
+pub use labkit_images::components::SystemProgram;
 use labkit_sim::Disk;
 use tokio::sync::mpsc;
 
@@ -21,29 +22,6 @@ pub struct ComponentLocation {
     pub address: Ipv4Addr,
     /// The name of its program on a node. Empty if it is no component of Kubernetes.
     pub program: &'static str,
-}
-
-/// A component of Kubernetes that a container runs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum SystemProgram {
-    Etcd,
-    ApiServer,
-    ControllerManager,
-    Scheduler,
-    KubeProxy,
-}
-
-impl SystemProgram {
-    /// Returns the name of the program and its container.
-    pub fn name(self) -> &'static str {
-        match self {
-            SystemProgram::Etcd => "etcd",
-            SystemProgram::ApiServer => "kube-apiserver",
-            SystemProgram::ControllerManager => "kube-controller-manager",
-            SystemProgram::Scheduler => "kube-scheduler",
-            SystemProgram::KubeProxy => "kube-proxy",
-        }
-    }
 }
 
 /// Receives the lines of a component's log.

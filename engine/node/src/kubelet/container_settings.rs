@@ -17,9 +17,9 @@ use super::pod_worker::PodWorker;
 use super::qos::oom_score_adjustment;
 use super::resolv_conf::resolv_conf;
 use super::{service_links, sysctls};
-use crate::catalogue::Image;
 use crate::machine::{MountRequest, Settings};
-use crate::program::ProgramRequest;
+use labkit_images::catalogue::Image;
+use labkit_images::entrypoint::ProgramRequest;
 use labkit_shell::PATH_DEFAULT;
 
 /// How long a container waits for the first list of services.

@@ -15,9 +15,9 @@ use super::plan::{Plan, as_container, last_run};
 use super::pod_status::Waiting;
 use super::pod_worker::{CONFIG_ERROR, PodWorker, RELIST};
 use super::volumes::{image_content, image_source};
-use crate::image_name::ImageName;
 use crate::machine::ContainerState;
-use crate::program::program;
+use labkit_images::entrypoint::program;
+use labkit_images::image_name::ImageName;
 
 /// Interval at which a container with an incomplete configuration is tried again.
 const CONFIG_RETRY: Duration = Duration::from_secs(60);

@@ -15,7 +15,7 @@ use super::http_get::http_get;
 use super::pod_worker::PodWorker;
 use super::probe::{port_name, port_number};
 use crate::machine::{Machine, PodId};
-use crate::program::FOREVER;
+use labkit_images::entrypoint::FOREVER;
 
 /// Minimum time between SIGTERM and SIGKILL, however long the `preStop` hook took. Counterpart:
 /// `minimumGracePeriodInSeconds`.

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use k8s_openapi::api::core::v1::{Container, ContainerRestartRule, EphemeralContainer, Pod, PodSpec};
 
 use super::pod_status::Health;
-use crate::image_name::ImageName;
 use crate::machine::{ContainerState, ContainerView, PodView};
+use labkit_images::image_name::ImageName;
 
 /// Actions, in the order in which the worker takes them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 
 use super::event_sink::{ContainerRef, EventSink};
 use super::http_get::{http_get, refused};
-use crate::catalogue::GRPC_HEALTH_PATH;
 use crate::machine::{Connection, Machine};
+use labkit_images::catalogue::GRPC_HEALTH_PATH;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ProbeKind {

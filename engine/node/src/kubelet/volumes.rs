@@ -18,8 +18,8 @@ use super::node_status::allocatable;
 use super::pod_worker::PodWorker;
 use super::sources::{SourceKind, SourceName, SourceValues};
 use super::tokens::{self, Tokens};
-use crate::catalogue::Image;
 use crate::machine::{MountRequest, VolumeContent};
+use labkit_images::catalogue::Image;
 use labkit_shell::VolumeFiles;
 
 const MODE_DEFAULT: i32 = 0o644;

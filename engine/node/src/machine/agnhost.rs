@@ -12,9 +12,9 @@ use serde_json::{Value, json};
 use super::network::target;
 use super::runtime::Container;
 use super::{Machine, other_paths};
-use crate::catalogue::OtherPaths;
 use crate::config::CLIENT_PORTS;
-use crate::query::query_value;
+use labkit_images::catalogue::OtherPaths;
+use labkit_images::query::query_value;
 
 /// Maximum number of requests that one request to `/dial` can cause.
 const TRIES_MAX: u32 = 100;

@@ -9,8 +9,8 @@ use labkit_sim::watch;
 use super::Machine;
 use super::process::run_image_program;
 use super::runtime::Settings;
-use crate::catalogue::OnSigterm;
-use crate::program::{FOREVER, OtherProgram, Program};
+use labkit_images::catalogue::OnSigterm;
+use labkit_images::entrypoint::{FOREVER, OtherProgram, Program};
 use labkit_shell::{Io, ProcessContext, Sink, Stdin};
 
 /// What a container's first process runs.

@@ -51,10 +51,10 @@ use labkit_sim::{Component, RecordId, World};
 use rand::Rng as _;
 use tokio::sync::mpsc;
 
-use crate::catalogue::Catalogue;
 use crate::config::NodeConfig;
 use crate::kubelet_call::KubeletCall;
 use crate::metrics_server::ClusterAccess;
+use labkit_images::catalogue::Catalogue;
 use labkit_shell::{Processes, Volume};
 pub use log::{LogError, LogOptions};
 pub(crate) use network::Connection;

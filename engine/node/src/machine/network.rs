@@ -10,9 +10,9 @@ use labkit_client::{Request, Response};
 
 use super::Machine;
 use super::own_server::OwnServer;
-use crate::catalogue::HttpService;
 use crate::metrics_server::{self, MetricsServer};
-use crate::usage::ContainerUsage;
+use crate::usage::{ContainerUsage, Usage};
+use labkit_images::catalogue::HttpService;
 
 /// Addresses of one range. Like host-local, the pool reuses an address only after it has allocated all others.
 #[derive(Debug, Clone)]
@@ -144,7 +144,7 @@ impl Machine {
                 namespace: pod.id.key.namespace.clone(),
                 pod: pod.id.key.name.clone(),
                 container: container.name.clone(),
-                usage: container.program.uses.usage(started, now),
+                usage: Usage::of(&container.program.uses, started, now),
             }));
         }
         (state.booted, state.ended_cpu_nanoseconds, running)

@@ -8,8 +8,8 @@ use serde_json::json;
 
 use super::Machine;
 use super::pages::{Directories, not_found};
-use crate::catalogue::{Exits, OtherPaths, TextDuration};
-use crate::query::query_value;
+use labkit_images::catalogue::{Exits, OtherPaths, TextDuration};
+use labkit_images::query::query_value;
 
 /// A container and the path and query of a request to it.
 pub(super) struct Request<'a> {

@@ -11,11 +11,11 @@ use labkit_network::{ConnectError, DnsServer, Message, Packet, Reply};
 use labkit_pki::{Authority, LeafSpec};
 
 use super::Machine;
-use crate::catalogue::OwnProgram;
 use crate::metrics_server::{self, MetricsServer};
 use crate::pod_server::{PodProcess, PodServer};
-use crate::program::Program;
 use crate::system_files::SystemFiles;
+use labkit_images::catalogue::OwnProgram;
+use labkit_images::entrypoint::Program;
 
 /// A running server.
 #[derive(Debug, Clone)]

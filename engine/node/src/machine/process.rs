@@ -13,8 +13,9 @@ use super::first_process::{FirstProcess, run_tool};
 use super::payload::ContainerDied;
 use super::runtime::{Container, ContainerState};
 use super::system_process::system_program;
-use crate::catalogue::{Exits, GeneratedLog, OnSigterm, agnhost};
-use crate::program::Program;
+use crate::usage::Usage;
+use labkit_images::catalogue::{Exits, GeneratedLog, OnSigterm, agnhost};
+use labkit_images::entrypoint::Program;
 use labkit_shell::{Disposition, Process, Signal};
 
 /// Exit code after SIGKILL: 128 + 9.
@@ -206,7 +207,7 @@ impl Container {
         let mut used = 0;
         if let ContainerState::Running { started } = self.state {
             self.state = ContainerState::Exited { started, finished: now, code, reason };
-            used = self.program.uses.usage(started, now).cpu_nanoseconds;
+            used = Usage::of(&self.program.uses, started, now).cpu_nanoseconds;
         }
         self.own_server = None;
         self.processes.end();

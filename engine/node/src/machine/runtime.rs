@@ -24,9 +24,9 @@ use super::payload::RuntimeRequest;
 use super::process::MainProcess;
 use super::volumes::{MountRequest, PodVolume};
 use super::{Machine, State, digest, hex_id, log, process};
-use crate::catalogue::{Exits, HttpService};
-use crate::image_name::ImageName;
-use crate::program::Program;
+use labkit_images::catalogue::{Exits, HttpService};
+use labkit_images::entrypoint::Program;
+use labkit_images::image_name::ImageName;
 use labkit_shell::{Files, Mount, Processes};
 
 /// Time that the registry needs to confirm that the image on the node is up to date.

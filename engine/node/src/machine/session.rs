@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 use super::process::KILLED;
 use super::runtime::{Container, ContainerState, Settings};
 use super::{Machine, cgroup, hex_id};
-use crate::catalogue::agnhost;
+use labkit_images::catalogue::agnhost;
 use labkit_shell::{Files, Io, Mount, ProcessContext, Sink, Stdin, Volume, absolute, parent};
 
 /// Parameters of a session. Counterpart: `PodExecOptions`, `PodAttachOptions`.

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use super::Machine;
-use crate::catalogue::OwnProgram;
-use crate::program::Program;
 use crate::system_files::SystemFiles;
 use crate::system_program::{SystemProcess, SystemProgram};
+use labkit_images::catalogue::OwnProgram;
+use labkit_images::entrypoint::Program;
 
 /// Returns the component that a program runs.
 pub(super) fn system_program(program: &Program) -> Option<SystemProgram> {

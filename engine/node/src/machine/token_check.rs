@@ -9,8 +9,8 @@ use labkit_pki::token::{is_signed_with, unverified_claims};
 use serde_json::Value;
 
 use super::Machine;
-use crate::catalogue::TokenCheck;
 use crate::system_files::SystemFiles;
+use labkit_images::catalogue::TokenCheck;
 
 /// The token with which the pod calls the API server.
 const OWN_TOKEN: &str = "/var/run/secrets/kubernetes.io/serviceaccount/token";

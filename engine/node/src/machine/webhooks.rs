@@ -6,9 +6,9 @@ use labkit_client::{Request, Response};
 
 use super::Machine;
 use super::network::target;
-use crate::catalogue::HttpService;
 use crate::metrics_server;
-use crate::webhooks::{self, Answer};
+use labkit_images::catalogue::HttpService;
+use labkit_images::webhooks::{self, Answer};
 
 /// Why a server on an open port presents no certificate. The text is Go's.
 const NO_TLS: &str = "http: server gave HTTP response to HTTPS client";

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::storage::Rate;
 use super::{MetricsServer, nodes, pods};
-use crate::query::query_value;
+use labkit_images::query::query_value;
 
 const API_VERSION: &str = "metrics.k8s.io/v1beta1";
 

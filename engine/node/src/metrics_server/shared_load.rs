@@ -38,7 +38,8 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::usage::Uses;
+    use crate::usage::Usage;
+    use labkit_images::Uses;
 
     #[test]
     fn replicas_on_all_nodes_share_the_load() {
@@ -48,11 +49,11 @@ mod tests {
             namespace: namespace.to_owned(),
             pod: pod.to_owned(),
             container: "shop".to_owned(),
-            usage: uses.usage(now, now),
+            usage: Usage::of(&uses, now, now),
         };
         let node = |containers: Vec<ContainerUsage>| ResourceMetrics {
             at: now,
-            node: Uses::new(0, 0).usage(now, now),
+            node: Usage::of(&Uses::new(0, 0), now, now),
             containers,
         };
         let nodes = BTreeMap::from([

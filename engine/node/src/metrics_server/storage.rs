@@ -124,7 +124,8 @@ impl Points {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::usage::{ContainerUsage, Uses};
+    use crate::usage::ContainerUsage;
+    use labkit_images::Uses;
 
     fn at(second: i64) -> Timestamp {
         Timestamp::from_second(second).unwrap()
@@ -132,11 +133,11 @@ mod tests {
 
     /// A kubelet's response at the second `now`, with a container that started at `started`.
     fn answer(now: i64, started: i64) -> BTreeMap<String, ResourceMetrics> {
-        let usage = Uses::new(250, 64 << 20).usage(at(started), at(now));
+        let usage = Usage::of(&Uses::new(250, 64 << 20), at(started), at(now));
         let own = ["default", "web", "c"].map(str::to_owned);
         let [namespace, pod, container] = own;
         let containers = vec![ContainerUsage { namespace, pod, container, usage }];
-        let node = Uses::new(500, 1 << 30).usage(at(0), at(now));
+        let node = Usage::of(&Uses::new(500, 1 << 30), at(0), at(now));
         BTreeMap::from([("worker1".to_owned(), ResourceMetrics { at: at(now), node, containers })])
     }
 

@@ -7,10 +7,10 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 
 use super::{HostPrograms, ProgramResult, failure, finish};
-use crate::catalogue::OwnProgram;
 use crate::machine::{Machine, etcdctl};
 use crate::pod_server::PodProgram;
 use crate::system_program::SystemProgram;
+use labkit_images::catalogue::OwnProgram;
 use labkit_shell::{Io, MorePrograms, ProcessContext, StreamError};
 
 struct ContainerPrograms {

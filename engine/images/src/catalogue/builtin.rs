@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::{Catalogue, Exits, HttpAnswer, HttpService, Image, OtherPaths, OwnProgram, contents};
-use crate::pod_server::PodProgram;
-use crate::system_program::SystemProgram;
-use crate::usage::Uses;
+use crate::components::PodProgram;
+use crate::components::SystemProgram;
+use crate::uses::Uses;
 
 pub(super) fn catalogue() -> Catalogue {
     let images = [

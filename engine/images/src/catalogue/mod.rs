@@ -1,6 +1,6 @@
 //! The image catalogue: declares how the containers of each image behave.
 
-pub(crate) mod agnhost;
+pub mod agnhost;
 mod builtin;
 mod contents;
 mod names;
@@ -14,15 +14,15 @@ use labkit_api::duration::{format_duration, parse_duration};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::components::PodProgram;
+use crate::components::SystemProgram;
 use crate::image_name::ImageName;
-use crate::pod_server::PodProgram;
-use crate::system_program::SystemProgram;
-use crate::usage::Uses;
+use crate::uses::Uses;
 pub use agnhost::{GeneratedLog, TokenCheck, UdpServer};
 pub use contents::Contents;
 
 /// Path of the health check in the gRPC protocol. An image declares its answer like that of any other path.
-pub(crate) const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
+pub const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
 
 /// Images by name. A name without a tag matches every tag that is not listed separately. Copies of Docker's official
 /// images in other registries are the same image: `busybox` and `registry.k8s.io/e2e-test-images/busybox`.
@@ -240,7 +240,7 @@ impl Default for Image {
 
 impl Image {
     /// Returns the paths and texts of the image's own files, with the page of its web server.
-    pub(crate) fn files(&self) -> Vec<(String, &str)> {
+    pub fn files(&self) -> Vec<(String, &str)> {
         let Some(contents) = self.contents else { return Vec::new() };
         let page = contents.document_root.and_then(|root| {
             let answer = self.serves.iter().find_map(|service| service.paths.get("/"))?;

@@ -7,13 +7,13 @@ use crate::catalogue::{
     Exits, GeneratedLog, HttpService, Image, OnSigterm, OtherPaths, OwnProgram, TokenCheck, UdpServer,
     agnhost,
 };
-use crate::pod_server::PodProgram;
-use crate::system_program::SystemProgram;
-use crate::usage::Uses;
+use crate::components::PodProgram;
+use crate::components::SystemProgram;
+use crate::uses::Uses;
 
 /// A container's first process.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Program {
+pub struct Program {
     /// Command and arguments. If there are none, the image's own program runs.
     pub command: Vec<String>,
     /// Whether `command` replaces the image's entrypoint, so that it must be a program.
@@ -24,7 +24,7 @@ pub(crate) struct Program {
 
 /// The image's own program.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct ImageProgram {
+pub struct ImageProgram {
     /// Lines that it prints when it starts.
     pub logs: Vec<String>,
     /// Lines that it prints while it runs. Then it ends.
@@ -46,7 +46,7 @@ pub(crate) struct ImageProgram {
 
 /// A program that the simulated shell does not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OtherProgram {
+pub enum OtherProgram {
     /// The image's own program.
     OfImage,
     /// A usual program of Linux images, and how long it takes. It has no effect.
@@ -58,11 +58,11 @@ const TOOLS: &[&str] =
     &["apk", "apt", "apt-get", "diff", "free", "gzip", "md5sum", "netstat", "sync", "unzip", "vi"];
 const SERVERS: &[&str] = &["crond", "httpd", "ncat", "telnetd", "top", "watch"];
 /// A program that runs until it is stopped: 100 years.
-pub(crate) const FOREVER: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
+pub const FOREVER: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 
 /// What a pod's spec says about a container's first process.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct ProgramRequest {
+pub struct ProgramRequest {
     pub command: Vec<String>,
     pub arguments: Vec<String>,
     pub stdin: bool,
@@ -74,7 +74,7 @@ pub(crate) struct ProgramRequest {
 }
 
 /// Returns the first process of a container. With an open stdin, a shell image's shell reads commands from it.
-pub(crate) fn program(image: &Image, request: &ProgramRequest) -> Program {
+pub fn program(image: &Image, request: &ProgramRequest) -> Program {
     let of_agnhost = agnhost::with_subcommand(image, request);
     let (image, request) = of_agnhost.as_ref().map_or((image, request), |(image, request)| (image, request));
     let ProgramRequest { command, arguments, stdin, ports, .. } = request;

@@ -11,14 +11,14 @@ use rand::Rng;
 use super::{
     Exits, GRPC_HEALTH_PATH, HttpAnswer, HttpService, Image, LaterAnswer, OnSigterm, OtherPaths, TextDuration,
 };
-use crate::program::ProgramRequest;
+use crate::entrypoint::ProgramRequest;
 
 /// The program's name. The catalogue lists it among the image's programs to identify agnhost.
-pub(crate) const PROGRAM: &str = "agnhost";
+pub const PROGRAM: &str = "agnhost";
 /// The subcommands that work on the container's files, as a script for the simulated shell.
-pub(crate) const SCRIPT: &str = include_str!("agnhost.sh");
+pub const SCRIPT: &str = include_str!("agnhost.sh");
 /// Paths of the program in the image.
-pub(crate) const SCRIPT_PATHS: [&str; 2] = ["/agnhost", "/agnhost-2"];
+pub const SCRIPT_PATHS: [&str; 2] = ["/agnhost", "/agnhost-2"];
 const SCRIPT_SUBCOMMANDS: [&str; 5] =
     ["dns-server-list", "dns-suffix", "entrypoint-tester", "etc-hosts", "mounttest"];
 /// How long the subcommand `liveness` is healthy.
@@ -51,7 +51,7 @@ type Flags<'a> = BTreeMap<&'a str, &'a str>;
 
 /// Returns the image with the behaviour of the requested subcommand, and the request without the subcommand. Returns
 /// `None` for other images.
-pub(crate) fn with_subcommand(image: &Image, request: &ProgramRequest) -> Option<(Image, ProgramRequest)> {
+pub fn with_subcommand(image: &Image, request: &ProgramRequest) -> Option<(Image, ProgramRequest)> {
     if !image.contents.is_some_and(|contents| contents.programs.contains(&PROGRAM)) {
         return None;
     }
@@ -212,7 +212,7 @@ fn generated_log(flags: &Flags<'_>) -> Result<GeneratedLog, String> {
 }
 
 /// Returns a line of `logs-generator`. It looks like one of an API server.
-pub(crate) fn generated_line(number: u32, now: Timestamp, random: &mut impl Rng) -> String {
+pub fn generated_line(number: u32, now: Timestamp, random: &mut impl Rng) -> String {
     let method = ["GET", "POST", "PUT"][random.gen_range(0..3)];
     let namespace = ["kube-system", "default", "ns"][random.gen_range(0..3)];
     let pod: String = (0..4).map(|_| char::from(random.gen_range(b'a'..=b'z'))).collect();

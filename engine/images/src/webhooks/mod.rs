@@ -12,13 +12,13 @@ use crate::catalogue::OtherPaths;
 
 /// How a webhook answers a review.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Answer {
+pub enum Answer {
     After(Duration, Value),
     Never,
 }
 
 /// Answers a review that was sent to this path. Returns `None` for other paths and services.
-pub(crate) fn answer(service: OtherPaths, path: &str, body: &[u8]) -> Option<Result<Answer, String>> {
+pub fn answer(service: OtherPaths, path: &str, body: &[u8]) -> Option<Result<Answer, String>> {
     let review = match service {
         OtherPaths::AdmissionWebhooks => admission::webhook_at(path)?,
         OtherPaths::ConversionWebhook if path == "/crdconvert" => conversion::review,
