@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 use k8s_openapi::api::core::v1::Taint;
 use labkit_api::quantity::Quantity;
 use labkit_apiserver::{AuthorizationMode, Flags};
-use labkit_node::{NodeConfig, SystemProgram};
+use labkit_node::NodeConfig;
 
 use crate::spec::{ClusterSpec, NodesSpec};
 use crate::target::Target;
@@ -19,11 +19,11 @@ pub(crate) const OUTSIDE_ADDRESS: Ipv4Addr = Ipv4Addr::new(192, 168, 0, 100);
 const ROLE: &str = "node-role.kubernetes.io/control-plane";
 
 /// The programs of a control-plane node, in the order of their start.
-pub(crate) const PROGRAMS: [SystemProgram; 4] = [
-    SystemProgram::Etcd,
-    SystemProgram::ApiServer,
-    SystemProgram::ControllerManager,
-    SystemProgram::Scheduler,
+pub(crate) const PROGRAMS: [SystemComponent; 4] = [
+    SystemComponent::Etcd,
+    SystemComponent::ApiServer,
+    SystemComponent::ControllerManager,
+    SystemComponent::Scheduler,
 ];
 
 impl ClusterSpec {
@@ -37,6 +37,29 @@ impl ClusterSpec {
         let workers = 1..=self.nodes.as_ref().map_or(0, |nodes| nodes.count);
         let workers = workers.map(|number| format!("worker{number}"));
         control_plane_nodes(self).into_iter().chain(workers).collect()
+    }
+}
+
+/// A component of Kubernetes that a container runs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SystemComponent {
+    Etcd,
+    ApiServer,
+    ControllerManager,
+    Scheduler,
+    KubeProxy,
+}
+
+impl SystemComponent {
+    /// Returns the name of the program and its container.
+    pub fn name(self) -> &'static str {
+        match self {
+            SystemComponent::Etcd => "etcd",
+            SystemComponent::ApiServer => "kube-apiserver",
+            SystemComponent::ControllerManager => "kube-controller-manager",
+            SystemComponent::Scheduler => "kube-scheduler",
+            SystemComponent::KubeProxy => "kube-proxy",
+        }
     }
 }
 
@@ -85,22 +108,22 @@ pub(crate) fn address(index: u8) -> Ipv4Addr {
 }
 
 /// Returns the component that corresponds to a program on a node, or `None` if the cluster has no such component.
-pub(crate) fn target_of(spec: &ClusterSpec, node: &str, program: SystemProgram) -> Option<Target> {
-    if program == SystemProgram::KubeProxy {
+pub(crate) fn target_of(spec: &ClusterSpec, node: &str, program: SystemComponent) -> Option<Target> {
+    if program == SystemComponent::KubeProxy {
         return spec.network.is_some().then(|| Target::KubeProxy(node.to_owned()));
     }
     let index = u8::try_from(control_plane_nodes(spec).iter().position(|name| name == node)?).ok()?;
     let (replicas, target) = match program {
-        SystemProgram::Etcd => {
+        SystemComponent::Etcd => {
             let etcd = spec.etcd.as_ref().filter(|etcd| etcd.external.is_none())?;
             (etcd.members, Target::Etcd(format!("etcd{}", index + 1)))
         }
-        SystemProgram::ApiServer => (spec.api_server.as_ref()?.replicas, Target::ApiServer(index)),
-        SystemProgram::ControllerManager => {
+        SystemComponent::ApiServer => (spec.api_server.as_ref()?.replicas, Target::ApiServer(index)),
+        SystemComponent::ControllerManager => {
             (spec.controller_manager.as_ref()?.replicas, Target::ControllerManager(index))
         }
-        SystemProgram::Scheduler => (spec.scheduler.as_ref()?.replicas, Target::Scheduler(index)),
-        SystemProgram::KubeProxy => return None,
+        SystemComponent::Scheduler => (spec.scheduler.as_ref()?.replicas, Target::Scheduler(index)),
+        SystemComponent::KubeProxy => return None,
     };
     (index < replicas).then_some(target)
 }

@@ -7,7 +7,7 @@
 //! - [`process`]: starts and stops single components.
 //! - `kubelet_ports`: connections from an API server to a kubelet, for logs, sessions and ports. `pod_network`:
 //!   connections from and to pods. `connections`: messages between containers.
-//! - `pod_servers`: an etcd and an extension API server in ordinary pods.
+//! - `programs`: the list of the programs that need the cluster, such as CoreDNS and `etcdctl`.
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
 //! - `dns`: creates the objects of CoreDNS for `network: {}`. `add_on`: creates the objects of a manifest.
@@ -35,9 +35,9 @@ mod layout;
 mod metrics_server;
 mod node_ports;
 mod pod_network;
-mod pod_servers;
 mod policy_agent;
 pub mod process;
+mod programs;
 pub mod serve;
 pub mod slow_motion;
 pub mod spec;

@@ -8,21 +8,18 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use labkit_apiserver::Backends;
-use labkit_client::{Client, Request, Response};
+use labkit_client::{Request, Response};
 use labkit_network::{ConnectError, Message, Reply, Sender};
-use labkit_node::pod_server::{PodProcess, PodServer};
-use labkit_node::system_program::{CONTROLLER_MANAGER_PORT, ComponentLocation, SCHEDULER_PORT};
-use labkit_node::{
-    ClusterAccess, CommandOutput, EtcdctlCall, Machine, ResourceMetrics, SystemProcess, SystemProgram,
-};
+use labkit_node::{ClusterAccess, ComponentLocation, ContainerInfo, Machine};
+use labkit_shell::Program;
 use labkit_sim::ComponentState;
 use tokio::sync::oneshot;
 
 use crate::cluster::{Cluster, Inner};
-use crate::control_plane;
-use crate::kubelet_ports::KubeletPorts;
+use crate::control_plane::{self, CONTROLLER_MANAGER_PORT, SCHEDULER_PORT};
+use crate::process;
+use crate::programs::{self, Placement};
 use crate::target::Target;
-use crate::{pod_servers, process};
 
 /// Timeout of a connection attempt, like that of the API server's Go transport.
 const DIAL_MAX: Duration = Duration::from_secs(30);
@@ -135,11 +132,6 @@ impl Backends for PodNetwork {
 }
 
 impl ClusterAccess for PodNetwork {
-    fn client(&self, from: &str, user: UserInfo) -> Option<Client> {
-        let inner = self.cluster.upgrade()?;
-        Some(Client::new(&inner.world, from, user, from, Arc::new(inner.balancer.clone())))
-    }
-
     fn send(
         &self,
         sender: Sender,
@@ -153,67 +145,13 @@ impl ClusterAccess for PodNetwork {
         })
     }
 
-    fn resource_metrics(&self, node: &str) -> BoxFuture<'static, Result<ResourceMetrics, String>> {
-        KubeletPorts { cluster: self.cluster.clone() }.resource_metrics(node)
-    }
-
-    fn run_system_program(&self, process: SystemProcess) -> BoxFuture<'static, i32> {
-        let cluster = self.cluster.upgrade();
-        Box::pin(async move {
-            match cluster {
-                Some(inner) => control_plane::run(inner, process).await,
-                None => 1,
-            }
-        })
-    }
-
-    fn stop_system_program(&self, node: &str, program: SystemProgram) -> BoxFuture<'static, ()> {
-        let (cluster, node) = (self.cluster.upgrade(), node.to_owned());
-        Box::pin(async move {
-            if let Some(inner) = cluster {
-                control_plane::stop(inner, &node, program).await;
-            }
-        })
-    }
-
-    fn pod_server(&self, process: PodProcess) -> Result<Arc<dyn PodServer>, String> {
-        let inner = self.cluster.upgrade().ok_or("the cluster has shut down")?;
-        let (kubelets, backends) =
-            (KubeletPorts { cluster: Weak::new() }, PodNetwork { cluster: Weak::new() });
-        pod_servers::create(&inner.pod_stores, process, (Arc::new(kubelets), Arc::new(backends)))
-    }
-
-    fn etcdctl(&self, call: EtcdctlCall) -> BoxFuture<'static, CommandOutput> {
-        let cluster = self.cluster.upgrade();
-        Box::pin(async move {
-            match cluster {
-                Some(inner) => control_plane::etcdctl(inner, call).await,
-                None => CommandOutput { stdout: String::new(), stderr: String::new(), code: 1 },
-            }
-        })
-    }
-
-    fn etcdctl_unconnected(&self, arguments: &[String]) -> Option<CommandOutput> {
-        control_plane::etcdctl_unconnected(arguments)
+    fn program(&self, name: &str, node: &str, container: Option<ContainerInfo>) -> Option<Arc<dyn Program>> {
+        programs::create(name, Placement { inner: self.cluster.upgrade()?, node: node.to_owned(), container })
     }
 
     fn locate(&self, component: &str) -> ComponentLocation {
         let address_of = |node: &str| Some(self.cluster.upgrade()?.machines.get(node)?.config().internal_ip);
         control_plane::locate(component, &address_of)
-    }
-
-    fn has_kubeadm(&self) -> bool {
-        self.cluster.upgrade().is_some_and(|inner| inner.spec.control_plane.is_some())
-    }
-
-    fn kubeadm(&self, node: &str, arguments: &[String]) -> BoxFuture<'static, CommandOutput> {
-        let (cluster, node, arguments) = (self.cluster.upgrade(), node.to_owned(), arguments.to_vec());
-        Box::pin(async move {
-            match cluster {
-                Some(inner) => control_plane::kubeadm(inner, node, arguments).await,
-                None => CommandOutput { stdout: String::new(), stderr: String::new(), code: 1 },
-            }
-        })
     }
 
     fn start_kubelet(&self, node: &str) -> BoxFuture<'static, ()> {

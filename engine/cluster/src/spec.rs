@@ -51,7 +51,7 @@ pub struct ClusterSpec {
     pub metrics_server: Option<MetricsServerSpec>,
     /// Container images and what their containers do, beyond the built-in ones.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub images: BTreeMap<String, labkit_node::Image>,
+    pub images: BTreeMap<String, labkit_images::Image>,
 }
 
 /// `etcd: {members: 3}`

@@ -1,114 +1,133 @@
-//! Decides what a container's first process does: a command that the simulated shell runs, or the image's own program.
-//! Pure.
+//! Decides what a container's first process is: a command that the shell runs, or the image's own program. Pure.
 
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+use std::sync::Arc;
 use std::time::Duration;
 
-use crate::catalogue::{
-    Exits, GeneratedLog, HttpService, Image, OnSigterm, OtherPaths, OwnProgram, TokenCheck, UdpServer,
-    agnhost,
-};
-use crate::components::PodProgram;
-use crate::components::SystemProgram;
+use jiff::Timestamp;
+use labkit_shell::{Files, Program, program_fn};
+
+use crate::catalogue::{AddOn, Contents, Exits, Image, OnSigterm};
+use crate::declared::Declared;
+use crate::programs;
 use crate::uses::Uses;
 
-/// A container's first process.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Program {
+/// Usual programs that the shell does not have: those that end, and those that run until they are stopped.
+const TOOLS: &[&str] =
+    &["apk", "apt", "apt-get", "diff", "free", "gzip", "md5sum", "netstat", "sync", "unzip", "vi"];
+const SERVERS: &[&str] = &["crond", "httpd", "ncat", "telnetd", "top", "watch"];
+
+/// What a pod says about a container's first process.
+#[derive(Debug, Default)]
+pub struct Launch {
+    pub command: Vec<String>,
+    pub arguments: Vec<String>,
+    pub environment: Arc<BTreeMap<String, String>>,
+    pub stdin: bool,
+    /// The pod's address.
+    pub address: Option<Ipv4Addr>,
+    /// Ports that the container or its probes name.
+    pub ports: Vec<u16>,
+}
+
+/// The first process of one container.
+#[derive(Debug, Clone)]
+pub struct Entrypoint {
     /// Command and arguments. If there are none, the image's own program runs.
     pub command: Vec<String>,
     /// Whether `command` replaces the image's entrypoint, so that it must be a program.
     pub replaces_entrypoint: bool,
-    pub image: ImageProgram,
-    pub uses: Uses,
-}
-
-/// The image's own program.
-#[derive(Debug, Clone, PartialEq)]
-pub struct ImageProgram {
-    /// Lines that it prints when it starts.
-    pub logs: Vec<String>,
-    /// Lines that it prints while it runs. Then it ends.
-    pub generated_log: Option<GeneratedLog>,
-    pub replica_of: Option<String>,
-    pub token_check: Option<TokenCheck>,
-    /// When and how it ends by itself.
-    pub exits: Option<Exits>,
-    pub serves: Vec<HttpService>,
-    pub udp: Option<UdpServer>,
-    pub on_sigterm: OnSigterm,
-    /// The server of labkit that the image runs.
-    pub runs: Option<OwnProgram>,
-    /// Directory whose files the program serves.
-    pub document_root: Option<&'static str>,
-    /// Names of the image's programs, or `None` if any name may be one.
-    programs: Option<&'static [&'static str]>,
-}
-
-/// A program that the simulated shell does not have.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum OtherProgram {
     /// The image's own program.
-    OfImage,
-    /// A usual program of Linux images, and how long it takes. It has no effect.
-    Tool(Duration),
+    pub program: Arc<dyn Program>,
+    /// The name of a program of the crate `cluster` that runs instead. The ports of `program` are open, too.
+    pub cluster_program: Option<&'static str>,
+    /// Whether the image's own program exits on SIGTERM.
+    pub handles_sigterm: bool,
+    pub uses: Uses,
+    /// Path, content and mode of the files that the program needs.
+    pub(crate) files: &'static [(&'static str, &'static str, u32)],
+    contents: Option<&'static Contents>,
 }
 
-/// Usual programs that the simulated shell does not have: those that end, and those that run until they are stopped.
-const TOOLS: &[&str] =
-    &["apk", "apt", "apt-get", "diff", "free", "gzip", "md5sum", "netstat", "sync", "unzip", "vi"];
-const SERVERS: &[&str] = &["crond", "httpd", "ncat", "telnetd", "top", "watch"];
-/// A program that runs until it is stopped: 100 years.
-pub const FOREVER: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
-
-/// What a pod's spec says about a container's first process.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ProgramRequest {
-    pub command: Vec<String>,
-    pub arguments: Vec<String>,
-    pub stdin: bool,
-    /// Ports that the container or its probes name.
-    pub ports: Vec<u16>,
-    /// Names of the variables that declare ports of `agnhost porter`, such as `SERVE_PORT_80`.
-    pub served: Vec<String>,
-    pub has_host_network: bool,
+/// A program of an image that the shell does not have.
+pub enum ImageProgram {
+    /// The image's own program.
+    Own,
+    /// A usual program of Linux. It says that it is not simulated, and succeeds.
+    Tool(Arc<dyn Program>),
 }
 
-/// Returns the first process of a container. With an open stdin, a shell image's shell reads commands from it.
-pub fn program(image: &Image, request: &ProgramRequest) -> Program {
-    let of_agnhost = agnhost::with_subcommand(image, request);
-    let (image, request) = of_agnhost.as_ref().map_or((image, request), |(image, request)| (image, request));
-    let ProgramRequest { command, arguments, stdin, ports, .. } = request;
-    let mut words: Vec<String> = command.iter().chain(arguments).cloned().collect();
-    let is_shell = image.exits.as_ref().is_some_and(|exits| *exits == Exits::default());
-    if words.is_empty() && is_shell && *stdin {
-        words.push("sh".to_owned());
-    }
-    let contents = image.contents;
-    let runs = match image.runs {
-        // Only on the network of a node can etcd be a member of the control plane.
-        Some(OwnProgram::System(SystemProgram::Etcd)) if !request.has_host_network => {
-            Some(OwnProgram::InPod(PodProgram::Etcd))
+impl Entrypoint {
+    /// With an open stdin, a shell image's shell reads commands from it.
+    pub fn new(image: &Image, launch: &Launch) -> Entrypoint {
+        let mut command = [&launch.command[..], &launch.arguments[..]].concat();
+        let is_shell = image.exits == Some(Exits::default());
+        if command.is_empty() && is_shell && launch.stdin {
+            command.push("sh".to_owned());
         }
-        runs => runs,
-    };
-    Program {
-        replaces_entrypoint: !command.is_empty() || is_shell,
-        image: ImageProgram {
-            logs: image.logs.clone(),
-            generated_log: image.generated_log.clone(),
-            replica_of: image.replica_of.clone(),
-            token_check: image.token_check.clone(),
-            exits: image.exits.clone(),
-            serves: if image.serves_named_ports { any_service(ports) } else { image.serves.clone() },
-            udp: image.udp,
-            on_sigterm: image.on_sigterm,
-            runs,
-            document_root: contents.and_then(|contents| contents.document_root),
-            programs: contents.map(|contents| contents.programs),
-        },
-        uses: stress_usage(&words).unwrap_or(image.uses),
-        command: words,
+        let name = image.contents.and_then(|contents| contents.entrypoint.as_deref());
+        let start = name.and_then(programs::find);
+        let mut entrypoint = Entrypoint {
+            replaces_entrypoint: !launch.command.is_empty() || is_shell,
+            program: Arc::new(Declared::new(image, &launch.ports)),
+            cluster_program: image.runs.map(AddOn::name).or(name.filter(|_| start.is_none())),
+            handles_sigterm: image.on_sigterm == OnSigterm::Exits,
+            uses: stress_usage(&command).unwrap_or(image.uses),
+            command,
+            files: &[],
+            contents: image.contents,
+        };
+        if let Some(start) = start {
+            start(&mut entrypoint, launch);
+        }
+        entrypoint
     }
+
+    /// Finds a program that the shell does not have. Returns `None` if the image does not contain it either.
+    pub fn find(&self, word: &str) -> Option<ImageProgram> {
+        let name = word.rsplit('/').next().unwrap_or_default();
+        match self.contents {
+            Some(contents) if contents.programs.iter().any(|own| own == name) => Some(ImageProgram::Own),
+            _ if TOOLS.contains(&name) || SERVERS.contains(&name) => {
+                Some(ImageProgram::Tool(not_simulated(SERVERS.contains(&name))))
+            }
+            Some(_) => None,
+            None => (!name.is_empty()).then_some(ImageProgram::Own),
+        }
+    }
+
+    /// Returns the names of the programs of the crate `cluster` that the image has in `/bin`.
+    pub fn tools(&self) -> impl Iterator<Item = &'static str> + use<> {
+        self.contents.into_iter().flat_map(|contents| &contents.tools).map(String::as_str)
+    }
+
+    /// Adds the image's files to a new file system.
+    pub fn add_files(&self, files: &Files, now: Timestamp) {
+        let has_bash = self.contents.is_none_or(|contents| contents.programs.iter().any(|own| own == "bash"));
+        let bash = has_bash.then_some(("/bin/bash", "exec sh \"$@\"\n", 0o755));
+        for (path, content, mode) in bash.iter().chain(self.files) {
+            files.seed(path, content.as_bytes(), now);
+            files.set_mode(path, *mode).expect("the file is there");
+        }
+        if let Some(site) = self.contents.and_then(|contents| contents.site.as_ref()) {
+            files.make_directories(&site.root, now).expect("an empty file system has space");
+            files.seed(&format!("{}/index.html", site.root), site.index.as_bytes(), now);
+        }
+    }
+}
+
+fn not_simulated(is_server: bool) -> Arc<dyn Program> {
+    program_fn(is_server, |is_server, call| {
+        Box::pin(async move {
+            call.context.log(format!("{}: labkit does not simulate this program", call.words[0]));
+            if *is_server {
+                return std::future::pending().await;
+            }
+            tokio::time::sleep(Duration::ZERO).await;
+            Ok(0)
+        })
+    })
 }
 
 /// Returns the resources that the program `stress` uses: `--cpu 2`, `--vm 1 --vm-bytes 250M`.
@@ -131,60 +150,20 @@ fn stress_usage(words: &[String]) -> Option<Uses> {
     Some(Uses::new((cpus + workers).max(0).saturating_mul(1000), workers.max(0).saturating_mul(per_worker)))
 }
 
-fn any_service(ports: &[u16]) -> Vec<HttpService> {
-    let service =
-        |port: &u16| HttpService { port: *port, other_paths: OtherPaths::Succeed, ..HttpService::default() };
-    ports.iter().map(service).collect()
-}
-
-impl Program {
-    /// Returns the value of a flag of the command: `--name=value` or `--name value`.
-    pub fn flag(&self, name: &str) -> Option<&str> {
-        self.command.iter().enumerate().rev().find_map(|(index, word)| {
-            match word.strip_prefix("--")?.strip_prefix(name)? {
-                "" => self.command.get(index + 1).map(String::as_str),
-                rest => rest.strip_prefix('='),
-            }
-        })
-    }
-}
-
-impl ImageProgram {
-    pub fn has_agnhost(&self) -> bool {
-        self.programs.is_some_and(|own| own.contains(&agnhost::PROGRAM))
-    }
-
-    pub fn has_bash(&self) -> bool {
-        self.programs.is_none_or(|own| own.contains(&"bash"))
-    }
-
-    /// Finds a program that the simulated shell does not have. Returns `None` if the image does not contain it either.
-    pub fn find(&self, name: &str) -> Option<OtherProgram> {
-        let name = name.rsplit('/').next().unwrap_or_default();
-        match self.programs {
-            Some(own) if own.contains(&name) => Some(OtherProgram::OfImage),
-            _ if TOOLS.contains(&name) => Some(OtherProgram::Tool(Duration::ZERO)),
-            _ if SERVERS.contains(&name) => Some(OtherProgram::Tool(FOREVER)),
-            Some(_) => None,
-            None => (!name.is_empty()).then_some(OtherProgram::OfImage),
-        }
-    }
-}
-
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
-    use crate::catalogue::Catalogue;
-    use crate::image_name::ImageName;
+    use crate::{Catalogue, ImageName};
 
-    fn of(image: &str, command: &[&str], arguments: &[&str], stdin: bool) -> Program {
+    pub fn of(image: &str, command: &[&str], arguments: &[&str], stdin: bool) -> Entrypoint {
         let owned = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>();
         let image = Catalogue::builtin().find(&ImageName::parse(image).unwrap()).into_owned();
         let (command, arguments) = (owned(command), owned(arguments));
-        program(
-            &image,
-            &ProgramRequest { command, arguments, stdin, ports: vec![8080], ..ProgramRequest::default() },
-        )
+        Entrypoint::new(&image, &Launch { command, arguments, stdin, ports: vec![8080], ..Launch::default() })
+    }
+
+    pub fn ports(entrypoint: &Entrypoint) -> Vec<u16> {
+        entrypoint.program.ports(Duration::ZERO).iter().map(|port| port.number).collect()
     }
 
     #[test]
@@ -199,8 +178,7 @@ mod tests {
 
     #[test]
     fn an_unknown_image_serves_the_ports_that_its_pod_names() {
-        let serves = |image: &str| of(image, &[], &[], false).image.serves;
-        let ports = |image: &str| serves(image).iter().map(|service| service.port).collect::<Vec<_>>();
+        let ports = |image: &str| ports(&of(image, &[], &[], false));
         assert_eq!(
             (ports("nginx"), ports("registry.example/shop:1"), ports("busybox")),
             (vec![80], vec![8080], vec![])
@@ -216,11 +194,11 @@ mod tests {
 
     #[test]
     fn only_known_images_lack_programs() {
-        let find = |image: &str, name: &str| of(image, &[], &[], false).image.find(name);
-        assert_eq!(find("nginx", "/usr/sbin/nginx"), Some(OtherProgram::OfImage));
-        assert_eq!(find("nginx", "slep"), None);
-        assert_eq!(find("busybox", "httpd"), Some(OtherProgram::Tool(FOREVER)));
-        assert_eq!(find("busybox", "free"), Some(OtherProgram::Tool(Duration::ZERO)));
-        assert_eq!(find("registry.example/shop:1", "./shop"), Some(OtherProgram::OfImage));
+        let find = |image: &str, name: &str| of(image, &[], &[], false).find(name);
+        assert!(matches!(find("nginx", "/usr/sbin/nginx"), Some(ImageProgram::Own)));
+        assert!(find("nginx", "slep").is_none());
+        assert!(matches!(find("busybox", "httpd"), Some(ImageProgram::Tool(_))));
+        assert!(matches!(find("busybox", "free"), Some(ImageProgram::Tool(_))));
+        assert!(matches!(find("registry.example/shop:1", "./shop"), Some(ImageProgram::Own)));
     }
 }

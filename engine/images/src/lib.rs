@@ -1,12 +1,26 @@
-//! Container images: how each is pulled, and what its containers do.
+//! Container images. No real container runs: the catalogue declares how each image is pulled and what its containers do.
+//!
+//! - `catalogue`: [`Catalogue`] and [`Image`], as labs declare them. `catalogue/builtin.yaml`: the built-in images.
+//! - `image_name`: normalizes names, `nginx` to `docker.io/library/nginx:latest`. `uses`: resource usage.
+//! - `entrypoint`: [`Entrypoint`], the first process of a container.
+//! - `programs`: the list of the programs that need code. `declared`: the program of all other images.
+//! - `file_server`, `web_server`: parts of servers.
+//! - `upstream_tests`: the images of Kubernetes' own test suite, such as agnhost.
+//!
+//! Invariant: a program sees only its container. Those that use the Kubernetes API or consist of labkit's components,
+//! such as CoreDNS and etcd, are only named here: the crate `cluster` registers them.
 
-pub mod catalogue;
-pub mod components;
-pub mod entrypoint;
-pub mod image_name;
-pub mod query;
+mod catalogue;
+mod declared;
+mod entrypoint;
+mod file_server;
+mod image_name;
+mod programs;
+mod upstream_tests;
 mod uses;
-pub mod webhooks;
+mod web_server;
 
-pub use catalogue::{Catalogue, Image};
+pub use catalogue::{Catalogue, GRPC_HEALTH_PATH, Image};
+pub use entrypoint::{Entrypoint, ImageProgram, Launch};
+pub use image_name::ImageName;
 pub use uses::Uses;

@@ -7,9 +7,6 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::Taint;
 use labkit_api::duration::parse_duration;
 
-/// Linux's range of ports for clients: `ip_local_port_range`.
-pub(crate) const CLIENT_PORTS: std::ops::RangeInclusive<u16> = 32768..=60999;
-
 /// Size, addresses and periods of a node. The default is a machine with 4 CPUs and 8 GiB of memory, and the defaults of
 /// kubelet 1.36.
 #[derive(Debug, Clone, PartialEq)]
@@ -22,8 +19,7 @@ pub struct NodeConfig {
     /// Maximum number of pods on the node (`--max-pods`).
     pub pods: i64,
     pub internal_ip: Ipv4Addr,
-    /// Address range of the node's pods, such as `10.244.1.0/24`. The kubelet sets it itself, because no controller
-    /// allocates node CIDRs.
+    /// Address range of the node's pods, such as `10.244.1.0/24`. The kubelet registers the node with it.
     pub pod_cidr: String,
     /// Labels in addition to those that every kubelet sets.
     pub labels: BTreeMap<String, String>,

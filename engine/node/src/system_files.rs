@@ -12,7 +12,7 @@ pub struct SystemFiles {
 }
 
 impl SystemFiles {
-    pub(crate) fn new(world: &World, files: Files) -> SystemFiles {
+    pub fn new(world: &World, files: Files) -> SystemFiles {
         SystemFiles { world: world.clone(), files }
     }
 

@@ -1,23 +1,29 @@
-//! The environment of a process.
+//! The surroundings of a process: its variables, files, sockets, and the programs that it can start.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
+use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_sim::World;
-use labkit_sim::watch;
+use jiff::Timestamp;
+use labkit_sim::{Component, watch};
 
-use super::files::{Files, absolute};
-use super::processes::Processes;
-use super::sockets::Sockets;
-use super::streams::{Io, Sink, StreamError};
+use crate::files::{Files, absolute};
+use crate::processes::Processes;
+use crate::program::Program;
+use crate::sockets::Sockets;
+use crate::streams::Sink;
 
-/// The environment of a process.
+/// The default `PATH`.
+pub const PATH_DEFAULT: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/// The surroundings of a process.
 #[derive(Clone)]
 pub struct ProcessContext {
-    pub world: World,
-    pub files: Files,
-    pub environment: BTreeMap<String, String>,
+    /// The machine: the scope of the process's tasks, and its source of randomness.
+    pub component: Component,
+    pub files: LazyFiles,
+    pub environment: Arc<BTreeMap<String, String>>,
     pub working_directory: String,
     /// User id and group id.
     pub ids: (i64, i64),
@@ -29,58 +35,96 @@ pub struct ProcessContext {
     pub processes: Processes,
     /// The output of the container's first process: `/proc/1/fd/1`.
     pub main_output: Sink,
+    pub log: LogWriter,
     pub sockets: Arc<dyn Sockets>,
-    /// Programs of the image that the shell of a container's first process can start.
-    pub other_programs: Option<OtherPrograms>,
-    /// Programs that only this container or machine has.
-    pub more_programs: Option<Arc<dyn MorePrograms>>,
+    pub runtime: Arc<dyn Runtime>,
 }
 
-/// Programs that only some containers and machines have, such as `etcdctl`.
-pub trait MorePrograms: Send + Sync {
-    fn has(&self, name: &str) -> bool;
+/// A file system that the first access creates. Most containers of a large cluster never need theirs.
+pub type LazyFiles = Arc<LazyLock<Files, Box<dyn FnOnce() -> Files + Send>>>;
 
-    /// Runs the program `name`, the last part of the first word. Returns its exit code.
-    fn run<'a>(
+/// Appends a line with its time to a container's log.
+pub type LogWriter = Arc<dyn Fn(Timestamp, String) + Send + Sync>;
+
+/// The programs that a container or a machine adds to the shell's tools.
+pub trait Runtime: Send + Sync {
+    /// Returns the programs in `/bin` by name. They take precedence over tools of the same name.
+    fn installed(&self) -> Vec<(&'static str, Arc<dyn Program>)> {
+        Vec::new()
+    }
+
+    /// Returns the program that runs for a command that is not on the `PATH`.
+    fn fallback(&self, _name: &str) -> Option<Arc<dyn Program>> {
+        None
+    }
+
+    /// Runs a command in the container, and returns its exit code and output. Counterpart: the CRI's `ExecSync`.
+    fn exec<'a>(
         &'a self,
-        name: &'a str,
-        words: &'a [String],
-        context: &'a ProcessContext,
-        io: Io,
-    ) -> BoxFuture<'a, Result<i32, StreamError>>;
+        _command: &'a [String],
+        _timeout: Duration,
+    ) -> BoxFuture<'a, Result<(i32, String), String>> {
+        Box::pin(async { Err("container not running".to_owned()) })
+    }
 }
+
+/// No network, and no programs besides the shell's tools.
+pub(crate) struct Isolated;
+
+impl Runtime for Isolated {}
 
 impl ProcessContext {
+    /// Returns the context of a process of root, with a new file system and without a network.
+    pub fn new(component: &Component) -> ProcessContext {
+        let now = component.world().clock().now();
+        ProcessContext {
+            component: component.clone(),
+            files: lazy_files(move || Files::new(now)),
+            environment: Arc::default(),
+            working_directory: "/".to_owned(),
+            ids: (0, 0),
+            is_terminal: false,
+            interrupts: watch::channel(()).1,
+            processes: Processes::default(),
+            main_output: Sink::Null,
+            log: Arc::new(|_, _| ()),
+            sockets: Arc::new(Isolated),
+            runtime: Arc::new(Isolated),
+        }
+    }
+
+    pub fn now(&self) -> Timestamp {
+        self.component.world().clock().now()
+    }
+
     /// Returns the absolute path of a file.
     pub fn path(&self, name: &str) -> String {
         absolute(&self.working_directory, name)
     }
 
-    /// Finds one of [`ProcessContext::more_programs`], by its name or its path in a directory for programs.
-    pub fn find_more<'a>(&self, word: &'a str) -> Option<(&'a str, Arc<dyn MorePrograms>)> {
-        let name = match word.rsplit_once('/') {
-            Some(("/bin" | "/usr/bin" | "/sbin" | "/usr/sbin" | "/usr/local/bin", name)) => name,
-            Some(_) => return None,
-            None => word,
-        };
-        let programs = self.more_programs.as_ref().filter(|programs| programs.has(name))?;
-        Some((name, programs.clone()))
+    pub fn variable(&self, name: &str) -> Option<&str> {
+        self.environment.get(name).map(String::as_str)
+    }
+
+    pub fn host_name(&self) -> &str {
+        self.variable("HOSTNAME").unwrap_or_default()
+    }
+
+    /// Appends a line to the container's log.
+    pub fn log(&self, line: impl Into<String>) {
+        (self.log)(self.now(), line.into());
+    }
+
+    pub fn environment_mut(&mut self) -> &mut BTreeMap<String, String> {
+        Arc::make_mut(&mut self.environment)
+    }
+
+    /// Returns the directories that are searched for programs.
+    pub(crate) fn search_path(&self) -> std::str::Split<'_, char> {
+        self.variable("PATH").unwrap_or(PATH_DEFAULT).split(':')
     }
 }
 
-/// Starts a program of the image that the shell does not have. Returns `None` if the image does not contain it.
-pub type OtherPrograms = Arc<dyn Fn(&str) -> Option<OtherProgram> + Send + Sync>;
-
-/// A program of the image that the shell does not have.
-pub struct OtherProgram {
-    pub running: BoxFuture<'static, i32>,
-    pub exits_on_sigterm: bool,
-}
-
-/// The default `PATH`.
-pub const PATH_DEFAULT: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
-/// Returns the directories that are searched for programs.
-pub(crate) fn path_of(environment: &BTreeMap<String, String>) -> &str {
-    environment.get("PATH").map_or(PATH_DEFAULT, String::as_str)
+pub fn lazy_files(create: impl FnOnce() -> Files + Send + 'static) -> LazyFiles {
+    Arc::new(LazyLock::new(Box::new(create)))
 }

@@ -1,22 +1,28 @@
-//! The programs inside a simulated container: a shell, its commands, and a file system in memory. Messages and exit codes
-//! are those of busybox.
+//! What runs inside a simulated container or on a machine: a POSIX shell, its tools, and a file system in memory. Messages
+//! and exit codes are those of busybox.
 //!
+//! - `program`: [`Program`], the contract of all code that a process runs. `call`, `context`: what a program sees.
+//! - `options`: the parser of command lines. `columns`: tables.
 //! - `volume`: a directory tree in memory. `files`: a container's file system, a tree with mounted volumes.
 //! - `streams`: stdin, stdout, stderr, and pipes between commands. `terminal`: line editing of a tty.
 //! - `processes`, `signals`: the processes of a container, and what ends them.
 //! - `syntax`: parses commands. `words`, `arithmetic`: expand words to fields. `shell`: runs the commands.
 //! - `sockets`: connections to other containers. `resolver`: resolves host names.
-//! - `commands`: one module per group of commands, and the list of their names.
+//! - `commands`: the builtins and tools, and their list.
 //!
 //! Invariants: only connections reach outside the container, and nothing outlives it. Every loop takes simulated time,
 //! and files, variables and processes are limited, so that no script can block the simulation. Not implemented: hard
 //! links, file owners, stopped processes, listening sockets.
 
 mod arithmetic;
+mod call;
+mod columns;
 mod commands;
 mod context;
 mod files;
+mod options;
 mod processes;
+mod program;
 mod resolver;
 mod shell;
 mod signals;
@@ -29,13 +35,15 @@ mod words;
 
 use std::sync::Arc;
 
-pub use commands::{OptionError, OptionSpec, Options};
-use context::path_of;
-pub use context::{MorePrograms, OtherProgram, OtherPrograms, PATH_DEFAULT, ProcessContext};
+pub use call::{Call, CommandLine, CommandResult};
+pub use columns::columns;
+pub use context::{LazyFiles, LogWriter, PATH_DEFAULT, ProcessContext, Runtime, lazy_files};
 pub use files::{Files, Mount, absolute, parent};
+pub use options::{OptionError, OptionSpec, Options, Word, flag_value};
 pub use processes::{Disposition, Process, Processes};
+pub use program::{Connection, Port, PortKind, Program, ProgramFn, ServeResult, program_fn};
 pub use signals::Signal;
-pub use sockets::Sockets;
+pub use sockets::{CLIENT_PORTS, ConnectError, Message, Reply, Sockets, page, query_value, response};
 pub use streams::{Io, Sink, Stdin, StreamError, for_terminal};
 pub use terminal::forward_input;
 pub use volume::{FileError, FileView, Volume, VolumeFiles};
@@ -46,11 +54,8 @@ use self::shell::Shell;
 /// Checks that a command's program exists. The error is the OCI runtime's.
 pub fn find_program(words: &[String], at: &ProcessContext) -> Result<(), String> {
     let Some(name) = words.first() else { return Err("args must not be empty".to_owned()) };
-    if at.find_more(name).is_some() {
-        return Ok(());
-    }
-    let why = match commands::look_up(&at.files, &at.working_directory, path_of(&at.environment), name) {
-        Lookup::Program(_) | Lookup::Script(_) => return Ok(()),
+    let why = match commands::look_up(at, name) {
+        Lookup::Command(_) | Lookup::Installed(..) | Lookup::Script(_) => return Ok(()),
         Lookup::NotFound if name.contains('/') => format!("stat {name}: no such file or directory"),
         Lookup::NotFound => "executable file not found in $PATH".to_owned(),
         Lookup::NotExecutable => "permission denied".to_owned(),
@@ -61,7 +66,7 @@ pub fn find_program(words: &[String], at: &ProcessContext) -> Result<(), String>
 /// Runs a command in a new process and returns its exit code, or the runtime's error message if it cannot start.
 pub async fn run(words: &[String], at: ProcessContext, io: Io) -> Result<i32, String> {
     find_program(words, &at).map_err(|why| start_failed(&why))?;
-    let process = at.processes.start(words.join(" "), at.ids.0, at.world.clock().now());
+    let process = at.processes.start(words.join(" "), at.ids.0, at.now());
     let process = process.ok_or_else(|| start_failed("resource temporarily unavailable"))?;
     Ok(run_in(process, words, at, io).await)
 }

@@ -4,8 +4,8 @@
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-use labkit_network::dns::{Answer, Question, RecordType, ResponseCode};
-use labkit_network::{Message, Reply};
+use crate::sockets::dns::{Answer, Question, RecordType, ResponseCode};
+use crate::sockets::{Message, Reply};
 
 use super::context::ProcessContext;
 

@@ -3,8 +3,8 @@
 use std::sync::{Arc, Mutex};
 
 use bytes::{Bytes, BytesMut};
+use futures::future::BoxFuture;
 use jiff::Timestamp;
-use labkit_client::Output;
 use tokio::sync::mpsc;
 
 use super::files::{FileError, Files};
@@ -46,13 +46,15 @@ struct Reader {
 /// Receives the output of a process.
 pub type Listener = Arc<dyn Fn(&[u8]) + Send + Sync>;
 
+/// Sends output to the client of a session. Returns false if the client is gone.
+pub type SessionWriter = Arc<dyn Fn(Bytes) -> BoxFuture<'static, bool> + Send + Sync>;
+
 /// The output of a process.
 #[derive(Clone)]
 pub enum Sink {
-    /// The client of a session, with its stdout or its stderr. A terminal needs a carriage return before each newline.
+    /// The client of a session. A terminal needs a carriage return before each newline.
     Session {
-        to: mpsc::Sender<Output>,
-        is_stderr: bool,
+        send: SessionWriter,
         is_terminal: bool,
     },
     Pipe(mpsc::Sender<Bytes>),
@@ -208,10 +210,9 @@ impl Sink {
             return Ok(());
         }
         match self {
-            Sink::Session { to, is_stderr, is_terminal } => {
+            Sink::Session { send, is_terminal } => {
                 let bytes = if *is_terminal { for_terminal(bytes) } else { Bytes::copy_from_slice(bytes) };
-                let output = if *is_stderr { Output::Stderr(bytes) } else { Output::Stdout(bytes) };
-                to.send(output).await.map_err(|_| StreamError::Pipe)
+                send(bytes).await.then_some(()).ok_or(StreamError::Pipe)
             }
             Sink::Pipe(pipe) => pipe.send(Bytes::copy_from_slice(bytes)).await.map_err(|_| StreamError::Pipe),
             Sink::File { files, path, now } => {
@@ -234,10 +235,7 @@ impl Sink {
     }
 }
 
-/// Replaces `
-/// ` with `\r
-/// `, because `
-/// ` alone does not move a terminal's cursor to the start of the line.
+/// Replaces `\n` with `\r\n`, because `\n` alone does not move a terminal's cursor to the start of the line.
 pub fn for_terminal(bytes: &[u8]) -> Bytes {
     let mut shown = BytesMut::with_capacity(bytes.len() + 8);
     for byte in bytes {

@@ -1,7 +1,7 @@
 //! Line editing of a terminal: echo, erase, end of line, Ctrl-C and Ctrl-D. Counterpart: the line discipline of a tty.
 
 use bytes::Bytes;
-use labkit_client::Input;
+use futures::{Stream, StreamExt};
 use labkit_sim::watch;
 use tokio::sync::mpsc;
 
@@ -13,36 +13,31 @@ const LINE_MAX: usize = 4096;
 /// Forwards a client's input to a process until either side closes. `echo` is the output of a terminal, which also
 /// edits lines.
 pub async fn forward_input(
-    input: &mut mpsc::Receiver<Input>,
+    mut input: impl Stream<Item = Bytes> + Unpin,
     stdin: mpsc::Sender<Bytes>,
     echo: Option<Sink>,
     interrupts: &watch::Sender<()>,
 ) {
     let mut line = Vec::new();
-    while let Some(received) = input.recv().await {
-        match (received, &echo) {
-            (Input::StdinEnd, _) => return,
-            (Input::Resize { .. }, _) => {}
-            (Input::Stdin(bytes), None) => {
-                if !bytes.is_empty() && stdin.send(bytes).await.is_err() {
-                    return;
-                }
+    while let Some(bytes) = input.next().await {
+        let Some(echo) = &echo else {
+            if !bytes.is_empty() && stdin.send(bytes).await.is_err() {
+                return;
             }
-            (Input::Stdin(bytes), Some(echo)) => {
-                for effect in apply_keys(&bytes, &mut line) {
-                    let shown = match &effect {
-                        KeyEffect::Shown(shown) | KeyEffect::Line { shown, .. } => shown.as_slice(),
-                        KeyEffect::Interrupt => b"^C\n",
-                        KeyEffect::End => b"",
-                    };
-                    let _the_client_may_be_gone = echo.write(shown).await;
-                    match effect {
-                        KeyEffect::Shown(_) => {}
-                        KeyEffect::Line { line, .. } => drop(stdin.send(line.into()).await),
-                        KeyEffect::End => drop(stdin.send(Bytes::new()).await),
-                        KeyEffect::Interrupt => interrupts.send_replace(()),
-                    }
-                }
+            continue;
+        };
+        for effect in apply_keys(&bytes, &mut line) {
+            let shown = match &effect {
+                KeyEffect::Shown(shown) | KeyEffect::Line { shown, .. } => shown.as_slice(),
+                KeyEffect::Interrupt => b"^C\n",
+                KeyEffect::End => b"",
+            };
+            let _ = echo.write(shown).await;
+            match effect {
+                KeyEffect::Shown(_) => {}
+                KeyEffect::Line { line, .. } => drop(stdin.send(line.into()).await),
+                KeyEffect::End => drop(stdin.send(Bytes::new()).await),
+                KeyEffect::Interrupt => interrupts.send_replace(()),
             }
         }
     }

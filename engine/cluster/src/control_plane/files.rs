@@ -1,12 +1,10 @@
 //! The files of control-plane nodes: manifests, certificates and units.
 
-use labkit_node::SystemProgram;
-
 use super::certificates;
 use super::flag_files::FLAG_FILES;
 use super::manifests::{command, exists, image, manifest};
 use crate::cluster::Inner;
-use crate::layout::{PROGRAMS, control_plane_nodes};
+use crate::layout::{PROGRAMS, SystemComponent, control_plane_nodes};
 
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 const UNITS: &str = "/etc/systemd/system";
@@ -34,7 +32,7 @@ pub(crate) fn write(inner: &Inner) {
             let name = program.name();
             let text = serde_yaml::to_string(&manifest(&inner.spec, node, program)).expect("JSON is YAML");
             put(format!("{MANIFESTS}/{name}.yaml"), &text);
-            if program != SystemProgram::Etcd {
+            if program != SystemComponent::Etcd {
                 put(format!("{UNITS}/{name}.service"), &unit(name, &command(&inner.spec, node, program)));
             }
         }

@@ -2,11 +2,11 @@
 //! `kube-proxy`.
 
 use labkit_client::{Client, Error};
-use labkit_node::SystemProgram;
 use serde_json::json;
 
 use super::manifests::{self, NAMESPACE};
 use crate::add_on;
+use crate::layout::SystemComponent;
 use crate::spec::NetworkSpec;
 
 const NAME: &str = "kube-proxy";
@@ -27,7 +27,7 @@ pub(crate) async fn install(client: &Client, network: &NetworkSpec) -> Result<()
                 "metadata": {"labels": labels},
                 "spec": {
                     "containers": [{
-                        "name": NAME, "image": manifests::image(SystemProgram::KubeProxy),
+                        "name": NAME, "image": manifests::image(SystemComponent::KubeProxy),
                         "command": command, "env": [node_name],
                     }],
                     "hostNetwork": true, "priorityClassName": "system-node-critical",

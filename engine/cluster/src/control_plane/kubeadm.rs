@@ -7,7 +7,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_api::duration::human_duration;
 use labkit_client::{Client, Error};
-use labkit_node::{CommandOutput, Machine};
+use labkit_node::Machine;
+use labkit_shell::{Call, CommandResult, Program, columns, program_fn};
 use serde_json::{Value, json};
 
 use super::Caller;
@@ -15,8 +16,9 @@ use super::certificates::list::KUBERNETES;
 use super::certificates::{Expiration, Renewal, expirations, renew, renewable};
 use super::manifests::NAMESPACE;
 use crate::add_on;
-use crate::cluster::{Cluster, Inner};
+use crate::cluster::Cluster;
 use crate::layout::{kubernetes_service_range, pod_range};
+use crate::programs::Placement;
 use crate::spec::ClusterSpec;
 
 const CONFIG: &str = "kubeadm-config";
@@ -26,25 +28,29 @@ const DONE: &str = "\nDone renewing certificates. You must restart the kube-apis
 /// kubeadm's limit for reading its configuration.
 const CONFIG_TIMEOUT: Duration = Duration::from_millis(350);
 
-/// Runs `kubeadm` on a node.
-pub(crate) async fn run(inner: Arc<Inner>, node: String, arguments: Vec<String>) -> CommandOutput {
-    let cluster = Cluster { inner };
-    let machine = cluster.inner.machines[&node].clone();
-    let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
+/// Returns the program, if the nodes were installed with kubeadm.
+pub(crate) fn program(Placement { inner, node, .. }: Placement) -> Option<Arc<dyn Program>> {
+    inner.spec.control_plane.as_ref()?;
+    Some(program_fn((Cluster { inner }, node), |(cluster, node), call| Box::pin(run(cluster, node, call))))
+}
+
+async fn run(cluster: &Cluster, node: &str, call: &Call<'_>) -> CommandResult {
+    let machine = &cluster.inner.machines[node];
+    let words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
     let mut stdout = String::new();
     let result = match words.as_slice() {
         ["certs", "check-expiration", "-o" | "--output", "json"]
         | ["certs", "check-expiration", "-ojson" | "-o=json" | "--output=json"] => {
             let now = cluster.inner.world.clock().now();
-            expirations(&machine).map(|[certificates, authorities]| {
+            expirations(machine).map(|[certificates, authorities]| {
                 stdout = format!("{:#}\n", expiration_info(&certificates, &authorities, now));
             })
         }
         [_, .., flag] | [flag] if flag.starts_with('-') => Err(format!("unknown flag: {flag}")),
         ["certs", "check-expiration"] => {
-            stdout = read_config(&cluster, &machine, "check-expiration").await;
+            stdout = read_config(cluster, machine, "check-expiration").await;
             let now = cluster.inner.world.clock().now();
-            expirations(&machine).map(|[certificates, authorities]| {
+            expirations(machine).map(|[certificates, authorities]| {
                 stdout.push_str(&tables(&certificates, &authorities, now));
             })
         }
@@ -54,8 +60,8 @@ pub(crate) async fn run(inner: Arc<Inner>, node: String, arguments: Vec<String>)
             if named.is_empty() {
                 Err(format!("unknown command {name:?} for \"kubeadm certs renew\""))
             } else {
-                stdout = read_config(&cluster, &machine, "renew").await;
-                renew_all(&cluster, &machine, &named, &mut stdout).map(|()| {
+                stdout = read_config(cluster, machine, "renew").await;
+                renew_all(cluster, machine, &named, &mut stdout).map(|()| {
                     if *name == "all" {
                         stdout.push_str(DONE);
                     }
@@ -65,7 +71,9 @@ pub(crate) async fn run(inner: Arc<Inner>, node: String, arguments: Vec<String>)
         _ => Err(SUPPORTED.to_owned()),
     };
     let stderr = result.as_ref().err().map(|why| format!("error: {why}\n")).unwrap_or_default();
-    CommandOutput { stdout, stderr, code: i32::from(result.is_err()) }
+    call.print(stdout).await?;
+    call.io.stderr.write(stderr).await?;
+    Ok(i32::from(result.is_err()))
 }
 
 fn renew_all(
@@ -134,8 +142,11 @@ fn tables(certificates: &[Expiration], authorities: &[Expiration], now: Timestam
     let first =
         heads(&["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY", "EXTERNALLY MANAGED"]);
     let second = heads(&["CERTIFICATE AUTHORITY", "EXPIRES", "RESIDUAL TIME", "EXTERNALLY MANAGED"]);
-    let first = table([first].into_iter().chain(certificates.iter().map(row)).collect());
-    let second = table([second].into_iter().chain(authorities.iter().map(row)).collect());
+    let table = |heads, entries: &[Expiration]| {
+        columns(&[heads].into_iter().chain(entries.iter().map(row)).collect::<Vec<_>>(), 10)
+    };
+    let first = table(first, certificates);
+    let second = table(second, authorities);
     format!("{first}\n{second}")
 }
 
@@ -167,19 +178,6 @@ fn left(now: Timestamp, expires: Timestamp) -> String {
         ..-1 => "<invalid>".to_owned(),
         seconds => human_duration(Duration::from_secs(u64::try_from(seconds).unwrap_or_default())),
     }
-}
-
-/// Aligns the columns as Go's `tabwriter` does. The last one stays as it is.
-fn table(rows: Vec<Vec<String>>) -> String {
-    let last = rows[0].len() - 1;
-    let widths: Vec<usize> = (0..last)
-        .map(|column| rows.iter().map(|row| row[column].len() + 3).max().unwrap_or(0).max(10))
-        .collect();
-    let line = |row: &Vec<String>| {
-        let cells = row.iter().zip(&widths).map(|(cell, width)| format!("{cell:<width$}"));
-        format!("{}{}\n", cells.collect::<String>(), row[last])
-    };
-    rows.iter().map(line).collect()
 }
 
 /// Stores the configuration of the cluster, as `kubeadm init` does.

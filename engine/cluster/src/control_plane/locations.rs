@@ -2,10 +2,9 @@
 
 use std::net::Ipv4Addr;
 
-use labkit_node::SystemProgram;
-use labkit_node::system_program::ComponentLocation;
+use labkit_node::ComponentLocation;
 
-use crate::layout::{OUTSIDE_ADDRESS, address};
+use crate::layout::{OUTSIDE_ADDRESS, SystemComponent, address};
 
 /// The location of all clients outside of the cluster, such as `kubectl`.
 const OUTSIDE: ComponentLocation = ComponentLocation { address: OUTSIDE_ADDRESS, program: "" };
@@ -18,16 +17,17 @@ pub(crate) fn locate(component: &str, address_of: &dyn Fn(&str) -> Option<Ipv4Ad
         (index < u8::MAX).then(|| address(index))
     };
     let (program, found) = match component.split_once('/') {
-        Some(("apiServer", index)) => (SystemProgram::ApiServer.name(), replica(index, 0)),
-        Some(("controllerManager", index)) => (SystemProgram::ControllerManager.name(), replica(index, 0)),
-        Some(("scheduler", index)) => (SystemProgram::Scheduler.name(), replica(index, 0)),
-        Some(("kubeProxy", node)) => (SystemProgram::KubeProxy.name(), address_of(node)),
+        Some(("apiServer", index)) => (SystemComponent::ApiServer.name(), replica(index, 0)),
+        Some(("controllerManager", index)) => (SystemComponent::ControllerManager.name(), replica(index, 0)),
+        Some(("scheduler", index)) => (SystemComponent::Scheduler.name(), replica(index, 0)),
+        Some(("kubeProxy", node)) => (SystemComponent::KubeProxy.name(), address_of(node)),
         Some(("kubelet", node)) => ("kubelet", address_of(node)),
         // Containers, and commands such as `etcdctl`.
         Some((_, node)) => ("", address_of(node)),
-        None => {
-            (SystemProgram::Etcd.name(), component.strip_prefix("etcd").and_then(|number| replica(number, 1)))
-        }
+        None => (
+            SystemComponent::Etcd.name(),
+            component.strip_prefix("etcd").and_then(|number| replica(number, 1)),
+        ),
     };
     found.map_or(OUTSIDE, |address| ComponentLocation { address, program })
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex};
 
 use jiff::Timestamp;
-use labkit_node::LogWriter;
+use labkit_shell::LogWriter;
 use labkit_sim::{LogFormat, LogSink, World};
 
 use crate::target::Target;

@@ -1,12 +1,13 @@
 //! The manifests of the control plane's static pods. Counterpart: kubeadm's `phases/controlplane`, `phases/etcd`.
 
 use labkit_apiserver::AuthorizationMode;
-use labkit_node::SystemProgram;
 use serde_json::{Value, json};
 
 use super::certificates::list::{KUBERNETES, PKI};
 use super::flag_files::FLAG_FILES;
-use crate::layout::{address, control_plane_nodes, has_authorization_mode, pod_range, target_of};
+use crate::layout::{
+    SystemComponent, address, control_plane_nodes, has_authorization_mode, pod_range, target_of,
+};
 use crate::spec::{ClusterSpec, Flags};
 use crate::target::Target;
 
@@ -28,7 +29,7 @@ pub(super) struct ComponentFlags {
 }
 
 /// Returns the flags that a component has at the start.
-pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> ComponentFlags {
+pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemComponent) -> ComponentFlags {
     let index = control_plane_nodes(spec)
         .iter()
         .position(|name| name == node)
@@ -44,7 +45,7 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> C
         flags
     };
     match program {
-        SystemProgram::Etcd => {
+        SystemComponent::Etcd => {
             let member = target_of(spec, node, program).map(|target| target.component()).unwrap_or_default();
             let fixed = vec![
                 ("advertise-client-urls", format!("https://{address}:2379")),
@@ -63,7 +64,7 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> C
             ];
             ComponentFlags { fixed: set(fixed), own: Flags::new() }
         }
-        SystemProgram::ApiServer => {
+        SystemComponent::ApiServer => {
             let mut fixed = vec![
                 ("advertise-address", address.to_string()),
                 ("client-ca-file", file("ca.crt")),
@@ -76,7 +77,7 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> C
                 ("tls-cert-file", file("apiserver.crt")),
                 ("tls-private-key-file", file("apiserver.key")),
             ];
-            if target_of(spec, node, SystemProgram::Etcd).is_some() {
+            if target_of(spec, node, SystemComponent::Etcd).is_some() {
                 fixed.push(("etcd-servers", "https://127.0.0.1:2379".to_owned()));
                 fixed.push(("etcd-cafile", file("etcd/ca.crt")));
                 fixed.push(("etcd-certfile", file("apiserver-etcd-client.crt")));
@@ -89,7 +90,7 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> C
             }
             ComponentFlags { fixed: set(fixed), own: with_defaults(defaults, own) }
         }
-        SystemProgram::ControllerManager => {
+        SystemComponent::ControllerManager => {
             let has_rbac = has_authorization_mode(spec, AuthorizationMode::Rbac);
             let defaults = vec![
                 ("allocate-node-cidrs", "true".to_owned()),
@@ -107,13 +108,13 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> C
             ];
             ComponentFlags { fixed: set(fixed), own: with_defaults(defaults, own) }
         }
-        SystemProgram::Scheduler => {
+        SystemComponent::Scheduler => {
             let own = spec.scheduler.as_ref().map(|spec| &spec.flags);
             let defaults = vec![("leader-elect", "true".to_owned())];
             let fixed = vec![("kubeconfig", format!("{KUBERNETES}/scheduler.conf"))];
             ComponentFlags { fixed: set(fixed), own: with_defaults(defaults, own) }
         }
-        SystemProgram::KubeProxy => {
+        SystemComponent::KubeProxy => {
             let fixed = vec![("hostname-override", node.to_owned())];
             ComponentFlags { fixed: set(fixed), own: Flags::new() }
         }
@@ -121,7 +122,7 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemProgram) -> C
 }
 
 /// Returns the command of a component, sorted by flag as in kubeadm's manifests.
-pub(super) fn command(spec: &ClusterSpec, node: &str, program: SystemProgram) -> Vec<String> {
+pub(super) fn command(spec: &ClusterSpec, node: &str, program: SystemComponent) -> Vec<String> {
     let ComponentFlags { mut fixed, own } = flags(spec, node, program);
     fixed.extend(own);
     for file in &FLAG_FILES {
@@ -129,7 +130,7 @@ pub(super) fn command(spec: &ClusterSpec, node: &str, program: SystemProgram) ->
             file.path.clone_into(value);
         }
     }
-    if program != SystemProgram::Etcd {
+    if program != SystemComponent::Etcd {
         fixed.insert("v".to_owned(), VERBOSITY.to_string());
     }
     let flags = fixed.into_iter().map(|(name, value)| format!("--{name}={value}"));
@@ -137,19 +138,19 @@ pub(super) fn command(spec: &ClusterSpec, node: &str, program: SystemProgram) ->
 }
 
 /// Returns the manifest of a static pod.
-pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemProgram) -> Value {
+pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemComponent) -> Value {
     let name = program.name();
     let directory = |name: &'static str, path: &'static str| (name, path, "DirectoryOrCreate");
     let certificates = directory("k8s-certs", PKI);
     let mut host_paths = match program {
-        SystemProgram::Etcd => {
+        SystemComponent::Etcd => {
             vec![directory("etcd-certs", "/etc/kubernetes/pki/etcd"), directory("etcd-data", "/var/lib/etcd")]
         }
-        SystemProgram::ControllerManager => {
+        SystemComponent::ControllerManager => {
             vec![certificates, ("kubeconfig", "/etc/kubernetes/controller-manager.conf", "FileOrCreate")]
         }
-        SystemProgram::Scheduler => vec![("kubeconfig", "/etc/kubernetes/scheduler.conf", "FileOrCreate")],
-        SystemProgram::ApiServer | SystemProgram::KubeProxy => vec![certificates],
+        SystemComponent::Scheduler => vec![("kubeconfig", "/etc/kubernetes/scheduler.conf", "FileOrCreate")],
+        SystemComponent::ApiServer | SystemComponent::KubeProxy => vec![certificates],
     };
     let own = flags(spec, node, program).own;
     host_paths.extend(audit_log_directory(&own).map(|path| ("audit-logs", path, "DirectoryOrCreate")));
@@ -163,8 +164,8 @@ pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemProgram) -
     let volume = |(name, path, kind): &(&str, &str, &str)| json!({"hostPath": {"path": path, "type": kind}, "name": name});
     let volumes: Vec<Value> = host_paths.iter().map(volume).collect();
     let cpu = match program {
-        SystemProgram::ApiServer => "250m",
-        SystemProgram::ControllerManager => "200m",
+        SystemComponent::ApiServer => "250m",
+        SystemComponent::ControllerManager => "200m",
         _ => "100m",
     };
     json!({
@@ -189,16 +190,16 @@ pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemProgram) -
 }
 
 /// Returns the image of a component.
-pub(super) fn image(program: SystemProgram) -> String {
+pub(super) fn image(program: SystemComponent) -> String {
     let tag = match program {
-        SystemProgram::Etcd => format!("{}-0", labkit_etcd::VERSION),
+        SystemComponent::Etcd => format!("{}-0", labkit_etcd::VERSION),
         _ => labkit_api::KUBERNETES_VERSION.to_owned(),
     };
     format!("registry.k8s.io/{}:{tag}", program.name())
 }
 
 /// Whether the cluster has this component on the node.
-pub(super) fn exists(spec: &ClusterSpec, node: &str, program: SystemProgram) -> bool {
+pub(super) fn exists(spec: &ClusterSpec, node: &str, program: SystemComponent) -> bool {
     target_of(spec, node, program).is_some_and(|target| !matches!(target, Target::KubeProxy(_)))
 }
 

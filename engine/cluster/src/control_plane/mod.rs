@@ -4,14 +4,13 @@
 //! - `files`: the files of the nodes: manifests, certificates, units. `certificates`: who checks which certificate.
 //! - `kubeadm`: the program of this name.
 //! - `processes`: runs components as the processes of containers. `logs`: their logs. `ports`: their health and metrics.
-//! - `flag_files`: files that flags name. `audit`: the files of the audit log. `etcdctl`: executes `etcdctl` on a node.
+//! - `flag_files`: files that flags name. `audit`: the files of the audit log.
 //! - `kube_proxy`: the DaemonSet of kube-proxy. `locations`: the addresses of components.
 //!
 //! The components start with the cluster, as in other clusters. Then their containers take them over.
 
 mod audit;
 mod certificates;
-mod etcdctl;
 mod files;
 pub(crate) mod flag_files;
 mod kube_proxy;
@@ -35,14 +34,15 @@ pub(crate) use self::certificates::{
     Caller, Certificates, EtcdHandshake, EtcdPeers, SavedFile, SecuredServers, authenticate_at_kubelet,
     expire, readers, restore, server_tls, set_wrong_names, swap_authority,
 };
-pub(crate) use self::etcdctl::{run as etcdctl, run_unconnected as etcdctl_unconnected};
 pub(crate) use self::files::write as write_files;
 pub(crate) use self::kube_proxy::install as install_kube_proxy;
-pub(crate) use self::kubeadm::{run as kubeadm, upload_config};
+pub(crate) use self::kubeadm::{program as kubeadm, upload_config};
 pub(crate) use self::locations::locate;
 use self::logs::ComponentLog;
 use self::manifests::NAMESPACE;
-pub(crate) use self::processes::{listener, run, send, send_to_node, stop};
+pub(crate) use self::processes::{
+    CONTROLLER_MANAGER_PORT, SCHEDULER_PORT, listener, program as component, send, send_to_node,
+};
 use crate::layout::{control_plane_nodes, targets_on};
 use crate::spec::{ClusterSpec, Flags};
 use crate::target::Target;

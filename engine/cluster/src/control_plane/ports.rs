@@ -1,7 +1,6 @@
 //! The HTTPS ports of the controller manager and the scheduler: their health and their metrics. Counterparts:
 //! `k8s.io/controller-manager/app/serve.go`, delegated authentication and authorization.
 
-use http::Response;
 use labkit_apiserver::authorize_by_reviews;
 use labkit_client::Client;
 use labkit_network::{ConnectError, Message, Reply};
@@ -35,7 +34,6 @@ pub(super) async fn answer(client: Client, message: Message) -> Result<Reply, Co
     })
 }
 
-fn reply(code: u16, content_type: &str, body: String) -> Reply {
-    let response = Response::builder().status(code).header(http::header::CONTENT_TYPE, content_type);
-    Reply::Http(response.body(body.into()).expect("the status and the header are valid"))
+fn reply(code: u16, content_type: &'static str, body: String) -> Reply {
+    Reply::Http(labkit_shell::response(code, content_type, body))
 }

@@ -2,34 +2,94 @@
 //! messages to their ports.
 
 use std::net::Ipv4Addr;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
 
+use futures::future::BoxFuture;
 use labkit_apiserver::Flags as ApiServerFlags;
 use labkit_controllers::ControllerManagerConfig;
 use labkit_network::{ConnectError, Message, Reply, Sender};
-use labkit_node::system_program::{CONTROLLER_MANAGER_PORT, SCHEDULER_PORT};
-use labkit_node::{SystemFiles, SystemProcess, SystemProgram};
+use labkit_node::SystemFiles;
 use labkit_scheduler::SchedulerConfig;
+use labkit_shell::{Call, CommandResult, Port, PortKind, Program, flag_value};
 
 use super::{Settings, flag_files, manifests, ports};
 use crate::cluster::{Cluster, Inner};
-use crate::layout::target_of;
+use crate::layout::{SystemComponent, target_of};
 use crate::process;
+use crate::programs::Placement;
 use crate::spec::Flags;
 use crate::target::Target;
 
 /// Exit code after SIGKILL: 128 + 9.
 const KILLED: i32 = 137;
+/// The ports for health and metrics, on the loopback address.
+pub(crate) const CONTROLLER_MANAGER_PORT: u16 = 10257;
+pub(crate) const SCHEDULER_PORT: u16 = 10259;
+
+/// The process of a container that runs a component.
+struct ComponentProgram {
+    cluster: Weak<Inner>,
+    node: String,
+    component: SystemComponent,
+    ports: Vec<Port>,
+}
+
+pub(crate) fn program(placement: Placement, component: SystemComponent) -> Option<Arc<dyn Program>> {
+    let Placement { inner, node, container } = placement;
+    let (loopback, own) = (Ipv4Addr::LOCALHOST, inner.machines.get(&node)?.config().internal_ip);
+    let bound = flag_value(&container?.command, "bind-address")
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(loopback);
+    let ports = match component {
+        SystemComponent::Etcd => vec![(loopback, 2379), (own, 2379), (own, 2380)],
+        SystemComponent::ApiServer => vec![(Ipv4Addr::UNSPECIFIED, 6443)],
+        SystemComponent::ControllerManager => vec![(bound, CONTROLLER_MANAGER_PORT)],
+        SystemComponent::Scheduler => vec![(bound, SCHEDULER_PORT)],
+        SystemComponent::KubeProxy => Vec::new(),
+    };
+    let ports =
+        ports.into_iter().map(|(address, number)| Port { number, kind: PortKind::Component(address) });
+    Some(Arc::new(ComponentProgram {
+        cluster: Arc::downgrade(&inner),
+        node,
+        component,
+        ports: ports.collect(),
+    }))
+}
+
+impl Program for ComponentProgram {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        Box::pin(async move {
+            let Some(inner) = self.cluster.upgrade() else { return Ok(1) };
+            Ok(run(inner, &self.node, self.component, call).await)
+        })
+    }
+
+    fn stop(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let Some(cluster) = self.cluster.upgrade().map(|inner| Cluster { inner }) else { return };
+            let target = target_of(&cluster.inner.spec, &self.node, self.component);
+            if let Some(target) = target.filter(|target| process::is_up(&cluster, target)) {
+                process::end(&cluster, &target).await;
+            }
+        })
+    }
+
+    fn ports(&self, _: Duration) -> Vec<Port> {
+        self.ports.clone()
+    }
+}
 
 /// Runs a component until it is killed. A component that already runs with the same flags is taken over.
-pub(crate) async fn run(inner: Arc<Inner>, process: SystemProcess) -> i32 {
-    let SystemProcess { node, program, command, files, log } = process;
+async fn run(inner: Arc<Inner>, node: &str, program: SystemComponent, call: &Call<'_>) -> i32 {
+    let (files, log) = (SystemFiles::new(&inner.world, call.files().clone()), &call.context.log);
     let now = inner.world.clock().now();
     // A component may write its log before it has started, such as the reason why it has to wait.
-    let target = target_of(&inner.spec, &node, program);
+    let target = target_of(&inner.spec, node, program);
     let own_log = target.and_then(|target| inner.control_plane.logs.get(&target));
     let attachment = own_log.map(|own| own.attach(log.clone()));
-    let component = match start(&inner, (&node, program), &command, files).await {
+    let component = match start(&inner, (node, program), call.words, files).await {
         Ok(target) => inner.world.find(&target.component()),
         Err(why) => {
             log(now, format!("Error: {why}"));
@@ -43,15 +103,6 @@ pub(crate) async fn run(inner: Arc<Inner>, process: SystemProcess) -> i32 {
     }
     drop(attachment);
     KILLED
-}
-
-/// Ends the component that a container of this node runs.
-pub(crate) async fn stop(inner: Arc<Inner>, node: &str, program: SystemProgram) {
-    let Some(target) = target_of(&inner.spec, node, program) else { return };
-    let cluster = Cluster { inner };
-    if process::is_up(&cluster, &target) {
-        process::end(&cluster, &target).await;
-    }
 }
 
 /// Sends a message of a container or a node. On the network of a node, the loopback address reaches the node's processes.
@@ -95,8 +146,8 @@ pub(crate) async fn send_to_node(
 /// Returns the controller manager or the scheduler of a node, if its `--bind-address` covers this address.
 pub(crate) fn listener(inner: &Inner, node: &str, address: Ipv4Addr, port: u16) -> Option<Target> {
     let program = match port {
-        CONTROLLER_MANAGER_PORT => SystemProgram::ControllerManager,
-        SCHEDULER_PORT => SystemProgram::Scheduler,
+        CONTROLLER_MANAGER_PORT => SystemComponent::ControllerManager,
+        SCHEDULER_PORT => SystemComponent::Scheduler,
         _ => return None,
     };
     let target = target_of(&inner.spec, node, program)?;
@@ -108,7 +159,7 @@ pub(crate) fn listener(inner: &Inner, node: &str, address: Ipv4Addr, port: u16) 
 
 async fn start(
     inner: &Arc<Inner>,
-    (node, program): (&str, SystemProgram),
+    (node, program): (&str, SystemComponent),
     command: &[String],
     files: SystemFiles,
 ) -> Result<Target, String> {

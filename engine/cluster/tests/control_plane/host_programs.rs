@@ -210,3 +210,15 @@ fn an_ordinary_pod_with_the_image_of_etcd_leaves_the_control_plane_alone() {
         assert_eq!(member.state(), labkit_sim::ComponentState::Running);
     });
 }
+
+#[test]
+fn a_container_that_runs_another_command_of_a_components_image_leaves_the_component_running() {
+    run(1, |cluster| async move {
+        let container = json!({"name": "c", "image": "registry.k8s.io/kube-scheduler", "command": ["true"]});
+        let spec = json!({"nodeName": "master", "restartPolicy": "Never", "containers": [container]});
+        start_pod(&cluster, "probe", spec).await;
+        check(&cluster, "master", "crictl ps -a --name '^c$'", &["Exited"]).await;
+        let schedulers = check(&cluster, "master", "crictl ps -a --name kube-scheduler", &["Running"]).await;
+        assert!(!schedulers.contains("Exited"), "{schedulers}");
+    });
+}

@@ -1,7 +1,5 @@
 //! The image catalogue: declares how the containers of each image behave.
 
-pub mod agnhost;
-mod builtin;
 mod contents;
 mod names;
 
@@ -14,12 +12,9 @@ use labkit_api::duration::{format_duration, parse_duration};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::components::PodProgram;
-use crate::components::SystemProgram;
 use crate::image_name::ImageName;
 use crate::uses::Uses;
-pub use agnhost::{GeneratedLog, TokenCheck, UdpServer};
-pub use contents::Contents;
+pub(crate) use contents::Contents;
 
 /// Path of the health check in the gRPC protocol. An image declares its answer like that of any other path.
 pub const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
@@ -60,28 +55,16 @@ pub struct Image {
     pub uses: Uses,
     /// A built-in program of labkit that the containers run.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub runs: Option<OwnProgram>,
+    pub runs: Option<AddOn>,
     /// Lines that it prints when it starts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub logs: Vec<String>,
     /// Contents of a built-in image. A lab cannot declare them.
     #[serde(skip)]
-    pub contents: Option<Contents>,
+    pub contents: Option<&'static Contents>,
     /// Whether the containers serve the ports that their pod names, as those of undeclared images do.
     #[serde(skip)]
-    pub serves_named_ports: bool,
-    /// Lines that it prints while it runs. Then it ends.
-    #[serde(skip)]
-    pub generated_log: Option<GeneratedLog>,
-    /// The UDP server of agnhost.
-    #[serde(skip)]
-    pub udp: Option<UdpServer>,
-    /// Host and port of the primary with which `agnhost guestbook` registers.
-    #[serde(skip)]
-    pub replica_of: Option<String>,
-    /// The token that the container verifies. Then it ends.
-    #[serde(skip)]
-    pub token_check: Option<TokenCheck>,
+    pub(crate) serves_named_ports: bool,
 }
 
 /// How an image is pulled.
@@ -119,17 +102,12 @@ pub struct Exits {
 /// A built-in program of labkit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub enum OwnProgram {
+#[schemars(rename = "OwnProgram")]
+pub enum AddOn {
     /// The metrics server: collects the usage from the kubelets and serves `metrics.k8s.io/v1beta1`.
     MetricsServer,
     /// CoreDNS: answers questions about the names of services and pods on port 53.
     CoreDns,
-    /// A component of Kubernetes.
-    #[serde(skip)]
-    System(SystemProgram),
-    /// A server that is made of such components, in an ordinary pod.
-    #[serde(skip)]
-    InPod(PodProgram),
 }
 
 /// What a container does when it is asked to stop.
@@ -154,39 +132,6 @@ pub struct HttpService {
     /// Responses by path. Any other path returns 404.
     #[serde(default)]
     pub paths: BTreeMap<String, HttpAnswer>,
-    /// What any other path returns instead.
-    #[serde(skip)]
-    pub other_paths: OtherPaths,
-    /// File with the server's certificate. Without it, the service has no TLS.
-    #[serde(skip)]
-    pub certificate_file: Option<String>,
-}
-
-/// What a service returns for paths that it does not declare.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum OtherPaths {
-    #[default]
-    NotFound,
-    /// 200, whatever the path.
-    Succeed,
-    /// The host name of the container.
-    HostName,
-    /// The file of the container with this path.
-    Files,
-    /// The responses of `agnhost netexec`.
-    Netexec,
-    /// Those of `agnhost porter`: a variable of the container. In JSON, they contain the request's method.
-    Porter { in_json: bool },
-    /// Those of `echoserver`, which describe the request.
-    Echo,
-    /// Those of `agnhost nettest`, which counts the requests that it receives.
-    Nettest,
-    /// Those of `agnhost guestbook`, whose other servers listen on this port.
-    Guestbook { backend_port: u16 },
-    /// Those of `agnhost webhook`.
-    AdmissionWebhooks,
-    /// Those of `agnhost crd-conversion-webhook`.
-    ConversionWebhook,
 }
 
 /// `{code: 200, body: "ok", then: {after: 10s, code: 500}}`
@@ -230,10 +175,6 @@ impl Default for Image {
             logs: Vec::new(),
             contents: None,
             serves_named_ports: false,
-            generated_log: None,
-            udp: None,
-            replica_of: None,
-            token_check: None,
         }
     }
 }
@@ -242,11 +183,19 @@ impl Image {
     /// Returns the paths and texts of the image's own files, with the page of its web server.
     pub fn files(&self) -> Vec<(String, &str)> {
         let Some(contents) = self.contents else { return Vec::new() };
-        let page = contents.document_root.and_then(|root| {
-            let answer = self.serves.iter().find_map(|service| service.paths.get("/"))?;
-            Some((format!("{root}/index.html"), answer.body.as_str()))
-        });
-        contents.files.iter().map(|(path, text)| ((*path).to_owned(), *text)).chain(page).collect()
+        let page =
+            contents.site.as_ref().map(|site| (format!("{}/index.html", site.root), site.index.as_str()));
+        contents.files.iter().map(|(path, text)| (path.clone(), text.as_str())).chain(page).collect()
+    }
+}
+
+impl AddOn {
+    /// Returns the name under which the crate `cluster` registers the program.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            AddOn::MetricsServer => "metrics-server",
+            AddOn::CoreDns => "coredns",
+        }
     }
 }
 
@@ -263,7 +212,7 @@ impl Default for HttpAnswer {
 impl Catalogue {
     /// Returns the images that every node knows.
     pub fn builtin() -> Catalogue {
-        builtin::catalogue()
+        contents::builtin()
     }
 
     /// Returns the declaration of an image. See [`Catalogue`] for images that are not listed.

@@ -18,8 +18,7 @@ use super::qos::oom_score_adjustment;
 use super::resolv_conf::resolv_conf;
 use super::{service_links, sysctls};
 use crate::machine::{MountRequest, Settings};
-use labkit_images::catalogue::Image;
-use labkit_images::entrypoint::ProgramRequest;
+use labkit_images::{Image, Launch};
 use labkit_shell::PATH_DEFAULT;
 
 /// How long a container waits for the first list of services.
@@ -32,7 +31,7 @@ const HOST_NAME_MAX: usize = 63;
 /// A container's settings and its program, with expanded variables.
 pub(super) struct ContainerConfig {
     pub settings: Settings,
-    pub request: ProgramRequest,
+    pub launch: Launch,
 }
 
 impl PodWorker {
@@ -78,7 +77,7 @@ impl PodWorker {
             resources: container.resources.clone().unwrap_or_default(),
             oom_score_adjustment: oom_score_adjustment(&self.pod, container, &machine.config().memory),
             has_read_only_root: own.and_then(|own| own.read_only_root_filesystem) == Some(true),
-            environment,
+            environment: Arc::new(environment),
             working_directory: container.working_dir.clone().unwrap_or_else(|| "/".to_owned()),
             ids: (user, group.unwrap_or_default()),
             tty: container.tty == Some(true),
@@ -93,10 +92,9 @@ impl PodWorker {
                 == Some("FallbackToLogsOnError"),
         };
         let (stdin, ports) = (settings.stdin, named_ports(container));
-        let served = settings.environment.keys().filter(|name| name.starts_with("SERVE_")).cloned().collect();
-        let has_host_network = self.id.host_network;
-        let request = ProgramRequest { command, arguments, stdin, ports, served, has_host_network };
-        Ok(ContainerConfig { settings, request })
+        let launch =
+            Launch { command, arguments, environment: settings.environment.clone(), stdin, address, ports };
+        Ok(ContainerConfig { settings, launch })
     }
 
     /// Refuses a container that would run as root although it must not.
@@ -143,7 +141,8 @@ impl PodWorker {
     fn runtime_environment(&self, image: &Image, user: i64) -> BTreeMap<String, String> {
         let home = if user == 0 { "/root" } else { "/" };
         let host = self.host_name();
-        let of_image = image.contents.iter().flat_map(|contents| contents.environment).copied();
+        let of_image = image.contents.iter().flat_map(|contents| &contents.environment);
+        let of_image = of_image.map(|(name, value)| (name.as_str(), value.as_str()));
         let all = of_image.chain([("PATH", PATH_DEFAULT), ("HOSTNAME", host.as_str()), ("HOME", home)]);
         all.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }

@@ -16,8 +16,7 @@ use super::pod_status::Waiting;
 use super::pod_worker::{CONFIG_ERROR, PodWorker, RELIST};
 use super::volumes::{image_content, image_source};
 use crate::machine::ContainerState;
-use labkit_images::entrypoint::program;
-use labkit_images::image_name::ImageName;
+use labkit_images::{Entrypoint, ImageName};
 
 /// Interval at which a container with an incomplete configuration is tried again.
 const CONFIG_RETRY: Duration = Duration::from_secs(60);
@@ -60,12 +59,12 @@ impl PodWorker {
             Ok(config) => config,
             Err(why) => return Err(self.refuse(own, CONFIG_ERROR, why)),
         };
-        let ContainerConfig { settings, request } = config;
+        let ContainerConfig { settings, launch } = config;
         if let Some(why) = self.missing_image_path(&settings.mounts) {
             return Err(self.refuse(own, "ImageVolumeMountFailed", why));
         }
-        let program = program(&declared, &request);
-        let made = machine.create_container(&self.id, &container.name, &image, (program, settings)).await;
+        let entrypoint = Entrypoint::new(&declared, &launch);
+        let made = machine.create_container(&self.id, &container.name, &image, entrypoint, settings).await;
         let Some(id) = made else { return Err(RetryAt(Instant::now() + RELIST)) };
         self.record_event(own, Normal, "Created", "Container created".to_owned());
         if let Err(why) = machine.start_container(&self.id, &id).await {

@@ -15,8 +15,9 @@ use super::http_get::http_get;
 use super::pod_worker::PodWorker;
 use super::probe::{port_name, port_number};
 use crate::machine::{Machine, PodId};
-use labkit_images::entrypoint::FOREVER;
 
+/// The timeout of a hook, which has none: 100 years.
+const FOREVER: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 /// Minimum time between SIGTERM and SIGKILL, however long the `preStop` hook took. Counterpart:
 /// `minimumGracePeriodInSeconds`.
 pub(super) const GRACE_MIN: Duration = Duration::from_secs(2);

@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use k8s_openapi::api::core::v1::HTTPGetAction;
 use labkit_network::{ConnectError, Message, Reply};
+use labkit_shell::Sockets;
 
 use crate::machine::Machine;
 
@@ -29,16 +30,11 @@ pub(super) async fn http_get(
         Some(Ok(address)) => address,
         Some(Err(_)) => return Err(failed(&format!("dial tcp: lookup {shown}: no such host"))),
     };
-    let request = http::Request::get(path).body(Bytes::new());
     if address == pod || address == machine.config().internal_ip {
-        let dialled = match &request {
-            Ok(request) => machine.answer_client(address, port, request).await,
-            Err(_) => None,
-        };
-        let answer = dialled.or_else(|| machine.http_get(address, port, path));
+        let answer = machine.http_get(address, port, path).await;
         return answer.map(|(code, _)| code).ok_or_else(|| failed(&refused(address, port)));
     }
-    let request = request.map_err(|error| failed(&error.to_string()))?;
+    let request = http::Request::get(path).body(Bytes::new()).map_err(|error| failed(&error.to_string()))?;
     let sent =
         machine.host_sockets().send(address, port, Message::Http { request, has_tls: scheme == "https" });
     match tokio::time::timeout(timeout, sent).await {

@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1::{Container, ContainerRestartRule, EphemeralConta
 
 use super::pod_status::Health;
 use crate::machine::{ContainerState, ContainerView, PodView};
-use labkit_images::image_name::ImageName;
+use labkit_images::ImageName;
 
 /// Actions, in the order in which the worker takes them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 
 use super::event_sink::{ContainerRef, EventSink};
 use super::http_get::{http_get, refused};
-use crate::machine::{Connection, Machine};
-use labkit_images::catalogue::GRPC_HEALTH_PATH;
+use crate::machine::Machine;
+use labkit_images::GRPC_HEALTH_PATH;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ProbeKind {
@@ -142,14 +142,12 @@ impl ProbeWorker {
         }
         if let Some(socket) = &probe.tcp_socket {
             let Some(port) = port_number(&self.container, &socket.port) else { return no_port(&socket.port) };
-            return match self.machine.dial(address, port) {
-                Connection::Open => ProbeResult::Success,
-                Connection::Refused => ProbeResult::Failure(refused(address, port)),
-            };
+            let is_open = self.machine.is_open(address, port);
+            return if is_open { ProbeResult::Success } else { ProbeResult::Failure(refused(address, port)) };
         }
         let port = probe.grpc.as_ref().and_then(|grpc| u16::try_from(grpc.port).ok()).unwrap_or_default();
         let target = format!("{address}:{port}");
-        match self.machine.http_get(address, port, GRPC_HEALTH_PATH) {
+        match self.machine.http_get(address, port, GRPC_HEALTH_PATH).await {
             Some((200, _)) => ProbeResult::Success,
             Some((404, _)) => ProbeResult::Failure(
                 "error: this server does not implement the grpc health protocol (grpc.health.v1.Health): unknown \

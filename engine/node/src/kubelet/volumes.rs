@@ -19,7 +19,7 @@ use super::pod_worker::PodWorker;
 use super::sources::{SourceKind, SourceName, SourceValues};
 use super::tokens::{self, Tokens};
 use crate::machine::{MountRequest, VolumeContent};
-use labkit_images::catalogue::Image;
+use labkit_images::Image;
 use labkit_shell::VolumeFiles;
 
 const MODE_DEFAULT: i32 = 0o644;

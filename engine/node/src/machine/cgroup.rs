@@ -70,7 +70,7 @@ impl Machine {
         let Some(container) = pod.containers.iter_mut().find(|container| container.id == id) else {
             return Ok(());
         };
-        let used = container.program.uses.memory_bytes();
+        let used = container.entrypoint.uses.memory_bytes();
         if let Some(limit) = memory_limit(&resources).filter(|limit| *limit < used) {
             return Err(format!(
                 "attempting to set container memory limit ({limit}) below current usage ({used})"

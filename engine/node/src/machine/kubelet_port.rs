@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_client::{Body, Request, Response};
+use labkit_client::{Request, Response};
 use labkit_network::{ConnectError, Message, Packet, Protocol, Reply};
 use tokio::sync::{mpsc, oneshot};
 
 use super::Machine;
+use super::listeners::complete_reply;
 use crate::kubelet_call::{KUBELET_PORT, KubeletCall};
 
 /// How long a shutdown waits for the kubelet: its grace period of 30 s, and time to report the pods.
@@ -61,14 +62,7 @@ impl Machine {
                 let response = http::Response::builder().status(400).body(body.into());
                 Ok(Reply::Http(response.expect("the status is valid")))
             }
-            Message::Http { request, .. } => {
-                match self.kubelet_request(request, false).await.map(Response::into_parts) {
-                    Some((parts, Body::Full(bytes))) => {
-                        Ok(Reply::Http(http::Response::from_parts(parts, bytes)))
-                    }
-                    _ => Err(ConnectError::Reset),
-                }
-            }
+            Message::Http { request, .. } => complete_reply(self.kubelet_request(request, false).await),
             _ => Err(ConnectError::Reset),
         }
     }

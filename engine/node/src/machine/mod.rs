@@ -1,42 +1,33 @@
 //! A simulated machine: its containers, images and addresses. Counterpart: the hardware, containerd behind the CRI, and
 //! the CNI plugin.
 //!
-//! - `runtime`: the CRI's operations on sandboxes, images and containers.
-//! - `cgroup`: the requests and limits of containers.
+//! - `runtime`: the CRI's operations on sandboxes, images and containers. `payload`: their records in the trace.
+//! - `container`: a container as its processes see it. `cgroup`: its requests and limits.
 //! - `first_process`: finds the program of a container's first process. `process`: runs it as a task of the component
 //!   `node/<name>`.
-//! - `host`: the machine itself: its files, its log, and commands on it. `log`: container logs. `network`: pod addresses and the services that listen on them.
-//!   `other_paths`: HTTP responses that depend on the container.
-//! - `pages`: the files that web servers deliver. `own_server`: the servers of labkit that containers can run.
-//! - `session`: `exec` and `attach`. `ports`: `port-forward`. `sockets`: connections between containers.
-//! - `system_process`: containers that run a component of Kubernetes. `etcdctl`: the program of this name.
+//! - `addresses`: those of pods. `sockets`: outgoing connections. `listeners`: incoming ones.
+//! - `session`: `exec` and `attach`. `ports`: `port-forward`. `kubelet_port`: calls to the machine's kubelet.
+//! - `log`: container logs. `log_files`: the same as files of the machine.
 //! - `volumes`: the volumes of pods. `usage`: current resource usage.
-//! - `kubelet_port`: calls to the machine's kubelet. `log_files`: container logs as files of the machine.
-//! - `payload`: the machine's records in the trace.
+//! - `host`: the machine itself: its files, its journal, and commands on it.
 
-mod agnhost;
+mod addresses;
 mod cgroup;
-mod etcdctl;
+mod container;
 mod first_process;
 mod host;
 mod kubelet_port;
+mod listeners;
 mod log;
 mod log_files;
-mod network;
-mod other_paths;
-mod own_server;
-mod pages;
 mod payload;
 mod ports;
 mod process;
 mod runtime;
 mod session;
 mod sockets;
-mod system_process;
-mod token_check;
 mod usage;
 mod volumes;
-mod webhooks;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Once, OnceLock};
@@ -47,17 +38,17 @@ use k8s_openapi::api::core::v1::PodStatus;
 use labkit_api::ObjectKey;
 use labkit_network::Kernel;
 use labkit_sim::watch;
-use labkit_sim::{Component, RecordId, World};
+use labkit_sim::{Component, ComponentState, RecordId, World};
 use rand::Rng as _;
 use tokio::sync::mpsc;
 
+use crate::cluster_access::ClusterAccess;
 use crate::config::NodeConfig;
 use crate::kubelet_call::KubeletCall;
-use crate::metrics_server::ClusterAccess;
-use labkit_images::catalogue::Catalogue;
+use labkit_images::Catalogue;
 use labkit_shell::{Processes, Volume};
+pub use listeners::streaming_reply;
 pub use log::{LogError, LogOptions};
-pub(crate) use network::Connection;
 pub(crate) use runtime::{ContainerState, ContainerView, PodId, PodView, Settings, StoredImage};
 pub use session::{SessionError, SessionOptions};
 pub(crate) use volumes::{MountRequest, VolumeContent};
@@ -90,7 +81,7 @@ struct State {
     /// Scope of all tasks that run on the machine.
     component: Component,
     boot_id: String,
-    addresses: network::AddressPool,
+    addresses: addresses::AddressPool,
     images: BTreeMap<String, StoredImage>,
     pods: BTreeMap<String, runtime::Pod>,
     /// Process id of the newest container on the machine.
@@ -127,7 +118,7 @@ impl Machine {
         let state = State {
             boot_id: uuid(&component),
             component,
-            addresses: network::AddressPool::new(&config.pod_cidr),
+            addresses: addresses::AddressPool::new(&config.pod_cidr),
             images: BTreeMap::new(),
             pods: BTreeMap::new(),
             last_host_id: 1000,
@@ -166,6 +157,20 @@ impl Machine {
 
     pub fn config(&self) -> &NodeConfig {
         &self.inner.config
+    }
+
+    /// Returns the state of the machine's kernel.
+    pub fn kernel(&self) -> &Kernel {
+        &self.inner.kernel
+    }
+
+    fn cluster(&self) -> Option<&Arc<dyn ClusterAccess>> {
+        self.inner.cluster_access.get()
+    }
+
+    fn has_kubelet(&self) -> bool {
+        let kubelet = self.world().find(&self.config().kubelet_component());
+        kubelet.is_some_and(|kubelet| kubelet.state() != ComponentState::Killed)
     }
 
     pub(crate) fn world(&self) -> &World {

@@ -13,10 +13,9 @@ use labkit_network::Packet;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::mpsc;
 
-use super::agnhost::ClientAddress;
-use super::network::target;
+use super::Machine;
+use super::listeners::Server;
 use super::session::SessionError;
-use super::{Connection, Machine};
 
 /// Size of a connection's buffer in each direction.
 const BUFFER: usize = 64 << 10;
@@ -52,7 +51,7 @@ impl Machine {
     /// Connects to a port of a pod. Returns `None` if it is closed. The caller's component serves the connection.
     pub fn open_connection(&self, packet: Packet) -> Option<Pipe> {
         let Packet { source, destination: address, port, .. } = packet;
-        (self.dial(address, port) == Connection::Open).then(|| {
+        self.is_open(address, port).then(|| {
             let (client, server) = Pipe::pair();
             labkit_sim::spawn(serve(self.clone(), source, address, port, server));
             client
@@ -60,7 +59,7 @@ impl Machine {
     }
 
     fn connect(&self, address: Ipv4Addr, port: u16, sandbox: &str) -> Result<Pipe, String> {
-        if self.dial(address, port) == Connection::Refused {
+        if !self.is_open(address, port) {
             return Err(format!(
                 "error forwarding port {port} to pod {sandbox}, uid : failed to execute portforward in network \
                  namespace \"/var/run/netns/cni-{}\": failed to connect to localhost:{port} inside namespace \
@@ -76,26 +75,21 @@ impl Machine {
 
     async fn answer(
         &self,
+        client: Ipv4Addr,
         address: Ipv4Addr,
         port: u16,
         request: http::Request<Bytes>,
     ) -> http::Response<Full<Bytes>> {
-        let unavailable = || (503, "the server has ended\n".to_owned());
-        let answered = self.answer_client(address, port, &request).await;
-        let (code, body) =
-            answered.or_else(|| self.http_get(address, port, target(&request))).unwrap_or_else(unavailable);
-        let kind = if body.trim_start().starts_with('<') { "text/html" } else { "text/plain" };
+        let answer =
+            async { Server::on_tcp(self, address, port)?.plain_request(request, Some(client)).await };
+        let (code, body) = answer.await.unwrap_or((503, Bytes::from("the server has ended\n")));
+        let kind = if body.trim_ascii_start().starts_with(b"<") { "text/html" } else { "text/plain" };
         let date = jiff::fmt::strtime::format("%a, %d %b %Y %H:%M:%S GMT", self.world().clock().now());
         let response = http::Response::builder()
             .status(code)
             .header(http::header::CONTENT_TYPE, kind)
             .header(http::header::DATE, date.unwrap_or_default());
-        response.body(Full::new(Bytes::from(body))).unwrap_or_else(|_| {
-            // The catalogue declares a status code that is not valid in HTTP.
-            let mut response = http::Response::new(Full::default());
-            *response.status_mut() = http::StatusCode::INTERNAL_SERVER_ERROR;
-            response
-        })
+        response.body(Full::new(body)).expect("the code is that of a response")
     }
 }
 
@@ -107,13 +101,14 @@ async fn serve(machine: Machine, client: Ipv4Addr, address: Ipv4Addr, port: u16,
     let service = service_fn(move |request: http::Request<hyper::body::Incoming>| {
         let machine = machine.clone();
         async move {
-            let (mut parts, body) = request.into_parts();
-            parts.extensions.insert(ClientAddress(client));
+            let (parts, body) = request.into_parts();
             let body = match Limited::new(body, BODY_MAX).collect().await {
                 Ok(body) => body.to_bytes(),
                 Err(why) => Bytes::from(format!("labkit did not read the body: {why}")),
             };
-            Ok::<_, Infallible>(machine.answer(address, port, http::Request::from_parts(parts, body)).await)
+            Ok::<_, Infallible>(
+                machine.answer(client, address, port, http::Request::from_parts(parts, body)).await,
+            )
         }
     });
     let mut server = http1::Builder::new();

@@ -5,18 +5,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use labkit_sim::RecordId;
+use labkit_images::{Entrypoint, ImageProgram};
+use labkit_shell::{Call, Disposition, Process, Signal};
 use labkit_sim::watch;
 
-use super::Machine;
-use super::first_process::{FirstProcess, run_tool};
+use super::container::ContainerHandle;
+use super::first_process::FirstProcess;
 use super::payload::ContainerDied;
 use super::runtime::{Container, ContainerState};
-use super::system_process::system_program;
 use crate::usage::Usage;
-use labkit_images::catalogue::{Exits, GeneratedLog, OnSigterm, agnhost};
-use labkit_images::entrypoint::Program;
-use labkit_shell::{Disposition, Process, Signal};
 
 /// Exit code after SIGKILL: 128 + 9.
 pub(super) const KILLED: i32 = 137;
@@ -31,17 +28,17 @@ const LOG_MESSAGE_LINES_MAX: usize = 80;
 
 /// The first process of a running container.
 pub(super) struct MainProcess {
-    kind: FirstProcess,
-    program: Program,
+    first: FirstProcess,
+    entrypoint: Entrypoint,
     process: Arc<Process>,
     memory_limit: Option<i128>,
     killed: watch::Receiver<bool>,
 }
 
 impl MainProcess {
-    /// Starts the process, so that it can receive signals. [`run`] runs its program.
-    pub fn start(kind: FirstProcess, container: &Container, now: Timestamp) -> MainProcess {
-        let program = container.program.clone();
+    /// Starts the process, so that it can receive signals. [`MainProcess::run`] runs its program.
+    pub fn start(first: FirstProcess, container: &Container, now: Timestamp) -> MainProcess {
+        let entrypoint = container.entrypoint.clone();
         let user = container.settings.ids.0;
         let process = container
             .processes
@@ -49,150 +46,65 @@ impl MainProcess {
             .expect("it is the container's only process");
         // The kernel ignores a signal without a handler for the first process of a container. The usual commands do not
         // handle SIGTERM, and a shell handles it only after `trap`.
-        if matches!(kind, FirstProcess::Image) && program.image.on_sigterm == OnSigterm::Exits {
+        if first.runs_own_program() && entrypoint.handles_sigterm {
             process.set_disposition(Signal::TERMINATE, Disposition::Handle);
         }
         let (memory_limit, killed) = (container.memory_limit(), container.killed.subscribe());
-        MainProcess { kind, program, process, memory_limit, killed }
+        MainProcess { first, entrypoint, process, memory_limit, killed }
     }
-}
 
-/// Runs a container's first process to its end. The caller spawns it in the machine's component.
-pub(super) async fn run(machine: Machine, uid: String, id: String, main: MainProcess) {
-    let MainProcess { kind, program, process, memory_limit, mut killed } = main;
-    let exceeds_limit = memory_limit.is_some_and(|limit| program.uses.memory_bytes() > limit);
-    let out_of_memory = async {
-        match exceeds_limit {
-            true => tokio::time::sleep(ALLOCATION).await,
-            false => std::future::pending().await,
-        }
-    };
-    let work = async {
-        match kind {
-            FirstProcess::Command { words, at, io } => labkit_shell::run_in(process, &words, *at, io).await,
-            FirstProcess::Tool { name, takes } => run_tool(&machine, &uid, &id, &name, takes).await,
-            FirstProcess::Image => {
-                let running = async {
-                    if let Some(system) = system_program(&program) {
-                        return machine.run_system_program((&uid, &id), system, &program).await;
-                    }
-                    match machine.start_own_server(&uid, &id, &program) {
-                        Some(server) => server.run(&machine, (&uid, &id), &program).await,
-                        None => run_image_program(&machine, &uid, &id, &program).await,
-                    }
-                };
-                tokio::select! {
-                    biased;
-                    _sigterm = process.handled_signal() => 0,
-                    code = running => code,
+    /// Runs the process to its end. The caller spawns it in the machine's component.
+    pub async fn run(self, handle: ContainerHandle) {
+        let MainProcess { first, entrypoint, process, memory_limit, mut killed } = self;
+        let FirstProcess { program, words, context, io } = first;
+        let exceeds_limit = memory_limit.is_some_and(|limit| entrypoint.uses.memory_bytes() > limit);
+        let out_of_memory = async {
+            if exceeds_limit { tokio::time::sleep(ALLOCATION).await } else { std::future::pending().await }
+        };
+        let mut started = None;
+        let work = async {
+            let program = started.insert(match program {
+                None => return labkit_shell::run_in(process, &words, context, io).await,
+                Some(ImageProgram::Tool(tool)) => tool,
+                Some(ImageProgram::Own) => {
+                    let of_cluster = entrypoint.cluster_program.and_then(|name| handle.cluster_program(name));
+                    handle.with(|container| container.cluster_program.clone_from(&of_cluster));
+                    of_cluster.unwrap_or_else(|| entrypoint.program.clone())
                 }
+            });
+            let call = Call::new(&words, io, &context);
+            tokio::select! {
+                biased;
+                _sigterm = process.handled_signal() => 0,
+                code = program.run(&call) => code.unwrap_or(1),
             }
+        };
+        let (code, reason) = tokio::select! {
+            biased;
+            Ok(_) = killed.wait_for(|killed| *killed) => (KILLED, "Error"),
+            () = out_of_memory => (KILLED, "OOMKilled"),
+            code = work => (code, if code == 0 { "Completed" } else { "Error" }),
+        };
+        if let Some(program) = started {
+            program.stop().await;
         }
-    };
-    let (code, reason) = tokio::select! {
-        biased;
-        Ok(_) = killed.wait_for(|killed| *killed) => (KILLED, "Error"),
-        () = out_of_memory => (KILLED, "OOMKilled"),
-        code = work => (code, if code == 0 { "Completed" } else { "Error" }),
-    };
-    machine.stop_system_program(&program).await;
-    machine.process_ended(&uid, &id, code, reason);
-}
-
-/// Runs the image's own program. A shell image has none: there, a command that is not simulated runs forever.
-pub(super) async fn run_image_program(machine: &Machine, uid: &str, id: &str, program: &Program) -> i32 {
-    for line in &program.image.logs {
-        machine.print(uid, id, line);
-    }
-    if let Some(generated) = &program.image.generated_log {
-        machine.generate_log(uid, id, generated).await;
-        return 0;
-    }
-    if let Some(check) = &program.image.token_check {
-        return Box::pin(machine.check_token(uid, id, check)).await;
-    }
-    if let Some(primary) = &program.image.replica_of
-        && !Box::pin(machine.register_replica(uid, id, primary)).await
-    {
-        machine.print(uid, id, "Timed out while registering to primary.");
-        return 1;
-    }
-    let is_shell = |exits: &Exits| *exits == Exits::default();
-    match program.image.exits.as_ref().filter(|exits| program.command.is_empty() || !is_shell(exits)) {
-        Some(exits) => {
-            tokio::time::sleep(exits.after.0).await;
-            exits.code
-        }
-        None => machine.requested_exit(uid, id).await,
+        report_exit(&handle, code, reason);
     }
 }
 
-impl Machine {
-    pub(super) fn print(&self, uid: &str, id: &str, line: &str) {
-        let now = self.world().clock().now();
-        if let Some(container) = self.locked().container(uid, id) {
-            container.log.push(now, line.to_owned());
-        }
-    }
-
-    async fn generate_log(&self, uid: &str, id: &str, generated: &GeneratedLog) {
-        let component = self.locked().component.clone();
-        for number in 0..generated.lines {
-            let now = self.world().clock().now();
-            self.print(uid, id, &component.random(|random| agnhost::generated_line(number, now, random)));
-            tokio::time::sleep(generated.interval).await;
-        }
-    }
-
-    /// Waits until a client requests that the program exits. Returns the requested code.
-    async fn requested_exit(&self, uid: &str, id: &str) -> i32 {
-        let requests = self.locked().container(uid, id).map(|own| own.requested_exit.subscribe());
-        let Some(mut requests) = requests else { return std::future::pending().await };
-        let requested = match requests.wait_for(Option::is_some).await {
-            Ok(exits) => exits.clone(),
-            Err(_) => None,
-        };
-        let Some(exits) = requested else { return std::future::pending().await };
-        tokio::time::sleep(exits.after.0).await;
-        exits.code
-    }
-
-    /// Marks a container as exited because its process could not start. The kubelet learns of this from the failed
-    /// request.
-    pub(super) fn start_failed(&self, uid: &str, id: &str, why: &str) {
-        let finished = self.world().clock().now();
-        let mut state = self.locked();
-        let Some(container) = state.container(uid, id) else { return };
-        container.state = ContainerState::Exited {
-            started: Timestamp::UNIX_EPOCH,
-            finished,
-            code: START_FAILED,
-            reason: "StartError",
-        };
-        container.message = Some(why.to_owned());
-        container.log.end(finished);
-        container.ended.send_replace(true);
-    }
-
-    /// Records that a container's process ended, in the trace and for the kubelet.
-    fn process_ended(&self, uid: &str, id: &str, code: i32, reason: &'static str) {
-        let now = self.world().clock().now();
-        let mut state = self.locked();
-        let Some(pod) = state.pods.get_mut(uid) else { return };
-        let key = pod.id.key.to_string();
-        let Some(container) = pod.containers.iter_mut().find(|container| container.id == id) else { return };
-        let used = container.end(code, reason, now);
-        let died = ContainerDied { pod: key, container: container.name.clone(), exit_code: code };
-        state.ended_cpu_nanoseconds += used;
-        let cause = Some(self.record_died(!state.subscribers.is_empty(), died));
-        state.notify(uid, cause);
-    }
-
-    /// Records a container's exit. The recipient is the kubelet, or the machine itself if no kubelet runs.
-    fn record_died(&self, has_kubelet: bool, died: ContainerDied) -> RecordId {
-        let (machine, kubelet) = (self.config().machine_component(), self.config().kubelet_component());
-        self.world().trace().record(&machine, if has_kubelet { &kubelet } else { &machine }, died)
-    }
+/// Records that a container's process ended, in the trace and for the kubelet.
+fn report_exit(handle: &ContainerHandle, code: i32, reason: &'static str) {
+    let (ContainerHandle { machine, uid, id }, now) = (handle, handle.now());
+    let mut state = machine.locked();
+    let Some(pod) = state.pods.get(&**uid).map(|pod| pod.id.key.to_string()) else { return };
+    let Some(container) = state.container(uid, id) else { return };
+    let used = container.end(code, reason, now);
+    let died = ContainerDied { pod, container: container.name.clone(), exit_code: code };
+    state.ended_cpu_nanoseconds += used;
+    let (own, kubelet) = (machine.config().machine_component(), machine.config().kubelet_component());
+    let recipient = if state.subscribers.is_empty() { &own } else { &kubelet };
+    let cause = machine.world().trace().record(&own, recipient, died);
+    state.notify(uid, Some(cause));
 }
 
 impl super::State {
@@ -202,14 +114,24 @@ impl super::State {
 }
 
 impl Container {
+    /// Marks the container as exited because its process could not start. The kubelet learns of this from the failed
+    /// request.
+    pub(super) fn fail_to_start(&mut self, why: &str, finished: Timestamp) {
+        let started = Timestamp::UNIX_EPOCH;
+        self.state = ContainerState::Exited { started, finished, code: START_FAILED, reason: "StartError" };
+        self.message = Some(why.to_owned());
+        self.log.end(finished);
+        self.ended.send_replace(true);
+    }
+
     /// Marks the container as exited. Returns its CPU time in nanoseconds.
     pub(super) fn end(&mut self, code: i32, reason: &'static str, now: Timestamp) -> i128 {
         let mut used = 0;
         if let ContainerState::Running { started } = self.state {
             self.state = ContainerState::Exited { started, finished: now, code, reason };
-            used = Usage::of(&self.program.uses, started, now).cpu_nanoseconds;
+            used = Usage::of(&self.entrypoint.uses, started, now).cpu_nanoseconds;
         }
-        self.own_server = None;
+        self.cluster_program = None;
         self.processes.end();
         self.log.end(now);
         self.message = self.termination_message(code);

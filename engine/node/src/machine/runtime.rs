@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -17,17 +17,15 @@ use labkit_sim::watch;
 use labkit_sim::{RecordId, caused_by};
 use tokio::sync::mpsc;
 
+use super::addresses::AddressPool;
+use super::container::ContainerHandle;
 use super::first_process::FirstProcess;
-use super::network::AddressPool;
-use super::own_server::OwnServer;
 use super::payload::RuntimeRequest;
 use super::process::MainProcess;
 use super::volumes::{MountRequest, PodVolume};
-use super::{Machine, State, digest, hex_id, log, process};
-use labkit_images::catalogue::{Exits, HttpService};
-use labkit_images::entrypoint::Program;
-use labkit_images::image_name::ImageName;
-use labkit_shell::{Files, Mount, Processes};
+use super::{Machine, State, digest, hex_id, log};
+use labkit_images::{Entrypoint, ImageName};
+use labkit_shell::{Files, Mount, Processes, Program};
 
 /// Time that the registry needs to confirm that the image on the node is up to date.
 const IMAGE_CHECK: Duration = Duration::from_millis(100);
@@ -77,8 +75,6 @@ pub(super) struct Container {
     pub message: Option<String>,
     pub log: log::Log,
     pub ended: watch::Sender<bool>,
-    /// The exit that a client of the container's program requested.
-    pub requested_exit: watch::Sender<Option<Exits>>,
     /// Whether the kubelet stops the container.
     pub is_stopping: bool,
     /// Whether `crictl rm` removed it. The kubelet still needs the run for the restart count and the last state.
@@ -88,14 +84,12 @@ pub(super) struct Container {
     /// Whether the container received SIGKILL.
     pub killed: watch::Sender<bool>,
     pub processes: Processes,
-    pub program: Program,
+    pub entrypoint: Entrypoint,
     pub settings: Settings,
-    /// The server of labkit that the container runs.
-    pub own_server: Option<OwnServer>,
+    /// The program of the cluster that the container runs.
+    pub cluster_program: Option<Arc<dyn Program>>,
     /// When the image's program opened its ports.
     pub serves_since: Option<Timestamp>,
-    /// What the image's server remembers between requests.
-    pub server_state: serde_json::Value,
     pub console: Console,
     /// Volumes in the file system.
     pub mounts: Vec<Mount>,
@@ -106,7 +100,7 @@ pub(super) struct Container {
 /// Settings of a container's processes, from the pod's spec.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Settings {
-    pub environment: BTreeMap<String, String>,
+    pub environment: Arc<BTreeMap<String, String>>,
     pub working_directory: String,
     /// User id and group id.
     pub ids: (i64, i64),
@@ -266,7 +260,8 @@ impl Machine {
         pod: &PodId,
         name: &str,
         image: &ImageName,
-        (program, settings): (Program, Settings),
+        entrypoint: Entrypoint,
+        settings: Settings,
     ) -> Option<String> {
         self.record("CreateContainer", &pod.key.to_string(), name, &image.to_string());
         tokio::time::sleep(self.inner.config.container_start / 2).await;
@@ -291,18 +286,16 @@ impl Machine {
             message: None,
             log: log::Log::on_disk(&self.inner.usage_changed),
             ended: watch::Sender::new(false),
-            requested_exit: watch::Sender::new(None),
-            server_state: serde_json::Value::Null,
             is_stopping: false,
             is_removed: false,
             is_outdated: false,
             killed: watch::Sender::new(false),
             processes: Processes::default(),
-            console: Console::new(settings.stdin && !program.command.is_empty()),
-            program,
+            console: Console::new(settings.stdin && !entrypoint.command.is_empty()),
+            entrypoint,
             settings,
             serves_since: None,
-            own_server: None,
+            cluster_program: None,
             mounts,
             files: OnceLock::new(),
         });
@@ -320,25 +313,19 @@ impl Machine {
 
     fn spawn_process(&self, pod: &PodId, id: &str, record: RecordId) -> Result<(), String> {
         let now = self.world().clock().now();
-        let process = match self.first_process(&pod.uid, id) {
-            Ok(process) => process,
-            Err(why) => {
-                self.start_failed(&pod.uid, id, &why);
-                return Err(why);
-            }
-        };
+        let handle = ContainerHandle::new(self, &pod.uid, id);
+        let process = FirstProcess::new(&handle).inspect_err(|why| {
+            handle.with(|container| container.fail_to_start(why, now));
+        })?;
         let mut state = self.locked();
         let component = state.component.clone();
-        let Some(known) = state.pods.get_mut(&pod.uid) else { return Ok(()) };
-        let Some(container) = known.containers.iter_mut().find(|container| container.id == id) else {
-            return Ok(());
-        };
+        let Some(container) = state.container(&pod.uid, id) else { return Ok(()) };
         container.state = ContainerState::Running { started: now };
-        container.serves_since = matches!(process, FirstProcess::Image).then_some(now);
+        container.serves_since = process.runs_own_program().then_some(now);
         let main = MainProcess::start(process, container, now);
         state.notify(&pod.uid, Some(record));
         drop(state);
-        component.spawn(process::run(self.clone(), pod.uid.clone(), id.to_owned(), main));
+        component.spawn(main.run(handle));
         Ok(())
     }
 
@@ -399,9 +386,7 @@ impl Machine {
     }
 
     fn container_name(&self, pod: &PodId, id: &str) -> Option<String> {
-        let state = self.locked();
-        let container = state.pods.get(&pod.uid)?.containers.iter().find(|container| container.id == id)?;
-        Some(container.name.clone())
+        self.locked().container(&pod.uid, id).map(|container| container.name.clone())
     }
 
     pub(super) fn record(&self, verb: &'static str, pod: &str, container: &str, image: &str) -> RecordId {
@@ -472,7 +457,7 @@ impl Pod {
                 container.state =
                     ContainerState::Exited { started, finished: now, code: 255, reason: "Unknown" };
             }
-            container.own_server = None;
+            container.cluster_program = None;
             container.log.end(now);
             container.processes.end();
             container.ended.send_replace(true);
@@ -493,7 +478,7 @@ impl Container {
     /// Returns the command of the first process, as `ps` shows it.
     pub fn command_line(&self) -> String {
         let own = self.image.repository.rsplit('/').next().unwrap_or_default();
-        match self.program.command.as_slice() {
+        match self.entrypoint.command.as_slice() {
             [] => own.to_owned(),
             flags if flags[0].starts_with('-') => format!("{own} {}", flags.join(" ")),
             words => words.join(" "),
@@ -502,14 +487,6 @@ impl Container {
 
     pub fn has_run(&self) -> bool {
         self.state != ContainerState::Created
-    }
-
-    /// Returns the services whose ports are open at `now`, each with the age of the program that serves it.
-    pub fn open_services(&self, now: Timestamp) -> impl Iterator<Item = (&HttpService, Duration)> {
-        let age = self.serves_since.and_then(|since| Duration::try_from(now.duration_since(since)).ok());
-        let services =
-            age.into_iter().flat_map(move |age| self.program.image.serves.iter().map(move |one| (one, age)));
-        services.filter(|(service, age)| service.opens_after.0 <= *age)
     }
 
     fn view(&self) -> ContainerView {

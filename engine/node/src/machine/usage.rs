@@ -1,11 +1,12 @@
 //! The current resource usage of a machine and its containers.
 
+use jiff::Timestamp;
 use labkit_api::Quantity;
 use labkit_sim::watch;
 
 use super::Machine;
 use super::runtime::Pod;
-use crate::usage::{DiskUsage, PodDiskUsage, ResourceMetrics, Usage, cpu_nanoseconds_used};
+use crate::usage::{ContainerUsage, DiskUsage, PodDiskUsage, ResourceMetrics, Usage, cpu_nanoseconds_used};
 
 /// Usage of the node's system processes: millicores and bytes.
 const SYSTEM_USAGE: (i64, i128) = (60, 350 << 20);
@@ -33,6 +34,22 @@ impl Machine {
             shared_cpu_milli: 0,
         };
         ResourceMetrics { at, node, containers }
+    }
+
+    /// Returns the boot time, the CPU time in nanoseconds of the containers that ended since, and the usage of the
+    /// running ones.
+    fn running_usage(&self, now: Timestamp) -> (Timestamp, i128, Vec<ContainerUsage>) {
+        let state = self.locked();
+        let mut running = Vec::new();
+        for pod in state.pods.values() {
+            running.extend(pod.running().map(|(container, started)| ContainerUsage {
+                namespace: pod.id.key.namespace.clone(),
+                pod: pod.id.key.name.clone(),
+                container: container.name.clone(),
+                usage: Usage::of(&container.entrypoint.uses, started, now),
+            }));
+        }
+        (state.booted, state.ended_cpu_nanoseconds, running)
     }
 
     /// Returns the bytes of memory that nothing uses.

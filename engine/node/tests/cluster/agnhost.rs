@@ -12,7 +12,7 @@ const AGNHOST: &str = "registry.k8s.io/e2e-test-images/agnhost:2.56";
 /// Returns the pod's response to a GET request.
 async fn get(cluster: &TestCluster, pod: &str, port: u16, target: &str) -> Option<(u16, String)> {
     let address: Ipv4Addr = cluster.get(pod).await["status"]["podIP"].as_str().unwrap().parse().unwrap();
-    cluster.machine("worker1").http_get(address, port, target)
+    cluster.machine("worker1").http_get(address, port, target).await
 }
 
 async fn start(cluster: &TestCluster, pod: &str, arguments: Value) {
@@ -70,6 +70,7 @@ fn netexec_answers_and_exits_on_request() {
         for (target, code, body) in [
             ("/hostname", 200, "web"),
             ("/echo?msg=a%20b+c&code=201", 201, "a b c"),
+            ("/echo?msg=not encoded", 200, "not encoded"),
             ("/healthz", 200, ""),
             ("/header?key=a", 501, "agnhost: labkit does not simulate /header\n"),
         ] {

@@ -147,3 +147,33 @@ fn a_pod_fails_at_its_deadline() {
         cluster.until("it is gone", async |cluster| cluster.get("short").await.is_null()).await;
     });
 }
+
+#[test]
+fn the_tools_for_packet_rules_only_list_those_of_the_pods_namespace() {
+    test_cluster::run(1, 1, |cluster| async move {
+        cluster.container("web", "nginx", json!({})).await;
+        cluster.until_ready("web").await;
+        for (script, printed) in [
+            (
+                "iptables-save -t filter",
+                "*filter\n:INPUT ACCEPT [0:0]\n:FORWARD ACCEPT [0:0]\n:OUTPUT ACCEPT [0:0]\nCOMMIT\n0\n",
+            ),
+            ("iptables-save -t magic", "iptables-save: table 'magic' does not exist\n1\n"),
+            ("ipvsadm -Ln | wc -l; nft list ruleset", "3\n0\n"),
+            ("ipvsadm -Ln -t 10.96.0.80:80", "ipvsadm: No such service\n2\n"),
+            ("ipvsadm -C 2>&1 | grep -c 'does not simulate -C'", "1\n0\n"),
+            ("nft list table ip nat", "Error: No such file or directory\nlist table ip nat\n1\n"),
+            ("nft flush ruleset 2>&1 | grep -c 'simulates only'", "1\n0\n"),
+        ] {
+            assert_eq!(cluster.exec("web", &["sh", "-c", &format!("{script}; echo $?")]).await, printed);
+        }
+    });
+}
+
+#[test]
+fn the_programs_of_a_node_are_in_its_bin_directory() {
+    test_cluster::run(1, 1, |cluster| async move {
+        let printed = cluster.on_node("which crictl; ls /bin | grep -x -e nft -e ps -e ss").await;
+        assert_eq!(printed, "/bin/crictl\nnft\nps\nss\n");
+    });
+}

@@ -26,7 +26,10 @@ fn containers_survive_a_restart_of_the_kubelet() {
         tokio::time::sleep(Duration::from_secs(120)).await;
         assert_eq!(renewals(&cluster), before.0, "the lease is not renewed");
         let ip = before.1["podIP"].as_str().unwrap().parse().unwrap();
-        assert!(cluster.machine("worker1").http_get(ip, 80, "/").is_some(), "the container still serves");
+        assert!(
+            cluster.machine("worker1").http_get(ip, 80, "/").await.is_some(),
+            "the container still serves"
+        );
         assert_eq!(cluster.get("later").await["status"]["containerStatuses"], Value::Null);
         cluster.start_kubelet("worker1");
         cluster.until_ready("later").await;
@@ -74,7 +77,7 @@ fn pods_restart_after_a_loss_of_power() {
         cluster.machine("worker1").power_off().await;
         let before = renewals(&cluster);
         let ip = cluster.get("web").await["status"]["podIP"].as_str().unwrap().parse().unwrap();
-        assert_eq!(cluster.machine("worker1").http_get(ip, 80, "/"), None);
+        assert_eq!(cluster.machine("worker1").http_get(ip, 80, "/").await, None);
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert_eq!(renewals(&cluster), before);
         assert_eq!(

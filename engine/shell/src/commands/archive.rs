@@ -7,7 +7,7 @@ use tar::{Archive, Builder, EntryType, Header};
 
 use super::super::files::{Content, Files, absolute, base};
 use super::super::streams::StreamError;
-use super::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
 
 /// Maximum size of an archive, equal to that of a container's files.
 const ARCHIVE_MAX: usize = 64 << 20;
@@ -27,7 +27,7 @@ struct TarOptions<'a> {
     names: Vec<&'a str>,
 }
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let options = match parse(call.arguments()) {
         Ok(options) => options,
         Err(message) => return call.print_error(message).await,
@@ -98,7 +98,7 @@ fn parse(words: &[String]) -> Result<TarOptions<'_>, String> {
     Ok(options)
 }
 
-async fn create(call: &ProgramCall<'_>, options: &TarOptions<'_>, directory: &str) -> CommandResult {
+async fn create(call: &Call<'_>, options: &TarOptions<'_>, directory: &str) -> CommandResult {
     if options.names.is_empty() {
         return call.print_error("cowardly refusing to create an empty archive").await;
     }
@@ -178,7 +178,7 @@ enum Member {
     Failed(String),
 }
 
-async fn read(call: &ProgramCall<'_>, options: &TarOptions<'_>, directory: &str) -> CommandResult {
+async fn read(call: &Call<'_>, options: &TarOptions<'_>, directory: &str) -> CommandResult {
     let bytes = match options.file {
         None | Some("-") => match call.io.stdin.read_to_end(ARCHIVE_MAX).await {
             Ok(bytes) => bytes,

@@ -1,9 +1,8 @@
 //! Commands that change the control flow of the shell or start other shells.
 
-use super::super::context::path_of;
 use super::super::files::FileError;
 use super::super::shell::Flow;
-use super::{Invocation, Lookup, builtin, look_up};
+use super::{Invocation, Lookup, find_builtin, look_up};
 
 pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
     let arguments = call.arguments().to_vec();
@@ -85,7 +84,7 @@ async fn print_types(call: &Invocation<'_>, names: &[String]) -> i32 {
     for name in names {
         let line = match location(call, name) {
             _ if call.shell.functions.contains_key(name) => format!("{name} is a function\n"),
-            _ if builtin(name).is_some() => format!("{name} is a shell builtin\n"),
+            _ if find_builtin(name).is_some() => format!("{name} is a shell builtin\n"),
             Some(path) => format!("{name} is {path}\n"),
             None => {
                 code = 127;
@@ -99,12 +98,12 @@ async fn print_types(call: &Invocation<'_>, names: &[String]) -> i32 {
 
 /// Returns the path of a program.
 pub(super) fn location(call: &Invocation<'_>, name: &str) -> Option<String> {
-    let search = path_of(&call.shell.context.environment);
-    match look_up(&call.shell.context.files, &call.shell.context.working_directory, search, name) {
-        Lookup::Program(found) => Some(format!("/bin/{found}")),
+    match look_up(&call.shell.context, name) {
+        Lookup::Command(found) => Some(format!("/bin/{}", found.name)),
+        Lookup::Installed(name, _) => Some(format!("/bin/{name}")),
         Lookup::Script(_) if name.contains('/') => Some(call.shell.context.path(name)),
         Lookup::Script(_) => {
-            let paths = search.split(':').map(|place| format!("{place}/{name}"));
+            let paths = call.shell.context.search_path().map(|place| format!("{place}/{name}"));
             paths.into_iter().find(|path| call.shell.context.files.node(path).is_some())
         }
         Lookup::NotFound | Lookup::NotExecutable => None,
@@ -118,7 +117,7 @@ async fn command(call: &mut Invocation<'_>, words: &[String]) -> Flow {
         [option, names @ ..] if option == "-v" => {
             let mut code = 0;
             for name in names {
-                let is_known = call.shell.functions.contains_key(name) || builtin(name).is_some();
+                let is_known = call.shell.functions.contains_key(name) || find_builtin(name).is_some();
                 match location(call, name) {
                     _ if is_known => drop(call.print(format!("{name}\n")).await),
                     Some(path) => drop(call.print(format!("{path}\n")).await),
@@ -127,10 +126,10 @@ async fn command(call: &mut Invocation<'_>, words: &[String]) -> Flow {
             }
             Flow::Next(code)
         }
-        [name, ..] => match builtin(name) {
+        [name, ..] => match find_builtin(name) {
             Some(builtin) => {
-                let invocation = Invocation::new(words, call.shell, call.io.clone());
-                Box::pin(super::run(builtin, invocation)).await
+                let io = call.io.clone();
+                builtin.run(words, call.shell, io).await
             }
             None => Flow::Next(call.shell.run_program(words, Vec::new(), call.io.clone()).await),
         },

@@ -7,8 +7,8 @@ use bytes::Bytes;
 use labkit_sim::current_component;
 use rand::RngCore as _;
 
-use super::call::{CommandResult, ProgramCall};
 use super::text::content_stream;
+use crate::call::{Call, CommandResult};
 use crate::streams::{Sink, Stdin, StreamError};
 
 /// Number of bytes that a device delivers at once, in one millisecond.
@@ -30,7 +30,7 @@ enum Source {
     Stream(Stdin),
 }
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let opened = parse(call.arguments())
         .and_then(|own| Ok((open_input(call, own.input)?, open_output(call, own.output)?, own)));
     let (source, sink, Operands { output, block, count, is_quiet, .. }) = match opened {
@@ -94,7 +94,7 @@ fn number(text: &str) -> Option<u64> {
     digits.parse::<u64>().ok()?.checked_mul(unit)
 }
 
-fn open_input(call: &ProgramCall<'_>, name: &str) -> Result<Source, String> {
+fn open_input(call: &Call<'_>, name: &str) -> Result<Source, String> {
     match call.path(name).as_str() {
         "/dev/zero" => Ok(Source::Zeros),
         "/dev/random" | "/dev/urandom" => Ok(Source::Random),
@@ -102,7 +102,7 @@ fn open_input(call: &ProgramCall<'_>, name: &str) -> Result<Source, String> {
     }
 }
 
-fn open_output(call: &ProgramCall<'_>, name: Option<&str>) -> Result<Sink, String> {
+fn open_output(call: &Call<'_>, name: Option<&str>) -> Result<Sink, String> {
     let name = name.unwrap_or("/dev/stdout");
     match call.path(name).as_str() {
         "/dev/null" => Ok(Sink::Null),

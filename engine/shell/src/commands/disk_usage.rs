@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use super::call::{CommandResult, ProgramCall};
 use super::listing::short_size;
+use crate::call::{Call, CommandResult};
 use crate::files::parent;
 
 /// Files occupy whole blocks.
 const BLOCK_BYTES: usize = 4096;
 
 /// Runs `df [FILE]...`.
-pub(super) async fn df(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn df(call: &Call<'_>) -> CommandResult {
     let (mut shown, mut code) = (Vec::new(), 0);
     for name in call.operands() {
         match call.files().file_system_of(&call.path(name)) {
@@ -22,14 +22,14 @@ pub(super) async fn df(call: &ProgramCall<'_>) -> CommandResult {
     if call.operands().is_empty() {
         shown = call.files().file_systems();
     }
-    let unit = if call.has('h') {
+    let unit = if call.has("h") {
         "Size"
-    } else if call.has('m') {
+    } else if call.has("m") {
         "1M-blocks"
     } else {
         "1K-blocks"
     };
-    let kind = |kind: &str| if call.has('T') { format!("{kind:<10} ") } else { String::new() };
+    let kind = |kind: &str| if call.has("T") { format!("{kind:<10} ") } else { String::new() };
     let mut text =
         format!("Filesystem           {}{unit:>9}      Used Available Use% Mounted on\n", kind("Type"));
     for own in shown {
@@ -44,9 +44,9 @@ pub(super) async fn df(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Runs `du [FILE]...`.
-pub(super) async fn du(call: &ProgramCall<'_>) -> CommandResult {
-    let depth_max = match call.options.value('d').map(|text| (text, text.parse::<usize>())) {
-        _ if call.has('s') => 0,
+pub(super) async fn du(call: &Call<'_>) -> CommandResult {
+    let depth_max = match call.options.value("d").map(|text| (text, text.parse::<usize>())) {
+        _ if call.has("s") => 0,
         None => usize::MAX,
         Some((_, Ok(depth))) => depth,
         Some((text, Err(_))) => return call.print_error(format!("invalid number '{text}'")).await,
@@ -76,21 +76,21 @@ pub(super) async fn du(call: &ProgramCall<'_>) -> CommandResult {
                 continue;
             }
             *contents.entry(parent(path)).or_default() += bytes;
-            if below.split('/').count() <= depth_max && (node.is_directory() || call.has('a')) {
+            if below.split('/').count() <= depth_max && (node.is_directory() || call.has("a")) {
                 let _ = writeln!(text, "{}\t{}/{below}", size(call, bytes), name.trim_end_matches('/'));
             }
         }
         call.print(text).await?;
     }
-    if call.has('c') {
+    if call.has("c") {
         call.print(format!("{}\ttotal\n", size(call, total))).await?;
     }
     Ok(code)
 }
 
-fn size(call: &ProgramCall<'_>, bytes: usize) -> String {
-    if call.has('h') {
+fn size(call: &Call<'_>, bytes: usize) -> String {
+    if call.has("h") {
         return short_size(bytes);
     }
-    bytes.div_ceil(if call.has('m') { 1 << 20 } else { 1 << 10 }).to_string()
+    bytes.div_ceil(if call.has("m") { 1 << 20 } else { 1 << 10 }).to_string()
 }

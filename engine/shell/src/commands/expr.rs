@@ -1,7 +1,7 @@
 //! `expr`: arithmetic, comparisons and pattern matching. Each operand and operator is a separate argument.
 
-use super::call::{CommandResult, ProgramCall};
 use super::regular_expression::compile;
+use crate::call::{Call, CommandResult};
 
 /// Maximum length of an expression, which is evaluated recursively.
 const WORDS_MAX: usize = 200;
@@ -11,7 +11,7 @@ const LEVELS: [&[&str]; 6] =
     [&["|"], &["&"], &["<", "<=", "=", "==", "!=", ">=", ">"], &["+", "-"], &["*", "/", "%"], &[":"]];
 
 /// Prints the value. Returns 1 if it is empty or 0, and 2 for an invalid expression.
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     match evaluate(call.arguments()) {
         Ok(value) => {
             call.print(format!("{value}\n")).await?;

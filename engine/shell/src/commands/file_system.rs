@@ -1,48 +1,50 @@
 //! Commands that change files and directories.
 
 use super::super::files::{Content, FileError, absolute, base};
-use super::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
 
-pub(super) async fn run(name: &str, call: &ProgramCall<'_>) -> CommandResult {
-    match name {
-        "mkdir" => make_directories(call).await,
-        "rmdir" => {
-            for_each_name(call, "", |call, name| {
-                let path = call.path(name);
-                match call.files().is_directory(&path) {
-                    Some(false) => Err(FileError::NotADirectory),
-                    _ => call.files().remove(&path, false),
-                }
-            })
-            .await
+pub(super) async fn remove_directories(call: &Call<'_>) -> CommandResult {
+    for_each_name(call, "", |call, name| {
+        let path = call.path(name);
+        match call.files().is_directory(&path) {
+            Some(false) => Err(FileError::NotADirectory),
+            _ => call.files().remove(&path, false),
         }
-        "rm" => for_each_name(call, "can't remove ", remove).await,
-        "touch" => {
-            for_each_name(call, "", |call, name| {
-                let (path, now) = (call.path(name), call.now());
-                if call.files().node(&path).is_none() && !call.has('c') {
-                    call.files().write(&path, &[], true, now)?;
-                }
-                call.files().set_modified(&path, now);
-                Ok(())
-            })
-            .await
+    })
+    .await
+}
+
+pub(super) async fn remove_files(call: &Call<'_>) -> CommandResult {
+    for_each_name(call, "can't remove ", remove).await
+}
+
+pub(super) async fn touch(call: &Call<'_>) -> CommandResult {
+    for_each_name(call, "", |call, name| {
+        let (path, now) = (call.path(name), call.now());
+        if call.files().node(&path).is_none() && !call.has("c") {
+            call.files().write(&path, &[], true, now)?;
         }
-        "chmod" => change_mode(call).await,
-        "ln" => link(call).await,
-        "readlink" => read_link(call).await,
-        // cp, mv
-        name => copy(call, name == "mv").await,
-    }
+        call.files().set_modified(&path, now);
+        Ok(())
+    })
+    .await
+}
+
+pub(super) async fn copy(call: &Call<'_>) -> CommandResult {
+    copy_or_move(call, false).await
+}
+
+pub(super) async fn rename(call: &Call<'_>) -> CommandResult {
+    copy_or_move(call, true).await
 }
 
 /// Applies a function to each name. `prefix` starts busybox's message about a failure.
 async fn for_each_name(
-    call: &ProgramCall<'_>,
+    call: &Call<'_>,
     prefix: &str,
-    act: impl Fn(&ProgramCall<'_>, &str) -> Result<(), FileError>,
+    act: impl Fn(&Call<'_>, &str) -> Result<(), FileError>,
 ) -> CommandResult {
-    if call.operands().is_empty() && !call.has('f') {
+    if call.operands().is_empty() && !call.has("f") {
         return call.print_error("missing operand").await;
     }
     let mut code = 0;
@@ -54,14 +56,14 @@ async fn for_each_name(
     Ok(code)
 }
 
-async fn make_directories(call: &ProgramCall<'_>) -> CommandResult {
-    let mode = call.options.value('m').map(|mode| (mode, new_mode(mode, 0o755)));
+pub(super) async fn make_directories(call: &Call<'_>) -> CommandResult {
+    let mode = call.options.value("m").map(|mode| (mode, new_mode(mode, 0o755)));
     if let Some((mode, None)) = mode {
         return call.print_error(format!("invalid mode '{mode}'")).await;
     }
     for_each_name(call, "can't create directory ", |call, name| {
         let (path, now) = (call.path(name), call.now());
-        if call.has('p') {
+        if call.has("p") {
             call.files().make_directories(&path, now)?;
         } else {
             call.files().make_directory(&path, now)?;
@@ -71,17 +73,17 @@ async fn make_directories(call: &ProgramCall<'_>) -> CommandResult {
     .await
 }
 
-fn remove(call: &ProgramCall<'_>, name: &str) -> Result<(), FileError> {
+fn remove(call: &Call<'_>, name: &str) -> Result<(), FileError> {
     let path = call.path(name);
-    let recursive = call.has('r') || call.has('R');
+    let recursive = call.has("r") || call.has("R");
     match call.files().node_itself(&path) {
-        None if call.has('f') => Ok(()),
+        None if call.has("f") => Ok(()),
         Some(node) if node.is_directory() && !recursive => Err(FileError::IsADirectory),
         _ => call.files().remove(&path, recursive),
     }
 }
 
-async fn change_mode(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn change_mode(call: &Call<'_>) -> CommandResult {
     // `chmod -x FILE` has a mode that looks like an option.
     let Some((wanted, names)) = call.operands().split_first().filter(|(_, names)| !names.is_empty()) else {
         return call.print_error("missing operand").await;
@@ -94,7 +96,7 @@ async fn change_mode(call: &ProgramCall<'_>) -> CommandResult {
         let path = call.files().resolve(&call.path(name), true);
         let found = path.and_then(|path| call.files().tree(&path));
         let changed = found.and_then(|found| {
-            let count = if call.has('R') { found.len() } else { 1 };
+            let count = if call.has("R") { found.len() } else { 1 };
             let links = |node: &super::super::files::Node| matches!(node.content, Content::Link(_));
             for (path, node) in found.iter().take(count).filter(|(_, node)| !links(node)) {
                 call.files().set_mode(path, new_mode(wanted, node.mode).unwrap_or(node.mode))?;
@@ -142,8 +144,8 @@ fn new_mode(wanted: &str, before: u32) -> Option<u32> {
 }
 
 /// Runs `ln -s [-fn] TARGET... LINK|DIRECTORY`.
-async fn link(call: &ProgramCall<'_>) -> CommandResult {
-    if !call.has('s') {
+pub(super) async fn link(call: &Call<'_>) -> CommandResult {
+    if !call.has("s") {
         return call.print_error("labkit simulates only symbolic links: use -s").await;
     }
     let (targets, to) = match call.operands() {
@@ -156,9 +158,9 @@ async fn link(call: &ProgramCall<'_>) -> CommandResult {
         let path = call.path(&to);
         let is_link =
             matches!(call.files().node_itself(&path).map(|node| node.content), Some(Content::Link(_)));
-        let into = call.files().is_directory(&path) == Some(true) && !(is_link && call.has('n'));
+        let into = call.files().is_directory(&path) == Some(true) && !(is_link && call.has("n"));
         let path = if into { absolute(&path, base(target)) } else { path };
-        if call.has('f') && call.files().node_itself(&path).is_some_and(|node| !node.is_directory()) {
+        if call.has("f") && call.files().node_itself(&path).is_some_and(|node| !node.is_directory()) {
             let _the_next_call_reports_the_error = call.files().remove(&path, false);
         }
         if let Err(error) = call.files().make_link(&path, target, call.now()) {
@@ -169,11 +171,11 @@ async fn link(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Runs `readlink [-f] FILE`.
-async fn read_link(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn read_link(call: &Call<'_>) -> CommandResult {
     let [name] = call.operands() else { return call.print_error("missing operand").await };
     let path = call.path(name);
     let target = match call.files().node_itself(&path).map(|node| node.content) {
-        _ if call.has('f') => call.files().resolve(&path, true).ok(),
+        _ if call.has("f") => call.files().resolve(&path, true).ok(),
         Some(Content::Link(target)) => Some(target),
         _ => None,
     };
@@ -187,17 +189,17 @@ async fn read_link(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Runs `cp [-r] FROM... TO` and `mv FROM... TO`.
-async fn copy(call: &ProgramCall<'_>, moves: bool) -> CommandResult {
+async fn copy_or_move(call: &Call<'_>, moves: bool) -> CommandResult {
     let Some((to, from)) = call.operands().split_last().filter(|(_, from)| !from.is_empty()) else {
         return call.print_error("missing file operand").await;
     };
-    let recursive = moves || ['r', 'R', 'a'].into_iter().any(|letter| call.has(letter));
+    let recursive = moves || ["r", "R", "a"].into_iter().any(|letter| call.has(letter));
     let mut code = 0;
     for name in from {
         let (source, target) = (call.path(name), call.path(to));
         let into = call.files().is_directory(&target) == Some(true);
         let target = if into { absolute(&target, base(&source)) } else { target };
-        if moves && call.has('n') && call.files().node_itself(&target).is_some() {
+        if moves && call.has("n") && call.files().node_itself(&target).is_some() {
             continue;
         }
         let done = match call.files().is_directory(&source) {
@@ -219,7 +221,7 @@ async fn copy(call: &ProgramCall<'_>, moves: bool) -> CommandResult {
             Ok(()) if moves => call.files().remove(&source, true),
             done => done,
         };
-        if done.is_ok() && call.has('v') {
+        if done.is_ok() && call.has("v") {
             let into =
                 if into { format!("{}/{}", to.trim_end_matches('/'), base(&source)) } else { to.clone() };
             call.print(format!("'{name}' -> '{into}'\n")).await?;
@@ -232,9 +234,9 @@ async fn copy(call: &ProgramCall<'_>, moves: bool) -> CommandResult {
     Ok(code)
 }
 
-fn copy_tree(call: &ProgramCall<'_>, source: &str, target: &str, moves: bool) -> Result<(), FileError> {
+fn copy_tree(call: &Call<'_>, source: &str, target: &str, moves: bool) -> Result<(), FileError> {
     let source = call.files().resolve(source, !moves)?;
-    let keeps_time = moves || call.has('p') || call.has('a');
+    let keeps_time = moves || call.has("p") || call.has("a");
     for (path, node) in call.files().tree(&source)? {
         let own = format!("{target}{}", &path[source.len()..]);
         match &node.content {

@@ -3,7 +3,7 @@
 use super::super::files::{Content, Node, base};
 use super::super::words::matches;
 use super::Invocation;
-use super::call::CommandResult;
+use crate::call::CommandResult;
 
 /// The tests that a path must pass, and the action to apply to it.
 #[derive(Debug, Default, PartialEq, Eq)]

@@ -6,13 +6,13 @@ use regex::bytes::Regex;
 
 use super::super::files::Content;
 use super::super::streams::{Stdin, StreamError};
-use super::call::{CommandResult, ProgramCall};
 use super::regular_expression::{compile_translated, translate};
 use super::text::content;
+use crate::call::{Call, CommandResult};
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let mut names = call.operands().to_vec();
-    let mut patterns: Vec<String> = call.options.values('e').map(str::to_owned).collect();
+    let mut patterns: Vec<String> = call.options.values("e").map(str::to_owned).collect();
     if patterns.is_empty() && !names.is_empty() {
         patterns.push(names.remove(0));
     }
@@ -23,26 +23,26 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
         Ok(pattern) => pattern,
         Err(message) => return call.print_error(message).await.map(|_| 2),
     };
-    let count = |option| call.options.value(option).or(call.options.value('C')).unwrap_or("0");
-    let (before, after) = (count('B'), count('A'));
+    let count = |option| call.options.value(option).or(call.options.value("C")).unwrap_or("0");
+    let (before, after) = (count("B"), count("A"));
     let (Ok(before), Ok(after)) = (before.parse(), after.parse()) else {
         let wrong = if before.parse::<usize>().is_ok() { after } else { before };
         return call.print_error(format!("invalid number '{wrong}'")).await.map(|_| 2);
     };
-    let (before, after) = if call.has('c') || call.has('o') { (0, 0) } else { (before, after) };
+    let (before, after) = if call.has("c") || call.has("o") { (0, 0) } else { (before, after) };
     let mut search = Search { call, pattern, before, after, has_names: false, found: false };
-    if names.is_empty() && !call.has('r') {
+    if names.is_empty() && !call.has("r") {
         search.lines(call.io.stdin.clone(), "(standard input)").await?;
         return Ok(i32::from(!search.found));
     }
     let (files, mut has_failed) = search.files(names).await?;
-    search.has_names = (files.len() > 1 || call.has('r') || call.has('H')) && !call.has('h');
+    search.has_names = (files.len() > 1 || call.has("r") || call.has("H")) && !call.has("h");
     for name in files {
         match content(call, &name).await {
             Ok(bytes) => search.lines(Stdin::from_bytes(&bytes), &name).await?,
             Err(message) => {
                 has_failed = true;
-                if !call.has('s') {
+                if !call.has("s") {
                     call.print_error(message).await?;
                 }
             }
@@ -52,7 +52,7 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 struct Search<'a, 'b> {
-    call: &'a ProgramCall<'b>,
+    call: &'a Call<'b>,
     pattern: Regex,
     /// Number of lines to print before and after a match.
     before: usize,
@@ -65,7 +65,7 @@ struct Search<'a, 'b> {
 impl Search<'_, '_> {
     /// Returns the files to search: with `-r`, also those in directories.
     async fn files(&self, mut names: Vec<String>) -> Result<(Vec<String>, bool), StreamError> {
-        if !self.call.has('r') {
+        if !self.call.has("r") {
             return Ok((names, false));
         }
         if names.is_empty() {
@@ -92,12 +92,12 @@ impl Search<'_, '_> {
     /// Formats a line near a match. It has hyphens in place of the colons.
     fn context_line(&self, name: &str, number: usize, line: &str) -> String {
         let name = if self.has_names { format!("{name}-") } else { String::new() };
-        if self.call.has('n') { format!("{name}{number}-{line}\n") } else { format!("{name}{line}\n") }
+        if self.call.has("n") { format!("{name}{number}-{line}\n") } else { format!("{name}{line}\n") }
     }
 
     async fn lines(&mut self, input: Stdin, name: &str) -> Result<(), StreamError> {
         let call = self.call;
-        let max = call.options.value('m').and_then(|max| max.parse().ok()).unwrap_or(usize::MAX);
+        let max = call.options.value("m").and_then(|max| max.parse().ok()).unwrap_or(usize::MAX);
         let prefix = if self.has_names { format!("{name}:") } else { String::new() };
         let (mut number, mut count) = (0, 0);
         let (mut earlier, mut after_left, mut last_printed) = (VecDeque::new(), 0, 0);
@@ -105,7 +105,7 @@ impl Search<'_, '_> {
             && let Some(line) = input.read_line().await
         {
             number += 1;
-            if count == max || self.pattern.is_match(line.as_bytes()) == call.has('v') {
+            if count == max || self.pattern.is_match(line.as_bytes()) == call.has("v") {
                 if after_left > 0 {
                     call.print(self.context_line(name, number, &line)).await?;
                     (after_left, last_printed) = (after_left - 1, number);
@@ -116,10 +116,10 @@ impl Search<'_, '_> {
                 continue;
             }
             (count, self.found) = (count + 1, true);
-            if call.has('q') || call.has('l') {
+            if call.has("q") || call.has("l") {
                 break;
             }
-            if call.has('c') {
+            if call.has("c") {
                 continue;
             }
             if (self.before, self.after) != (0, 0) {
@@ -128,8 +128,8 @@ impl Search<'_, '_> {
                 call.print(gap.into_iter().chain(earlier.drain(..)).collect::<String>()).await?;
                 (after_left, last_printed) = (self.after, number);
             }
-            let start = if call.has('n') { format!("{prefix}{number}:") } else { prefix.clone() };
-            if call.has('o') {
+            let start = if call.has("n") { format!("{prefix}{number}:") } else { prefix.clone() };
+            if call.has("o") {
                 for part in self.pattern.find_iter(line.as_bytes()).filter(|part| !part.is_empty()) {
                     call.print([start.as_bytes(), part.as_bytes(), b"\n"].concat()).await?;
                 }
@@ -137,24 +137,24 @@ impl Search<'_, '_> {
                 call.print(format!("{start}{line}\n")).await?;
             }
         }
-        if call.has('q') {
+        if call.has("q") {
             return Ok(());
         }
-        if call.has('l') {
+        if call.has("l") {
             return call.print(if count > 0 { format!("{name}\n") } else { String::new() }).await;
         }
-        call.print(if call.has('c') { format!("{prefix}{count}\n") } else { String::new() }).await
+        call.print(if call.has("c") { format!("{prefix}{count}\n") } else { String::new() }).await
     }
 }
 
-fn compile(call: &ProgramCall<'_>, patterns: &[String]) -> Result<Regex, String> {
-    let one = |pattern: &str| match call.has('F') {
+fn compile(call: &Call<'_>, patterns: &[String]) -> Result<Regex, String> {
+    let one = |pattern: &str| match call.has("F") {
         true => regex::escape(pattern),
-        false => translate(pattern, call.has('E')),
+        false => translate(pattern, call.has("E")),
     };
     let all: Vec<String> = patterns.iter().flat_map(|pattern| pattern.split('\n')).map(one).collect();
     let all = format!("(?:{})", all.join("|"));
-    let all = if call.has('w') { format!(r"\b{all}\b") } else { all };
-    let all = if call.has('x') { format!("^{all}$") } else { all };
-    compile_translated(&all, call.has('i')).ok_or_else(|| format!("bad regex '{}'", patterns.join("\n")))
+    let all = if call.has("w") { format!(r"\b{all}\b") } else { all };
+    let all = if call.has("x") { format!("^{all}$") } else { all };
+    compile_translated(&all, call.has("i")).ok_or_else(|| format!("bad regex '{}'", patterns.join("\n")))
 }

@@ -1,12 +1,12 @@
 //! `hexdump -C`: bytes as hexadecimal numbers and as text.
 
-use super::call::{CommandResult, ProgramCall};
 use super::text::content;
+use crate::call::{Call, CommandResult};
 
 const LINE: usize = 16;
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
-    if !call.has('C') {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
+    if !call.has("C") {
         return call.print_error("labkit supports only the format of -C").await;
     }
     let (mut bytes, mut code) = (Vec::new(), 0);

@@ -3,18 +3,15 @@
 use std::cmp::Ordering;
 use std::time::Duration;
 
-use super::call::{CommandResult, ProgramCall};
 use super::text::{content, read_inputs};
+use crate::call::{Call, CommandResult};
 
-pub(super) async fn run(name: &str, call: &ProgramCall<'_>) -> CommandResult {
-    match name {
-        "head" | "tail" => head_or_tail(call, name == "head").await,
-        "wc" => count(call).await,
-        "sort" => sort(call).await,
-        "uniq" => unique(call).await,
-        // cut
-        _ => cut(call).await,
-    }
+pub(super) async fn head(call: &Call<'_>) -> CommandResult {
+    head_or_tail(call, true).await
+}
+
+pub(super) async fn tail(call: &Call<'_>) -> CommandResult {
+    head_or_tail(call, false).await
 }
 
 /// The part that `head` and `tail` print.
@@ -26,14 +23,14 @@ struct Amount {
     is_from_other_end: bool,
 }
 
-async fn head_or_tail(call: &ProgramCall<'_>, is_head: bool) -> CommandResult {
-    let is_bytes = call.has('c');
-    let text = call.options.value(if is_bytes { 'c' } else { 'n' }).unwrap_or("10");
+async fn head_or_tail(call: &Call<'_>, is_head: bool) -> CommandResult {
+    let is_bytes = call.has("c");
+    let text = call.options.value(if is_bytes { "c" } else { "n" }).unwrap_or("10");
     let (sign, digits) = (text.chars().next(), text.trim_start_matches(['+', '-']));
     let Ok(count) = digits.parse() else { return call.print_error(format!("invalid number '{text}'")).await };
     let is_from_other_end = sign == Some(if is_head { '-' } else { '+' });
     let amount = Amount { count, is_bytes, is_from_other_end };
-    if call.has('f') || call.has('F') {
+    if call.has("f") || call.has("F") {
         return follow(call, amount).await;
     }
     if is_head && call.operands().is_empty() && !is_bytes && !is_from_other_end {
@@ -83,7 +80,7 @@ fn selected(bytes: &[u8], amount: Amount, is_head: bool) -> &[u8] {
 }
 
 /// Follows a file with `tail -f`: reads it every second, like busybox.
-async fn follow(call: &ProgramCall<'_>, amount: Amount) -> CommandResult {
+async fn follow(call: &Call<'_>, amount: Amount) -> CommandResult {
     let Some(name) = call.operands().first().filter(|name| call.path(name) != "/dev/null") else {
         return std::future::pending().await;
     };
@@ -100,19 +97,19 @@ async fn follow(call: &ProgramCall<'_>, amount: Amount) -> CommandResult {
                 call.print(new).await?;
                 seen = Some(bytes.len());
             }
-            Err(_) if call.has('F') => {}
+            Err(_) if call.has("F") => {}
             Err(message) => return call.print_error(message).await,
         }
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
 }
 
-async fn count(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn count(call: &Call<'_>) -> CommandResult {
     let names = call.operands();
-    let has_options = ['l', 'w', 'c'].into_iter().any(|letter| call.has(letter));
+    let has_options = ["l", "w", "c"].into_iter().any(|letter| call.has(letter));
     let line = |counts: [usize; 3], name: &str| {
         let shown =
-            ['l', 'w', 'c'].into_iter().zip(counts).filter(|(letter, _)| !has_options || call.has(*letter));
+            ["l", "w", "c"].into_iter().zip(counts).filter(|(letter, _)| !has_options || call.has(letter));
         let shown: Vec<String> = shown.map(|(_, count)| count.to_string()).collect();
         format!("{} {name}", shown.join(" ")).trim_end().to_owned() + "\n"
     };
@@ -178,12 +175,12 @@ impl Key {
         if separator.is_none() { key.trim_start() } else { key }
     }
 
-    fn compare(&self, left: &str, right: &str, call: &ProgramCall<'_>) -> Ordering {
-        let separator = call.options.value('t');
+    fn compare(&self, left: &str, right: &str, call: &Call<'_>) -> Ordering {
+        let separator = call.options.value("t");
         let (left, right) = (self.of(left, separator), self.of(right, separator));
         let order = if self.is_numeric {
             leading_number(left).total_cmp(&leading_number(right))
-        } else if call.has('f') {
+        } else if call.has("f") {
             left.to_uppercase().cmp(&right.to_uppercase())
         } else {
             left.cmp(right)
@@ -198,10 +195,10 @@ fn leading_number(text: &str) -> f64 {
     text[..end.unwrap_or(text.len())].parse().unwrap_or_default()
 }
 
-async fn sort(call: &ProgramCall<'_>) -> CommandResult {
-    let (is_numeric, is_reversed) = (call.has('n'), call.has('r'));
+pub(super) async fn sort(call: &Call<'_>) -> CommandResult {
+    let (is_numeric, is_reversed) = (call.has("n"), call.has("r"));
     let mut keys = Vec::new();
-    for text in call.options.values('k') {
+    for text in call.options.values("k") {
         match Key::parse(text, is_numeric, is_reversed) {
             Some(key) => keys.push(key),
             None => return call.print_error(format!("bad field specification '{text}'")).await,
@@ -220,7 +217,7 @@ async fn sort(call: &ProgramCall<'_>) -> CommandResult {
         let orders = keys.iter().map(|key| key.compare(left, right, call));
         orders.fold(Ordering::Equal, Ordering::then)
     };
-    if call.has('u') {
+    if call.has("u") {
         lines.sort_by(compare);
         lines.dedup_by(|left, right| compare(left, right) == Ordering::Equal);
     } else {
@@ -232,7 +229,7 @@ async fn sort(call: &ProgramCall<'_>) -> CommandResult {
     Ok(0)
 }
 
-async fn unique(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn unique(call: &Call<'_>) -> CommandResult {
     let bytes = match read_inputs(call).await? {
         Ok(bytes) => bytes,
         Err(code) => return Ok(code),
@@ -245,17 +242,17 @@ async fn unique(call: &ProgramCall<'_>) -> CommandResult {
             None => runs.push((line, 1)),
         }
     }
-    let is_shown = |count: usize| if count > 1 { !call.has('u') } else { !call.has('d') };
+    let is_shown = |count: usize| if count > 1 { !call.has("u") } else { !call.has("d") };
     let line = |(line, count): &(&str, usize)| {
-        if call.has('c') { format!("{count:>7} {line}\n") } else { format!("{line}\n") }
+        if call.has("c") { format!("{count:>7} {line}\n") } else { format!("{line}\n") }
     };
     call.print(runs.iter().filter(|(_, count)| is_shown(*count)).map(line).collect::<String>()).await?;
     Ok(0)
 }
 
 /// Runs `cut -c LIST` and `cut -f LIST [-d DELIMITER] [-s]`.
-async fn cut(call: &ProgramCall<'_>) -> CommandResult {
-    let list = call.options.value('f').or(call.options.value('c'));
+pub(super) async fn cut(call: &Call<'_>) -> CommandResult {
+    let list = call.options.value("f").or(call.options.value("c"));
     let Some(list) = list else {
         return call.print_error("expected a list of bytes, characters, or fields").await;
     };
@@ -266,19 +263,19 @@ async fn cut(call: &ProgramCall<'_>) -> CommandResult {
         Ok(bytes) => bytes,
         Err(code) => return Ok(code),
     };
-    let delimiter = call.options.value('d').unwrap_or("\t");
+    let delimiter = call.options.value("d").unwrap_or("\t");
     let is_selected =
         |index: usize| ranges.iter().any(|(first, last)| (*first..=*last).contains(&(index + 1)));
     let mut text = String::new();
     for line in String::from_utf8_lossy(&bytes).lines() {
-        if !call.has('f') {
+        if !call.has("f") {
             text.extend(
                 line.chars().enumerate().filter(|(index, _)| is_selected(*index)).map(|(_, letter)| letter),
             );
         } else if line.contains(delimiter) {
             let fields = line.split(delimiter).enumerate().filter(|(index, _)| is_selected(*index));
             text.push_str(&fields.map(|(_, field)| field).collect::<Vec<_>>().join(delimiter));
-        } else if call.has('s') {
+        } else if call.has("s") {
             continue;
         } else {
             text.push_str(line);

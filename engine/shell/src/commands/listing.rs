@@ -3,32 +3,28 @@
 use jiff::Timestamp;
 
 use super::super::files::{Content, FileError, Node, absolute};
-use super::call::{CommandResult, ProgramCall};
-use super::lookup::PROGRAMS;
+use super::lookup::program_names;
+use crate::call::{Call, CommandResult};
 
 type Entry = (String, Node);
 
-pub(super) async fn run(name: &str, call: &ProgramCall<'_>) -> CommandResult {
-    if name == "ls" { list(call).await } else { print_status(call).await }
-}
-
-async fn list(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn list(call: &Call<'_>) -> CommandResult {
     let here = [".".to_owned()];
     let names = if call.operands().is_empty() { &here } else { call.operands() };
     let (mut code, mut files, mut directories) = (0, Vec::new(), Vec::new());
     for name in names {
         let path = call.path(name);
-        let node = if call.has('l') { call.files().node_itself(&path) } else { call.files().node(&path) };
+        let node = if call.has("l") { call.files().node_itself(&path) } else { call.files().node(&path) };
         match node {
             None => code = call.print_error(format!("{name}: {}", FileError::NotFound)).await?,
-            Some(node) if node.is_directory() && !call.has('d') => directories.push((name.clone(), node)),
+            Some(node) if node.is_directory() && !call.has("d") => directories.push((name.clone(), node)),
             Some(node) => files.push((name.clone(), node)),
         }
     }
     sort(call, &mut files);
     sort(call, &mut directories);
     call.print(files.iter().map(|entry| line(call, entry)).collect::<String>()).await?;
-    let has_titles = names.len() > 1 || call.has('R');
+    let has_titles = names.len() > 1 || call.has("R");
     let mut is_first = files.is_empty();
     // Used as a stack, so that each directory is followed by its subdirectories.
     directories.reverse();
@@ -38,12 +34,12 @@ async fn list(call: &ProgramCall<'_>) -> CommandResult {
         }
         is_first = false;
         let entries = entries(call, &call.path(&name));
-        if call.has('l') {
+        if call.has("l") {
             let blocks: usize = entries.iter().map(|(_, node)| node.size().div_ceil(4096) * 4).sum();
             call.print(format!("total {blocks}\n")).await?;
         }
         call.print(entries.iter().map(|entry| line(call, entry)).collect::<String>()).await?;
-        if call.has('R') {
+        if call.has("R") {
             let inner = entries
                 .into_iter()
                 .rev()
@@ -56,47 +52,47 @@ async fn list(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Returns the sorted entries of a directory. `/bin` also contains the simulated programs.
-fn entries(call: &ProgramCall<'_>, path: &str) -> Vec<Entry> {
+fn entries(call: &Call<'_>, path: &str) -> Vec<Entry> {
     let program =
         || Node { content: Content::File(Vec::new()), mode: 0o755, modified: Timestamp::UNIX_EPOCH };
-    let is_shown = |name: &String| call.has('a') || call.has('A') || !name.starts_with('.');
+    let is_shown = |name: &String| call.has("a") || call.has("A") || !name.starts_with('.');
     let names = call.files().list(path).unwrap_or_default();
     let entry = |name: String| Some((name.clone(), call.files().node_itself(&absolute(path, &name))?));
     let mut entries: Vec<Entry> = names.into_iter().filter(is_shown).filter_map(entry).collect();
     if path == "/bin" {
-        entries.extend(PROGRAMS.iter().map(|name| ((*name).to_owned(), program())));
+        entries.extend(program_names(call.context).into_iter().map(|name| (name.to_owned(), program())));
     }
-    if call.has('a') {
+    if call.has("a") {
         entries.extend([".", ".."].into_iter().filter_map(|name| entry(name.to_owned())));
     }
     sort(call, &mut entries);
     entries
 }
 
-fn sort(call: &ProgramCall<'_>, entries: &mut [Entry]) {
+fn sort(call: &Call<'_>, entries: &mut [Entry]) {
     entries.sort_by(|left, right| {
         let by_size =
-            if call.has('S') { right.1.size().cmp(&left.1.size()) } else { std::cmp::Ordering::Equal };
-        let by_time = if call.has('t') { right.1.modified.cmp(&left.1.modified) } else { by_size };
+            if call.has("S") { right.1.size().cmp(&left.1.size()) } else { std::cmp::Ordering::Equal };
+        let by_time = if call.has("t") { right.1.modified.cmp(&left.1.modified) } else { by_size };
         by_time.then_with(|| left.0.cmp(&right.0))
     });
-    if call.has('r') {
+    if call.has("r") {
         entries.reverse();
     }
 }
 
-fn line(call: &ProgramCall<'_>, (name, node): &Entry) -> String {
+fn line(call: &Call<'_>, (name, node): &Entry) -> String {
     let sign = match &node.content {
-        _ if !call.has('F') => "",
+        _ if !call.has("F") => "",
         Content::Directory => "/",
         Content::Link(_) => "@",
         Content::File(_) if node.mode & 0o111 != 0 => "*",
         Content::File(_) => "",
     };
-    if !call.has('l') {
+    if !call.has("l") {
         return format!("{name}{sign}\n");
     }
-    let size = if call.has('h') { short_size(node.size()) } else { node.size().to_string() };
+    let size = if call.has("h") { short_size(node.size()) } else { node.size().to_string() };
     let date = jiff::fmt::strtime::format("%b %e %H:%M", node.modified).unwrap_or_default();
     let target = match &node.content {
         Content::Link(target) => format!(" -> {target}"),
@@ -131,21 +127,21 @@ fn mode(node: &Node) -> String {
 }
 
 /// Runs `stat [-L] [-f] [-c FORMAT] FILE...`.
-async fn print_status(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn print_status(call: &Call<'_>) -> CommandResult {
     if call.operands().is_empty() {
         return call.print_error("missing operand").await;
     }
     let default = "  File: %n\n  Size: %s\t%F\nAccess: (%04a/%A)  Uid: (    0/    root)   Gid: (    0/    root)\nModify: %y";
-    let format = call.options.value('c').unwrap_or(default);
+    let format = call.options.value("c").unwrap_or(default);
     let mut code = 0;
     for name in call.operands() {
         let path = call.path(name);
-        let node = if call.has('L') { call.files().node(&path) } else { call.files().node_itself(&path) };
+        let node = if call.has("L") { call.files().node(&path) } else { call.files().node_itself(&path) };
         let Some(node) = node else {
             code = call.print_error(format!("can't stat '{name}': {}", FileError::NotFound)).await?;
             continue;
         };
-        let status = match call.has('f') {
+        let status = match call.has("f") {
             true => file_system_status(format, call.files().is_in_memory(&path)),
             false => status(format, name, &node),
         };

@@ -1,136 +1,69 @@
-//! The names of the commands, and the lookup of a command by its name.
+//! Finds a command by its name: a builtin, a program in `/bin`, or a script.
 
-use crate::files::{Content, Files, absolute, base};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::{COMMANDS, Command};
+use crate::context::ProcessContext;
+use crate::files::{Content, absolute, base};
+use crate::program::Program;
 
 /// Result of a command lookup.
 pub(crate) enum Lookup {
-    Program(&'static str),
+    Command(&'static Command),
+    /// A program of the container or the machine, with its name.
+    Installed(&'static str, Arc<dyn Program>),
     /// A file with shell commands.
     Script(String),
     NotFound,
     NotExecutable,
 }
 
-/// Commands that run within the shell.
-const BUILTINS: &[&str] = &[
-    ".", ":", "[", "[[", "break", "cd", "command", "continue", "echo", "eval", "exec", "exit", "export",
-    "false", "kill", "local", "printf", "pwd", "read", "return", "set", "shift", "source", "test", "trap",
-    "true", "type", "ulimit", "umask", "unset", "wait",
-];
-
-/// Programs in `/bin`.
-pub(super) const PROGRAMS: &[&str] = &[
-    "[",
-    "[[",
-    "ash",
-    "awk",
-    "base64",
-    "basename",
-    "cat",
-    "chmod",
-    "cp",
-    "curl",
-    "cut",
-    "date",
-    "dd",
-    "df",
-    "dig",
-    "dirname",
-    "du",
-    "echo",
-    "env",
-    "expr",
-    "false",
-    "find",
-    "getent",
-    "grep",
-    "head",
-    "hexdump",
-    "hostname",
-    "id",
-    "ip",
-    "iptables-save",
-    "ipvsadm",
-    "kill",
-    "ln",
-    "ls",
-    "mkdir",
-    "mount",
-    "mv",
-    "nc",
-    "nft",
-    "nproc",
-    "nslookup",
-    "ping",
-    "printenv",
-    "printf",
-    "ps",
-    "pwd",
-    "readlink",
-    "rm",
-    "rmdir",
-    "sed",
-    "seq",
-    "sh",
-    "sleep",
-    "sort",
-    "stat",
-    "sysctl",
-    "tail",
-    "tar",
-    "tee",
-    "test",
-    "timeout",
-    "touch",
-    "tr",
-    "true",
-    "tty",
-    "uname",
-    "uniq",
-    "wc",
-    "wget",
-    "which",
-    "whoami",
-    "xargs",
-    "yes",
-];
-
 pub(crate) fn is_shell(name: &str) -> bool {
     matches!(base(name), "sh" | "ash" | "bash")
 }
 
-pub(crate) fn builtin(name: &str) -> Option<&'static str> {
-    BUILTINS.iter().copied().find(|known| *known == name)
+pub(crate) fn find_builtin(name: &str) -> Option<&'static Command> {
+    command(name).filter(|command| command.is_builtin)
+}
+
+fn command(name: &str) -> Option<&'static Command> {
+    COMMANDS.binary_search_by_key(&name, |command| command.name).ok().map(|index| &COMMANDS[index])
+}
+
+/// Returns the names of the programs in `/bin`.
+pub(super) fn program_names(context: &ProcessContext) -> BTreeSet<&'static str> {
+    let tools = COMMANDS.iter().filter(|command| command.is_in_bin).map(|command| command.name);
+    tools.chain(context.runtime.installed().into_iter().map(|(name, _)| name)).collect()
 }
 
 /// Returns the program at a path, if its directory is one of those for programs.
-pub(super) fn program(path: &str) -> Option<&'static str> {
+pub(super) fn program(context: &ProcessContext, path: &str) -> Option<Lookup> {
     let (directory, name) = path.rsplit_once('/')?;
-    let is_of_programs = matches!(directory, "/bin" | "/usr/bin" | "/sbin" | "/usr/sbin");
-    PROGRAMS.iter().copied().find(|known| is_of_programs && *known == name)
+    let has_tools = matches!(directory, "/bin" | "/usr/bin" | "/sbin" | "/usr/sbin");
+    if !has_tools && directory != "/usr/local/bin" {
+        return None;
+    }
+    match context.runtime.installed().into_iter().find(|(known, _)| *known == name) {
+        Some((name, program)) => Some(Lookup::Installed(name, program)),
+        None => command(name).filter(|command| has_tools && command.is_in_bin).map(Lookup::Command),
+    }
 }
 
-/// Looks up a command. A name without a slash is searched in the directories of `search`.
-pub(crate) fn look_up(files: &Files, directory: &str, search: &str, name: &str) -> Lookup {
-    if name.is_empty() {
-        return Lookup::NotFound;
-    }
+/// Looks up a program. A name without a slash is searched in the directories of `PATH`.
+pub(crate) fn look_up(context: &ProcessContext, name: &str) -> Lookup {
     if name.contains('/') {
-        return at(files, &absolute(directory, name));
+        return at(context, &context.path(name));
     }
-    for place in search.split(':') {
-        match at(files, &absolute(place, name)) {
-            Lookup::NotFound => {}
-            found => return found,
-        }
-    }
-    Lookup::NotFound
+    let places = context.search_path().filter(|_| !name.is_empty());
+    let mut found = places.map(|place| at(context, &absolute(place, name)));
+    found.find(|found| !matches!(found, Lookup::NotFound)).unwrap_or(Lookup::NotFound)
 }
 
-fn at(files: &Files, path: &str) -> Lookup {
-    let Some(node) = files.node(path) else {
-        let target = files.resolve(path, true).unwrap_or_default();
-        return program(&target).map_or(Lookup::NotFound, Lookup::Program);
+fn at(context: &ProcessContext, path: &str) -> Lookup {
+    let Some(node) = context.files.node(path) else {
+        let target = context.files.resolve(path, true).unwrap_or_default();
+        return program(context, &target).unwrap_or(Lookup::NotFound);
     };
     match node.content {
         Content::File(content) if node.mode & 0o111 != 0 => {
@@ -142,13 +75,8 @@ fn at(files: &Files, path: &str) -> Lookup {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
     #[test]
-    fn every_listed_name_is_a_command() {
-        let known = |name: &&&str| BUILTINS.contains(name) || program(&format!("/bin/{name}")).is_some();
-        assert!(BUILTINS.iter().chain(PROGRAMS).all(|name| known(&name)));
-        let sorted = |names: &[&str]| names.is_sorted();
-        assert!(sorted(BUILTINS) && sorted(PROGRAMS));
+    fn the_commands_are_sorted() {
+        assert!(super::COMMANDS.is_sorted_by_key(|command| command.name));
     }
 }

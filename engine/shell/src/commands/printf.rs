@@ -1,6 +1,6 @@
 //! `printf`, and the escape sequences that it shares with `echo` and `tr`.
 
-use super::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
 
 /// Maximum width of a field.
 const WIDTH_MAX: usize = 1000;
@@ -38,7 +38,7 @@ pub(super) fn unescape(text: &str) -> String {
 }
 
 /// Applies the format repeatedly until all arguments are used.
-pub(super) async fn printf(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn printf(call: &Call<'_>) -> CommandResult {
     let Some((format, mut arguments)) = call.arguments().split_first() else {
         call.print_error("usage: printf FORMAT [ARG]...").await?;
         return Ok(2);

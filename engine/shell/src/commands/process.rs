@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::super::processes::Disposition;
 use super::super::signals::Signal;
 use super::Invocation;
-use super::call::CommandResult;
+use crate::call::CommandResult;
 
 /// Longest duration that a timer can represent.
 const SLEEP_MAX: Duration = Duration::from_secs(365 * 24 * 3600);
@@ -107,7 +107,7 @@ fn parse_duration(text: &str) -> Option<Duration> {
 
 /// Runs `timeout [-s SIGNAL] SECONDS PROGRAM [ARGUMENT]...`.
 async fn timeout(call: &mut Invocation<'_>) -> CommandResult {
-    let signal = call.options.value('s').map_or(Some(Signal::TERMINATE), Signal::parse);
+    let signal = call.options.value("s").map_or(Some(Signal::TERMINATE), Signal::parse);
     let Some(signal) = signal else { return call.print_error("bad signal name").await };
     let [limit, words @ ..] = call.operands() else { return call.print_error("missing operand").await };
     let Some(limit) = parse_duration(limit).filter(|_| !words.is_empty()) else {

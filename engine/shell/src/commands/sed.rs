@@ -3,9 +3,9 @@
 use regex::bytes::Regex;
 
 use super::super::streams::StreamError;
-use super::call::{CommandResult, ProgramCall};
 use super::regular_expression::compile;
 use super::text::content;
+use crate::call::{Call, CommandResult};
 
 /// A line that a command applies to.
 #[derive(Debug)]
@@ -42,9 +42,9 @@ enum Piece {
 }
 
 /// Runs `sed [-nEri] SCRIPT [FILE]...`.
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let mut names = call.operands().to_vec();
-    let mut scripts: Vec<String> = call.options.values('e').map(str::to_owned).collect();
+    let mut scripts: Vec<String> = call.options.values("e").map(str::to_owned).collect();
     if scripts.is_empty() && !names.is_empty() {
         scripts.push(names.remove(0));
     }
@@ -54,7 +54,7 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
     let mut parser = Parser {
         letters: scripts.join("\n").chars().collect(),
         at: 0,
-        is_extended: call.has('E') || call.has('r'),
+        is_extended: call.has("E") || call.has("r"),
     };
     let mut commands = match parser.commands() {
         Ok(commands) => commands,
@@ -72,8 +72,8 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
                 continue;
             }
         };
-        let edited = edit(&mut commands, &bytes, call.has('n'));
-        if !call.has('i') || name == "-" {
+        let edited = edit(&mut commands, &bytes, call.has("n"));
+        if !call.has("i") || name == "-" {
             call.print(edited).await?;
         } else if call.files().write(&call.path(name), &edited, false, call.now()).is_err() {
             return Err(StreamError::Full);

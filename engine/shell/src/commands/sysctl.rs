@@ -1,12 +1,12 @@
 //! `sysctl`: reads kernel parameters from `/proc/sys`.
 
-use super::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
 
 const ROOT: &str = "/proc/sys";
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let mut names = call.operands().to_vec();
-    if call.has('a') {
+    if call.has("a") {
         let all = call.files().tree(ROOT).unwrap_or_default();
         let files = all.into_iter().filter(|(_, node)| !node.is_directory());
         names = files.map(|(path, _)| path[ROOT.len() + 1..].replace('/', ".")).collect();
@@ -25,9 +25,9 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
             Ok(value) => {
                 let value = String::from_utf8_lossy(&value).into_owned();
                 let name = name.replace('/', ".");
-                call.print(if call.has('n') { value } else { format!("{name} = {value}") }).await?;
+                call.print(if call.has("n") { value } else { format!("{name} = {value}") }).await?;
             }
-            Err(_) if call.has('e') => {}
+            Err(_) if call.has("e") => {}
             Err(error) => code = call.print_error(format!("error: '{path}': {error}")).await?,
         }
     }

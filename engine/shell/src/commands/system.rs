@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use super::Invocation;
 use super::builtins::location;
-use super::call::CommandResult;
+use crate::call::CommandResult;
 
 pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> CommandResult {
     let text = match name {
@@ -18,7 +18,7 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> CommandResult 
         "pwd" => call.shell.context.working_directory.clone(),
         "tty" if call.shell.context.is_terminal => "/dev/pts/0".to_owned(),
         "tty" => {
-            call.print(if call.has('s') { "" } else { "not a tty\n" }).await?;
+            call.print(if call.has("s") { "" } else { "not a tty\n" }).await?;
             return Ok(1);
         }
         "uname" => uname(call),
@@ -40,7 +40,7 @@ async fn mounts(call: &Invocation<'_>) -> CommandResult {
         .collect();
     all.insert(1, ("proc", "/proc", "proc", "rw,nosuid,nodev,noexec"));
     all.insert(2, ("cgroup", "/sys/fs/cgroup", "cgroup2", "ro,nosuid,nodev,noexec"));
-    let wanted = call.options.values('t').last();
+    let wanted = call.options.values("t").last();
     let mut text = String::new();
     for (device, path, kind, options) in all {
         if wanted.is_none_or(|wanted| wanted == kind) {
@@ -53,14 +53,14 @@ async fn mounts(call: &Invocation<'_>) -> CommandResult {
 
 async fn date(call: &Invocation<'_>) -> CommandResult {
     let format = match call.operands() {
-        [] if call.has('I') => "%Y-%m-%d",
+        [] if call.has("I") => "%Y-%m-%d",
         [] => "%a %b %e %H:%M:%S UTC %Y",
         [format, ..] => match format.strip_prefix('+') {
             Some(format) => format,
             None => return call.print_error("can't set date: Operation not permitted").await,
         },
     };
-    match jiff::fmt::strtime::format(format, call.shell.context.world.clock().now()) {
+    match jiff::fmt::strtime::format(format, call.shell.context.now()) {
         Ok(text) => {
             call.print(text + "\n").await?;
             Ok(0)
@@ -72,15 +72,15 @@ async fn date(call: &Invocation<'_>) -> CommandResult {
 /// Runs `env [-i] [-u NAME] [NAME=VALUE]... [PROGRAM [ARGUMENT]...]`.
 async fn environment(call: &mut Invocation<'_>) -> CommandResult {
     let mut shell = call.shell.nested();
-    if call.has('i') {
-        shell.context.environment.clear();
+    if call.has("i") {
+        shell.context.environment_mut().clear();
     }
-    for name in call.options.values('u') {
-        shell.context.environment.remove(name);
+    for name in call.options.values("u") {
+        shell.context.environment_mut().remove(name);
     }
     let mut rest = call.operands();
     while let Some((name, value)) = rest.first().and_then(|word| word.split_once('=')) {
-        shell.context.environment.insert(name.to_owned(), value.to_owned());
+        shell.context.environment_mut().insert(name.to_owned(), value.to_owned());
         rest = &rest[1..];
     }
     if !rest.is_empty() {
@@ -105,7 +105,7 @@ async fn print_environment(call: &Invocation<'_>) -> CommandResult {
 /// Returns the host name, or with `-i` its address in `/etc/hosts`.
 fn host_name(call: &Invocation<'_>) -> String {
     let name = call.shell.value("HOSTNAME").unwrap_or_default();
-    if !call.has('i') {
+    if !call.has("i") {
         return name;
     }
     let hosts = call.shell.context.files.read("/etc/hosts").unwrap_or_default();
@@ -118,10 +118,10 @@ fn host_name(call: &Invocation<'_>) -> String {
 fn id(call: &Invocation<'_>) -> String {
     let (user, group) = call.shell.context.ids;
     let named = |id: i64| if id == 0 { "0(root)".to_owned() } else { id.to_string() };
-    let short = |id: i64| if call.has('n') && id == 0 { "root".to_owned() } else { id.to_string() };
-    if call.has('u') {
+    let short = |id: i64| if call.has("n") && id == 0 { "root".to_owned() } else { id.to_string() };
+    if call.has("u") {
         short(user)
-    } else if call.has('g') || call.has('G') {
+    } else if call.has("g") || call.has("G") {
         short(group)
     } else {
         format!("uid={} gid={} groups={}", named(user), named(group), named(group))
@@ -130,13 +130,12 @@ fn id(call: &Invocation<'_>) -> String {
 
 fn uname(call: &Invocation<'_>) -> String {
     let host = call.shell.value("HOSTNAME").unwrap_or_default();
-    let all = [('s', "Linux"), ('n', &host), ('r', "6.1.0"), ('v', "#1 SMP"), ('m', "x86_64")];
-    let is_shown = |letter: char| call.has('a') || call.has(letter);
-    let shown: Vec<&str> =
-        all.iter().filter(|(letter, _)| is_shown(*letter)).map(|(_, text)| *text).collect();
+    let all = [("s", "Linux"), ("n", &host), ("r", "6.1.0"), ("v", "#1 SMP"), ("m", "x86_64")];
+    let is_shown = |letter: &str| call.has("a") || call.has(letter);
+    let shown: Vec<&str> = all.iter().filter(|(letter, _)| is_shown(letter)).map(|(_, text)| *text).collect();
     match shown.as_slice() {
         [] => "Linux".to_owned(),
-        _ if call.has('a') => format!("{} GNU/Linux", shown.join(" ")),
+        _ if call.has("a") => format!("{} GNU/Linux", shown.join(" ")),
         shown => shown.join(" "),
     }
 }

@@ -1,13 +1,13 @@
 //! `test` and `[`.
 
 use super::super::files::Content;
-use super::call::{CommandResult, ProgramCall};
 use super::lookup::program;
+use crate::call::{Call, CommandResult};
 
 /// Maximum length of an expression, which is evaluated recursively.
 const WORDS_MAX: usize = 200;
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let mut words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
     let closing = match call.name() {
         "[" => Some("]"),
@@ -32,7 +32,7 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Evaluates an expression. `-a` binds more tightly than `-o`.
-fn evaluate(call: &ProgramCall<'_>, words: &[&str]) -> Result<bool, String> {
+fn evaluate(call: &Call<'_>, words: &[&str]) -> Result<bool, String> {
     if words.len() > 3 {
         for joint in ["-o", "-a"] {
             if let Some(at) = words.iter().position(|word| *word == joint) {
@@ -51,12 +51,12 @@ fn evaluate(call: &ProgramCall<'_>, words: &[&str]) -> Result<bool, String> {
     }
 }
 
-fn unary(call: &ProgramCall<'_>, operator: &str, word: &str) -> Result<bool, String> {
+fn unary(call: &Call<'_>, operator: &str, word: &str) -> Result<bool, String> {
     let path = call.path(word);
     let node = || call.files().node(&path);
     let is_link =
         || matches!(call.files().node_itself(&path).map(|node| node.content), Some(Content::Link(_)));
-    let is_program = || program(&path).is_some();
+    let is_program = || program(call.context, &path).is_some();
     Ok(match operator {
         "-z" => word.is_empty(),
         "-n" => !word.is_empty(),

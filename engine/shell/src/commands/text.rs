@@ -5,31 +5,29 @@ use base64::prelude::BASE64_STANDARD;
 
 use super::super::files::base;
 use super::super::streams::{Stdin, StreamError};
-use super::call::{CommandResult, ProgramCall};
-use super::printf::{printf, unescape};
-use super::translate::translate;
+use super::printf::unescape;
+use crate::call::{Call, CommandResult};
 
 /// Maximum input of a command that reads all of it before it writes.
 const TEXT_MAX: usize = 64 << 20;
 
-pub(super) async fn run(name: &str, call: &ProgramCall<'_>) -> CommandResult {
-    match name {
-        "echo" => echo(call).await,
-        "printf" => printf(call).await,
-        "cat" => cat(call).await,
-        "tee" => tee(call).await,
-        "tr" => translate(call).await,
-        "seq" => seq(call).await,
-        "yes" => yes(call).await,
-        "basename" | "dirname" => part_of_path(name, call).await,
-        "false" => Ok(1),
-        "base64" => encode(call).await,
-        // true
-        _ => Ok(0),
-    }
+pub(super) async fn succeed(_: &Call<'_>) -> CommandResult {
+    Ok(0)
 }
 
-async fn echo(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn fail(_: &Call<'_>) -> CommandResult {
+    Ok(1)
+}
+
+pub(super) async fn basename(call: &Call<'_>) -> CommandResult {
+    part_of_path("basename", call).await
+}
+
+pub(super) async fn dirname(call: &Call<'_>) -> CommandResult {
+    part_of_path("dirname", call).await
+}
+
+pub(super) async fn echo(call: &Call<'_>) -> CommandResult {
     let mut words = call.arguments();
     let (mut ends, mut escapes) = (true, false);
     while let Some(option) = words.first().filter(|word| matches!(word.as_str(), "-n" | "-e" | "-ne" | "-en"))
@@ -50,7 +48,7 @@ async fn echo(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Copies chunks as they arrive, so that interactive input appears at once.
-async fn cat(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn cat(call: &Call<'_>) -> CommandResult {
     let (mut code, mut number) = (0, 0);
     for name in &call.inputs() {
         let input = match content_stream(call, name) {
@@ -60,7 +58,7 @@ async fn cat(call: &ProgramCall<'_>) -> CommandResult {
                 continue;
             }
         };
-        if call.has('n') {
+        if call.has("n") {
             while let Some(line) = input.read_line().await {
                 number += 1;
                 call.print(format!("{number:>6}\t{line}\n")).await?;
@@ -74,7 +72,7 @@ async fn cat(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Opens a file, or stdin for `-`. The error is busybox's message.
-pub(super) fn content_stream(call: &ProgramCall<'_>, name: &str) -> Result<Stdin, String> {
+pub(super) fn content_stream(call: &Call<'_>, name: &str) -> Result<Stdin, String> {
     match call.path(name).as_str() {
         _ if name == "-" => Ok(call.io.stdin.clone()),
         "/dev/stdin" => Ok(call.io.stdin.clone()),
@@ -87,16 +85,16 @@ pub(super) fn content_stream(call: &ProgramCall<'_>, name: &str) -> Result<Stdin
 }
 
 /// Returns a file's content, or all of stdin for `-`. The error is busybox's message.
-pub(super) async fn content(call: &ProgramCall<'_>, name: &str) -> Result<Vec<u8>, String> {
+pub(super) async fn content(call: &Call<'_>, name: &str) -> Result<Vec<u8>, String> {
     let read = content_stream(call, name)?.read_to_end(TEXT_MAX).await;
     read.map_err(|_| format!("'{name}' is too long"))
 }
 
-async fn tee(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn tee(call: &Call<'_>) -> CommandResult {
     let names = call.operands();
     let mut code = 0;
     for name in names {
-        if let Err(error) = call.files().write(&call.path(name), &[], call.has('a'), call.now()) {
+        if let Err(error) = call.files().write(&call.path(name), &[], call.has("a"), call.now()) {
             code = call.print_error(format!("{name}: {error}")).await?;
         }
     }
@@ -112,7 +110,7 @@ async fn tee(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Runs `seq [-w] [-s SEPARATOR] [FIRST [STEP]] LAST`.
-async fn seq(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn seq(call: &Call<'_>) -> CommandResult {
     let numbers: Result<Vec<i64>, _> = call.operands().iter().map(|word| word.parse()).collect();
     let (first, step, last) = match numbers.as_deref() {
         Ok([last]) => (1, 1, *last),
@@ -120,8 +118,8 @@ async fn seq(call: &ProgramCall<'_>) -> CommandResult {
         Ok([first, step, last]) if *step != 0 => (*first, *step, *last),
         _ => return call.print_error("usage: seq [FIRST [STEP]] LAST").await,
     };
-    let separator = call.options.value('s').unwrap_or("\n");
-    let width = if call.has('w') { first.to_string().len().max(last.to_string().len()) } else { 0 };
+    let separator = call.options.value("s").unwrap_or("\n");
+    let width = if call.has("w") { first.to_string().len().max(last.to_string().len()) } else { 0 };
     let has_next = |number: i64| if step > 0 { number <= last } else { number >= last };
     let mut next = Some(first).filter(|first| has_next(*first));
     while let Some(number) = next {
@@ -134,7 +132,7 @@ async fn seq(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Prints one line per millisecond, because a command without an end must take simulated time.
-async fn yes(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn yes(call: &Call<'_>) -> CommandResult {
     let line = match call.arguments() {
         [] => "y\n".to_owned(),
         words => words.join(" ") + "\n",
@@ -152,7 +150,7 @@ async fn yield_periodically(number: i64) {
     }
 }
 
-async fn part_of_path(name: &str, call: &ProgramCall<'_>) -> CommandResult {
+async fn part_of_path(name: &str, call: &Call<'_>) -> CommandResult {
     let Some(path) = call.operands().first() else { return call.print_error("missing operand").await };
     let part = match name {
         "basename" => match call.operands().get(1) {
@@ -172,8 +170,8 @@ async fn part_of_path(name: &str, call: &ProgramCall<'_>) -> CommandResult {
 }
 
 /// Runs `base64 [-d] [-w COLUMNS] [FILE]`.
-async fn encode(call: &ProgramCall<'_>) -> CommandResult {
-    let columns = call.options.value('w').unwrap_or("76");
+pub(super) async fn encode(call: &Call<'_>) -> CommandResult {
+    let columns = call.options.value("w").unwrap_or("76");
     let Ok(columns) = columns.parse::<usize>() else {
         return call.print_error(format!("invalid number '{columns}'")).await;
     };
@@ -181,7 +179,7 @@ async fn encode(call: &ProgramCall<'_>) -> CommandResult {
         Ok(bytes) => bytes,
         Err(code) => return Ok(code),
     };
-    if call.has('d') {
+    if call.has("d") {
         let packed: Vec<u8> = bytes.into_iter().filter(|byte| !byte.is_ascii_whitespace()).collect();
         return match BASE64_STANDARD.decode(packed) {
             Ok(plain) => call.print(plain).await.map(|()| 0),
@@ -201,7 +199,7 @@ async fn encode(call: &ProgramCall<'_>) -> CommandResult {
 
 /// Returns the joined content of the files, or stdin if no file is named. The inner error is the exit code of a
 /// failure.
-pub(super) async fn read_inputs(call: &ProgramCall<'_>) -> Result<Result<Vec<u8>, i32>, StreamError> {
+pub(super) async fn read_inputs(call: &Call<'_>) -> Result<Result<Vec<u8>, i32>, StreamError> {
     let mut all = Vec::new();
     for name in &call.inputs() {
         match content(call, name).await {

@@ -1,14 +1,14 @@
 //! `tr`.
 
-use super::call::{CommandResult, ProgramCall};
 use super::printf::unescape;
+use crate::call::{Call, CommandResult};
 
 /// Runs `tr [-cds] SET1 [SET2]`.
-pub(super) async fn translate(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn translate(call: &Call<'_>) -> CommandResult {
     let sets: Vec<Vec<char>> = call.operands().iter().map(|set| letters(&unescape(set))).collect();
     let Some(from) = sets.first() else { return call.print_error("missing operand").await };
     let to = sets.get(1).filter(|to| !to.is_empty());
-    if to.is_none() && !call.has('d') && !call.has('s') {
+    if to.is_none() && !call.has("d") && !call.has("s") {
         return call.print_error("missing operand").await;
     }
     // The letters whose repetitions `-s` removes.
@@ -18,14 +18,14 @@ pub(super) async fn translate(call: &ProgramCall<'_>) -> CommandResult {
         let mut text = String::new();
         for letter in piece.chars() {
             let at = from.iter().position(|known| *known == letter);
-            let at = if call.has('c') { at.is_none().then_some(usize::MAX) } else { at };
+            let at = if call.has("c") { at.is_none().then_some(usize::MAX) } else { at };
             let letter = match (at, to) {
-                (Some(_), _) if call.has('d') => continue,
+                (Some(_), _) if call.has("d") => continue,
                 (Some(at), Some(to)) => *to.get(at).or(to.last()).unwrap_or(&letter),
                 _ => letter,
             };
-            let is_in_set = squeezed.contains(&letter) != (call.has('c') && to.is_none());
-            if call.has('s') && last == Some(letter) && is_in_set {
+            let is_in_set = squeezed.contains(&letter) != (call.has("c") && to.is_none());
+            if call.has("s") && last == Some(letter) && is_in_set {
                 continue;
             }
             last = Some(letter);

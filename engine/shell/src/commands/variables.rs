@@ -16,7 +16,7 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
         // unset
         _ => {
             for name in call.options.operands.clone() {
-                if call.has('f') {
+                if call.has("f") {
                     call.shell.functions.remove(&name);
                 } else {
                     call.shell.unset(&name);
@@ -46,7 +46,7 @@ async fn export(call: &mut Invocation<'_>) -> Result<(), String> {
             None => (word.as_str(), None),
         };
         check_name(name)?;
-        if call.has('n') {
+        if call.has("n") {
             let value = value.or_else(|| call.shell.value(name)).unwrap_or_default();
             call.shell.unset(name);
             call.shell.assign(name, value)?;
@@ -80,10 +80,10 @@ fn local(call: &mut Invocation<'_>) -> Result<(), String> {
 
 /// Runs `read [-r] [-p PROMPT] [-t SECONDS] [NAME]...`.
 async fn read(call: &mut Invocation<'_>) -> i32 {
-    if let Some(prompt) = call.options.value('p') {
+    if let Some(prompt) = call.options.value("p") {
         let _nobody_reads = call.io.stderr.write(prompt).await;
     }
-    let timeout = call.options.value('t').map(|seconds| seconds.parse::<f64>());
+    let timeout = call.options.value("t").map(|seconds| seconds.parse::<f64>());
     let line = match timeout {
         None => call.io.stdin.read_line().await,
         Some(seconds) => {
@@ -93,7 +93,7 @@ async fn read(call: &mut Invocation<'_>) -> i32 {
     };
     let is_end = line.is_none();
     let mut line = line.unwrap_or_default();
-    if !call.has('r') {
+    if !call.has("r") {
         line = without_backslashes(&line);
     }
     let names = match call.operands() {

@@ -1,14 +1,14 @@
 //! `xargs`: runs a program with words from stdin.
 
 use super::Invocation;
-use super::call::CommandResult;
+use crate::call::CommandResult;
 use crate::streams::{Io, Stdin};
 
 const INPUT_BYTES_MAX: usize = 1 << 20;
 
 /// Runs `xargs [-0rt] [-n COUNT] [-I TEXT] [PROGRAM [ARGUMENT]...]`.
 pub(super) async fn run(call: &Invocation<'_>) -> CommandResult {
-    let count = match call.options.value('n').map(|text| (text, text.parse::<usize>())) {
+    let count = match call.options.value("n").map(|text| (text, text.parse::<usize>())) {
         None => usize::MAX,
         Some((_, Ok(count @ 1..))) => count,
         Some((text, _)) => return call.print_error(format!("invalid number '{text}'")).await,
@@ -17,8 +17,8 @@ pub(super) async fn run(call: &Invocation<'_>) -> CommandResult {
         return call.print_error("argument line too long").await;
     };
     let input = String::from_utf8_lossy(&input);
-    let placeholder = call.options.value('I');
-    let items: Vec<String> = if call.has('0') {
+    let placeholder = call.options.value("I");
+    let items: Vec<String> = if call.has("0") {
         input.split_terminator('\0').map(str::to_owned).collect()
     } else if placeholder.is_some() {
         input.lines().map(str::trim_start).filter(|line| !line.is_empty()).map(str::to_owned).collect()
@@ -31,7 +31,7 @@ pub(super) async fn run(call: &Invocation<'_>) -> CommandResult {
     let echo = ["echo".to_owned()];
     let program = if call.operands().is_empty() { &echo } else { call.operands() };
     let mut batches: Vec<&[String]> = items.chunks(if placeholder.is_some() { 1 } else { count }).collect();
-    if batches.is_empty() && placeholder.is_none() && !call.has('r') {
+    if batches.is_empty() && placeholder.is_none() && !call.has("r") {
         batches.push(&[]);
     }
     let mut code = 0;
@@ -45,7 +45,7 @@ pub(super) async fn run(call: &Invocation<'_>) -> CommandResult {
             Some(text) => program.iter().map(|word| word.replace(text, &batch[0])).collect(),
             None => [program, batch].concat(),
         };
-        if call.has('t') {
+        if call.has("t") {
             call.io.stderr.write(words.join(" ") + "\n").await?;
         }
         let io = Io { stdin: Stdin::from_bytes(b""), ..call.io.clone() };

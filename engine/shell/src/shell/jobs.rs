@@ -8,13 +8,14 @@ use futures::future::{BoxFuture, join_all};
 use labkit_sim::watch;
 use tokio::task::JoinHandle;
 
-use super::super::commands::{self, Invocation, Lookup};
-use super::super::context::{OtherProgram, path_of};
+use super::super::commands::{self, Lookup};
 use super::super::processes::{Disposition, Process};
 use super::super::signals::Signal;
-use super::super::streams::{Io, Stdin, StreamError};
+use super::super::streams::{Io, Stdin};
 use super::super::syntax::{Command, Kind, List, Statement};
 use super::{Flow, Shell};
+use crate::call::Call;
+use crate::program::Program;
 
 /// The commands that a subshell runs.
 #[derive(Debug)]
@@ -56,7 +57,7 @@ impl Shell {
     fn fork(&self) -> Option<Shell> {
         let at = &self.context;
         let name = at.processes.command(self.process.id);
-        let process = at.processes.start(name, at.ids.0, at.world.clock().now())?;
+        let process = at.processes.start(name, at.ids.0, at.now())?;
         let shell = self.clone();
         Some(Shell {
             process,
@@ -192,11 +193,11 @@ impl Shell {
         let words = words.to_vec();
         if self.is_replaced {
             let mut shell = self.clone();
-            shell.context.environment.extend(values);
+            shell.context.environment_mut().extend(values);
             return shell.replace(&words, io).await;
         }
         let Some(mut shell) = self.fork() else { return self.fork_failed(&io).await };
-        shell.context.environment.extend(values);
+        shell.context.environment_mut().extend(values);
         Task(labkit_sim::spawn(async move { shell.replace(&words, io).await })).end().await
     }
 
@@ -211,41 +212,34 @@ impl Shell {
     }
 
     async fn run_found(&mut self, words: &[String], io: Io) -> i32 {
-        let at = &self.context;
-        if let Some((name, programs)) = at.find_more(&words[0]) {
-            return match programs.run(name, words, at, io).await {
-                Ok(code) => code,
-                Err(StreamError::Pipe) => Signal::PIPE.exit_code(),
-                Err(StreamError::Full) => 1,
-            };
-        }
-        let why =
-            match commands::look_up(&at.files, &at.working_directory, path_of(&at.environment), &words[0]) {
-                Lookup::Program(name) => {
-                    let mut shell = self.nested();
-                    return commands::run(name, Invocation::new(words, &mut shell, io)).await.code();
-                }
-                Lookup::Script(text) => return self.nested().script(&text, words.to_vec(), io).await,
-                Lookup::NotFound => match at.other_programs.as_ref().and_then(|find| find(&words[0])) {
-                    Some(other) => return self.run_other(other).await,
-                    None => ("not found", 127),
-                },
-                Lookup::NotExecutable => ("Permission denied", 126),
-            };
-        self.print_error(&format!("{}: {}", words[0], why.0), &io).await;
-        why.1
+        let (why, code) = match commands::look_up(&self.context, &words[0]) {
+            Lookup::Command(command) => return command.run(words, &mut self.nested(), io).await.code(),
+            Lookup::Installed(_, program) => return self.execute(&*program, words, io).await,
+            Lookup::Script(text) => return self.nested().script(&text, words.to_vec(), io).await,
+            Lookup::NotFound => match self.context.runtime.fallback(&words[0]) {
+                Some(program) => return self.execute(&*program, words, io).await,
+                None => ("not found", 127),
+            },
+            Lookup::NotExecutable => ("Permission denied", 126),
+        };
+        self.print_error(&format!("{}: {why}", words[0]), &io).await;
+        code
     }
 
-    /// Runs a program of the image.
-    async fn run_other(&self, program: OtherProgram) -> i32 {
-        if !program.exits_on_sigterm {
-            return program.running.await;
+    /// Runs a program of the container or the machine in this process.
+    async fn execute(&self, program: &dyn Program, words: &[String], io: Io) -> i32 {
+        if program.handles_sigterm() {
+            self.process.set_disposition(Signal::TERMINATE, Disposition::Handle);
         }
-        self.process.set_disposition(Signal::TERMINATE, Disposition::Handle);
-        tokio::select! {
+        let call = Call::new(words, io, &self.context);
+        let result = tokio::select! {
             biased;
-            _ = self.process.handled_signal() => 0,
-            code = program.running => code,
+            _ = self.process.handled_signal(), if program.handles_sigterm() => Ok(0),
+            result = program.run(&call) => result,
+        };
+        match result {
+            Ok(code) => code,
+            Err(error) => commands::stream_failed(call.name(), error, &call.io).await,
         }
     }
 }

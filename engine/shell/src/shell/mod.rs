@@ -19,7 +19,7 @@ use futures::future::BoxFuture;
 use self::jobs::{Job, Part};
 use self::pace::Pace;
 use self::variables::Scope;
-use super::commands::{self, Invocation};
+use super::commands;
 use super::context::ProcessContext;
 use super::processes::Process;
 use super::signals::Signal;
@@ -364,7 +364,7 @@ impl Shell {
             return Flow::Next(self.last);
         };
         let function = self.functions.get(name).cloned();
-        let builtin = commands::builtin(name);
+        let builtin = commands::find_builtin(name);
         if function.is_none() && builtin.is_none() {
             return Flow::Next(self.run_program(&words, values, io).await);
         }
@@ -380,7 +380,7 @@ impl Shell {
             (None, Some(builtin)) => {
                 // `local` and assignments of a builtin change the scope around the command.
                 let own = self.scopes.pop();
-                let flow = commands::run(builtin, Invocation::new(&words, self, io)).await;
+                let flow = builtin.run(&words, self, io).await;
                 self.scopes.extend(own);
                 flow
             }

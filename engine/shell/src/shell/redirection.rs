@@ -50,7 +50,7 @@ impl Shell {
             "/dev/stderr" => Ok(io.stderr.clone()),
             "/proc/1/fd/1" | "/proc/1/fd/2" => Ok(self.context.main_output.clone()),
             path => {
-                let now = self.context.world.clock().now();
+                let now = self.context.now();
                 let opened = Sink::file(&self.context.files, path.to_owned(), append, now);
                 opened.map_err(|error| match error {
                     FileError::NotFound => format!("can't create {name}: nonexistent directory"),

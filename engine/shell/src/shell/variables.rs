@@ -14,7 +14,7 @@ impl Shell {
     /// Assigns a variable. An exported variable stays exported. Fails if the variables become too long.
     pub fn assign(&mut self, name: &str, value: String) -> Result<(), String> {
         let is_exported = self.context.environment.contains_key(name);
-        let variables = if is_exported { &mut self.context.environment } else { &mut self.variables };
+        let variables = if is_exported { self.context.environment_mut() } else { &mut self.variables };
         variables.insert(name.to_owned(), value);
         let length: usize = self
             .context
@@ -38,12 +38,12 @@ impl Shell {
     pub fn export(&mut self, name: &str, value: Option<String>) {
         let value = value.or_else(|| self.value(name)).unwrap_or_default();
         self.variables.remove(name);
-        self.context.environment.insert(name.to_owned(), value);
+        self.context.environment_mut().insert(name.to_owned(), value);
     }
 
     pub fn unset(&mut self, name: &str) {
         self.variables.remove(name);
-        self.context.environment.remove(name);
+        self.context.environment_mut().remove(name);
     }
 
     /// Whether a function runs, so that `local` is allowed.
@@ -59,7 +59,7 @@ impl Shell {
         for (name, value) in self.scopes.pop().into_iter().flatten() {
             match value {
                 Some(value) if self.context.environment.contains_key(&name) => {
-                    self.context.environment.insert(name, value);
+                    self.context.environment_mut().insert(name, value);
                 }
                 Some(value) => drop(self.variables.insert(name, value)),
                 None => self.unset(&name),

@@ -17,7 +17,7 @@ fn with_volumes(script: &str) -> String {
         };
         let mounts = vec![mount("/cache", cache, false), mount("/data", Volume::new(now), true)];
         let context = ProcessContext {
-            files: Files::new(now).with_mounts(mounts, false, now),
+            files: lazy_files(move || Files::new(now).with_mounts(mounts, false, now)),
             ..process_context(&world)
         };
         let (output, captured) = Sink::captured();

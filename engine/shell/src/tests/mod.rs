@@ -7,7 +7,6 @@ mod network;
 use std::time::Duration;
 
 use bytes::Bytes;
-use labkit_client::{Input, Output, Session};
 use labkit_sim::watch;
 use labkit_sim::{Pace, World};
 use tokio::sync::mpsc;
@@ -17,18 +16,9 @@ use super::*;
 fn process_context(world: &World) -> ProcessContext {
     let variables = [("HOME", "/root"), ("HOSTNAME", "web"), ("PATH", PATH_DEFAULT), ("NAME", "a b")];
     ProcessContext {
-        world: world.clone(),
-        files: Files::new(world.clock().now()),
-        environment: variables.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
-        working_directory: "/".to_owned(),
-        ids: (0, 0),
-        is_terminal: false,
-        interrupts: watch::channel(()).1,
-        processes: Processes::default(),
-        main_output: Sink::Null,
+        environment: Arc::new(variables.map(|(name, value)| (name.to_owned(), value.to_owned())).into()),
         sockets: Arc::new(network::FakeNetwork),
-        other_programs: None,
-        more_programs: None,
+        ..ProcessContext::new(&world.component("machine"))
     }
 }
 
@@ -42,7 +32,8 @@ fn result_of(command: &[&str], stdin: &str) -> (Result<i32, String>, String, Dur
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let (output, captured) = Sink::captured();
         let io = Io { stdin: Stdin::from_bytes(stdin.as_bytes()), stdout: output.clone(), stderr: output };
-        let code = world.component("machine").run(run(&command, process_context(&world), io)).await;
+        let context = process_context(&world);
+        let code = context.component.clone().run(run(&command, context, io)).await;
         let captured = captured.lock().unwrap();
         (code, String::from_utf8_lossy(&captured).into_owned(), world.clock().elapsed())
     })
@@ -388,48 +379,45 @@ fn exec_replaces_the_program_or_the_streams() {
 
 /// A shell on a terminal, and the text on its screen.
 struct Screen {
-    input: mpsc::Sender<Input>,
-    output: mpsc::Receiver<Output>,
+    input: mpsc::Sender<Bytes>,
+    output: mpsc::Receiver<Bytes>,
+    shell: tokio::task::JoinHandle<Result<i32, String>>,
     shown: String,
 }
 
 impl Screen {
-    async fn open(world: &World) -> Screen {
-        let (session, served) = Session::pair();
+    fn open(world: &World) -> Screen {
+        let ((input, mut typed), (printed, output)) = (mpsc::channel(64), mpsc::channel(64));
         let (interrupt, interrupts) = watch::channel(());
         let at = ProcessContext { is_terminal: true, interrupts, ..process_context(world) };
-        let component = world.component("machine");
-        component.spawn(async move {
+        let shell = at.component.clone().spawn(async move {
             let (keys, stdin) = mpsc::channel(8);
-            let labkit_client::ServerSession { mut input, output } = served;
-            let stdout = Sink::Session { to: output.clone(), is_stderr: false, is_terminal: true };
+            let send: streams::SessionWriter = Arc::new(move |bytes| {
+                let printed = printed.clone();
+                Box::pin(async move { printed.send(bytes).await.is_ok() })
+            });
+            let stdout = Sink::Session { send, is_terminal: true };
             let io = Io { stdin: Stdin::new(stdin, true), stdout: stdout.clone(), stderr: stdout.clone() };
             let command = words(&["sh"]);
-            let listening = async {
-                forward_input(&mut input, keys, Some(stdout), &interrupt).await;
-                std::future::pending::<()>().await;
-            };
-            let end = tokio::select! {
+            let typed = futures::stream::poll_fn(move |context| typed.poll_recv(context));
+            tokio::select! {
                 biased;
                 end = run(&command, at, io) => end,
-                () = listening => Ok(-1),
-            };
-            output.send(Output::End(end)).await.unwrap();
+                () = forward_input(typed, keys, Some(stdout), &interrupt) => Ok(-1),
+            }
         });
-        Screen { input: session.input, output: session.output, shown: String::new() }
+        Screen { input, output, shell, shown: String::new() }
     }
 
     async fn types(&self, keys: &'static str) {
-        self.input.send(Input::Stdin(Bytes::from_static(keys.as_bytes()))).await.unwrap();
+        self.input.send(Bytes::from_static(keys.as_bytes())).await.unwrap();
     }
 
     /// Waits until the text on the screen ends with `end`.
     async fn until(&mut self, end: &str) {
         while !self.shown.ends_with(end) {
-            match self.output.recv().await {
-                Some(Output::Stdout(bytes)) => self.shown.push_str(std::str::from_utf8(&bytes).unwrap()),
-                other => panic!("{other:?} after {:?}", self.shown),
-            }
+            let bytes = self.output.recv().await.unwrap_or_else(|| panic!("ended after {:?}", self.shown));
+            self.shown.push_str(std::str::from_utf8(&bytes).unwrap());
         }
     }
 }
@@ -437,7 +425,7 @@ impl Screen {
 #[test]
 fn a_shell_on_a_terminal_reads_lines() {
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
-        let mut screen = Screen::open(&world).await;
+        let mut screen = Screen::open(&world);
         screen.until("/ # ").await;
         screen.types("cd /tmp\r").await;
         screen.until("\r\n/tmp # ").await;
@@ -458,7 +446,7 @@ fn a_shell_on_a_terminal_reads_lines() {
         screen.until("x\r\nx\r\n/tmp # ").await;
         screen.types("exit 4\r").await;
         screen.until("exit 4\r\n").await;
-        assert_eq!(screen.output.recv().await, Some(Output::End(Ok(4))));
+        assert_eq!(screen.shell.await.unwrap(), Ok(4));
     });
 }
 

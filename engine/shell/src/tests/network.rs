@@ -2,10 +2,10 @@
 
 use std::net::Ipv4Addr;
 
+use crate::sockets::dns::{Answer, Record, RecordData, RecordType, ResponseCode};
+use crate::sockets::{ConnectError, Message, Reply};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use labkit_network::dns::{Answer, Record, RecordData, RecordType, ResponseCode};
-use labkit_network::{ConnectError, Kernel, Message, Reply};
 
 use super::*;
 
@@ -48,10 +48,6 @@ impl Sockets for FakeNetwork {
             }
         }
         .boxed()
-    }
-
-    fn kernel(&self) -> Option<Kernel> {
-        None
     }
 }
 
@@ -127,23 +123,4 @@ fn nc_and_ping_check_whether_a_host_answers() {
         0,
         "2 packets transmitted, 0 packets received, 100% packet loss\n",
     );
-}
-
-#[test]
-fn iptables_save_prints_the_rules_of_the_containers_namespace() {
-    check_network(
-        "iptables-save -t filter",
-        0,
-        "*filter\n:INPUT ACCEPT [0:0]\n:FORWARD ACCEPT [0:0]\n:OUTPUT ACCEPT [0:0]\nCOMMIT\n",
-    );
-    check_network("iptables-save -t magic", 1, "iptables-save: table 'magic' does not exist\n");
-}
-
-#[test]
-fn ipvsadm_and_nft_only_list() {
-    check_network("ipvsadm -Ln | wc -l; nft list ruleset", 0, "3\n");
-    check_network("ipvsadm -Ln -t 10.96.0.80:80", 2, "ipvsadm: No such service\n");
-    check_network("ipvsadm -C 2>&1 | grep -c 'does not simulate -C'", 0, "1\n");
-    check_network("nft list table ip nat", 1, "Error: No such file or directory\nlist table ip nat\n");
-    check_network("nft flush ruleset 2>&1 | grep -c 'simulates only'", 0, "1\n");
 }

@@ -14,7 +14,8 @@ use std::sync::Arc;
 use http::Method;
 use k8s_openapi::api::core::v1::Pod;
 use labkit_api::duration::format_duration;
-use labkit_client::{Client, Encode, Request, Response};
+use labkit_client::{Body, Client, Encode, Request, Response};
+use labkit_shell::response;
 use percent_encoding::percent_decode_str;
 use serde_json::{Value, json};
 
@@ -23,7 +24,6 @@ use super::shutdown;
 use crate::config::NodeConfig;
 use crate::kubelet_call::KUBELET_PORT;
 use crate::machine::Machine;
-use crate::metrics_server::response;
 
 const TEXT: &str = "text/plain; charset=utf-8";
 const JSON: &str = "application/json";
@@ -43,15 +43,16 @@ impl Server {
         let node = &self.machine.config().name;
         if !is_trusted && let Err((code, message)) = access::check(&self.client, node, &request, &path).await
         {
-            return response(code, TEXT, message.into());
+            return response(code, TEXT, message).map(Body::Full);
         }
-        match self.page(&path) {
-            None => response(404, TEXT, "404 page not found\n".into()),
+        let response = match self.page(&path) {
+            None => response(404, TEXT, "404 page not found\n"),
             Some(_) if !matches!(*request.method(), Method::GET | Method::HEAD) => {
-                response(405, TEXT, "405: Method Not Allowed".into())
+                response(405, TEXT, "405: Method Not Allowed")
             }
-            Some((content_type, body)) => response(200, content_type, body.into()),
-        }
+            Some((content_type, body)) => response(200, content_type, body),
+        };
+        response.map(Body::Full)
     }
 
     /// Returns the content type and the content of a path.

@@ -8,8 +8,8 @@ use labkit_sim::{ComponentState, watch};
 
 use super::super::Machine;
 use super::super::session::{Place, SessionOptions, exec};
-use super::programs::HostPrograms;
-use labkit_shell::{PATH_DEFAULT, ProcessContext, Sink};
+use super::programs::HostRuntime;
+use labkit_shell::{PATH_DEFAULT, ProcessContext, lazy_files};
 
 const HOME: &str = "/root";
 
@@ -54,19 +54,17 @@ impl Machine {
         }
         let files = self.files_of_sessions();
         let environment = environment.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let component = self.locked().component.clone();
         ProcessContext {
-            world: self.world().clone(),
-            files,
-            environment: environment.collect(),
+            files: lazy_files(move || files),
+            environment: Arc::new(environment.collect()),
             working_directory: HOME.to_owned(),
-            ids: (0, 0),
             is_terminal,
             interrupts,
             processes: self.inner.host_processes.clone(),
-            main_output: Sink::Null,
-            sockets: self.host_sockets(),
-            other_programs: None,
-            more_programs: Some(Arc::new(HostPrograms { machine: self.clone(), is_in_container: false })),
+            sockets: Arc::new(self.host_sockets()),
+            runtime: Arc::new(HostRuntime { machine: self.clone(), container: None }),
+            ..ProcessContext::new(&component)
         }
     }
 }

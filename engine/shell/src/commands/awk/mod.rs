@@ -15,14 +15,14 @@ mod parser;
 mod value;
 
 use self::interpreter::Interpreter;
-use super::call::{CommandResult, ProgramCall};
 use super::printf::unescape;
 use super::text::content;
+use crate::call::{Call, CommandResult};
 
 /// Runs `awk [-F SEPARATOR] [-v NAME=VALUE]... [-f FILE | PROGRAM] [FILE]...`.
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let mut names = call.operands().to_vec();
-    let text = match call.options.value('f').map(str::to_owned) {
+    let text = match call.options.value("f").map(str::to_owned) {
         Some(file) => match content(call, &file).await {
             Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
             Err(message) => return call.print_error(message).await,
@@ -34,10 +34,10 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
         Ok(items) => Interpreter::new(items),
         Err(message) => return call.print_error(message).await,
     };
-    if let Some(separator) = call.options.value('F') {
+    if let Some(separator) = call.options.value("F") {
         interpreter.assign("FS", &unescape(separator));
     }
-    for assignment in call.options.values('v') {
+    for assignment in call.options.values("v") {
         let Some((name, value)) = assignment.split_once('=') else {
             return call.print_error(format!("'{assignment}' is not NAME=VALUE")).await;
         };

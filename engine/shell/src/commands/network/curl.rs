@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use crate::sockets::ConnectError;
 use bytes::Bytes;
-use labkit_network::ConnectError;
 use tokio::time::Instant;
 
 use super::exchange::{HttpRequest, Url, UrlError, head};
-use super::options::{OptionError, OptionSpec, Options};
-use crate::commands::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
+use crate::options::{OptionError, OptionSpec, Options};
 
 const OPTIONS: &[OptionSpec] = &[
     ("A", "user-agent", true),
@@ -36,7 +36,7 @@ const OPTIONS: &[OptionSpec] = &[
 /// An error of curl: its exit code and message.
 struct CurlError(i32, String);
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let options = match Options::parse(OPTIONS, call.arguments()) {
         Ok(options) => options,
         Err(error) => {
@@ -96,7 +96,7 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
 }
 
 async fn request(
-    call: &ProgramCall<'_>,
+    call: &Call<'_>,
     options: &Options,
     target: &str,
 ) -> Result<http::Response<Bytes>, CurlError> {
@@ -170,7 +170,7 @@ fn millis(began: Instant) -> u128 {
 
 /// Prints the text of `--write-out`.
 async fn write_out(
-    call: &ProgramCall<'_>,
+    call: &Call<'_>,
     options: &Options,
     response: Option<&http::Response<Bytes>>,
 ) -> Result<(), crate::streams::StreamError> {

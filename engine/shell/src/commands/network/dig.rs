@@ -3,11 +3,11 @@
 use std::fmt::Write as _;
 use std::net::Ipv4Addr;
 
-use labkit_network::dns::{Answer, Question, RecordData, RecordType};
+use crate::sockets::dns::{Answer, Question, RecordData, RecordType};
 use labkit_sim::current_component;
 use rand::Rng as _;
 
-use crate::commands::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
 use crate::resolver::ResolverConfig;
 
 /// Exit codes for a wrong option, and without an answer.
@@ -108,7 +108,7 @@ impl Query {
     }
 }
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let query = match Query::parse(call.arguments()) {
         Ok(query) => query,
         Err(message) => {
@@ -146,13 +146,7 @@ fn short(answer: &Answer) -> String {
     answer.records.iter().map(|record| data(&record.data).1 + "\n").collect()
 }
 
-fn full(
-    call: &ProgramCall<'_>,
-    query: &Query,
-    config: &ResolverConfig,
-    asked: &str,
-    answer: &Answer,
-) -> String {
+fn full(call: &Call<'_>, query: &Query, config: &ResolverConfig, asked: &str, answer: &Answer) -> String {
     let mut text = String::new();
     if query.command {
         text +=

@@ -2,8 +2,8 @@
 
 use std::net::Ipv4Addr;
 
+use crate::sockets::{ConnectError, Message, Reply};
 use bytes::Bytes;
-use labkit_network::{ConnectError, Message, Reply};
 
 use crate::context::ProcessContext;
 

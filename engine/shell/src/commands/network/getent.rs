@@ -1,11 +1,11 @@
 //! `getent hosts`: resolves names as programs do, with `/etc/hosts` first.
 
-use crate::commands::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
 
 /// Exit code if a name was not found.
 const NOT_FOUND: i32 = 2;
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let names = match call.arguments() {
         [database, names @ ..] if database == "hosts" && !names.is_empty() => names,
         [database, ..] if database != "hosts" => {

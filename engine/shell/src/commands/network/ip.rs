@@ -2,7 +2,7 @@
 
 use std::net::Ipv4Addr;
 
-use crate::commands::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
 
 /// Exit code for a change that the kernel refuses.
 const REFUSED: i32 = 2;
@@ -18,7 +18,7 @@ const IPVS_LINK: &str = "\
     link/ether 02:00:00:00:00:03 brd ff:ff:ff:ff:ff:ff
 ";
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let words =
         call.arguments().iter().map(String::as_str).filter(|word| !matches!(*word, "-4" | "-f" | "inet"));
     let words: Vec<&str> = words.collect();
@@ -30,7 +30,7 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
         call.io.stderr.write("ip: RTNETLINK answers: Operation not permitted\n").await?;
         return Ok(REFUSED);
     }
-    let name = call.context.environment.get("HOSTNAME").map_or("", String::as_str);
+    let name = call.context.host_name();
     let address =
         call.context.resolve(name).await.first().map_or(Ipv4Addr::LOCALHOST, |(address, _)| *address);
     let [a, b, c, d] = address.octets();
@@ -39,7 +39,7 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
          0a:58:{a:02x}:{b:02x}:{c:02x}:{d:02x} brd ff:ff:ff:ff:ff:ff\n",
         u16::from(d) + 3
     );
-    let bound = call.context.sockets.kernel().map(|kernel| kernel.ipvs_addresses()).unwrap_or_default();
+    let bound = call.context.sockets.ipvs_addresses();
     let dummy = if bound.is_empty() { "" } else { IPVS_LINK };
     let mut dummy_addresses = dummy.to_owned();
     dummy_addresses.extend(bound.iter().map(|address| {

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use crate::sockets::{ConnectError, Message, Reply};
 use bytes::Bytes;
-use labkit_network::{ConnectError, Message, Reply};
 
 use super::exchange::head;
-use super::options::{OptionError, OptionSpec, Options};
-use crate::commands::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
+use crate::options::{OptionSpec, Options};
 
 const OPTIONS: &[OptionSpec] = &[
     ("l", "", false),
@@ -24,18 +24,10 @@ const OPTIONS: &[OptionSpec] = &[
 /// Maximum length of a request from stdin.
 const REQUEST_MAX: usize = 1 << 20;
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let options = match Options::parse(OPTIONS, call.arguments()) {
         Ok(options) => options,
-        Err(OptionError::Unknown(option)) => {
-            return call
-                .print_error(format!("unrecognized option: {}", option.trim_start_matches('-')))
-                .await;
-        }
-        Err(OptionError::ValueMissing(option)) => {
-            let option = option.trim_start_matches('-');
-            return call.print_error(format!("option requires an argument: {option}")).await;
-        }
+        Err(error) => return call.print_error(super::busybox_message(&error)).await,
     };
     if options.has("l") {
         call.io.stderr.write("nc: labkit does not simulate listening, so nobody can connect\n").await?;

@@ -1,11 +1,11 @@
 //! `nslookup` with the messages of BIND's version, which the image `dnsutils` contains. Unlike busybox's version, it
 //! applies the search list to names with dots.
 
-use labkit_network::dns::{Answer, Question, RecordData, RecordType, ResponseCode};
+use crate::sockets::dns::{Answer, Question, RecordData, RecordType, ResponseCode};
 
-use crate::commands::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let mut record_type = RecordType::A;
     let mut operands = Vec::new();
     for word in call.arguments() {

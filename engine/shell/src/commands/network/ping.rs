@@ -2,18 +2,18 @@
 
 use std::time::Duration;
 
-use labkit_network::{Message, Reply};
+use crate::sockets::{Message, Reply};
 use tokio::time::Instant;
 
-use super::options::{OptionError, OptionSpec, Options};
-use crate::commands::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
+use crate::options::{OptionError, OptionSpec, Options};
 
 const OPTIONS: &[OptionSpec] =
     &[("4", "", false), ("W", "", true), ("c", "", true), ("i", "", true), ("q", "", false), ("w", "", true)];
 /// How long `ping` waits for the last answer.
 const LAST_WAIT: u64 = 10;
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let options = match Options::parse(OPTIONS, call.arguments()) {
         Ok(options) => options,
         Err(OptionError::Unknown(option) | OptionError::ValueMissing(option)) => {

@@ -5,8 +5,8 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::exchange::{HttpRequest, Url, UrlError, head, status_line};
-use super::options::{OptionError, OptionSpec, Options};
-use crate::commands::call::{CommandResult, ProgramCall};
+use crate::call::{Call, CommandResult};
+use crate::options::{OptionSpec, Options};
 
 const OPTIONS: &[OptionSpec] = &[
     ("O", "output-document", true),
@@ -23,18 +23,10 @@ const OPTIONS: &[OptionSpec] = &[
 /// Timeout of a connection in seconds.
 const TIMEOUT: u64 = 900;
 
-pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
+pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let options = match Options::parse(OPTIONS, call.arguments()) {
         Ok(options) => options,
-        Err(OptionError::Unknown(option)) => {
-            return call
-                .print_error(format!("unrecognized option: {}", option.trim_start_matches('-')))
-                .await;
-        }
-        Err(OptionError::ValueMissing(option)) => {
-            let option = option.trim_start_matches('-');
-            return call.print_error(format!("option requires an argument: {option}")).await;
-        }
+        Err(error) => return call.print_error(super::busybox_message(&error)).await,
     };
     if options.operands.is_empty() {
         call.io.stderr.write("Usage: wget [-qS] [-O FILE] [-P DIR] [-T SEC] [-U AGENT] URL...\n").await?;
@@ -49,7 +41,7 @@ pub(super) async fn run(call: &ProgramCall<'_>) -> CommandResult {
     Ok(0)
 }
 
-async fn fetch(call: &ProgramCall<'_>, options: &Options, text: &str) -> CommandResult {
+async fn fetch(call: &Call<'_>, options: &Options, text: &str) -> CommandResult {
     let url = match Url::parse(text) {
         Ok(url) => url,
         Err(UrlError::Scheme(_)) => return call.print_error(format!("not an http or ftp url: {text}")).await,
@@ -104,7 +96,7 @@ async fn fetch(call: &ProgramCall<'_>, options: &Options, text: &str) -> Command
 }
 
 /// Writes the body to its file, or to stdout for `-O -`.
-async fn save(call: &ProgramCall<'_>, options: &Options, url: &Url, body: Bytes) -> CommandResult {
+async fn save(call: &Call<'_>, options: &Options, url: &Url, body: Bytes) -> CommandResult {
     let is_quiet = options.has("q");
     let of_path = url.path.split('?').next().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
     let of_path = if of_path.is_empty() { "index.html" } else { of_path };

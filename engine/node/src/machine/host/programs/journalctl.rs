@@ -1,30 +1,31 @@
 //! `journalctl`: prints the logs of the kubelet and of containerd.
 
-use super::super::super::Machine;
 use super::{ProgramResult, failure};
-use labkit_shell::Io;
+use crate::machine::Machine;
+use labkit_shell::{Call, OptionSpec, Options};
 
-struct Options {
-    follows: bool,
-    lines: Option<usize>,
-    unit: Option<String>,
-}
+const OPTIONS: &[OptionSpec] = &[
+    ("e", "pager-end", false),
+    ("f", "follow", false),
+    ("n", "lines", true),
+    ("u", "unit", true),
+    ("x", "catalog", false),
+    ("", "no-pager", false),
+];
 
 /// Runs `journalctl [-u UNIT] [-f] [-n LINES]`. `-e`, `-x` and `--no-pager` have no effect, because there is no pager.
-pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> ProgramResult {
-    let options = match parse(arguments) {
-        Ok(options) => options,
-        Err(why) => return failure(1, format!("journalctl: {why}")),
-    };
-    let unit = options.unit.as_deref().map(|unit| unit.trim_end_matches(".service"));
+pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
+    let (arguments, io) = (call.arguments(), &call.io);
+    let (unit, follows, lines) = parse(arguments).or_else(|why| failure(1, format!("journalctl: {why}")))?;
+    let unit = unit.as_deref().map(|unit| unit.trim_end_matches(".service"));
     let journal = &machine.inner.journal;
-    let (mut text, mut next) = journal.read(0, unit, options.lines.or(options.follows.then_some(10)));
-    if text.is_empty() && !options.follows {
+    let (mut text, mut next) = journal.read(0, unit, lines.or(follows.then_some(10)));
+    if text.is_empty() && !follows {
         text = "-- No entries --\n".to_owned();
     }
     loop {
         io.stdout.write(text).await?;
-        if !options.follows {
+        if !follows {
             return Ok(0);
         }
         let mut changed = journal.changes();
@@ -35,49 +36,15 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
     }
 }
 
-fn parse(arguments: &[String]) -> Result<Options, String> {
-    let mut options = Options { follows: false, lines: None, unit: None };
-    let mut words = arguments.iter();
-    while let Some(word) = words.next() {
-        let (name, mut value) = match word.split_once('=') {
-            Some((name, value)) if name.starts_with("--") => (name, Some(value.to_owned())),
-            _ => (word.as_str(), None),
-        };
-        let letters = match name {
-            "--unit" => "u",
-            "--lines" => "n",
-            "--follow" => "f",
-            "--no-pager" | "--pager-end" | "--catalog" => "e",
-            name => match name.strip_prefix('-').filter(|letters| !letters.starts_with('-')) {
-                Some(letters) => letters,
-                None => return Err(format!("unrecognized option '{word}'")),
-            },
-        };
-        for (index, letter) in letters.char_indices() {
-            let rest = &letters[index + 1..];
-            let mut argument = || {
-                let own = value.take().or_else(|| (!rest.is_empty()).then(|| rest.to_owned()));
-                own.or_else(|| words.next().cloned())
-                    .ok_or_else(|| format!("option requires an argument -- '{letter}'"))
-            };
-            match letter {
-                'e' | 'x' => {}
-                'f' => options.follows = true,
-                'u' => {
-                    options.unit = Some(argument()?);
-                    break;
-                }
-                'n' => {
-                    let lines = argument()?;
-                    options.lines =
-                        Some(lines.parse().map_err(|_| format!("Failed to parse lines '{lines}'"))?);
-                    break;
-                }
-                _ => return Err(format!("invalid option -- '{letter}'")),
-            }
-        }
+/// Returns the unit, whether to follow, and the number of lines.
+fn parse(arguments: &[String]) -> Result<(Option<String>, bool, Option<usize>), String> {
+    let options = Options::parse(OPTIONS, arguments).map_err(|error| error.getopt_message())?;
+    if let Some(word) = options.operands.first() {
+        return Err(format!("unrecognized option '{word}'"));
     }
-    Ok(options)
+    let lines =
+        options.value("n").map(|lines| lines.parse().map_err(|_| format!("Failed to parse lines '{lines}'")));
+    Ok((options.value("u").map(str::to_owned), options.has("f"), lines.transpose()?))
 }
 
 #[cfg(test)]
@@ -87,8 +54,7 @@ mod tests {
     #[track_caller]
     fn check(arguments: &str, unit: Option<&str>, follows: bool, lines: Option<usize>) {
         let words: Vec<String> = arguments.split_whitespace().map(str::to_owned).collect();
-        let options = parse(&words).unwrap();
-        assert_eq!((options.unit.as_deref(), options.follows, options.lines), (unit, follows, lines));
+        assert_eq!(parse(&words), Ok((unit.map(str::to_owned), follows, lines)));
     }
 
     #[test]

@@ -1,33 +1,91 @@
-//! The programs that machines have and containers lack. `in_containers`: the exceptions. `packets`: the trace as
-//! `tcpdump` and `ss` see it.
+//! The programs that show or change the state of a machine. `packets`: the trace as `tcpdump` and `ss` see it.
 
+mod chroot;
 mod crictl;
-mod in_containers;
+mod iptables_save;
+mod ipvsadm;
 mod journalctl;
-mod kubeadm;
+mod nft;
 mod packets;
 mod ps;
 mod ss;
 mod systemctl;
 mod tcpdump;
 
-use futures::FutureExt;
-use futures::future::BoxFuture;
+use std::sync::Arc;
 
-use super::super::{Machine, etcdctl};
-use labkit_shell::{Io, MorePrograms, ProcessContext, StreamError};
+use futures::future::BoxFuture;
+use labkit_network::Kernel;
+use labkit_shell::{Call, CommandResult, Program, ProgramFn, Runtime, StreamError, program_fn};
+
+use crate::machine::Machine;
+use crate::machine::container::ContainerHandle;
+
+type Programs = Vec<(&'static str, Arc<dyn Program>)>;
+
+/// The programs that only machines have.
+const OF_MACHINE: &[(&str, ProgramFn<Machine>)] = &[
+    ("crictl", |machine, call| finish(crictl::run(machine, call), call)),
+    ("journalctl", |machine, call| finish(journalctl::run(machine, call), call)),
+    ("ps", |machine, call| finish(ps::run(machine, call), call)),
+    ("ss", |machine, call| finish(ss::run(machine, call), call)),
+    ("systemctl", |machine, call| finish(systemctl::run(machine, call), call)),
+    ("tcpdump", |machine, call| finish(tcpdump::run(machine, call), call)),
+];
+
+/// The programs that list the rules of a network namespace. Containers have them, too.
+const OF_NAMESPACE: &[(&str, ProgramFn<Option<Kernel>>)] = &[
+    ("iptables-save", |kernel, call| Box::pin(iptables_save::run(kernel.as_ref(), call))),
+    ("ipvsadm", |kernel, call| Box::pin(ipvsadm::run(kernel.as_ref(), call))),
+    ("nft", |kernel, call| Box::pin(nft::run(kernel.as_ref(), call))),
+];
 
 /// The programs of a machine.
-pub(super) struct HostPrograms {
+pub(super) struct HostRuntime {
     pub machine: Machine,
-    /// Whether a container runs them, after `chroot`.
-    pub is_in_container: bool,
+    /// The container that runs them, after `chroot`.
+    pub container: Option<ContainerHandle>,
 }
 
-/// Exit code and error of a call. The error is printed after the program's name.
+impl Runtime for HostRuntime {
+    fn installed(&self) -> Programs {
+        let HostRuntime { machine, container } = self;
+        let sockets = container.as_ref().map_or_else(|| machine.host_sockets(), ContainerHandle::sockets);
+        // A node also has the tools of the containers on its own network, such as `etcdctl`.
+        let mut names = vec!["kubeadm"];
+        for pod in machine.locked().pods.values().filter(|pod| pod.id.host_network) {
+            names.extend(pod.running().flat_map(|(container, _)| container.entrypoint.tools()));
+        }
+        let of_cluster = names.into_iter().filter_map(|name| match container {
+            Some(container) => Some((name, container.cluster_program(name)?)),
+            None => Some((name, machine.cluster()?.program(name, &machine.config().name, None)?)),
+        });
+        of_cluster
+            .chain(with_state(OF_MACHINE, machine))
+            .chain(with_state(OF_NAMESPACE, &sockets.kernel()))
+            .collect()
+    }
+}
+
+impl ContainerHandle {
+    /// Returns the programs of this module that the container has.
+    pub(in crate::machine) fn machine_programs(&self) -> Programs {
+        let mut programs = with_state(OF_NAMESPACE, &self.sockets().kernel());
+        programs.extend(chroot::program(self).map(|program| ("chroot", program)));
+        programs
+    }
+}
+
+fn with_state<T: Clone + Send + Sync + 'static>(
+    programs: &[(&'static str, ProgramFn<T>)],
+    state: &T,
+) -> Programs {
+    programs.iter().map(|(name, run)| (*name, program_fn(state.clone(), *run))).collect()
+}
+
+/// The exit code of a program, or the reason why it failed.
 type ProgramResult = Result<i32, ProgramError>;
 
-/// The reason why a program failed.
 enum ProgramError {
     Stream(StreamError),
     Message { text: String, code: i32 },
@@ -43,51 +101,18 @@ fn failure<T>(code: i32, text: impl Into<String>) -> Result<T, ProgramError> {
     Err(ProgramError::Message { text: text.into(), code })
 }
 
-/// Prints the error of a program, and returns its exit code.
-async fn finish(result: ProgramResult, io: &Io) -> Result<i32, StreamError> {
-    match result {
-        Ok(code) => Ok(code),
-        Err(ProgramError::Stream(error)) => Err(error),
-        Err(ProgramError::Message { text, code }) => {
-            io.stderr.write(format!("{text}\n")).await?;
-            Ok(code)
+/// Runs a program and prints its error.
+fn finish<'a>(
+    running: impl Future<Output = ProgramResult> + Send + 'a,
+    call: &'a Call<'a>,
+) -> BoxFuture<'a, CommandResult> {
+    Box::pin(async move {
+        match running.await {
+            Ok(code) => Ok(code),
+            Err(ProgramError::Stream(error)) => Err(error),
+            Err(ProgramError::Message { text, code }) => {
+                call.io.stderr.write(text + "\n").await.map(|()| code)
+            }
         }
-    }
-}
-
-impl MorePrograms for HostPrograms {
-    fn has(&self, name: &str) -> bool {
-        match name {
-            "etcdctl" => self.machine.runs_etcd(),
-            "kubeadm" => self.machine.inner.cluster_access.get().is_some_and(|cluster| cluster.has_kubeadm()),
-            name => matches!(name, "crictl" | "journalctl" | "ps" | "ss" | "systemctl" | "tcpdump"),
-        }
-    }
-
-    fn run<'a>(
-        &'a self,
-        name: &'a str,
-        words: &'a [String],
-        context: &'a ProcessContext,
-        io: Io,
-    ) -> BoxFuture<'a, Result<i32, StreamError>> {
-        async move {
-            let (machine, arguments) = (&self.machine, &words[1..]);
-            let result = match name {
-                "crictl" => crictl::run(machine, arguments, context, &io).await,
-                "journalctl" => journalctl::run(machine, arguments, &io).await,
-                "kubeadm" => kubeadm::run(machine, arguments, &io).await,
-                "ps" => ps::run(machine, arguments, &io).await,
-                "systemctl" => systemctl::run(machine, arguments, &io).await,
-                "ss" => ss::run(machine, arguments, &io).await,
-                "tcpdump" => tcpdump::run(machine, arguments, context, &io).await,
-                _ if self.is_in_container => {
-                    return etcdctl::run_in_container(machine, words, context, io).await;
-                }
-                _ => return etcdctl::run_on_host(machine, words, context, io).await,
-            };
-            finish(result, &io).await
-        }
-        .boxed()
-    }
+    })
 }

@@ -5,17 +5,16 @@
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 
+use labkit_shell::CLIENT_PORTS;
 use labkit_sim::Record;
 use labkit_sim::seed::fnv1a;
 use serde_json::Value;
 
-use crate::config::CLIENT_PORTS;
 use crate::machine::Machine;
-use crate::system_program::SystemProgram;
 
-pub(super) const API_SERVER_PORT: u16 = 6443;
-pub(super) const ETCD_PORT: u16 = 2379;
-pub(super) const ETCD_PEER_PORT: u16 = 2380;
+const API_SERVER_PORT: u16 = 6443;
+const ETCD_PORT: u16 = 2379;
+const ETCD_PEER_PORT: u16 = 2380;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Packet {
@@ -44,7 +43,7 @@ pub(super) enum Content {
 
 /// Returns the packet of a record, if the machine sends or receives it.
 pub(super) fn packet(machine: &Machine, record: &Record) -> Option<Packet> {
-    let cluster = machine.inner.cluster_access.get()?;
+    let cluster = machine.cluster()?;
     let (from, to) = (cluster.locate(&record.from), cluster.locate(&record.to));
     let own = machine.config().internal_ip;
     let (is_outgoing, is_incoming) = (from.address == own, to.address == own);
@@ -60,7 +59,7 @@ pub(super) fn packet(machine: &Machine, record: &Record) -> Option<Packet> {
         let length = if content == Content::Connect { 0 } else { length };
         return Some(Packet { source, destination, content, length, interface, is_outgoing, programs: None });
     }
-    let (etcd, api_server) = (SystemProgram::Etcd.name(), SystemProgram::ApiServer.name());
+    let (etcd, api_server) = ("etcd", "kube-apiserver");
     let (server_port, is_request) = match (from.program, to.program) {
         _ if record.from == record.to => return None,
         (sender, receiver) if sender == etcd && receiver == etcd => {

@@ -2,13 +2,12 @@
 
 use jiff::Timestamp;
 use labkit_api::Quantity;
-use labkit_sim::ComponentState;
 
-use super::super::super::Machine;
 use super::super::journal::CONTAINERD;
 use super::{ProgramResult, failure};
+use crate::machine::Machine;
 use crate::usage::cpu_nanoseconds_used;
-use labkit_shell::Io;
+use labkit_shell::Call;
 
 /// Id of the first process of every machine.
 const INIT: u32 = 1;
@@ -22,7 +21,8 @@ pub(super) struct HostProcess {
 }
 
 /// Runs `ps`, `ps -ef` or `ps aux`.
-pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> ProgramResult {
+pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
+    let (arguments, io) = (call.arguments(), &call.io);
     let letters: String = arguments.iter().flat_map(|word| word.trim_start_matches('-').chars()).collect();
     if let Some(letter) = letters.chars().find(|letter| !"aAuxefw".contains(*letter)) {
         return failure(1, format!("error: unsupported option -- '{letter}'"));
@@ -33,7 +33,7 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
         false => "UID          PID STIME     TIME CMD\n".to_owned(),
     };
     let capacity = Quantity::parse(&machine.config().memory).unwrap_or_default().value().max(1);
-    for process in machine.host_processes() {
+    for process in host_processes(machine) {
         let HostProcess { id, started, command, cpu_milli, memory_bytes } = process;
         let start = started.strftime("%H:%M");
         let now = machine.world().clock().now();
@@ -54,32 +54,28 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
     Ok(0)
 }
 
-impl Machine {
-    /// Returns the processes of the node and of its containers, by their id.
-    pub(super) fn host_processes(&self) -> Vec<HostProcess> {
-        let kubelet = self.world().find(&self.config().kubelet_component());
-        let kubelet = kubelet.filter(|kubelet| kubelet.state() != ComponentState::Killed);
-        let state = self.locked();
-        let own = |id, command: &str, cpu_milli, memory_mib: i128| HostProcess {
-            id,
-            started: state.booted,
-            command: command.to_owned(),
-            cpu_milli,
-            memory_bytes: memory_mib << 20,
-        };
-        let mut processes =
-            vec![own(INIT, "/sbin/init", 0, 12), own(CONTAINERD, "/usr/bin/containerd", 20, 60)];
-        processes.extend(kubelet.map(|_| own(self.inner.journal.kubelet_id(), "/usr/bin/kubelet", 30, 90)));
-        for pod in state.pods.values() {
-            processes.extend(pod.running().map(|(container, started)| HostProcess {
-                id: container.host_id,
-                started,
-                command: container.command_line(),
-                cpu_milli: container.program.uses.cpu_milli(),
-                memory_bytes: container.program.uses.memory_bytes(),
-            }));
-        }
-        processes.sort_by_key(|process| process.id);
-        processes
+/// Returns the processes of the node and of its containers, by their id.
+pub(super) fn host_processes(machine: &Machine) -> Vec<HostProcess> {
+    let kubelet = machine.has_kubelet().then(|| machine.inner.journal.kubelet_id());
+    let state = machine.locked();
+    let own = |id, command: &str, cpu_milli, memory_mib: i128| HostProcess {
+        id,
+        started: state.booted,
+        command: command.to_owned(),
+        cpu_milli,
+        memory_bytes: memory_mib << 20,
+    };
+    let mut processes = vec![own(INIT, "/sbin/init", 0, 12), own(CONTAINERD, "/usr/bin/containerd", 20, 60)];
+    processes.extend(kubelet.map(|id| own(id, "/usr/bin/kubelet", 30, 90)));
+    for pod in state.pods.values() {
+        processes.extend(pod.running().map(|(container, started)| HostProcess {
+            id: container.host_id,
+            started,
+            command: container.command_line(),
+            cpu_milli: container.entrypoint.uses.cpu_milli(),
+            memory_bytes: container.entrypoint.uses.memory_bytes(),
+        }));
     }
+    processes.sort_by_key(|process| process.id);
+    processes
 }

@@ -5,13 +5,12 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 
 use labkit_sim::ComponentState;
 
-use super::packets::{API_SERVER_PORT, ETCD_PEER_PORT, ETCD_PORT, packet, port_name};
+use super::packets::{packet, port_name};
+use super::ps::host_processes;
 use super::{ProgramResult, failure};
 use crate::kubelet_call::KUBELET_PORT;
 use crate::machine::Machine;
-use crate::machine::system_process::system_program;
-use crate::system_program::{CONTROLLER_MANAGER_PORT, SCHEDULER_PORT, SystemProgram};
-use labkit_shell::{Io, OptionSpec, Options};
+use labkit_shell::{Call, OptionSpec, Options, PortKind};
 
 const USAGE: &str = "Usage: ss [-alnptuH]";
 const OPTIONS: &[OptionSpec] = &[
@@ -35,7 +34,8 @@ struct Socket {
     process: Option<(String, u32)>,
 }
 
-pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> ProgramResult {
+pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
+    let (arguments, io) = (call.arguments(), &call.io);
     let Some(options) = Options::parse(OPTIONS, arguments).ok().filter(|options| options.operands.is_empty())
     else {
         return failure(255, format!("ss: unsupported arguments: {}\n{USAGE}", arguments.join(" ")));
@@ -74,7 +74,7 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
 
 /// Returns the ports of the kubelet and of the running containers on the machine's network.
 fn listeners(machine: &Machine) -> Vec<Socket> {
-    let (any, loopback, own) = (Ipv4Addr::UNSPECIFIED, Ipv4Addr::LOCALHOST, machine.config().internal_ip);
+    let any = Ipv4Addr::UNSPECIFIED;
     let mut sockets = Vec::new();
     let mut add = |is_tcp, (address, port), name: &str, id| {
         let (local, process) = (SocketAddrV4::new(address, port), Some((name.to_owned(), id)));
@@ -88,19 +88,9 @@ fn listeners(machine: &Machine) -> Vec<Socket> {
     {
         let command = container.command_line();
         let name = command.split(' ').next().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
-        let bound =
-            container.program.flag("bind-address").and_then(|text| text.parse().ok()).unwrap_or(loopback);
-        let mut ports = match system_program(&container.program) {
-            Some(SystemProgram::Etcd) => vec![(loopback, ETCD_PORT), (own, ETCD_PORT), (own, ETCD_PEER_PORT)],
-            Some(SystemProgram::ApiServer) => vec![(any, API_SERVER_PORT)],
-            Some(SystemProgram::ControllerManager) => vec![(bound, CONTROLLER_MANAGER_PORT)],
-            Some(SystemProgram::Scheduler) => vec![(bound, SCHEDULER_PORT)],
-            _ => container.open_services(now).map(|(service, _)| (any, service.port)).collect(),
-        };
-        ports.extend(container.own_server.iter().flat_map(|server| server.ports()).map(|port| (any, port)));
-        ports.into_iter().for_each(|end| add(true, end, name, container.host_id));
-        if let Some(server) = container.program.image.udp.filter(|_| container.serves_since.is_some()) {
-            add(false, (any, server.port), name, container.host_id);
+        for port in container.listeners(now).map(|listener| listener.port) {
+            let address = if let PortKind::Component(address) = port.kind { address } else { any };
+            add(port.kind != PortKind::Udp, (address, port.number), name, container.host_id);
         }
     }
     sockets.sort_by_key(|socket| (socket.is_tcp, socket.local.port()));
@@ -128,7 +118,7 @@ fn connections(machine: &Machine) -> Vec<Socket> {
             found.insert((packet.destination, packet.source), receiver);
         }
     }
-    let processes = machine.host_processes();
+    let processes = host_processes(machine);
     let process = |name: &str| {
         let is_it =
             |command: &str| command.split(' ').next().and_then(|path| path.rsplit('/').next()) == Some(name);
@@ -141,14 +131,4 @@ fn connections(machine: &Machine) -> Vec<Socket> {
         process: process(program),
     };
     found.into_iter().map(socket).collect()
-}
-
-impl Machine {
-    /// Whether a process on the machine's own network listens on this TCP port of this address.
-    pub fn listens_on(&self, address: Ipv4Addr, port: u16) -> bool {
-        let accepts = |local: SocketAddrV4| local.ip().is_unspecified() || *local.ip() == address;
-        listeners(self)
-            .iter()
-            .any(|socket| socket.is_tcp && socket.local.port() == port && accepts(socket.local))
-    }
 }

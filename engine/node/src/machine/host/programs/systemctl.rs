@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use labkit_api::duration::human_duration;
-use labkit_sim::ComponentState;
 
-use super::super::super::Machine;
 use super::super::journal::CONTAINERD;
 use super::{ProgramResult, failure};
-use labkit_shell::Io;
+use crate::machine::Machine;
+use labkit_shell::Call;
 
 const UNITS: &str = "/etc/systemd/system";
 /// The directory of units that packages install.
@@ -17,7 +16,8 @@ const PACKAGE_UNITS: &str = "/lib/systemd/system";
 const LOG_LINES: usize = 10;
 
 /// Runs `systemctl VERB UNIT`.
-pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> ProgramResult {
+pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
+    let (arguments, io) = (call.arguments(), &call.io);
     let mut words = arguments.iter().filter(|word| !word.starts_with("--"));
     let (verb, unit) = (words.next().map(String::as_str), words.next().map(String::as_str));
     let (Some(verb), Some(unit)) = (verb, unit) else {
@@ -47,7 +47,7 @@ pub(super) async fn run(machine: &Machine, arguments: &[String], io: &Io) -> Pro
             format!("Failed to {verb} {unit}: labkit starts and stops only the unit kubelet.service"),
         ),
         "start" | "stop" | "restart" => {
-            let Some(cluster) = machine.inner.cluster_access.get() else { return Ok(1) };
+            let Some(cluster) = machine.cluster() else { return Ok(1) };
             let node = &machine.config().name;
             if is_active && verb != "start" {
                 cluster.stop_kubelet(node).await;
@@ -83,11 +83,4 @@ fn status(machine: &Machine, name: &str, is_active: bool) -> String {
         since.strftime("%a %F %T UTC")
     ));
     text + &journal.read(0, Some(name), Some(LOG_LINES)).0
-}
-
-impl Machine {
-    pub(in crate::machine::host) fn has_kubelet(&self) -> bool {
-        let kubelet = self.world().find(&self.config().kubelet_component());
-        kubelet.is_some_and(|kubelet| kubelet.state() != ComponentState::Killed)
-    }
 }

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::super::{ProgramError, ProgramResult, failure};
 use super::output::{age, pattern, short, table};
+use crate::machine::container::ContainerHandle;
 use crate::machine::process::KILLED;
 use crate::machine::runtime::{Container, ContainerState, PodId};
 use crate::machine::{Machine, digest};
@@ -56,7 +57,7 @@ fn details(pod: &PodId, container: &Container) -> Value {
         .iter()
         .map(|mount| json!({"containerPath": mount.path, "readonly": mount.is_read_only}));
     let environment = settings.environment.iter().map(|(name, value)| format!("{name}={value}"));
-    let arguments = match container.program.command.as_slice() {
+    let arguments = match container.entrypoint.command.as_slice() {
         [] => vec![container.command_line()],
         words => words.to_vec(),
     };
@@ -100,11 +101,10 @@ pub(super) async fn exec(
     context: &ProcessContext,
     io: &Io,
 ) -> ProgramResult {
-    let (pod, id, name, settings, mut ended) =
-        with_container(machine, &options.operands[0], |pod, container| {
-            let Container { id, name, settings, ended, .. } = container;
-            (pod.clone(), id.clone(), name.clone(), settings.clone(), ended.subscribe())
-        })?;
+    let (pod, id, name, mut ended) = with_container(machine, &options.operands[0], |pod, container| {
+        let Container { id, name, ended, .. } = container;
+        (pod.clone(), id.clone(), name.clone(), ended.subscribe())
+    })?;
     let failed = |why: &str| failure(1, format!("execing command in container {id}: {why}"));
     if !with_container(machine, &id, |_, container| is_running(container))? {
         return failed("container is not running");
@@ -113,7 +113,8 @@ pub(super) async fn exec(
         return failed("tty=true is specified without interactive");
     }
     let is_terminal = options.has("t") && context.is_terminal;
-    let inside = machine.process_context(&pod.uid, &id, &settings, is_terminal, context.interrupts.clone());
+    let inside =
+        ContainerHandle::new(machine, &pod.uid, &id).command_context(is_terminal, context.interrupts.clone());
     let Some(inside) = inside else { return failed("container is not running") };
     machine.record("Exec", &pod.key.to_string(), &name, "");
     let stdin = if options.has("i") { io.stdin.clone() } else { Stdin::from_bytes(b"") };

@@ -8,9 +8,9 @@ mod images;
 mod output;
 mod pods;
 
-use super::super::super::Machine;
 use super::{ProgramResult, failure};
-use labkit_shell::{Io, OptionError, OptionSpec, Options, ProcessContext};
+use crate::machine::Machine;
+use labkit_shell::{Call, OptionError, OptionSpec, Options};
 
 const USAGE: &str = "\
 Usage: crictl ps [-a] [-q] [--name NAME] [--pod ID]
@@ -26,12 +26,8 @@ const QUIET: OptionSpec = ("q", "quiet", false);
 const ALL: OptionSpec = ("a", "all", false);
 const NAME: OptionSpec = ("", "name", true);
 
-pub(super) async fn run(
-    machine: &Machine,
-    arguments: &[String],
-    context: &ProcessContext,
-    io: &Io,
-) -> ProgramResult {
+pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
+    let (arguments, context, io) = (call.arguments(), call.context, &call.io);
     let Some((verb, arguments)) = arguments.split_first() else { return failure(1, USAGE) };
     let specs: &[OptionSpec] = match verb.as_str() {
         "ps" => &[ALL, QUIET, NAME, ("p", "pod", true)],

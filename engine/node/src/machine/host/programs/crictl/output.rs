@@ -7,12 +7,12 @@ use labkit_api::duration::human_duration;
 use regex::Regex;
 
 use super::super::{ProgramError, failure};
-use labkit_shell::Options;
+use labkit_shell::{Options, columns};
 
 /// Length of an id in a table.
 const SHORT_ID: usize = 13;
 /// Minimum width of a column.
-const WIDTH_MIN: usize = 17;
+const WIDTH_MIN: usize = 20;
 
 pub(super) fn short(id: &str) -> String {
     id.chars().take(SHORT_ID).collect()
@@ -35,15 +35,5 @@ pub(super) fn table(options: &Options, heads: &[&str], rows: Vec<(String, Vec<St
     }
     let mut lines: Vec<Vec<String>> = vec![heads.iter().map(|head| (*head).to_owned()).collect()];
     lines.extend(rows.into_iter().map(|(_, cells)| cells));
-    let width =
-        |column: usize| lines.iter().map(|line| line[column].chars().count()).fold(WIDTH_MIN, usize::max);
-    let widths: Vec<usize> = (0..heads.len()).map(width).collect();
-    let mut text = String::new();
-    for line in &lines {
-        let cells: Vec<String> =
-            line.iter().zip(&widths).map(|(cell, width)| format!("{cell:<width$}")).collect();
-        text.push_str(cells.join("   ").trim_end());
-        text.push('\n');
-    }
-    text
+    columns(&lines, WIDTH_MIN)
 }

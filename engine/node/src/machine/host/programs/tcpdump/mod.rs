@@ -9,7 +9,7 @@ use self::filter::Filter;
 use super::packets::{Content, Packet, packet, port_name};
 use super::{ProgramResult, failure};
 use crate::machine::Machine;
-use labkit_shell::{Io, OptionError, OptionSpec, Options, ProcessContext};
+use labkit_shell::{Call, OptionError, OptionSpec, Options, ProcessContext};
 
 const USAGE: &str = "Usage: tcpdump [-ln] [-c COUNT] [-i any|eth0|lo|cni0] [EXPRESSION]";
 /// Lines are never buffered, so `-l` has no effect.
@@ -18,12 +18,8 @@ const OPTIONS: &[OptionSpec] =
 /// Maximum number of directions of connections whose sequence numbers are kept.
 const FLOWS_MAX: usize = 10_000;
 
-pub(super) async fn run(
-    machine: &Machine,
-    arguments: &[String],
-    context: &ProcessContext,
-    io: &Io,
-) -> ProgramResult {
+pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
+    let (arguments, context, io) = (call.arguments(), call.context, &call.io);
     let options = Options::parse(OPTIONS, arguments).or_else(|error| match error {
         OptionError::Unknown(option) => failure(1, format!("tcpdump: invalid option {option}\n{USAGE}")),
         OptionError::ValueMissing(option) => {

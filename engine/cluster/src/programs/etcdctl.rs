@@ -1,0 +1,140 @@
+//! `etcdctl` in etcd's containers and on the nodes of the control plane.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_etcd::Etcd;
+use labkit_etcd::ctl::{self, CtlOutput, Terminal};
+use labkit_shell::{Call, CommandResult, Program, StreamError, flag_value, program_fn};
+use labkit_sim::Disk;
+use tokio::sync::mpsc;
+
+use crate::layout::{SystemComponent, address, control_plane_nodes, target_of};
+use crate::spec::ClusterSpec;
+use crate::target::Target;
+
+/// etcdctl's timeout for a command without `--command-timeout`.
+const TIMEOUT: Duration = Duration::from_secs(5);
+const TIMED_OUT: &str = "Error: context deadline exceeded\n";
+/// Flags with files for TLS, which etcd requires, and their variables.
+const TLS_FILES: [(&str, &str); 3] =
+    [("cacert", "ETCDCTL_CACERT"), ("cert", "ETCDCTL_CERT"), ("key", "ETCDCTL_KEY")];
+/// Maximum size of the standard input.
+const INPUT_MAX: usize = 1 << 20;
+
+struct Etcdctl {
+    etcd: Option<Etcd>,
+    /// The members by the host names and addresses that reach them.
+    hosts: BTreeMap<String, String>,
+    /// The name of the client in the trace.
+    client: String,
+}
+
+pub(super) fn program(
+    spec: &ClusterSpec,
+    etcd: Option<Etcd>,
+    own_node: &str,
+    is_in_container: bool,
+) -> Arc<dyn Program> {
+    let mut hosts = BTreeMap::new();
+    for (index, node) in (0..).zip(control_plane_nodes(spec)) {
+        let Some(Target::Etcd(member)) = target_of(spec, &node, SystemComponent::Etcd) else {
+            continue;
+        };
+        if node == own_node {
+            hosts.extend(["127.0.0.1", "localhost"].map(|name| (name.to_owned(), member.clone())));
+        }
+        hosts.extend([address(index).to_string(), node].map(|name| (name, member.clone())));
+    }
+    // A replay repeats a command on a node, so it must be able to recognize the command's requests and skip them.
+    let client = if is_in_container { "etcdctl".to_owned() } else { format!("etcdctl/{own_node}") };
+    program_fn(Etcdctl { etcd, hosts, client }, |etcdctl, call| Box::pin(run(etcdctl, call)))
+}
+
+async fn run(etcdctl: &Etcdctl, call: &Call<'_>) -> CommandResult {
+    let words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
+    let operands: Vec<&str> = words.iter().copied().filter(|word| !word.starts_with('-')).collect();
+    if call.context.variable("ETCDCTL_API").is_some_and(|version| !matches!(version, "" | "3")) {
+        return print(failure("unsupported API version: labkit's etcdctl has only version 3\n"), call).await;
+    }
+    if let Some(output) = ctl::run_unconnected(&words) {
+        return print(output, call).await;
+    }
+    for (flag, variable) in TLS_FILES {
+        let Some(file) = flag_value(call.arguments(), flag).or_else(|| call.context.variable(variable))
+        else {
+            // Without TLS, etcd closes each connection. A watch has no timeout, and connects again and again.
+            if operands.first() == Some(&"watch") {
+                return std::future::pending().await;
+            }
+            tokio::time::sleep(TIMEOUT).await;
+            return print(failure(TIMED_OUT), call).await;
+        };
+        if let Err(error) = call.files().read(&call.path(file)) {
+            return print(
+                failure(format!("Error: open {file}: {}\n", error.to_string().to_lowercase())),
+                call,
+            )
+            .await;
+        }
+    }
+    let input = if words.contains(&"txn") { call.io.stdin.read_to_end(INPUT_MAX).await? } else { Vec::new() };
+    let files = Disk::default();
+    for name in operands {
+        if let Ok(content) = call.files().read(&call.path(name)) {
+            // An empty disk has space.
+            let _ = files.replace(name, content);
+        }
+    }
+    let (events, mut printed) = mpsc::channel(1);
+    let output = etcdctl.execute(words, String::from_utf8_lossy(&input).into_owned(), files.clone(), events);
+    let printing = async {
+        while let Some(text) = printed.recv().await {
+            call.print(text).await?;
+        }
+        Ok::<(), StreamError>(())
+    };
+    let (output, ()) = futures::try_join!(async { Ok(output.await) }, printing)?;
+    for file in files.files("") {
+        let (path, content) = (call.path(&file), files.read(&file));
+        if !call.files().read(&path).is_ok_and(|old| old == content)
+            && let Err(error) = call.files().write(&path, &content, false, call.now())
+        {
+            let why = error.to_string().to_lowercase();
+            return print(failure(format!("Error: could not open {file} ({why})\n")), call).await;
+        }
+    }
+    print(output, call).await
+}
+
+impl Etcdctl {
+    /// Executes a command with its stdin and its files. `events` receives what `watch` prints while it runs.
+    async fn execute(
+        &self,
+        mut words: Vec<&str>,
+        input: String,
+        files: Disk,
+        events: mpsc::Sender<String>,
+    ) -> CtlOutput {
+        let Some(etcd) = &self.etcd else { return failure(TIMED_OUT) };
+        if !words.iter().any(|word| word.starts_with("--endpoints") || *word == "--cluster") {
+            words.push("--endpoints=127.0.0.1:2379");
+        }
+        let client = etcd.client(&self.client);
+        if ctl::is_watch(&words) {
+            return ctl::watch(&client, &self.hosts, &words, events).await;
+        }
+        ctl::run_in_terminal(&Terminal { input, files, hosts: self.hosts.clone() }, &client, &words).await
+    }
+}
+
+fn failure(stderr: impl Into<String>) -> CtlOutput {
+    CtlOutput { stdout: String::new(), stderr: stderr.into(), code: 1 }
+}
+
+async fn print(output: CtlOutput, call: &Call<'_>) -> CommandResult {
+    call.print(output.stdout).await?;
+    call.io.stderr.write(output.stderr).await?;
+    Ok(output.code)
+}

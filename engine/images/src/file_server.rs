@@ -1,0 +1,37 @@
+//! The files that a container's web server delivers.
+
+use labkit_shell::{Files, Reply, absolute, page};
+
+use crate::web_server::{not_found, text};
+
+/// How a web server answers for a directory without `index.html`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Directories {
+    Forbidden,
+    /// A page with the names in the directory.
+    Listed,
+}
+
+/// Returns the response of a web server that delivers the files below `root`.
+pub(crate) fn serve_file(files: &Files, root: &str, path: &str, directories: Directories) -> Reply {
+    let path = percent_encoding::percent_decode_str(path).decode_utf8_lossy();
+    // The path is made absolute first, so that `..` cannot leave the root.
+    let path = absolute("/", &format!("{root}{}", absolute("/", &path)));
+    let index = absolute(&path, "index.html");
+    let file = match files.is_directory(&path) {
+        Some(true) if files.node(&index).is_some() => index,
+        Some(true) if directories == Directories::Forbidden => {
+            return page(403, "403 Forbidden\n");
+        }
+        Some(true) => {
+            let names = files.list(&path).unwrap_or_default();
+            let links = names.iter().map(|name| format!("<a href=\"{name}\">{name}</a>\n"));
+            return page(200, format!("<pre>\n{}</pre>\n", links.collect::<String>()));
+        }
+        _ => path,
+    };
+    match files.read(&file) {
+        Ok(content) => page(200, text(&content)),
+        Err(_) => not_found(),
+    }
+}

@@ -1,0 +1,20 @@
+//! The programs of images that need code, by the name that `entrypoint` has in the catalogue.
+
+mod echoserver;
+pub(crate) mod serve_hostname;
+
+use crate::entrypoint::{Entrypoint, Launch};
+use crate::upstream_tests::agnhost;
+
+/// Sets the program of a new container. It may also change the container's command and files.
+type Start = fn(&mut Entrypoint, &Launch);
+
+const PROGRAMS: &[(&str, Start)] = &[
+    ("agnhost", agnhost::start),
+    ("echoserver", echoserver::start),
+    ("serve_hostname", serve_hostname::start),
+];
+
+pub(crate) fn find(name: &str) -> Option<Start> {
+    PROGRAMS.iter().find(|(known, _)| *known == name).map(|(_, start)| *start)
+}

@@ -1,0 +1,199 @@
+//! A container as its processes see it: its files, its log, its sockets and its programs.
+
+use std::sync::{Arc, LazyLock};
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use jiff::Timestamp;
+use labkit_images::ImageProgram;
+use labkit_shell::{
+    Call, CommandResult, Files, Mount, ProcessContext, Program, Runtime, Sink, Volume, absolute, lazy_files,
+    parent,
+};
+use labkit_sim::watch;
+
+use super::runtime::Container;
+use super::sockets::MachineSockets;
+use super::{Machine, cgroup};
+use crate::cluster_access::ContainerInfo;
+
+/// Names one run of a container. It stays valid, without any effect, after the container is removed.
+#[derive(Clone)]
+pub(super) struct ContainerHandle {
+    pub machine: Machine,
+    /// Uid of the pod.
+    pub uid: Arc<str>,
+    pub id: Arc<str>,
+}
+
+impl ContainerHandle {
+    pub fn new(machine: &Machine, uid: &str, id: &str) -> ContainerHandle {
+        ContainerHandle { machine: machine.clone(), uid: uid.into(), id: id.into() }
+    }
+
+    /// Reads or changes the container under the machine's lock. Returns `None` if it was removed.
+    pub fn with<T>(&self, access: impl FnOnce(&mut Container) -> T) -> Option<T> {
+        self.machine.locked().container(&self.uid, &self.id).map(access)
+    }
+
+    pub fn now(&self) -> Timestamp {
+        self.machine.world().clock().now()
+    }
+
+    /// Returns the file system. The first access creates it.
+    pub fn files(&self) -> Option<Files> {
+        let now = self.now();
+        self.with(|container| {
+            let files = container.files.get_or_init(|| initial_files(container, now));
+            files.root().signal_to(&self.machine.inner.usage_changed);
+            files.clone()
+        })
+    }
+
+    /// Returns the sink for the first process's output, which is the container's log.
+    pub fn output(&self) -> Sink {
+        let handle = self.clone();
+        Sink::Log(Arc::new(move |bytes| {
+            let now = handle.now();
+            handle.with(|container| container.log.write(now, bytes));
+        }))
+    }
+
+    pub fn sockets(&self) -> MachineSockets {
+        MachineSockets { machine: self.machine.clone(), uid: Some(self.uid.clone()) }
+    }
+
+    /// Returns the context of the image's program. It creates the file system only if the program uses it.
+    pub fn context(&self) -> Option<ProcessContext> {
+        let component = self.machine.locked().component.clone();
+        let (for_files, for_log) = (self.clone(), self.clone());
+        self.with(|container| ProcessContext {
+            component,
+            files: lazy_files(move || for_files.files().unwrap_or_else(|| Files::new(for_files.now()))),
+            environment: container.settings.environment.clone(),
+            working_directory: container.settings.working_directory.clone(),
+            ids: container.settings.ids,
+            is_terminal: false,
+            interrupts: container.console.interrupts.subscribe(),
+            processes: container.processes.clone(),
+            main_output: self.output(),
+            log: Arc::new(move |at, line| {
+                for_log.with(|container| container.log.push(at, line));
+            }),
+            sockets: Arc::new(self.sockets()),
+            runtime: Arc::new(ContainerRuntime { container: self.clone(), is_first_process: false }),
+        })
+    }
+
+    /// Returns the context of a command.
+    pub fn command_context(
+        &self,
+        is_terminal: bool,
+        interrupts: watch::Receiver<()>,
+    ) -> Option<ProcessContext> {
+        let mut context = ProcessContext { is_terminal, interrupts, ..self.context()? };
+        if is_terminal {
+            context.environment_mut().insert("TERM".to_owned(), "xterm".to_owned());
+        }
+        LazyLock::force(&context.files);
+        Some(context)
+    }
+
+    /// Creates a program of the cluster for this container.
+    pub fn cluster_program(&self, name: &str) -> Option<Arc<dyn Program>> {
+        let pod = self.machine.locked().pods.get(&*self.uid)?.id.clone();
+        let info = self.with(|container| ContainerInfo {
+            pod: pod.key,
+            pod_uid: pod.uid,
+            has_host_network: pod.host_network,
+            service_account: container.settings.service_account.clone(),
+            name: container.name.clone(),
+            command: container.entrypoint.command.clone(),
+        })?;
+        self.machine.cluster()?.program(name, &self.machine.config().name, Some(info))
+    }
+}
+
+/// The programs of a container.
+pub(super) struct ContainerRuntime {
+    pub container: ContainerHandle,
+    /// Only the first process and its children can start the image's own program.
+    pub is_first_process: bool,
+}
+
+impl Runtime for ContainerRuntime {
+    fn installed(&self) -> Vec<(&'static str, Arc<dyn Program>)> {
+        let names = self.container.with(|container| container.entrypoint.tools()).into_iter().flatten();
+        let tools = names.filter_map(|name| Some((name, self.container.cluster_program(name)?)));
+        tools.chain(self.container.machine_programs()).collect()
+    }
+
+    fn fallback(&self, name: &str) -> Option<Arc<dyn Program>> {
+        let found = self.container.with(|container| container.entrypoint.find(name))?;
+        match found.filter(|_| self.is_first_process)? {
+            ImageProgram::Tool(tool) => Some(tool),
+            ImageProgram::Own => Some(Arc::new(StartedByShell(self.container.clone()))),
+        }
+    }
+
+    fn exec<'a>(
+        &'a self,
+        command: &'a [String],
+        timeout: Duration,
+    ) -> BoxFuture<'a, Result<(i32, String), String>> {
+        let ContainerHandle { machine, uid, id } = &self.container;
+        Box::pin(machine.exec_sync((uid, id), command, timeout))
+    }
+}
+
+/// The image's own program as the command of a shell. Its ports open when it starts.
+struct StartedByShell(ContainerHandle);
+
+impl Program for StartedByShell {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        Box::pin(async move {
+            let now = call.now();
+            let program = self.0.with(|container| {
+                container.serves_since.get_or_insert(now);
+                container.entrypoint.program.clone()
+            });
+            let Some(program) = program else { return Ok(1) };
+            program.run(call).await
+        })
+    }
+
+    fn handles_sigterm(&self) -> bool {
+        self.0.with(|container| container.entrypoint.handles_sigterm) == Some(true)
+    }
+}
+
+/// Returns the initial file system, with the files that the kubelet creates and the volumes.
+fn initial_files(container: &Container, now: Timestamp) -> Files {
+    let settings = &container.settings;
+    let host = settings.environment.get("HOSTNAME").map_or("", String::as_str);
+    let files = Files::new(now);
+    files.seed("/etc/hosts", settings.hosts.as_bytes(), now);
+    let parameters = settings
+        .sysctls
+        .iter()
+        .map(|(name, value)| (format!("/proc/sys/{}", name.replace('.', "/")), format!("{value}\n")));
+    let limits = cgroup::files(&settings.resources).map(|(path, content)| (path.to_owned(), content));
+    let adjustment = format!("{}\n", settings.oom_score_adjustment);
+    let of_kernel = parameters.chain(limits).chain([("/proc/1/oom_score_adj".to_owned(), adjustment)]);
+    for (path, content) in of_kernel {
+        files.make_directories(parent(&path), now).expect("an empty file system has space");
+        files.seed(&path, content.as_bytes(), now);
+    }
+    files.seed("/etc/hostname", format!("{host}\n").as_bytes(), now);
+    files.seed("/etc/resolv.conf", settings.resolv_conf.as_bytes(), now);
+    files.seed("/etc/passwd", b"root:x:0:0:root:/root:/bin/sh\n", now);
+    container.entrypoint.add_files(&files, now);
+    let mut mounts = container.mounts.clone();
+    if !settings.termination_message_path.is_empty() {
+        let volume = Volume::new(now);
+        volume.write("/message", b"", false, now).expect("an empty volume has space");
+        let (path, source) = (absolute("/", &settings.termination_message_path), "/message".to_owned());
+        mounts.push(Mount { path, volume, source, is_read_only: false });
+    }
+    files.with_mounts(mounts, settings.has_read_only_root, now)
+}

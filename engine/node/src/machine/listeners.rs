@@ -1,0 +1,208 @@
+//! Delivers messages to the programs that listen on the ports of the machine's pods.
+
+use std::net::Ipv4Addr;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use jiff::Timestamp;
+use labkit_client::{Body, Request, Response};
+use labkit_network::{ConnectError, Message, Packet, Reply};
+use labkit_pki::{Authority, LeafSpec};
+use labkit_shell::{Connection, Port, PortKind, Program, ServeResult, absolute};
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
+
+use super::Machine;
+use super::container::ContainerHandle;
+use super::runtime::Container;
+use crate::kubelet_call::KUBELET_PORT;
+
+/// TTL of a packet that has passed no router.
+const TTL: u8 = 64;
+const INVALID_IN_URI: &AsciiSet = &CONTROLS.add(b' ').add(b'"').add(b'<').add(b'>').add(b'`');
+
+/// An open port with its program.
+pub(super) struct Listener {
+    pub port: Port,
+    program: Arc<dyn Program>,
+    /// How long the program has run.
+    age: Duration,
+}
+
+/// Extension of a reply whose body is not complete, such as a watch.
+#[derive(Clone)]
+struct Streaming(Arc<Mutex<Option<Body>>>);
+
+/// Returns the reply of a program whose response may be a stream. Only API servers can read a stream.
+pub fn streaming_reply(response: Response) -> Reply {
+    let (mut parts, body) = response.into_parts();
+    parts.extensions.insert(Streaming(Arc::new(Mutex::new(Some(body)))));
+    Reply::Http(http::Response::from_parts(parts, Bytes::new()))
+}
+
+fn with_stream(mut response: http::Response<Bytes>) -> Response {
+    let stream = response.extensions_mut().remove::<Streaming>().and_then(|body| body.0.lock().ok()?.take());
+    response.map(|bytes| stream.unwrap_or(Body::Full(bytes)))
+}
+
+/// Returns the reply to a container's request, which cannot be a stream.
+pub(super) fn complete_reply(response: Option<Response>) -> ServeResult {
+    let (parts, body) = response.ok_or(ConnectError::Reset)?.into_parts();
+    match body.into_full() {
+        Body::Full(bytes) => Ok(Reply::Http(http::Response::from_parts(parts, bytes))),
+        _ => Err(ConnectError::Reset),
+    }
+}
+
+impl Container {
+    /// Returns the ports that are open at `now`.
+    pub(super) fn listeners(&self, now: Timestamp) -> impl Iterator<Item = Listener> {
+        let age = self.serves_since.and_then(|since| Duration::try_from(now.duration_since(since)).ok());
+        let of_cluster = self.cluster_program.as_ref().map(|program| (program, age.unwrap_or_default()));
+        let programs = of_cluster.into_iter().chain(age.map(|age| (&self.entrypoint.program, age)));
+        programs.flat_map(|(program, age)| {
+            program.ports(age).into_iter().map(move |port| Listener { port, program: program.clone(), age })
+        })
+    }
+}
+
+/// A connection to a program in a container.
+pub(super) struct Server {
+    container: ContainerHandle,
+    listener: Listener,
+}
+
+impl Server {
+    /// Returns `None` if no container listens on the port.
+    fn find(machine: &Machine, address: Ipv4Addr, port: u16, is_udp: bool) -> Option<Server> {
+        let accepts = |listener: &Listener| match listener.port.kind {
+            PortKind::Tcp | PortKind::Tls(_) => !is_udp && listener.port.number == port,
+            PortKind::Udp => is_udp && listener.port.number == port,
+            PortKind::Component(_) => false,
+        };
+        let (now, state) = (machine.world().clock().now(), machine.locked());
+        state.pods.values().filter(|pod| pod.address() == Some(address)).find_map(|pod| {
+            pod.running().find_map(|(container, _)| {
+                let listener = container.listeners(now).find(accepts)?;
+                Some(Server {
+                    container: ContainerHandle::new(machine, &pod.id.uid, &container.id),
+                    listener,
+                })
+            })
+        })
+    }
+
+    pub fn on_tcp(machine: &Machine, address: Ipv4Addr, port: u16) -> Option<Server> {
+        Server::find(machine, address, port, false)
+    }
+
+    fn has_tls(&self) -> bool {
+        matches!(self.listener.port.kind, PortKind::Tls(_))
+    }
+
+    async fn send(&self, message: Message, client: Option<Ipv4Addr>) -> ServeResult {
+        let Listener { port, program, age } = &self.listener;
+        let context = self.container.context().ok_or(ConnectError::Refused)?;
+        program.serve(message, Connection { client, port: port.number, age: *age, context: &context }).await
+    }
+
+    /// Sends a request, with TLS if the port has it. Returns `None` if the program does not speak HTTP.
+    async fn request(&self, request: Request, client: Option<Ipv4Addr>) -> Option<Response> {
+        match self.send(Message::Http { request, has_tls: self.has_tls() }, client).await {
+            Ok(Reply::Http(response)) => Some(with_stream(response)),
+            _ => None,
+        }
+    }
+
+    /// Sends a request without a TLS handshake. Returns the code and the body of the response.
+    pub async fn plain_request(&self, request: Request, client: Option<Ipv4Addr>) -> Option<(u16, Bytes)> {
+        match self.send(Message::Http { request, has_tls: false }, client).await {
+            Ok(Reply::Http(response)) => Some((response.status().as_u16(), response.into_body())),
+            _ => None,
+        }
+    }
+}
+
+impl Machine {
+    /// Whether a pod on this machine has this address.
+    pub fn has_pod_at(&self, address: Ipv4Addr) -> bool {
+        self.locked().pods.values().any(|pod| pod.address() == Some(address))
+    }
+
+    /// Whether a TCP port of a pod on this machine is open.
+    pub(crate) fn is_open(&self, address: Ipv4Addr, port: u16) -> bool {
+        Server::on_tcp(self, address, port).is_some()
+    }
+
+    /// Delivers a message to a port of this machine or one of its pods.
+    pub fn receive<'a>(&'a self, packet: &'a Packet, message: Message) -> BoxFuture<'a, ServeResult> {
+        Box::pin(async move {
+            if self.is_for_kubelet(packet) {
+                return self.receive_at_kubelet(message).await;
+            }
+            if matches!(message, Message::Ping) {
+                return Ok(Reply::Pong { ttl: TTL });
+            }
+            let is_udp = matches!(message, Message::Datagram(_));
+            let server =
+                Server::find(self, packet.destination, packet.port, is_udp).ok_or(ConnectError::Refused)?;
+            match message {
+                Message::Connect => Ok(Reply::Connected),
+                Message::Http { has_tls, .. } if has_tls != server.has_tls() => Err(ConnectError::Reset),
+                Message::Http { request, .. } => {
+                    complete_reply(server.request(request, Some(packet.source)).await)
+                }
+                message => server.send(message, Some(packet.source)).await,
+            }
+        })
+    }
+
+    /// Returns a pod's response to the request of an API server, or `None` if no HTTP server listens on the port.
+    pub fn http(&self, address: Ipv4Addr, port: u16, request: Request) -> BoxFuture<'_, Option<Response>> {
+        Box::pin(async move { Server::on_tcp(self, address, port)?.request(request, None).await })
+    }
+
+    /// Returns the code and body of a pod's response to a probe, or `None` if no HTTP server listens on the port.
+    /// `target` is the path with the query.
+    pub async fn http_get(&self, address: Ipv4Addr, port: u16, target: &str) -> Option<(u16, String)> {
+        let get = |target: &str| http::Request::get(target).body(Bytes::new());
+        let request =
+            get(target).or_else(|_| get(&utf8_percent_encode(target, INVALID_IN_URI).to_string())).ok()?;
+        let (code, body) = Server::on_tcp(self, address, port)?.plain_request(request, None).await?;
+        Some((code, String::from_utf8_lossy(&body).into_owned()))
+    }
+
+    /// Returns the certificates that a server presents for a TLS connection, as PEM, or an error with Go's text.
+    /// `None` if the port is closed.
+    pub fn certificates(&self, address: Ipv4Addr, port: u16) -> Option<Result<Vec<u8>, String>> {
+        let Server { container, listener } = Server::on_tcp(self, address, port)?;
+        Some(match listener.port.kind {
+            PortKind::Tls(Some(path)) => {
+                let file = container.files()?.read(&absolute("/", &path));
+                file.map_err(|_| "remote error: tls: internal error".to_owned())
+            }
+            PortKind::Tls(None) => {
+                let names = ["localhost", "127.0.0.1"].map(str::to_owned).to_vec();
+                let leaf = Authority::new(self.world(), "localhost-ca")
+                    .issue(&LeafSpec { names, ..LeafSpec::new("localhost") });
+                Ok(leaf.cert_pem.into_bytes())
+            }
+            _ => Err("http: server gave HTTP response to HTTPS client".to_owned()),
+        })
+    }
+
+    /// Whether a process on the machine's own network listens on this TCP port of this address.
+    pub fn listens_on(&self, address: Ipv4Addr, port: u16) -> bool {
+        let accepts = |open: Port| match open.kind {
+            PortKind::Component(bound) => open.number == port && (bound.is_unspecified() || bound == address),
+            kind => open.number == port && kind != PortKind::Udp,
+        };
+        if port == KUBELET_PORT && self.has_kubelet() {
+            return true;
+        }
+        let (now, state) = (self.world().clock().now(), self.locked());
+        let running = state.pods.values().filter(|pod| pod.id.host_network).flat_map(|pod| pod.running());
+        running.flat_map(|(container, _)| container.listeners(now)).any(|listener| accepts(listener.port))
+    }
+}

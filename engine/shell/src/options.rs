@@ -1,0 +1,168 @@
+//! The parser of command lines: `-q`, `-qO-`, `--timeout=5`. Each program words the errors itself.
+
+/// An option: its letter, its long name, and whether a value follows it. Either name can be empty.
+pub type OptionSpec = (&'static str, &'static str, bool);
+
+/// The arguments of a command. An option is named as in its specification: by its letter, or else by its long name.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Options {
+    given: Vec<(&'static str, String)>,
+    pub operands: Vec<String>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum OptionError {
+    /// The command does not support this option.
+    Unknown(String),
+    ValueMissing(String),
+}
+
+/// What an argument is, unless it is the value of an option.
+pub enum Word {
+    Operand,
+    /// An operand, after which all words are operands.
+    LastOperands,
+    /// `--`
+    EndOfOptions,
+    /// `name` or `name=value`.
+    Long(String),
+    /// Letters of options. A value may follow the last one.
+    Letters(String),
+}
+
+impl Word {
+    /// Classifies an argument as GNU's `getopt_long` does.
+    pub fn of_getopt(word: &str) -> Word {
+        match (word.strip_prefix("--"), word.strip_prefix('-')) {
+            (Some(""), _) => Word::EndOfOptions,
+            (Some(long), _) => Word::Long(long.to_owned()),
+            (_, Some("") | None) => Word::Operand,
+            (_, Some(letters)) => Word::Letters(letters.to_owned()),
+        }
+    }
+}
+
+impl Options {
+    /// Parses arguments. Options and operands may come in any order.
+    pub fn parse(specs: &[OptionSpec], arguments: &[String]) -> Result<Options, OptionError> {
+        Options::parse_with(specs, arguments, Word::of_getopt)
+    }
+
+    /// Parses the arguments of a program with conventions of its own.
+    pub fn parse_with(
+        specs: &[OptionSpec],
+        arguments: &[String],
+        classify: impl Fn(&str) -> Word,
+    ) -> Result<Options, OptionError> {
+        let mut options = Options::default();
+        let mut words = arguments.iter().cloned();
+        while let Some(word) = words.next() {
+            match classify(&word) {
+                Word::Operand => options.operands.push(word),
+                Word::LastOperands => options.operands.extend([word].into_iter().chain(words.by_ref())),
+                Word::EndOfOptions => options.operands.extend(words.by_ref()),
+                Word::Long(long) => {
+                    let (name, value) = long
+                        .split_once('=')
+                        .map_or((long.as_str(), None), |(name, value)| (name, Some(value)));
+                    let spec = specs.iter().find(|spec| !name.is_empty() && spec.1 == name);
+                    let spec = spec.ok_or(OptionError::Unknown(word))?;
+                    let value = match (spec.2, value) {
+                        (true, None) => words.next(),
+                        (_, value) => Some(value.unwrap_or_default().to_owned()),
+                    };
+                    options.add(spec, value.ok_or_else(|| OptionError::ValueMissing(format!("--{name}")))?);
+                }
+                Word::Letters(letters) => {
+                    let mut rest = letters.chars();
+                    while let Some(letter) = rest.next() {
+                        let spec = specs.iter().find(|spec| spec.0.chars().eq([letter]));
+                        let spec = spec.ok_or_else(|| OptionError::Unknown(format!("-{letter}")))?;
+                        let value = match (spec.2, rest.as_str()) {
+                            (true, "") => words.next(),
+                            (true, _) => Some(rest.by_ref().collect()),
+                            (false, _) => Some(String::new()),
+                        };
+                        options
+                            .add(spec, value.ok_or_else(|| OptionError::ValueMissing(format!("-{letter}")))?);
+                    }
+                }
+            }
+        }
+        Ok(options)
+    }
+
+    fn add(&mut self, spec: &OptionSpec, value: String) {
+        self.given.push((if spec.0.is_empty() { spec.1 } else { spec.0 }, value));
+    }
+
+    pub fn has(&self, name: &str) -> bool {
+        self.given.iter().any(|(given, _)| *given == name)
+    }
+
+    /// Returns the last value of an option.
+    pub fn value(&self, name: &str) -> Option<&str> {
+        self.given.iter().rev().find(|(given, _)| *given == name).map(|(_, value)| value.as_str())
+    }
+
+    pub fn values<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
+        self.given.iter().filter(move |(given, _)| *given == name).map(|(_, value)| value.as_str())
+    }
+}
+
+impl OptionError {
+    /// Returns the message of the C library's `getopt_long`.
+    pub fn getopt_message(&self) -> String {
+        match self {
+            OptionError::Unknown(option) if option.starts_with("--") => {
+                format!("unrecognized option '{option}'")
+            }
+            OptionError::Unknown(option) => format!("invalid option -- '{}'", &option[1..]),
+            OptionError::ValueMissing(option) => {
+                format!("option requires an argument -- '{}'", option.trim_start_matches('-'))
+            }
+        }
+    }
+}
+
+/// Returns the last value of `--name=value` or `--name value`, for programs that accept flags which labkit ignores.
+pub fn flag_value<'a>(words: &'a [String], name: &str) -> Option<&'a str> {
+    words.iter().enumerate().rev().find_map(|(index, word)| {
+        match word.strip_prefix("--")?.strip_prefix(name)? {
+            "" => words.get(index + 1).map(String::as_str),
+            rest => rest.strip_prefix('='),
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SPECS: &[OptionSpec] = &[("q", "quiet", false), ("O", "output", true), ("", "spider", false)];
+
+    fn parse(words: &str) -> Result<Options, OptionError> {
+        let words: Vec<String> = words.split(' ').map(str::to_owned).collect();
+        Options::parse(SPECS, &words)
+    }
+
+    #[test]
+    fn options_have_letters_and_long_names() {
+        for words in ["-qO- web", "web -q -O -", "--quiet --output=- web", "--output - -q -- web"] {
+            let options = parse(words).unwrap();
+            assert!(options.has("q") && !options.has("spider"), "{words}");
+            assert_eq!(
+                (options.value("O"), options.operands.as_slice()),
+                (Some("-"), &["web".to_owned()][..])
+            );
+        }
+        assert!(parse("--spider").unwrap().has("spider"));
+    }
+
+    #[test]
+    fn unknown_options_are_refused() {
+        assert_eq!(parse("-qx"), Err(OptionError::Unknown("-x".to_owned())));
+        assert_eq!(parse("--speed=1"), Err(OptionError::Unknown("--speed=1".to_owned())));
+        assert_eq!(parse("-O"), Err(OptionError::ValueMissing("-O".to_owned())));
+    }
+}
