@@ -75,7 +75,7 @@ fn send_check(component: &Component, transport: Transport) -> oneshot::Receiver<
     request.extensions_mut().insert(UserInfo::new("system:load-balancer", &["system:monitoring"]));
     component.spawn(async move {
         let Ok(response) = transport.oneshot(request).await;
-        let _nobody_may_wait = sender.send(response.status().is_success());
+        let _ = sender.send(response.status().is_success());
     });
     receiver
 }

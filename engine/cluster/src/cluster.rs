@@ -337,9 +337,10 @@ impl Cluster {
                 let mut ready = BTreeSet::new();
                 while ready.len() < self.inner.machines.len() {
                     let change = changes.recv().await.expect("the informer lives as long as its handle");
-                    match change.new.is_some_and(|node| self.is_node_ready(&node)) {
-                        true => ready.insert(change.key),
-                        false => ready.remove(&change.key),
+                    if change.new.is_some_and(|node| self.is_node_ready(&node)) {
+                        ready.insert(change.key)
+                    } else {
+                        ready.remove(&change.key)
                     };
                 }
             })

@@ -245,7 +245,7 @@ async fn run_in<T: Send + 'static>(
     let (answer, answered) = oneshot::channel();
     component.spawn(async move {
         let reply = future.await;
-        let _the_client_may_be_gone = answer.send(reply);
+        let _ = answer.send(reply);
     });
     answered.await.ok()
 }

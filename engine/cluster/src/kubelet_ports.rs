@@ -164,7 +164,7 @@ impl Port {
         let port = self.clone();
         self.kubelet.spawn(async move {
             if port.to_kubelet().await {
-                let _the_server_may_be_gone = answer.send(request(&port.machine));
+                let _ = answer.send(request(&port.machine));
             }
         });
         let failed = |why| KubeletError::Dial { address: self.address.clone(), why };
@@ -213,7 +213,7 @@ impl Port {
                     if !self.to_kubelet().await {
                         return;
                     }
-                    let _the_process_may_have_closed_stdin = input.send(message).await;
+                    let _ = input.send(message).await;
                 }
             };
             let to_client = async {
@@ -223,8 +223,7 @@ impl Port {
                     }
                 }
             };
-            let _either_side_ends_it =
-                futures::future::select(Box::pin(to_client), Box::pin(to_container)).await;
+            let _ = futures::future::select(Box::pin(to_client), Box::pin(to_container)).await;
         });
         own
     }
@@ -240,7 +239,7 @@ impl Port {
                 }
                 let Ok(connected) = answered.await else { return };
                 let connected = connected.map(|pipe| self.clone().forward_pipe(pipe));
-                let _the_client_may_be_gone = answer.send(connected);
+                let _ = answer.send(connected);
             }
         });
         asked

@@ -79,7 +79,7 @@ impl PodNetwork {
                     () = answer.closed() => return,
                 };
                 if network.pass(there.name(), server.name()).await.is_ok() {
-                    let _the_server_may_be_gone = answer.send(found);
+                    let _ = answer.send(found);
                 }
             });
             match tokio::time::timeout(DIAL_MAX, answered).await {

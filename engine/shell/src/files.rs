@@ -126,7 +126,8 @@ impl Files {
     pub fn of(root: Volume, now: Timestamp) -> Files {
         let files = Files { root, is_read_only: false, mounts: Arc::default() };
         for path in DIRECTORIES {
-            let _a_full_disk_stays_without_it = files.make_directories(path, now);
+            // The disk may be full.
+            let _ = files.make_directories(path, now);
         }
         files
     }
@@ -136,14 +137,15 @@ impl Files {
         mounts.sort_by(|left, right| left.path.cmp(&right.path));
         for mount in mounts {
             let is_file = mount.volume.is_directory(&mount.source) == Some(false);
-            let made = match is_file {
-                true => self
-                    .make_directories(parent(&mount.path), now)
-                    .and_then(|()| self.write(&mount.path, b"", true, now)),
-                false => self.make_directories(&mount.path, now),
+            let made = if is_file {
+                self.make_directories(parent(&mount.path), now)
+                    .and_then(|()| self.write(&mount.path, b"", true, now))
+            } else {
+                self.make_directories(&mount.path, now)
             };
             // Without a mount point the volume is still mounted, but its directory is not listed.
-            let _a_read_only_volume_has_no_new_mount_points = made;
+            // A read-only volume gets no new mount points.
+            let _ = made;
             Arc::make_mut(&mut self.mounts).push(mount);
         }
         Files { is_read_only, ..self }
@@ -201,7 +203,7 @@ impl Files {
     }
 
     /// Returns a node without following a link at the end of the path.
-    pub fn node_itself(&self, path: &str) -> Option<Node> {
+    pub(crate) fn node_itself(&self, path: &str) -> Option<Node> {
         let path = self.resolve(path, false).ok()?;
         let (volume, inner, _) = self.locate(&path);
         volume.node(&inner)
@@ -232,7 +234,7 @@ impl Files {
     }
 
     /// Whether the path is in a tmpfs.
-    pub fn is_in_memory(&self, path: &str) -> bool {
+    pub(crate) fn is_in_memory(&self, path: &str) -> bool {
         self.resolve(path, true).is_ok_and(|path| self.locate(&path).0.is_in_memory())
     }
 
@@ -276,7 +278,7 @@ impl Files {
         }
     }
 
-    pub fn make_directory(&self, path: &str, now: Timestamp) -> Result<(), FileError> {
+    pub(crate) fn make_directory(&self, path: &str, now: Timestamp) -> Result<(), FileError> {
         let path = self.resolve(path, false)?;
         let (volume, inner, is_read_only) = self.locate(&path);
         match volume.node(&inner) {

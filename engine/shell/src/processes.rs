@@ -160,7 +160,7 @@ impl Process {
     }
 
     /// Takes the next pending signal that the process handles.
-    pub fn take_signal(&self) -> Option<Signal> {
+    pub(crate) fn take_signal(&self) -> Option<Signal> {
         let mut taken = None;
         self.signals.send_if_modified(|signals| {
             taken = signals.pending.intersection(&signals.handled).next().copied();
@@ -170,7 +170,7 @@ impl Process {
     }
 
     /// Waits for a signal that ends the process, and returns it.
-    pub async fn fatal_signal(&self) -> Signal {
+    pub(crate) async fn fatal_signal(&self) -> Signal {
         self.pending_signal(|signals| signals.pending.difference(&signals.handled).next().copied()).await
     }
 

@@ -27,10 +27,10 @@ const NAMES: [(u8, &str); 17] = [
 ];
 
 impl Signal {
-    pub const EXIT: Signal = Signal(0);
-    pub const INTERRUPT: Signal = Signal(2);
+    pub(crate) const EXIT: Signal = Signal(0);
+    pub(crate) const INTERRUPT: Signal = Signal(2);
     pub const KILL: Signal = Signal(9);
-    pub const PIPE: Signal = Signal(13);
+    pub(crate) const PIPE: Signal = Signal(13);
     pub const TERMINATE: Signal = Signal(15);
 
     /// Parses a number or a name: `15`, `TERM` or `SIGTERM`.
@@ -47,7 +47,7 @@ impl Signal {
     }
 
     /// Whether the signal ends a process that does not handle it. Stopped processes are not simulated.
-    pub fn is_fatal(self) -> bool {
+    pub(crate) fn is_fatal(self) -> bool {
         !matches!(self.0, 0 | 17..=20 | 28)
     }
 }

@@ -105,12 +105,12 @@ impl Stdin {
     }
 
     /// Counts an interactive shell on the terminal until the result is dropped.
-    pub fn enter_shell(&self) -> Option<Arc<()>> {
+    pub(crate) fn enter_shell(&self) -> Option<Arc<()>> {
         self.shells.as_deref().map(|shells| shells.0.clone())
     }
 
     /// Returns the number of interactive shells on the terminal.
-    pub fn interactive_shells(&self) -> usize {
+    pub(crate) fn interactive_shells(&self) -> usize {
         self.shells.as_deref().map_or(0, |shells| Arc::strong_count(&shells.0) - 1)
     }
 
@@ -130,11 +130,12 @@ impl Stdin {
     }
 
     /// Like [`Stdin::chunk`]. The bytes after the first `length` stay in the input.
-    pub async fn chunk_at_most(&self, length: usize) -> Option<Bytes> {
+    pub(crate) async fn chunk_at_most(&self, length: usize) -> Option<Bytes> {
         let mut reader = self.reader.lock().await;
-        let mut chunk = match reader.rest.is_empty() {
-            true => reader.pieces.recv().await.filter(|piece| !piece.is_empty())?,
-            false => reader.rest.split().freeze(),
+        let mut chunk = if reader.rest.is_empty() {
+            reader.pieces.recv().await.filter(|piece| !piece.is_empty())?
+        } else {
+            reader.rest.split().freeze()
         };
         reader.rest.extend_from_slice(&chunk.split_off(length.min(chunk.len())));
         Some(chunk)

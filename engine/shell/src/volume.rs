@@ -117,7 +117,7 @@ impl Volume {
         volume
     }
 
-    pub fn is_in_memory(&self) -> bool {
+    pub(crate) fn is_in_memory(&self) -> bool {
         self.locked().is_in_memory
     }
 
@@ -175,7 +175,8 @@ impl Volume {
                 .and_then(|()| fresh.write(&path, content, false, now))
                 .and_then(|()| fresh.set_mode(&path, *mode));
             // Only an invalid path can fail here. The size cannot, because the API limits an object to 1 MiB.
-            let _invalid_paths_are_skipped = written;
+            // Invalid paths are skipped.
+            let _ = written;
         }
         let is_same = |old: &Node, new: &Node| (&old.content, old.mode) == (&new.content, new.mode);
         let (mut tree, mut fresh) = (self.locked(), fresh.locked());
@@ -272,7 +273,7 @@ impl Volume {
         }
     }
 
-    pub fn make_directory(&self, path: &str, now: Timestamp) -> Result<(), FileError> {
+    pub(crate) fn make_directory(&self, path: &str, now: Timestamp) -> Result<(), FileError> {
         self.add(path, Node { content: Content::Directory, mode: 0o755, modified: now })
     }
 

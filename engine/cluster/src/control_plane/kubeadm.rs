@@ -113,7 +113,7 @@ async fn read_config(cluster: &Cluster, machine: &Machine, prefix: &str) -> Stri
         }
     };
     if !is_read {
-        let _a_string_takes_everything = writeln!(
+        let _ = writeln!(
             text,
             "[{prefix}] Error reading configuration from the Cluster. Falling back to default configuration"
         );

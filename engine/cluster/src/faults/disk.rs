@@ -57,7 +57,7 @@ pub(super) async fn inject_wipe(cluster: &Cluster, target: &str) -> Result<(Stri
     let disk = cluster.world().disk(&member);
     disk.files("").iter().for_each(|file| disk.remove(file));
     // On a full disk this write fails, and the disk is simply empty.
-    let _made = disk.replace(LOST_AND_FOUND, Vec::new());
+    let _ = disk.replace(LOST_AND_FOUND, Vec::new());
     Ok((target.to_string(), Remedy::Nothing))
 }
 

@@ -24,7 +24,8 @@ impl Cluster {
                 }
             }
         };
-        let _without_election_there_is_no_leader = tokio::time::timeout(ELECTIONS_MAX, elected).await;
+        // Without an election, there is no leader.
+        let _ = tokio::time::timeout(ELECTIONS_MAX, elected).await;
     }
 
     /// Returns the roles that exist in this cluster.

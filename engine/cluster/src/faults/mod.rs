@@ -252,7 +252,7 @@ impl InjectedFault {
                 && !shutdown.is_finished()
             {
                 shutdown.abort();
-                let _it_was_cancelled = shutdown.await;
+                let _ = shutdown.await;
                 process::end(&cluster, target).await;
             }
             match remedy {

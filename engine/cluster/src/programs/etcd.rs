@@ -46,7 +46,8 @@ async fn run((stores, name, place): (PodStores, String, PodPort), call: &Call<'_
         let config = EtcdConfig { own_name: Some(name.clone()), ..EtcdConfig::default() };
         let etcd = Etcd::boot(&world, config).await;
         stores.locked().insert(place.clone(), etcd.clone());
-        let _the_container_has_ended = ended.await;
+        // The sender is dropped when the container ends.
+        let _ = ended.await;
         stores.locked().remove(&place);
         etcd.kill(&name).await.expect("the member has this name");
         let disk = world.disk(&name);

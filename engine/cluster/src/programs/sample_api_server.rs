@@ -180,13 +180,14 @@ impl SampleApiServer {
             .into_iter()
             .flatten()
             .filter_map(|fischer| fischer["disallowedFlunders"].as_array());
-        match lists.flatten().any(|banned| banned == name) {
-            true => Err(Status::forbidden(
+        if lists.flatten().any(|banned| banned == name) {
+            Err(Status::forbidden(
                 &flunders,
                 name,
                 "this name may not be used, please change the resource name",
-            )),
-            false => Ok(()),
+            ))
+        } else {
+            Ok(())
         }
     }
 }
@@ -199,7 +200,8 @@ impl Program for SampleApiServer {
             // This task outlives the container and its machine, so that it can end the server.
             let ((_running, ended), own) = (oneshot::channel::<()>(), component.clone());
             world.component(&format!("{name}/runtime")).spawn(async move {
-                let _the_container_has_ended = ended.await;
+                // The sender is dropped when the container ends.
+                let _ = ended.await;
                 own.kill().await;
             });
             let etcd = match self.connect().await {

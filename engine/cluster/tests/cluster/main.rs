@@ -350,7 +350,7 @@ fn the_same_seed_gives_the_same_timeline() {
                 .await
                 .unwrap();
             ready(&world, &cluster, "web", 3).await;
-            let _never_healed = cluster.inject(&Fault::Kill("etcd/leader".to_owned())).await.unwrap();
+            let _fault = cluster.inject(&Fault::Kill("etcd/leader".to_owned())).await.unwrap();
             tokio::time::sleep(Duration::from_secs(20)).await;
             serde_json::to_string(&timeline(&world)).unwrap()
         })
@@ -460,7 +460,7 @@ fn the_metrics_server_reports_the_usage_of_nodes_and_pods() {
         assert_eq!(nodes["items"].as_array().unwrap().len(), 2);
         let gone = raw(&cluster, "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/nope").await;
         assert_eq!(gone, Err(404));
-        let _dead = cluster.inject(&Fault::Kill("kubelet/worker2".to_owned())).await.unwrap();
+        let _fault = cluster.inject(&Fault::Kill("kubelet/worker2".to_owned())).await.unwrap();
         tokio::time::sleep(Duration::from_secs(16)).await;
         let nodes = raw(&cluster, "/apis/metrics.k8s.io/v1beta1/nodes").await.unwrap();
         assert_eq!(nodes["items"].as_array().unwrap().len(), 1, "nobody asks a kubelet that is dead");

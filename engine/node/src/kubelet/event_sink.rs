@@ -42,7 +42,7 @@ impl EventSink {
         message: String,
     ) {
         let pending = QueuedEvent { object, event_type, reason, message, cause: current_cause() };
-        let _the_kubelet_is_ending = self.sender.send(pending);
+        let _ = self.sender.send(pending);
     }
 
     /// Queues an event about a pod.

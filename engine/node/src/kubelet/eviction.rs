@@ -67,7 +67,7 @@ pub(super) async fn run(
             tokio::time::sleep(TAINT_DELAY).await;
         }
         for (uid, message) in evicted {
-            let _the_kubelet_is_ending = evictions.send((uid, Eviction::immediate(message)));
+            let _ = evictions.send((uid, Eviction::immediate(message)));
         }
     }
 }

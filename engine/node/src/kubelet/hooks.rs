@@ -92,7 +92,8 @@ impl Stop {
         let left = || until.saturating_duration_since(Instant::now());
         let mut grace = left();
         if let Some(hook) = &self.hook {
-            let _a_late_hook_is_abandoned = tokio::time::timeout(left(), hook.clone()).await;
+            // A late hook is abandoned.
+            let _ = tokio::time::timeout(left(), hook.clone()).await;
             grace = left().max(GRACE_MIN);
         }
         self.machine.stop_container(&self.pod, &self.id, grace).await;

@@ -145,7 +145,7 @@ async fn answer_calls(kubelet: Kubelet, pods: Store<Pod>, evict: mpsc::Unbounded
             KubeletCall::Http { request, is_trusted, answer } => {
                 let server = Server { client: kubelet.client.clone(), machine, pods };
                 labkit_sim::spawn(async move {
-                    let _the_client_may_be_gone = answer.send(server.respond(request, is_trusted).await);
+                    let _ = answer.send(server.respond(request, is_trusted).await);
                 });
             }
             KubeletCall::ShutDown { answer } => {
@@ -153,7 +153,7 @@ async fn answer_calls(kubelet: Kubelet, pods: Store<Pod>, evict: mpsc::Unbounded
                 let evict = evict.clone();
                 labkit_sim::spawn(async move {
                     shutdown::end_pods(&machine, &pods, &evict).await;
-                    let _the_machine_may_not_wait = answer.send(());
+                    let _ = answer.send(());
                 });
             }
         }

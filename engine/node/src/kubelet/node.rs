@@ -85,7 +85,7 @@ async fn run_status_updates(kubelet: Kubelet, mut renewed_late: watch::Receiver<
         }
         is_due = true;
         let tick = next_tick(began, config.node_status_update_frequency);
-        let _a_change_or_the_tick_ends_the_wait = tokio::time::timeout_at(tick, health.changed()).await;
+        let _ = tokio::time::timeout_at(tick, health.changed()).await;
     }
 }
 

@@ -138,9 +138,10 @@ fn container_status(facts: &Facts, spec: &PodSpec, container: &Container, is_ini
         image: last.map_or_else(|| container.image.clone().unwrap_or_default(), |run| run.image.clone()),
         image_id: last.map(|run| run.image_id.clone()).unwrap_or_default(),
         container_id: last.map(container_id),
-        ready: match is_init && !is_sidecar {
-            true => succeeded,
-            false => runs_now && health.is_some_and(|health| health.ready),
+        ready: if is_init && !is_sidecar {
+            succeeded
+        } else {
+            runs_now && health.is_some_and(|health| health.ready)
         },
         started: Some(runs_now && health.is_some_and(|health| health.started)),
         allocated_resources: allocated,
@@ -263,11 +264,10 @@ fn phase(
         let own = spec.containers.iter().find(|container| container.name == status.name);
         exit_code(status).zip(own).is_some_and(|(code, container)| restarts(spec, container, code))
     };
-    match all_succeeded {
-        _ if running > 0 || main.iter().any(starts_again) => "Running",
-        true => "Succeeded",
-        false => "Failed",
+    if running > 0 || main.iter().any(starts_again) {
+        return "Running";
     }
+    if all_succeeded { "Succeeded" } else { "Failed" }
 }
 
 #[cfg(test)]

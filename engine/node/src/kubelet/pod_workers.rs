@@ -92,7 +92,7 @@ impl PodWorkers {
 
     fn send(&self, uid: &str, event: WorkerEvent, cause: Option<RecordId>) {
         if let Some(worker) = self.workers.get(uid) {
-            let _the_worker_is_done = worker.inbox.send((event, cause));
+            let _ = worker.inbox.send((event, cause));
         }
     }
 
@@ -147,7 +147,7 @@ impl PodWorkers {
         if has_ended {
             worker.share = None;
         }
-        let _the_worker_is_done = worker.inbox.send((WorkerEvent::PodChanged(pod), change.cause));
+        let _ = worker.inbox.send((WorkerEvent::PodChanged(pod), change.cause));
         if frees || has_ended && had_share {
             self.retry_resizes(change.cause);
         }
@@ -165,13 +165,14 @@ impl PodWorkers {
         let share = Share::of(&pod);
         let others = self.workers.iter().filter(|(other, _)| *other != uid);
         let others = others.filter_map(|(_, worker)| worker.share.as_ref());
-        let refusal = match is_allocated {
-            true => None,
-            false => admission::resize_refusal(self.kubelet.machine.config(), &share, others),
+        let refusal = if is_allocated {
+            None
+        } else {
+            admission::resize_refusal(self.kubelet.machine.config(), &share, others)
         };
         let worker = self.workers.get_mut(uid).expect("it was found above");
         if worker.pending.as_ref().map(|(_, why)| why) != refusal.as_ref() {
-            let _the_worker_is_done = worker.inbox.send((WorkerEvent::ResizePending(refusal.clone()), cause));
+            let _ = worker.inbox.send((WorkerEvent::ResizePending(refusal.clone()), cause));
         }
         worker.pending = refusal.map(|why| (pod.clone(), why));
         if worker.pending.is_some() {
@@ -197,9 +198,10 @@ impl PodWorkers {
     fn mirror_changed(&mut self, change: Change<Pod>) {
         if let Some(pod) = &change.new {
             let is_new = change.old.is_none_or(|old| old.metadata.uid != pod.metadata.uid);
-            match is_new {
-                true => self.kubelet.statuses.write_to_mirror(&change.key, change.cause),
-                false => self.kubelet.statuses.observe(&change.key, pod, change.cause),
+            if is_new {
+                self.kubelet.statuses.write_to_mirror(&change.key, change.cause)
+            } else {
+                self.kubelet.statuses.observe(&change.key, pod, change.cause)
             }
         }
         self.mirrors.set_mirror(&change.key, change.new);
@@ -224,7 +226,7 @@ impl PodWorkers {
         let task = match previous {
             None => labkit_sim::spawn(worker),
             Some(previous) => labkit_sim::spawn(async move {
-                let _a_killed_worker_has_ended = previous.await;
+                let _ = previous.await;
                 worker.await;
             }),
         };
@@ -234,7 +236,7 @@ impl PodWorkers {
     /// Ends the worker of a removed pod. Returns the worker's task, which stops the containers.
     fn remove(&mut self, uid: &str, cause: Option<RecordId>) -> Option<JoinHandle<()>> {
         let worker = self.workers.remove(uid)?;
-        let _the_worker_is_done = worker.inbox.send((WorkerEvent::PodRemoved, cause));
+        let _ = worker.inbox.send((WorkerEvent::PodRemoved, cause));
         self.retry_resizes(cause);
         Some(worker.task)
     }

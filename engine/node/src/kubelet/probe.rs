@@ -190,7 +190,7 @@ impl ProbeWorker {
     }
 
     fn report(&self, outcome: ProbeOutcome) {
-        let _the_worker_is_ending = self.outcomes.send((self.id.clone(), outcome));
+        let _ = self.outcomes.send((self.id.clone(), outcome));
     }
 }
 

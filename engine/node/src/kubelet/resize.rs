@@ -121,9 +121,10 @@ impl PodWorker {
         }
         let (machine, mut error) = (self.kubelet.machine.clone(), None);
         for (id, resources, restarts) in changes {
-            match restarts {
-                true => machine.mark_outdated(&self.id.uid, &id),
-                false => error = machine.update_resources(&self.id.uid, &id, resources).err().or(error),
+            if restarts {
+                machine.mark_outdated(&self.id.uid, &id)
+            } else {
+                error = machine.update_resources(&self.id.uid, &id, resources).err().or(error)
             }
         }
         if error.is_some() && error != self.resize.error {

@@ -37,7 +37,7 @@ pub(super) async fn end_pods(
         let uids: Vec<String> = group.filter_map(|pod| pod.metadata.uid.clone()).collect();
         for uid in &uids {
             let eviction = Eviction { reason: TERMINATED, message: MESSAGE.to_owned(), grace_max };
-            let _the_kubelet_is_ending = evict.send((uid.clone(), eviction));
+            let _ = evict.send((uid.clone(), eviction));
         }
         let until = Instant::now() + grace_max;
         while Instant::now() < until && uids.iter().any(|uid| machine.pod(uid).sandbox.is_some()) {

@@ -143,7 +143,7 @@ impl PodSources {
             while changes.try_recv().is_ok() {}
             let forwarding = labkit_sim::spawn(async move {
                 while let Some(change) = changes.recv().await {
-                    let _the_pod_is_ending = sender.send(change.cause);
+                    let _ = sender.send(change.cause);
                 }
             });
             UsedSource { informer, forwarding }

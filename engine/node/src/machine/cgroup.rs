@@ -78,7 +78,8 @@ impl Machine {
         }
         if let Some(created) = container.files.get() {
             for (path, content) in files(&resources) {
-                let _a_program_may_have_removed_it = created.write(path, content.as_bytes(), false, now);
+                // A program may have removed the directory.
+                let _ = created.write(path, content.as_bytes(), false, now);
             }
         }
         container.settings.resources = resources;

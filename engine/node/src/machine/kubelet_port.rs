@@ -24,7 +24,7 @@ impl Machine {
 
     fn call_kubelet(&self, call: KubeletCall) {
         if let Some(kubelet) = &self.locked().kubelet {
-            let _the_caller_gets_no_answer = kubelet.send(Box::new(call));
+            let _ = kubelet.send(Box::new(call));
         }
     }
 

@@ -81,7 +81,7 @@ impl FileView for Lines {
         let mut text = String::new();
         for (at, line) in &self.kept {
             let (tag, line) = line.strip_suffix('\n').map_or(('P', line.as_str()), |line| ('F', line));
-            let _writing_to_a_string_cannot_fail = writeln!(text, "{at:.9} stdout {tag} {line}");
+            let _ = writeln!(text, "{at:.9} stdout {tag} {line}");
         }
         text.into_bytes()
     }
@@ -209,7 +209,7 @@ impl Log {
                 continue;
             }
             if timestamps {
-                let _writing_to_a_string_cannot_fail = write!(text, "{at:.9} ");
+                let _ = write!(text, "{at:.9} ");
             }
             text.push_str(line);
         }

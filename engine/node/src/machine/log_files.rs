@@ -48,10 +48,11 @@ impl State {
         }
         let files = &self.host_files;
         for path in self.log_paths.drain(..) {
-            let _it_may_not_exist = files.remove(&path, true);
+            let _ = files.remove(&path, true);
         }
         for directory in [PODS, CONTAINERS] {
-            let _a_full_disk_stays_without_it = files.make_directories(directory, now);
+            // The disk may be full.
+            let _ = files.make_directories(directory, now);
         }
         for (uid, pod) in &self.pods {
             let (namespace, name) = (&pod.id.key.namespace, &pod.id.key.name);
@@ -59,7 +60,8 @@ impl State {
             for run in pod.listed() {
                 let path = format!("{directory}/{}/{}.log", run.name, run.attempt);
                 let link = format!("{CONTAINERS}/{name}_{namespace}_{}-{}.log", run.name, run.id);
-                let _a_full_disk_stays_without_it = files
+                // The disk may be full.
+                let _ = files
                     .add_view(&path, run.log.file(), now)
                     .and_then(|()| files.make_link(&link, &path, now));
                 self.log_paths.push(link);

@@ -152,7 +152,7 @@ impl Machine {
 
     /// Gives programs in the machine's containers access to the cluster. Only the first call has an effect.
     pub fn set_cluster_access(&self, cluster_access: Arc<dyn ClusterAccess>) {
-        let _it_is_connected_once = self.inner.cluster_access.set(cluster_access);
+        let _ = self.inner.cluster_access.set(cluster_access);
     }
 
     pub fn config(&self) -> &NodeConfig {

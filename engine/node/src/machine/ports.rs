@@ -42,7 +42,7 @@ impl Machine {
         let machine = self.clone();
         component.spawn(async move {
             while let Some(PortRequest { port, answer }) = requests.recv().await {
-                let _the_client_may_be_gone = answer.send(machine.connect(address, port, &sandbox));
+                let _ = answer.send(machine.connect(address, port, &sandbox));
             }
         });
         Ok(asked)
@@ -121,7 +121,7 @@ async fn serve(machine: Machine, client: Ipv4Addr, address: Ipv4Addr, port: u16,
                 return;
             }
         }
-        let _the_server_may_be_done = to_server.shutdown().await;
+        let _ = to_server.shutdown().await;
     };
     let server_to_client = async move {
         let mut piece = vec![0; BUFFER / 4];
@@ -132,8 +132,7 @@ async fn serve(machine: Machine, client: Ipv4Addr, address: Ipv4Addr, port: u16,
         }
     };
     // Dropping the client's pipe after the last byte closes the connection.
-    let _invalid_requests_also_end_it =
-        futures::join!(serving, until_server_closes(server_to_client, client_to_server));
+    let _ = futures::join!(serving, until_server_closes(server_to_client, client_to_server));
 }
 
 /// Runs both directions until the server has closed its side.
@@ -145,6 +144,5 @@ async fn until_server_closes(
         client_to_server.await;
         std::future::pending::<()>().await;
     };
-    let _the_server_has_closed =
-        futures::future::select(Box::pin(server_to_client), Box::pin(client_to_server)).await;
+    let _ = futures::future::select(Box::pin(server_to_client), Box::pin(client_to_server)).await;
 }

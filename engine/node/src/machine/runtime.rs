@@ -343,7 +343,7 @@ impl Machine {
             return;
         }
         killed.send_replace(true);
-        let _the_sender_is_gone_with_the_pod = ended.wait_for(|ended| *ended).await;
+        let _ = ended.wait_for(|ended| *ended).await;
     }
 
     /// Stops the sandbox: kills its containers and releases its address. The logs stay until [`Machine::remove_pod`].

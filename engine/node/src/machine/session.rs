@@ -200,7 +200,7 @@ pub(super) async fn exec(
         let failed = start_failed(&hex_id(&place.component), &why);
         format!("error executing command in container: failed to exec in container: {failed}")
     });
-    let _the_client_may_be_gone = output.send(Output::End(end)).await;
+    let _ = output.send(Output::End(end)).await;
 }
 
 async fn attach(target: ContainerHandle, options: SessionOptions, served: ServerSession) {
@@ -239,6 +239,6 @@ async fn attach(target: ContainerHandle, options: SessionOptions, served: Server
         close_stdin();
     }
     if has_ended {
-        let _the_client_may_be_gone = output.send(Output::End(Ok(0))).await;
+        let _ = output.send(Output::End(Ok(0))).await;
     }
 }

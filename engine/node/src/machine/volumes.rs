@@ -64,7 +64,8 @@ impl Machine {
         let known = volumes.entry(name.to_owned()).or_insert_with(|| match &content {
             VolumeContent::Host(path) => {
                 let source = absolute("/", path);
-                let _a_file_can_also_be_mounted = host.make_directories(&source, now);
+                // This fails for a file, which can also be mounted.
+                let _ = host.make_directories(&source, now);
                 PodVolume { volume: host, source, is_written_by_kubelet: false, is_on_disk: false }
             }
             VolumeContent::Files(_) => PodVolume {
@@ -114,12 +115,14 @@ impl Pod {
             let known = self.volumes.get(&request.volume)?;
             let is_part = !request.sub_path.is_empty();
             let source = absolute(&known.source, &request.sub_path);
-            let volume = match known.is_written_by_kubelet && is_part {
-                true => known.volume.snapshot(),
-                false => known.volume.clone(),
+            let volume = if known.is_written_by_kubelet && is_part {
+                known.volume.snapshot()
+            } else {
+                known.volume.clone()
             };
             if is_part && volume.is_directory(&source).is_none() {
-                let _a_full_volume_stays_without_it = volume.make_directories(&source, now);
+                // The volume may be full.
+                let _ = volume.make_directories(&source, now);
             }
             let is_read_only = request.is_read_only || known.is_written_by_kubelet;
             Some(Mount { path: absolute("/", &request.path), volume, source, is_read_only })

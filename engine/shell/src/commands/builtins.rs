@@ -12,7 +12,7 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
         ":" => Flow::Next(0),
         "ulimit" | "umask" => {
             let message = format!("sh: {name}: labkit does not simulate this command\n");
-            let _nobody_reads = call.io.stderr.write(message).await;
+            let _ = call.io.stderr.write(message).await;
             Flow::Next(0)
         }
         "exec" if arguments.is_empty() => {
@@ -32,7 +32,7 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
             let code = match (code, first) {
                 (None, Some(first)) => {
                     let message = format!("sh: {name}: Illegal number: {first}\n");
-                    let _nobody_reads = call.io.stderr.write(message).await;
+                    let _ = call.io.stderr.write(message).await;
                     2
                 }
                 (code, _) => code.unwrap_or_default(),
@@ -69,8 +69,7 @@ async fn change_directory(call: &mut Invocation<'_>, to: Option<&str>) -> i32 {
         None => Some(FileError::NotFound),
     };
     if let Some(error) = error {
-        let _nobody_reads =
-            call.io.stderr.write(format!("{}: cd: can't cd to {to}: {error}\n", call.shell.name())).await;
+        let _ = call.io.stderr.write(format!("{}: cd: can't cd to {to}: {error}\n", call.shell.name())).await;
         return 2;
     }
     let before = std::mem::replace(&mut call.shell.context.working_directory, path.clone());
@@ -91,7 +90,7 @@ async fn print_types(call: &Invocation<'_>, names: &[String]) -> i32 {
                 format!("{name}: not found\n")
             }
         };
-        let _nobody_reads = call.print(line).await;
+        let _ = call.print(line).await;
     }
     code
 }
@@ -148,7 +147,7 @@ async fn source(call: &mut Invocation<'_>, file: Option<&str>) -> Flow {
         }
         Err(error) => {
             let message = format!("sh: .: can't open '{}': {error}\n", file.unwrap_or_default());
-            let _nobody_reads = call.io.stderr.write(message).await;
+            let _ = call.io.stderr.write(message).await;
             Flow::Next(2)
         }
     }
@@ -170,14 +169,14 @@ pub(super) async fn shell(call: &mut Invocation<'_>) -> i32 {
         // `-l` and `-i` are ignored: in a container they only affect which start-up files the shell reads.
         letters.retain(|letter| !matches!(letter, 'c' | 'i' | 'l' | 's'));
         if let Err(refused) = super::variables::set_options(call.shell, &letters, is_set, &mut arguments) {
-            let _nobody_reads = call.io.stderr.write(format!("sh: {refused}\n")).await;
+            let _ = call.io.stderr.write(format!("sh: {refused}\n")).await;
             return 2;
         }
     }
     let io = call.io.clone();
     match arguments.first().cloned() {
         None if is_text => {
-            let _nobody_reads = io.stderr.write("sh: -c requires an argument\n").await;
+            let _ = io.stderr.write("sh: -c requires an argument\n").await;
             2
         }
         None => {
@@ -197,7 +196,7 @@ pub(super) async fn shell(call: &mut Invocation<'_>) -> i32 {
                 Box::pin(call.shell.script(&text, arguments, io)).await
             }
             Err(error) => {
-                let _nobody_reads = io.stderr.write(format!("sh: can't open '{file}': {error}\n")).await;
+                let _ = io.stderr.write(format!("sh: can't open '{file}': {error}\n")).await;
                 2
             }
         },

@@ -161,7 +161,8 @@ pub(super) async fn link(call: &Call<'_>) -> CommandResult {
         let into = call.files().is_directory(&path) == Some(true) && !(is_link && call.has("n"));
         let path = if into { absolute(&path, base(target)) } else { path };
         if call.has("f") && call.files().node_itself(&path).is_some_and(|node| !node.is_directory()) {
-            let _the_next_call_reports_the_error = call.files().remove(&path, false);
+            // The next call reports the error.
+            let _ = call.files().remove(&path, false);
         }
         if let Err(error) = call.files().make_link(&path, target, call.now()) {
             code = call.print_error(format!("{to}: {error}")).await?;

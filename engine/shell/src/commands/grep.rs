@@ -148,9 +148,8 @@ impl Search<'_, '_> {
 }
 
 fn compile(call: &Call<'_>, patterns: &[String]) -> Result<Regex, String> {
-    let one = |pattern: &str| match call.has("F") {
-        true => regex::escape(pattern),
-        false => translate(pattern, call.has("E")),
+    let one = |pattern: &str| {
+        if call.has("F") { regex::escape(pattern) } else { translate(pattern, call.has("E")) }
     };
     let all: Vec<String> = patterns.iter().flat_map(|pattern| pattern.split('\n')).map(one).collect();
     let all = format!("(?:{})", all.join("|"));

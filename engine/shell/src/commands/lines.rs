@@ -59,15 +59,11 @@ async fn head_or_tail(call: &Call<'_>, is_head: bool) -> CommandResult {
 }
 
 fn selected(bytes: &[u8], amount: Amount, is_head: bool) -> &[u8] {
-    let ends: Vec<usize> = match amount.is_bytes {
-        true => (1..=bytes.len()).collect(),
-        false => {
-            let newlines = bytes.iter().enumerate().filter(|(_, byte)| **byte == b'\n').map(|(at, _)| at + 1);
-            newlines
-                .filter(|end| *end < bytes.len())
-                .chain((!bytes.is_empty()).then_some(bytes.len()))
-                .collect()
-        }
+    let ends: Vec<usize> = if amount.is_bytes {
+        (1..=bytes.len()).collect()
+    } else {
+        let newlines = bytes.iter().enumerate().filter(|(_, byte)| **byte == b'\n').map(|(at, _)| at + 1);
+        newlines.filter(|end| *end < bytes.len()).chain((!bytes.is_empty()).then_some(bytes.len())).collect()
     };
     let end_of =
         |count: usize| if count == 0 { 0 } else { ends.get(count - 1).copied().unwrap_or(bytes.len()) };

@@ -141,9 +141,10 @@ pub(super) async fn print_status(call: &Call<'_>) -> CommandResult {
             code = call.print_error(format!("can't stat '{name}': {}", FileError::NotFound)).await?;
             continue;
         };
-        let status = match call.has("f") {
-            true => file_system_status(format, call.files().is_in_memory(&path)),
-            false => status(format, name, &node),
+        let status = if call.has("f") {
+            file_system_status(format, call.files().is_in_memory(&path))
+        } else {
+            status(format, name, &node)
         };
         match status {
             Ok(text) => call.print(text + "\n").await?,

@@ -28,7 +28,7 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
     match done {
         Ok(()) => Flow::Next(0),
         Err(message) => {
-            let _nobody_reads = call.io.stderr.write(format!("{}: {message}\n", call.shell.name())).await;
+            let _ = call.io.stderr.write(format!("{}: {message}\n", call.shell.name())).await;
             Flow::Next(if name == "local" { 1 } else { 2 })
         }
     }
@@ -38,7 +38,7 @@ async fn export(call: &mut Invocation<'_>) -> Result<(), String> {
     if call.operands().is_empty() {
         let all = &call.shell.context.environment;
         let lines: String = all.iter().map(|(name, value)| format!("export {name}='{value}'\n")).collect();
-        let _nobody_reads = call.print(lines).await;
+        let _ = call.print(lines).await;
     }
     for word in call.options.operands.clone() {
         let (name, value) = match word.split_once('=') {
@@ -81,7 +81,7 @@ fn local(call: &mut Invocation<'_>) -> Result<(), String> {
 /// Runs `read [-r] [-p PROMPT] [-t SECONDS] [NAME]...`.
 async fn read(call: &mut Invocation<'_>) -> i32 {
     if let Some(prompt) = call.options.value("p") {
-        let _nobody_reads = call.io.stderr.write(prompt).await;
+        let _ = call.io.stderr.write(prompt).await;
     }
     let timeout = call.options.value("t").map(|seconds| seconds.parse::<f64>());
     let line = match timeout {
@@ -107,7 +107,7 @@ async fn read(call: &mut Invocation<'_>) -> i32 {
         let (value, after, _) = next_field(rest, &separators);
         let value = if index + 1 == names.len() { rest } else { value };
         if let Err(message) = call.shell.assign(name, value.to_owned()) {
-            let _nobody_reads = call.io.stderr.write(format!("{}: {message}\n", call.shell.name())).await;
+            let _ = call.io.stderr.write(format!("{}: {message}\n", call.shell.name())).await;
             return 2;
         }
         rest = after;
@@ -130,7 +130,7 @@ async fn set(call: &mut Invocation<'_>) -> Result<(), String> {
     if arguments.is_empty() {
         let all = call.shell.all_variables();
         let lines: String = all.iter().map(|(name, value)| format!("{name}='{value}'\n")).collect();
-        let _nobody_reads = call.print(lines).await;
+        let _ = call.print(lines).await;
         return Ok(());
     }
     while let Some(option) =

@@ -189,13 +189,13 @@ impl Shell {
         let mut interrupts = self.context.interrupts.clone();
         interrupts.mark_unchanged();
         let is_terminal = self.context.is_terminal;
-        let _counted = io.stdin.enter_shell();
+        let _guard = io.stdin.enter_shell();
         let shells = io.stdin.interactive_shells();
         let mut text = String::new();
         loop {
             if is_terminal {
                 let prompt = if text.is_empty() { self.prompt() } else { "> ".to_owned() };
-                let _nobody_reads = io.stdout.write(prompt).await;
+                let _ = io.stdout.write(prompt).await;
             }
             let line = tokio::select! {
                 biased;
@@ -353,7 +353,7 @@ impl Shell {
             let assignments = values.iter().map(|(name, value)| format!(" {name}={value}"));
             let words = words.iter().map(|word| format!(" {word}"));
             let line = assignments.chain(words).collect::<String>();
-            let _nobody_reads = io.stderr.write(format!("+{line}\n")).await;
+            let _ = io.stderr.write(format!("+{line}\n")).await;
         }
         let Some(name) = words.first() else {
             for (name, value) in values {
@@ -412,7 +412,7 @@ impl Shell {
     }
 
     async fn print_error(&self, message: &str, io: &Io) {
-        let _nobody_reads = io.stderr.write(format!("{}: {message}\n", self.name())).await;
+        let _ = io.stderr.write(format!("{}: {message}\n", self.name())).await;
     }
 
     /// Reports an error that ends a shell, unless a person types its commands.

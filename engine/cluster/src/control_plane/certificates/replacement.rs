@@ -95,7 +95,8 @@ fn reissue(
 /// Writes the files back.
 pub(crate) fn restore(inner: &Inner, files: &[SavedFile]) {
     for SavedFile { node, path, text } in files {
-        let _a_full_disk_keeps_the_wrong_file = inner.machines[node].write_file(path, text);
+        // A full disk keeps the wrong file.
+        let _ = inner.machines[node].write_file(path, text);
     }
 }
 

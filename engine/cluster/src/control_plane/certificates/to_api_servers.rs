@@ -92,9 +92,10 @@ impl Connection {
         Transport::new(tower::service_fn(move |request: Request| {
             let connection = self.clone();
             async move {
-                match connection.is_authentic(&request) {
-                    true => connection.transport.oneshot(request).await,
-                    false => Ok(unauthorized()),
+                if connection.is_authentic(&request) {
+                    connection.transport.oneshot(request).await
+                } else {
+                    Ok(unauthorized())
                 }
             }
         }))

@@ -152,12 +152,11 @@ async fn dial(uri: &http::Uri, context: &ProcessContext) -> Option<Reply> {
     };
     let (mut responses, mut errors) = (Vec::new(), Vec::new());
     for _ in 0..value("tries").parse::<u32>().unwrap_or(1).min(TRIES_MAX) {
-        let message = match is_udp {
-            true => Message::Datagram(value("request").into()),
-            false => {
-                let request = http::Request::get(format!("/{}", value("request"))).body(Bytes::new()).ok()?;
-                Message::Http { request, has_tls: false }
-            }
+        let message = if is_udp {
+            Message::Datagram(value("request").into())
+        } else {
+            let request = http::Request::get(format!("/{}", value("request"))).body(Bytes::new()).ok()?;
+            Message::Http { request, has_tls: false }
         };
         match tokio::time::timeout(RESPONSE_MAX, context.sockets.send(to, to_port, message)).await {
             Ok(Ok(Reply::Http(response))) => responses.push(text(response.body())),

@@ -83,8 +83,9 @@ fn check_claims(claims: &Value, audience: &str, now: i64) -> Result<(), String> 
     {
         return Err(format!("oidc: expected audience {audience:?} got {audiences}"));
     }
-    match claims["exp"].as_i64().is_some_and(|expires| now <= expires) {
-        true => Ok(()),
-        false => Err("oidc: token is expired".to_owned()),
+    if claims["exp"].as_i64().is_some_and(|expires| now <= expires) {
+        Ok(())
+    } else {
+        Err("oidc: token is expired".to_owned())
     }
 }

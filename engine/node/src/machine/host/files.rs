@@ -63,7 +63,8 @@ impl Machine {
         ];
         self.inner.usual_files.call_once(|| {
             for (path, content) in files {
-                let _a_full_disk_stays_without_it = self.write_file(path, &content);
+                // The disk may be full.
+                let _ = self.write_file(path, &content);
             }
         });
     }
@@ -76,7 +77,8 @@ impl Machine {
         let files = Files::of(self.locked().host_files.clone(), now);
         if files.node(BASH).is_none() {
             let written = files.write(BASH, b"exec sh \"$@\"\n", false, now);
-            let _a_full_disk_stays_without_it = written.and_then(|()| files.set_mode(BASH, 0o755));
+            // The disk may be full.
+            let _ = written.and_then(|()| files.set_mode(BASH, 0o755));
         }
         files
     }

@@ -24,9 +24,10 @@ impl Interpreter {
 
     pub(super) fn field_index(&mut self, index: &Expression) -> Result<usize, String> {
         let index = self.value(index)?.number();
-        match index >= 0.0 && index < FIELDS_MAX as f64 {
-            true => Ok(index as usize),
-            false => Err(format!("there is no field {index}")),
+        if index >= 0.0 && index < FIELDS_MAX as f64 {
+            Ok(index as usize)
+        } else {
+            Err(format!("there is no field {index}"))
         }
     }
 

@@ -91,9 +91,10 @@ impl Parser {
                 return Ok(Expression::Binary("+", zero, Box::new(parser.unary()?)));
             }
             let base = parser.postfix()?;
-            match parser.take("^") {
-                true => Ok(Expression::Binary("^", Box::new(base), Box::new(parser.unary()?))),
-                false => Ok(base),
+            if parser.take("^") {
+                Ok(Expression::Binary("^", Box::new(base), Box::new(parser.unary()?)))
+            } else {
+                Ok(base)
             }
         })
     }

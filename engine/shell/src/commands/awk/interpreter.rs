@@ -138,9 +138,10 @@ impl Interpreter {
 
     fn step(&mut self) -> Result<(), String> {
         self.steps += 1;
-        match self.steps > STEPS_MAX {
-            true => Err(format!("labkit stops a program after {STEPS_MAX} steps")),
-            false => Ok(()),
+        if self.steps > STEPS_MAX {
+            Err(format!("labkit stops a program after {STEPS_MAX} steps"))
+        } else {
+            Ok(())
         }
     }
 

@@ -84,9 +84,10 @@ pub(super) fn parse(text: &str) -> Parsed<Vec<Item>> {
             }
             _ => {
                 let first = parser.expression()?;
-                match parser.take(",") {
-                    true => Pattern::Range(first, parser.expression()?),
-                    false => Pattern::Expression(first),
+                if parser.take(",") {
+                    Pattern::Range(first, parser.expression()?)
+                } else {
+                    Pattern::Expression(first)
                 }
             }
         };

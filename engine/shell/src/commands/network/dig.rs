@@ -156,7 +156,7 @@ fn full(call: &Call<'_>, query: &Query, config: &ResolverConfig, asked: &str, an
     if query.comments {
         let id: u16 =
             current_component().map_or(0, |own| own.random(|random| random.gen_range(1..=u16::MAX)));
-        let _a_string_takes_everything = write!(
+        let _ = write!(
             text,
             ";; Got answer:\n;; ->>HEADER<<- opcode: QUERY, status: {}, id: {id}\n;; flags: qr aa rd; QUERY: 1, \
              ANSWER: {count}, AUTHORITY: 0, ADDITIONAL: 0\n;; WARNING: recursion requested but not available\n\n",

@@ -56,9 +56,10 @@ impl Url {
     }
 
     fn authority(&self) -> String {
-        match self.port == if self.has_tls { 443 } else { 80 } {
-            true => self.host.clone(),
-            false => format!("{}:{}", self.host, self.port),
+        if self.port == if self.has_tls { 443 } else { 80 } {
+            self.host.clone()
+        } else {
+            format!("{}:{}", self.host, self.port)
         }
     }
 }

@@ -67,9 +67,10 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let connected = tokio::time::timeout(limit, connect).await.unwrap_or(Err(ConnectError::TimedOut));
     if let Err(error) = connected {
         let is_silent = options.has("z") && !options.has("v");
-        return match is_silent {
-            true => Ok(1),
-            false => call.print_error(format!("{host} ({address}:{port}): {error}")).await,
+        return if is_silent {
+            Ok(1)
+        } else {
+            call.print_error(format!("{host} ({address}:{port}): {error}")).await
         };
     }
     if options.has("v") {

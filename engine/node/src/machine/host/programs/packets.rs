@@ -72,9 +72,10 @@ pub(super) fn packet(machine: &Machine, record: &Record) -> Option<Packet> {
         // The kubelet reaches the runtime through a Unix socket.
         _ => return None,
     };
-    let (source_port, destination_port) = match is_request {
-        true => (client_port(&record.from, &record.to), server_port),
-        false => (server_port, client_port(&record.to, &record.from)),
+    let (source_port, destination_port) = if is_request {
+        (client_port(&record.from, &record.to), server_port)
+    } else {
+        (server_port, client_port(&record.to, &record.from))
     };
     // The API server's flag `--etcd-servers` names the loopback address.
     let address =

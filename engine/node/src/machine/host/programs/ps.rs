@@ -28,9 +28,10 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         return failure(1, format!("error: unsupported option -- '{letter}'"));
     }
     let has_usage = letters.contains('u');
-    let mut text = match has_usage {
-        true => "USER         PID %CPU %MEM    RSS STAT START   TIME COMMAND\n".to_owned(),
-        false => "UID          PID STIME     TIME CMD\n".to_owned(),
+    let mut text = if has_usage {
+        "USER         PID %CPU %MEM    RSS STAT START   TIME COMMAND\n".to_owned()
+    } else {
+        "UID          PID STIME     TIME CMD\n".to_owned()
     };
     let capacity = Quantity::parse(&machine.config().memory).unwrap_or_default().value().max(1);
     for process in host_processes(machine) {
@@ -39,14 +40,15 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         let now = machine.world().clock().now();
         let cpu_seconds = cpu_nanoseconds_used(cpu_milli, started, now) / 1_000_000_000;
         let time = format!("{}:{:02}", cpu_seconds / 60, cpu_seconds % 60);
-        let line = match has_usage {
-            true => format!(
+        let line = if has_usage {
+            format!(
                 "root     {id:>7} {:>4.1} {:>4.1} {:>6} Ssl  {start:<5} {time:>6} {command}\n",
                 cpu_milli as f64 / 10.0,
                 memory_bytes as f64 * 100.0 / capacity as f64,
                 memory_bytes >> 10,
-            ),
-            false => format!("root     {id:>7} {start} {time:>8} {command}\n"),
+            )
+        } else {
+            format!("root     {id:>7} {start} {time:>8} {command}\n")
         };
         text.push_str(&line);
     }

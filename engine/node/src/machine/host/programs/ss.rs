@@ -52,9 +52,8 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         let line = format!("{kind}{state:<6} {received:<6} {sent:<6} {local:>21} {peer:>21} {process}");
         format!("{}\n", line.trim_end())
     };
-    let end = |end: SocketAddrV4| match options.has("n") {
-        true => end.to_string(),
-        false => format!("{}:{}", end.ip(), port_name(end.port())),
+    let end = |end: SocketAddrV4| {
+        if options.has("n") { end.to_string() } else { format!("{}:{}", end.ip(), port_name(end.port())) }
     };
     let heads = ["Netid", "State", "Recv-Q", "Send-Q", "Local Address:Port", "Peer Address:Port", "Process"];
     let mut text = if options.has("H") { String::new() } else { line(heads) };

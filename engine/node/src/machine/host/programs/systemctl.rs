@@ -72,9 +72,10 @@ fn status(machine: &Machine, name: &str, is_active: bool) -> String {
         return text + "     Active: inactive (dead)\n";
     }
     let journal = &machine.inner.journal;
-    let (since, id) = match is_runtime {
-        true => (machine.locked().booted, CONTAINERD),
-        false => (journal.kubelet_since(), journal.kubelet_id()),
+    let (since, id) = if is_runtime {
+        (machine.locked().booted, CONTAINERD)
+    } else {
+        (journal.kubelet_since(), journal.kubelet_id())
     };
     let age = Duration::try_from(machine.world().clock().now().duration_since(since)).unwrap_or_default();
     let age = human_duration(age);
