@@ -5,7 +5,6 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Taint;
-use labkit_api::duration::parse_duration;
 
 /// Size, addresses and periods of a node. The default is a machine with 4 CPUs and 8 GiB of memory, and the defaults of
 /// kubelet 1.36.
@@ -62,35 +61,6 @@ impl Default for NodeConfig {
 }
 
 impl NodeConfig {
-    /// Sets fields from kubelet flags. The keys are flag names without dashes. The error lists every invalid flag.
-    pub fn set_flags(&mut self, flags: &BTreeMap<String, String>) -> Result<(), String> {
-        let mut wrong = Vec::new();
-        for (name, value) in flags {
-            let duration = parse_duration(value);
-            let slot = match name.as_str() {
-                "node-status-update-frequency" => &mut self.node_status_update_frequency,
-                "node-status-report-frequency" => &mut self.node_status_report_frequency,
-                "node-lease-duration" => &mut self.node_lease_duration,
-                "max-pods" => {
-                    match value.parse() {
-                        Ok(pods) => self.pods = pods,
-                        Err(_) => wrong.push(format!("--{name}={value}: want a number")),
-                    }
-                    continue;
-                }
-                _ => {
-                    wrong.push(format!("--{name}: unknown flag"));
-                    continue;
-                }
-            };
-            match duration {
-                Ok(duration) if !duration.is_zero() => *slot = duration,
-                _ => wrong.push(format!("--{name}={value}: want a duration such as 10s")),
-            }
-        }
-        if wrong.is_empty() { Ok(()) } else { Err(wrong.join("; ")) }
-    }
-
     /// Name of the machine in the trace.
     pub(crate) fn machine_component(&self) -> String {
         format!("node/{}", self.name)
@@ -99,22 +69,5 @@ impl NodeConfig {
     /// Name of the node's kubelet in the trace.
     pub(crate) fn kubelet_component(&self) -> String {
         format!("kubelet/{}", self.name)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn set_flags_parses_values_and_reports_every_invalid_flag() {
-        let flags = |pairs: &[(&str, &str)]| -> BTreeMap<String, String> {
-            pairs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect()
-        };
-        let mut config = NodeConfig::default();
-        config.set_flags(&flags(&[("max-pods", "3"), ("node-lease-duration", "20s")])).unwrap();
-        assert_eq!((config.pods, config.node_lease_duration), (3, Duration::from_secs(20)));
-        let error = config.set_flags(&flags(&[("max-pods", "few"), ("v", "4")])).unwrap_err();
-        assert_eq!(error, "--max-pods=few: want a number; --v: unknown flag");
     }
 }
