@@ -60,10 +60,14 @@ impl<'a> CommandLine<'a> {
         self.io.stdout.write(text).await
     }
 
+    /// Prints a text to stderr. Returns the exit code.
+    pub async fn fail(&self, code: i32, text: impl AsRef<[u8]>) -> CommandResult {
+        self.io.stderr.write(text).await.map(|()| code)
+    }
+
     /// Prints an error message after the command's name. Returns exit code 1.
     pub async fn print_error(&self, message: impl Display) -> CommandResult {
-        self.io.stderr.write(format!("{}: {message}\n", self.name())).await?;
-        Ok(1)
+        self.fail(1, format!("{}: {message}\n", self.name())).await
     }
 }
 

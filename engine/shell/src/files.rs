@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 
-use super::volume::Volume;
 pub use super::volume::{Content, FileError, Node};
+use crate::volume::Volume;
 
 /// Maximum number of symbolic links in a path, as in Linux.
 const LINKS_MAX: usize = 40;

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use labkit_sim::watch;
 use tokio::task::AbortHandle;
 
-use super::signals::Signal;
+use crate::signals::Signal;
 
 /// Maximum number of processes of a container.
 const PROCESSES_MAX: usize = 200;

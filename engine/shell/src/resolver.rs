@@ -7,7 +7,7 @@ use std::time::Duration;
 use crate::sockets::dns::{Answer, Question, RecordType, ResponseCode};
 use crate::sockets::{Message, Reply};
 
-use super::context::ProcessContext;
+use crate::context::ProcessContext;
 
 /// Time until the resolver repeats a question, and how often it asks.
 const TIMEOUT: Duration = Duration::from_secs(5);

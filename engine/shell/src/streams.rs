@@ -7,7 +7,7 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use tokio::sync::mpsc;
 
-use super::files::{FileError, Files};
+use crate::files::{FileError, Files};
 
 /// Number of chunks that a pipe buffers.
 const PIPE_MAX: usize = 16;

@@ -5,7 +5,7 @@ use futures::{Stream, StreamExt};
 use labkit_sim::watch;
 use tokio::sync::mpsc;
 
-use super::streams::Sink;
+use crate::streams::Sink;
 
 /// Maximum length of a line. The terminal sends a longer line to the process before its end.
 const LINE_MAX: usize = 4096;

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 use jiff::Timestamp;
 use labkit_sim::watch;
 
-use super::files::{inside, make_missing_directories, parent};
+use crate::files::{inside, make_missing_directories, parent};
 
 /// Maximum total size of a tree's files.
 const BYTES_MAX: usize = 64 << 20;

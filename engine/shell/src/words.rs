@@ -1,6 +1,6 @@
 //! Splits expanded words to fields, and matches patterns. Pure.
 
-use super::files::{Files, absolute};
+use crate::files::{Files, absolute};
 
 /// A part of a word after the expansion of its variables.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -5,9 +5,9 @@ use std::io::{Cursor, Read};
 use jiff::Timestamp;
 use tar::{Archive, Builder, EntryType, Header};
 
-use super::super::files::{Content, Files, absolute, base};
-use super::super::streams::StreamError;
 use crate::call::{Call, CommandResult};
+use crate::files::{Content, Files, absolute, base};
+use crate::streams::StreamError;
 
 /// Maximum size of an archive, equal to that of a container's files.
 const ARCHIVE_MAX: usize = 64 << 20;

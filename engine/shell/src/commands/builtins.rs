@@ -1,8 +1,8 @@
 //! Commands that change the control flow of the shell or start other shells.
 
-use super::super::files::FileError;
-use super::super::shell::Flow;
 use super::{Invocation, Lookup, find_builtin, look_up};
+use crate::files::FileError;
+use crate::shell::Flow;
 
 pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
     let arguments = call.arguments().to_vec();

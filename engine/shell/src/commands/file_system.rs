@@ -1,7 +1,7 @@
 //! Commands that change files and directories.
 
-use super::super::files::{Content, FileError, absolute, base};
 use crate::call::{Call, CommandResult};
+use crate::files::{Content, FileError, absolute, base};
 
 pub(super) async fn remove_directories(call: &Call<'_>) -> CommandResult {
     for_each_name(call, "", |call, name| {

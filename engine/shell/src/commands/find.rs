@@ -1,9 +1,9 @@
 //! `find`: tests on names, types and sizes, and the actions `-print`, `-delete` and `-exec`.
 
-use super::super::files::{Content, Node, base};
-use super::super::words::matches;
 use super::Invocation;
 use crate::call::CommandResult;
+use crate::files::{Content, Node, base};
+use crate::words::matches;
 
 /// The tests that a path must pass, and the action to apply to it.
 #[derive(Debug, Default, PartialEq, Eq)]

@@ -4,11 +4,11 @@ use std::collections::VecDeque;
 
 use regex::bytes::Regex;
 
-use super::super::files::Content;
-use super::super::streams::{Stdin, StreamError};
 use super::regular_expression::{compile_translated, translate};
 use super::text::content;
 use crate::call::{Call, CommandResult};
+use crate::files::Content;
+use crate::streams::{Stdin, StreamError};
 
 pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let mut names = call.operands().to_vec();

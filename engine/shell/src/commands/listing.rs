@@ -2,9 +2,9 @@
 
 use jiff::Timestamp;
 
-use super::super::files::{Content, FileError, Node, absolute};
 use super::lookup::program_names;
 use crate::call::{Call, CommandResult};
+use crate::files::{Content, FileError, Node, absolute};
 
 type Entry = (String, Node);
 

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use super::super::processes::Disposition;
-use super::super::signals::Signal;
 use super::Invocation;
 use crate::call::CommandResult;
+use crate::processes::Disposition;
+use crate::signals::Signal;
 
 /// Longest duration that a timer can represent.
 const SLEEP_MAX: Duration = Duration::from_secs(365 * 24 * 3600);

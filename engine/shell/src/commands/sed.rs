@@ -2,10 +2,10 @@
 
 use regex::bytes::Regex;
 
-use super::super::streams::StreamError;
 use super::regular_expression::compile;
 use super::text::content;
 use crate::call::{Call, CommandResult};
+use crate::streams::StreamError;
 
 /// A line that a command applies to.
 #[derive(Debug)]

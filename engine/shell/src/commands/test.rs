@@ -1,8 +1,8 @@
 //! `test` and `[`.
 
-use super::super::files::Content;
 use super::lookup::program;
 use crate::call::{Call, CommandResult};
+use crate::files::Content;
 
 /// Maximum length of an expression, which is evaluated recursively.
 const WORDS_MAX: usize = 200;

@@ -3,10 +3,10 @@
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-use super::super::files::base;
-use super::super::streams::{Stdin, StreamError};
 use super::printf::unescape;
 use crate::call::{Call, CommandResult};
+use crate::files::base;
+use crate::streams::{Stdin, StreamError};
 
 /// Maximum input of a command that reads all of it before it writes.
 const TEXT_MAX: usize = 64 << 20;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::super::shell::{Flow, Shell};
-use super::super::words::next_field;
 use super::Invocation;
+use crate::shell::{Flow, Shell};
+use crate::words::next_field;
 
 pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
     let done = match name {

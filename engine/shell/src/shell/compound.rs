@@ -1,9 +1,9 @@
 //! Branches and loops.
 
-use super::super::streams::Io;
-use super::super::syntax::{List, Word};
-use super::super::words;
 use super::{Flow, Shell};
+use crate::streams::Io;
+use crate::syntax::{List, Word};
+use crate::words;
 
 /// What a loop does after an iteration.
 enum LoopStep {

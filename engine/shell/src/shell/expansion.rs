@@ -3,11 +3,11 @@
 use futures::FutureExt;
 use futures::future::BoxFuture;
 
-use super::super::arithmetic;
-use super::super::streams::{Io, Sink};
-use super::super::syntax::{List, Operation, Part, Word};
-use super::super::words::{self, Piece};
 use super::Shell;
+use crate::arithmetic;
+use crate::streams::{Io, Sink};
+use crate::syntax::{List, Operation, Part, Word};
+use crate::words::{self, Piece};
 
 /// Maximum length of a word.
 const WORD_MAX: usize = 1 << 20;

@@ -8,14 +8,14 @@ use futures::future::{BoxFuture, join_all};
 use labkit_sim::watch;
 use tokio::task::JoinHandle;
 
-use super::super::commands::{self, Lookup};
-use super::super::processes::{Disposition, Process};
-use super::super::signals::Signal;
-use super::super::streams::{Io, Stdin};
-use super::super::syntax::{Command, Kind, List, Statement};
 use super::{Flow, Shell};
 use crate::call::Call;
+use crate::commands::{self, Lookup};
+use crate::processes::{Disposition, Process};
 use crate::program::Program;
+use crate::signals::Signal;
+use crate::streams::{Io, Stdin};
+use crate::syntax::{Command, Kind, List, Statement};
 
 /// The commands that a subshell runs.
 #[derive(Debug)]

@@ -19,12 +19,12 @@ use futures::future::BoxFuture;
 use self::jobs::{Job, Part};
 use self::pace::Pace;
 use self::variables::Scope;
-use super::commands;
-use super::context::ProcessContext;
-use super::processes::Process;
-use super::signals::Signal;
-use super::streams::Io;
-use super::syntax::{self, Command, Condition, Kind, Pipeline, Statement, Word};
+use crate::commands;
+use crate::context::ProcessContext;
+use crate::processes::Process;
+use crate::signals::Signal;
+use crate::streams::Io;
+use crate::syntax::{self, Command, Condition, Kind, Pipeline, Statement, Word};
 
 /// Maximum depth of functions and compound commands within a process.
 const DEPTH_MAX: usize = 32;

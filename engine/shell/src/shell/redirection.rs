@@ -1,9 +1,9 @@
 //! Opens the files and here-documents of redirections.
 
-use super::super::files::{FileError, absolute};
-use super::super::streams::{Io, Sink, Stdin};
-use super::super::syntax::{Redirect, Target, Word};
 use super::Shell;
+use crate::files::{FileError, absolute};
+use crate::streams::{Io, Sink, Stdin};
+use crate::syntax::{Redirect, Target, Word};
 
 impl Shell {
     /// Returns the streams of a command with redirections, or the error message of one that fails.

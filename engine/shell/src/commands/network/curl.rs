@@ -45,14 +45,12 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
                 OptionError::ValueMissing(option) => format!("option {option}: requires parameter"),
             };
             let help = "curl: try 'curl --help' for more information";
-            call.io.stderr.write(format!("curl: {why}\n{help}\n")).await?;
-            return Ok(2);
+            return call.fail(2, format!("curl: {why}\n{help}\n")).await;
         }
     };
     let Some(target) = options.operands.first() else {
         let help = "curl: (2) no URL specified\ncurl: try 'curl --help' for more information\n";
-        call.io.stderr.write(help).await?;
-        return Ok(2);
+        return call.fail(2, help).await;
     };
     let response = match request(call, &options, target).await {
         Ok(response) => response,
@@ -86,8 +84,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
         Some(name) => {
             if let Err(error) = call.files().write(&call.path(name), &shown, false, call.now()) {
                 let message = format!("curl: (23) Failed to open the file {name}: {error}\n");
-                call.io.stderr.write(message).await?;
-                return Ok(23);
+                return call.fail(23, message).await;
             }
         }
     }

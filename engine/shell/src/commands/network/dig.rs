@@ -112,8 +112,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let query = match Query::parse(call.arguments()) {
         Ok(query) => query,
         Err(message) => {
-            call.io.stderr.write(message + "\n").await?;
-            return Ok(INVALID);
+            return call.fail(INVALID, message + "\n").await;
         }
     };
     let context = call.context;
@@ -121,8 +120,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     if let Some(server) = &query.server {
         config.nameservers = context.addresses_of(server).await;
         if config.nameservers.is_empty() {
-            call.io.stderr.write(format!("dig: couldn't get address for '{server}': not found\n")).await?;
-            return Ok(10);
+            return call.fail(10, format!("dig: couldn't get address for '{server}': not found\n")).await;
         }
     }
     let found = if query.search {

@@ -9,12 +9,10 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let names = match call.arguments() {
         [database, names @ ..] if database == "hosts" && !names.is_empty() => names,
         [database, ..] if database != "hosts" => {
-            call.io.stderr.write(format!("Unknown database: {database}\n")).await?;
-            return Ok(1);
+            return call.fail(1, format!("Unknown database: {database}\n")).await;
         }
         _ => {
-            call.io.stderr.write("Usage: getent hosts NAME...\n").await?;
-            return Ok(1);
+            return call.fail(1, "Usage: getent hosts NAME...\n").await;
         }
     };
     let mut code = 0;

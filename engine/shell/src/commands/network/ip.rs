@@ -23,12 +23,10 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
         call.arguments().iter().map(String::as_str).filter(|word| !matches!(*word, "-4" | "-f" | "inet"));
     let words: Vec<&str> = words.collect();
     let Some((object, rest)) = words.split_first() else {
-        call.io.stderr.write("Usage: ip [-4] address|link|route [show]\n").await?;
-        return Ok(1);
+        return call.fail(1, "Usage: ip [-4] address|link|route [show]\n").await;
     };
     if !matches!(rest, [] | ["show" | "list" | "ls", ..]) {
-        call.io.stderr.write("ip: RTNETLINK answers: Operation not permitted\n").await?;
-        return Ok(REFUSED);
+        return call.fail(REFUSED, "ip: RTNETLINK answers: Operation not permitted\n").await;
     }
     let name = call.context.host_name();
     let address =
@@ -59,8 +57,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
             )
         }
         other => {
-            call.io.stderr.write(format!("ip: labkit does not simulate the object '{other}'\n")).await?;
-            return Ok(1);
+            return call.fail(1, format!("ip: labkit does not simulate the object '{other}'\n")).await;
         }
     };
     call.print(text).await?;

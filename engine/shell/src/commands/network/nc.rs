@@ -37,8 +37,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
         return call.print_error(format!("labkit supports -{option} only with -l")).await;
     }
     let [host, port] = options.operands.as_slice() else {
-        call.io.stderr.write("Usage: nc [-nuvz] [-w SEC] HOST PORT\n").await?;
-        return Ok(1);
+        return call.fail(1, "Usage: nc [-nuvz] [-w SEC] HOST PORT\n").await;
     };
     let Ok(port) = port.parse::<u16>() else {
         return call.print_error(format!("bad port '{port}'")).await;

@@ -34,14 +34,12 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
             config.nameservers = context.addresses_of(server).await;
             if config.nameservers.is_empty() {
                 let line = format!("nslookup: couldn't get address for '{server}': not found\n");
-                call.io.stderr.write(line).await?;
-                return Ok(1);
+                return call.fail(1, line).await;
             }
             *name
         }
         _ => {
-            call.io.stderr.write("Usage: nslookup [-type=TYPE] NAME [SERVER]\n").await?;
-            return Ok(1);
+            return call.fail(1, "Usage: nslookup [-type=TYPE] NAME [SERVER]\n").await;
         }
     };
     let found = match name.parse() {

@@ -23,8 +23,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
         }
     };
     let [host] = options.operands.as_slice() else {
-        call.io.stderr.write("Usage: ping [-4q] [-c COUNT] [-i SEC] [-W SEC] [-w SEC] HOST\n").await?;
-        return Ok(1);
+        return call.fail(1, "Usage: ping [-4q] [-c COUNT] [-i SEC] [-W SEC] [-w SEC] HOST\n").await;
     };
     let mut numbers = [("c", u64::MAX), ("i", 1), ("W", LAST_WAIT), ("w", u64::MAX)];
     for (name, number) in &mut numbers {

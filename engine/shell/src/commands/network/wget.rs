@@ -29,8 +29,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
         Err(error) => return call.print_error(super::busybox_message(&error)).await,
     };
     if options.operands.is_empty() {
-        call.io.stderr.write("Usage: wget [-qS] [-O FILE] [-P DIR] [-T SEC] [-U AGENT] URL...\n").await?;
-        return Ok(1);
+        return call.fail(1, "Usage: wget [-qS] [-O FILE] [-P DIR] [-T SEC] [-U AGENT] URL...\n").await;
     }
     for text in &options.operands {
         let code = fetch(call, &options, text).await?;

@@ -110,9 +110,7 @@ fn finish<'a>(
         match running.await {
             Ok(code) => Ok(code),
             Err(ProgramError::Stream(error)) => Err(error),
-            Err(ProgramError::Message { text, code }) => {
-                call.io.stderr.write(text + "\n").await.map(|()| code)
-            }
+            Err(ProgramError::Message { text, code }) => call.fail(code, text + "\n").await,
         }
     })
 }

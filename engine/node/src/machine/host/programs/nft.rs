@@ -27,11 +27,9 @@ pub(super) async fn run(kernel: Option<&Kernel>, call: &Call<'_>) -> CommandResu
         _ => return call.print_error(USAGE).await,
     };
     let Some(text) = text else {
-        call.io
-            .stderr
-            .write(format!("Error: No such file or directory\n{}\n", call.arguments().join(" ")))
-            .await?;
-        return Ok(1);
+        return call
+            .fail(1, format!("Error: No such file or directory\n{}\n", call.arguments().join(" ")))
+            .await;
     };
     call.print(text).await?;
     Ok(0)
