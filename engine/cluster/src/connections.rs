@@ -10,7 +10,7 @@ use futures::stream::FuturesUnordered;
 use labkit_client::{Body, Pipe, RemoteAddress};
 use labkit_network::route::End;
 use labkit_network::{
-    Cidr, ConnectError, Kernel, Message, Packet, Place, Protocol, Reply, Sender, Topology, route,
+    ConnectError, Kernel, Message, Packet, Place, Protocol, Reply, Sender, Topology, parse_range, route,
 };
 use labkit_sim::{Component, ComponentState, Payload, World, caused_by};
 use serde_json::{Value, json};
@@ -80,7 +80,7 @@ impl Topology for Inner {
                 return Place::Pod(name.clone());
             }
         }
-        let contains = |range: &&str| Cidr::parse(range).is_some_and(|range| range.contains(address));
+        let contains = |range: &&str| parse_range(range).is_some_and(|range| range.contains(&address));
         match self.api_server_at(address) {
             Some(_) => Place::ApiServer,
             None if [node_range(&self.spec), pod_range(&self.spec)].iter().any(contains) => Place::Unused,

@@ -15,10 +15,8 @@ pub(super) struct AddressPool {
 impl AddressPool {
     /// Creates a pool for a range such as `10.244.1.0/24`, which is also the default for an invalid range.
     pub fn new(cidr: &str) -> AddressPool {
-        let parsed = cidr.split_once('/').and_then(|(address, bits)| {
-            let bits: u32 = bits.parse().ok().filter(|bits| (8..=30).contains(bits))?;
-            Some((u32::from(address.parse::<Ipv4Addr>().ok()?), 1 << (32 - bits)))
-        });
+        let range = labkit_api::cidr::parse_v4(cidr).filter(|range| (8..=30).contains(&range.prefix_len()));
+        let parsed = range.map(|range| (u32::from(range.network()), u32::from(range.hostmask()) + 1));
         let (network, size) = parsed.unwrap_or((u32::from(Ipv4Addr::new(10, 244, 1, 0)), 256));
         AddressPool { network, size, last: 1, allocated: BTreeSet::new() }
     }

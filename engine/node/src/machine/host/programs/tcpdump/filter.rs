@@ -2,7 +2,8 @@
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use labkit_network::Cidr;
+use ipnet::Ipv4Net;
+use labkit_network::parse_range;
 
 use super::super::packets::{Content, Packet, SERVICES};
 
@@ -22,7 +23,7 @@ pub(super) enum Filter {
 
 pub(super) enum Test {
     Host(Ipv4Addr),
-    Net(Cidr),
+    Net(Ipv4Net),
     Port(u16),
 }
 
@@ -65,7 +66,7 @@ impl Test {
     fn matches(&self, end: SocketAddrV4) -> bool {
         match self {
             Test::Host(address) => address == end.ip(),
-            Test::Net(range) => range.contains(*end.ip()),
+            Test::Net(range) => range.contains(end.ip()),
             Test::Port(port) => *port != 0 && *port == end.port(),
         }
     }
@@ -110,7 +111,7 @@ fn term(words: &mut Vec<&str>, hosts: Hosts<'_>) -> Result<Filter, String> {
     let service = || SERVICES.iter().find(|(name, _)| *name == value).map(|(_, port)| *port);
     let test = match kind {
         "host" => value.parse().ok().or_else(|| hosts(value)).map(Test::Host),
-        "net" => Cidr::parse(value).map(Test::Net),
+        "net" => parse_range(value).map(Test::Net),
         _ => value.parse().ok().or_else(service).map(Test::Port),
     };
     Ok(Filter::End(ends, test.ok_or_else(|| format!("unknown {kind} '{value}'"))?))
