@@ -27,7 +27,6 @@ const LAYERS: &[(&str, &[&str])] = &[
             "etcd",
             "client",
             "pki",
-            "expr",
             "apiserver",
             "controllers",
             "scheduler",
