@@ -6,22 +6,20 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use labkit_api::{Object, Status, Time};
+use labkit_kinds::groups::core::{config_maps, namespaces, services};
+use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
+use labkit_kinds::json::list;
+use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 
 use crate::access_options::AccessOptions;
 use crate::address_range::AddressRange;
 use crate::authz::{bootstrap, escalation};
-use crate::cluster_ips;
-use crate::endpoint_lease;
-use crate::kind::Kind;
-use crate::kinds::{
-    cluster_role_bindings, cluster_roles, config_maps, namespaces, role_bindings, roles, services,
-};
-use crate::pod_spec::list;
 use crate::registry::Registry;
 use crate::registry::update::UpdateOptions;
 use crate::registry::write::NoValidation;
 use crate::storage::Entry;
+use crate::{cluster_ips, endpoint_lease};
 
 /// Annotation: whether the server restores the defaults of a role or a binding.
 const AUTO_UPDATE: &str = "rbac.authorization.kubernetes.io/autoupdate";

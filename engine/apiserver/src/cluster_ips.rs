@@ -11,17 +11,17 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use labkit_api::{Object, Status, Time};
+use labkit_kinds::conditions::{self, Condition};
+use labkit_kinds::groups::core::{events, services};
+use labkit_kinds::groups::networking::{ip_addresses, service_cidrs};
+use labkit_kinds::json::list;
 use serde_json::{Value, json};
 
 use crate::address_range::AddressRange;
 use crate::bootstrap;
-use crate::conditions::{self, Condition};
-use crate::kinds::{events, ip_addresses, service_cidrs, services};
-use crate::pod_spec::list;
 use crate::query::DeleteOptions;
-use crate::registry::status;
 use crate::registry::write::NoValidation;
-use crate::registry::{Registry, random_uid};
+use crate::registry::{Registry, random_uid, status};
 use crate::storage::{encode, prefix};
 
 /// The ServiceCIDR with the range of `--service-cluster-ip-range`.

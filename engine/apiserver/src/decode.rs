@@ -5,10 +5,10 @@ use bytes::Bytes;
 use http::HeaderMap;
 use labkit_api::protobuf::TypeError;
 use labkit_api::{GroupVersionKind, Object, Status};
+use labkit_kinds::kind::Strategy;
 use serde_json::Value;
 
 use crate::go_json;
-use crate::kind::Strategy;
 use crate::query::Query;
 use crate::strict_errors::{self, StrictErrors};
 use crate::strict_json::{self, ParseReport};
@@ -35,8 +35,11 @@ impl FieldValidation {
             "" | "Warn" => Ok(FieldValidation::Warn),
             "Strict" => Ok(FieldValidation::Strict),
             other => {
-                let cause =
-                    crate::field::not_supported("fieldValidation", other, &["", "Ignore", "Strict", "Warn"]);
+                let cause = labkit_kinds::validation::field::not_supported(
+                    "fieldValidation",
+                    other,
+                    &["", "Ignore", "Strict", "Warn"],
+                );
                 let gvk = GroupVersionKind::new("meta.k8s.io", "v1", options);
                 Err(Status::invalid(&gvk, "", vec![cause]))
             }

@@ -6,11 +6,12 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::{Status, UserInfo, Verb};
+use labkit_kinds::groups::flowcontrol::flow_schemas;
+use labkit_kinds::groups::scheduling::priority_classes;
 use tokio::sync::OnceCell;
 
 use crate::bootstrap::create_if_absent;
 use crate::flow_control::controller::Controller;
-use crate::kinds::{flow_schemas, priority_classes};
 use crate::registry::Registry;
 use crate::request_info::RequestInfo;
 

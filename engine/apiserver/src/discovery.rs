@@ -10,13 +10,14 @@ use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, StatusCode};
 use labkit_api::{GroupVersionKind, Verb};
 use labkit_client::Response;
+use labkit_kinds::groups::apiextensions::custom_resource_definitions;
+use labkit_kinds::groups::group_versions;
+use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use crate::aggregation::AggregatedApi;
 use crate::custom::ServedKinds;
-use crate::kind::Kind;
-use crate::kinds::{custom_resource_definitions, group_versions};
 use crate::storage::entry::to_json;
 use crate::{negotiate, respond};
 

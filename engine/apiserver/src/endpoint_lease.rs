@@ -12,11 +12,12 @@ use std::time::Duration;
 
 use labkit_api::{Object, Status};
 use labkit_etcd::{PutRequest, RangeRequest};
+use labkit_kinds::groups::core::endpoints;
+use labkit_kinds::groups::discovery::endpoint_slices;
+use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 
 use crate::bootstrap::{self, NAME, NAMESPACE};
-use crate::kind::Kind;
-use crate::kinds::{endpoint_slices, endpoints};
 use crate::registry::Registry;
 use crate::registry::update::UpdateOptions;
 use crate::storage::error;

@@ -4,11 +4,14 @@
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use labkit_kinds::groups;
+use labkit_kinds::groups::apiextensions::custom_resource_definitions as definitions;
+use labkit_kinds::groups::apiregistration::api_services;
+
 use crate::aggregation::{AggregatedApi, Aggregation, availability, registration};
 use crate::backends::Backends;
 use crate::custom::controller;
 use crate::custom::served_kinds::{ServedCustomKind, ServedKinds, served_versions};
-use crate::kinds::{self, api_services, custom_resource_definitions as definitions};
 use crate::registry::Registry;
 
 /// How long a request waits for the first list of definitions, and for new definitions to be established. After that it is
@@ -125,7 +128,7 @@ fn is_built_in_path(path: &str) -> bool {
     let mut segments = path.split('/').filter(|segment| !segment.is_empty());
     match (segments.next(), segments.next(), segments.next()) {
         (Some("apis"), Some(group), Some(version)) => {
-            kinds::is_served(group, version)
+            groups::is_served(group, version)
                 && group != definitions::KIND.group
                 && group != api_services::KIND.group
         }

@@ -7,9 +7,9 @@ use std::time::Duration;
 use http::StatusCode;
 use labkit_client::Response;
 use labkit_etcd::RangeRequest;
+use labkit_kinds::groups::KINDS;
 
 use crate::access_control::AccessControl;
-use crate::kinds::KINDS;
 use crate::query::Query;
 use crate::registry::Registry;
 use crate::respond;
@@ -79,7 +79,8 @@ pub(crate) async fn serve(access: &AccessControl, endpoint: &str, rest: &[&str],
     excluded.sort();
     excluded.dedup();
     if !excluded.is_empty() {
-        let names: Vec<String> = excluded.iter().map(|name| crate::field::quoted(name)).collect();
+        let names: Vec<String> =
+            excluded.iter().map(|name| labkit_kinds::validation::field::quoted(name)).collect();
         lines +=
             &format!("warn: some health checks cannot be excluded: no matches for {}\n", names.join(","));
     }

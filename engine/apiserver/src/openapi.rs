@@ -18,14 +18,14 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{
 use labkit_api::patch::{PatchSchema, PatchStrategy};
 use labkit_api::{GroupVersionKind, Verb};
 use labkit_client::Response;
+use labkit_kinds::groups::group_versions;
+use labkit_kinds::kind::{Kind, Subresource, add_schema};
 use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 use sha2::{Digest, Sha256};
 
 use crate::custom::{ServedKinds, open_api_document};
-use crate::kind::{Kind, Subresource, add_schema};
-use crate::kinds::group_versions;
 use crate::openapi_operations::{self, Body, OPTIONS, Operation, ResponseBody};
 use crate::query::Query;
 use crate::respond;

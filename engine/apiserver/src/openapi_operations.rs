@@ -1,8 +1,8 @@
 //! Operations of a kind, for OpenAPI v2 and v3. Counterpart: `registerResourceHandlers`, `GetOperationIDAndTags`.
 
 use labkit_api::{GroupVersionKind, Verb};
+use labkit_kinds::kind::{Kind, Subresource};
 
-use crate::kind::{Kind, Subresource};
 use crate::openapi::path_of;
 
 /// An HTTP method on a path.
@@ -245,7 +245,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::kinds::KINDS;
+    use labkit_kinds::groups::KINDS;
 
     #[test]
     fn operation_ids_match_upstream() {

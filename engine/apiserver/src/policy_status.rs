@@ -12,14 +12,14 @@ use std::time::Duration;
 use labkit_api::Object;
 use labkit_client::Request;
 use labkit_expr::{CelType, Checker, Shape};
+use labkit_kinds::groups::admissionregistration::validating_admission_policies::KIND;
+use labkit_kinds::json::{list, text};
+use labkit_kinds::kind::Kind;
+use labkit_kinds::validation::admission_expressions::Scope;
 use serde_json::{Value, json};
 
 use crate::extensions::Extensions;
-use crate::kind::Kind;
-use crate::kinds::admission_expressions::Scope;
-use crate::kinds::validating_admission_policies::KIND;
 use crate::openapi;
-use crate::pod_spec::{list, text};
 use crate::registry::status;
 
 const POLICIES: &str = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies";

@@ -2,10 +2,10 @@
 
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_api::{Object, Status, StatusCause};
+use labkit_kinds::kind::Kind;
+use labkit_kinds::validation::field;
 use serde_json::Value;
 
-use crate::field;
-use crate::kind::Kind;
 use crate::storage::Entry;
 
 /// Decoded query parameters.

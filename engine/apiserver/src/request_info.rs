@@ -2,9 +2,9 @@
 
 use http::Method;
 use labkit_api::{Status, StatusDetails, Verb};
+use labkit_kinds::kind::{Kind, Subresource};
 
 use crate::custom::ServedKinds;
-use crate::kind::{Kind, Subresource};
 use crate::query::Query;
 
 /// A request for a resource.

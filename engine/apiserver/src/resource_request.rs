@@ -6,8 +6,11 @@ use bytes::Bytes;
 use http::{HeaderMap, Uri};
 use labkit_api::{GroupVersionKind, Object, Status, UserInfo, Verb};
 use labkit_client::Response;
+use labkit_kinds::kind::{Source, Subresource};
+use labkit_kinds::table::IncludeObject;
 
 use crate::access_control::AccessControl;
+use crate::admission::devices;
 use crate::admission::plugin::{Admission, Attributes, Operation};
 use crate::admission::reinvocation::Reinvocation;
 use crate::admission::validation::Validation;
@@ -16,9 +19,7 @@ use crate::authz::escalation;
 use crate::backends::Backends;
 use crate::custom::ServedKinds;
 use crate::decode::{self, FieldValidation};
-use crate::devices;
 use crate::extensions::Extensions;
-use crate::kind::{Source, Subresource};
 use crate::kubelets::Kubelets;
 use crate::metrics::admission::WebhookTime;
 use crate::negotiate::{self, Encoding, SupportedEncodings, View};
@@ -27,7 +28,6 @@ use crate::registry::Registry;
 use crate::registry::write::Validator;
 use crate::request_info::RequestInfo;
 use crate::respond::{self, ObjectFormat};
-use crate::table::IncludeObject;
 
 /// Warnings of webhooks for the client. The server adds them to the response.
 #[derive(Debug, Clone, Default)]
@@ -148,7 +148,7 @@ impl ResourceRequest {
         self.admission.admit(&self.attributes(operation, old), object.as_deref_mut()).await?;
         // These checks guard privileges, so they must see the object that would be stored.
         let Some(object) = object else { return Ok(()) };
-        devices::admission::admit(&self.registry, self.info.kind, object, old)?;
+        devices::admit(&self.registry, self.info.kind, object, old)?;
         if self.info.subresource.is_none() {
             escalation::check(&self.access_control, &self.user, self.info.kind, object).await?;
         }

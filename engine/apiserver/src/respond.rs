@@ -7,15 +7,15 @@ use http::{HeaderMap, HeaderValue, StatusCode};
 use jiff::Timestamp;
 use labkit_api::{ManagedFields, Object, Status, protobuf};
 use labkit_client::{Body, Response};
+use labkit_kinds::kind::Kind;
+use labkit_kinds::table::{self, IncludeObject};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-use crate::kind::Kind;
 use crate::negotiate::{Encoding, View};
 use crate::registry::list::List;
 use crate::storage::Entry;
 use crate::storage::entry::to_json;
-use crate::table::{self, IncludeObject};
 
 /// How objects are encoded for a client.
 #[derive(Debug, Clone, Copy)]

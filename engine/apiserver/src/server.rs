@@ -8,14 +8,19 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_api::{Resource, Status, UserInfo, Verb};
 use labkit_client::{ReadInServer, Request, Response, Transport};
+use labkit_kinds::flow_control::schema::RequestDigest;
+use labkit_kinds::groups::KINDS;
+use labkit_kinds::groups::admissionregistration::{
+    mutating_admission_policy_bindings, mutating_webhook_configurations,
+    validating_admission_policy_bindings, validating_webhook_configurations,
+};
+use labkit_kinds::groups::core::namespaces;
 use labkit_sim::World;
 
 use crate::access_control::AccessControl;
 use crate::access_options::AccessOptions;
 use crate::address_range::AddressRange;
-use crate::admission;
 use crate::admission::plugin::Admission;
-use crate::aggregation;
 use crate::audit::{Audit, AuditConfig, Auditor, Target};
 use crate::authn::impersonation::impersonate;
 use crate::authz::Attributes;
@@ -26,15 +31,10 @@ use crate::extensions::Extensions;
 use crate::flow_control::controller::Controller;
 use crate::flow_control::digest;
 use crate::flow_control::filter::UidHeaders;
-use crate::flow_control::schema::RequestDigest;
-use crate::kinds::{
-    KINDS, mutating_admission_policy_bindings, mutating_webhook_configurations, namespaces,
-    validating_admission_policy_bindings, validating_webhook_configurations,
-};
 use crate::kubelets::Kubelets;
 use crate::metrics::admission::WebhookTime;
 use crate::metrics::requests::{FailedHandshake, RequestLabels, RequestMetrics};
-use crate::non_resource_paths::Observed;
+use crate::non_resource_paths::{self, Observed};
 use crate::query::Query;
 use crate::registry::Registry;
 use crate::request_info::{self, RequestTarget};
@@ -44,8 +44,7 @@ use crate::response_options::ResponseOptions;
 use crate::service_allocator::ServiceAllocator;
 use crate::storage::lease::LeaseManager;
 use crate::storage::{EtcdClient, Store};
-use crate::verbs;
-use crate::{bootstrap, cluster_ips, compaction, negotiate, non_resource_paths, respond};
+use crate::{admission, aggregation, bootstrap, cluster_ips, compaction, negotiate, respond, verbs};
 
 /// Configuration of an API server.
 #[derive(Debug, Clone)]

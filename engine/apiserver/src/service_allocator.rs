@@ -11,6 +11,12 @@ use std::net::Ipv4Addr;
 
 use bytes::Bytes;
 use labkit_api::{Object, Status, StatusCause};
+use labkit_kinds::groups::core::services;
+use labkit_kinds::groups::networking::ip_addresses;
+use labkit_kinds::json::list;
+use labkit_kinds::kind::Kind;
+use labkit_kinds::validation::field::{self, FormattedValue};
+use labkit_kinds::validation::service_type;
 use labkit_sim::Rng;
 use rand::RngCore;
 use serde_json::{Value, json};
@@ -18,10 +24,6 @@ use tokio::sync::{Mutex, MutexGuard};
 
 use crate::address_range::AddressRange;
 use crate::cluster_ips;
-use crate::field::{self, FormattedValue};
-use crate::kind::Kind;
-use crate::kinds::{self, service_type, services};
-use crate::pod_spec::list;
 use crate::registry::Registry;
 use crate::registry::create::invalid_if_any;
 use crate::registry::write::{Allocation, Allocator};
@@ -138,7 +140,7 @@ impl Allocation for ServiceAllocation<'_> {
                 self.registry.cache(&services::KIND).wait_for_revision(revision).await
             }
             Conflict::KeyExists(revision) => {
-                self.registry.cache(&kinds::ip_addresses::KIND).wait_for_revision(revision).await
+                self.registry.cache(&ip_addresses::KIND).wait_for_revision(revision).await
             }
         }
     }
@@ -185,7 +187,7 @@ impl ServiceAllocation<'_> {
 
     fn allocated(&self, but: &Object) -> Allocated {
         let mut allocated = Allocated::default();
-        for record in self.registry.cache(&kinds::ip_addresses::KIND).snapshot("").0 {
+        for record in self.registry.cache(&ip_addresses::KIND).snapshot("").0 {
             allocated.ips.extend(record.object().metadata.name.parse::<Ipv4Addr>());
         }
         for entry in self.registry.cache(&services::KIND).snapshot("").0 {

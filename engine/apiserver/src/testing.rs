@@ -13,8 +13,8 @@ use labkit_etcd::{Etcd, EtcdConfig};
 use labkit_sim::{Component, Pace, World};
 use tokio::sync::mpsc;
 
-pub use crate::kind::Kind;
-pub use crate::kinds::{KINDS, group_versions};
+pub use labkit_kinds::groups::{KINDS, group_versions};
+pub use labkit_kinds::kind::Kind;
 
 use crate::admission::settings::PluginSettings;
 use crate::authn::client_certificate::{ClientAuthorities, ClientCertificate};

@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::pods;
+use labkit_kinds::json::{list, text};
+use labkit_kinds::validation::field;
 use serde_json::{Value, json};
 
-use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
-use crate::field;
-use crate::kinds::pods;
-use crate::pod_spec::{list, text};
+use super::plugin::{Attributes, Locks, Operation, Plugin};
 
 const ALWAYS: &str = "Always";
 const CONTAINERS: [&str; 3] = ["initContainers", "containers", "ephemeralContainers"];

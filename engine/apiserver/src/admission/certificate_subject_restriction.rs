@@ -1,9 +1,9 @@
 //! CertificateSubjectRestriction: refuses certificate signing requests for the group `system:masters`.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::certificates::certificate_signing_requests::{KIND, requests_masters_group};
 
-use crate::admission::plugin::{Attributes, Locks, Plugin};
-use crate::kinds::certificate_signing_requests::{KIND, requests_masters_group};
+use super::plugin::{Attributes, Locks, Plugin};
 
 #[derive(Debug)]
 pub(super) struct CertificateSubjectRestriction;

@@ -5,10 +5,10 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::networking::{ingress_classes, ingresses};
 use serde_json::json;
 
-use crate::admission::plugin::{Attributes, Plugin};
-use crate::kinds::{ingress_classes, ingresses};
+use super::plugin::{Attributes, Plugin};
 
 const CLASS_NAME: &[&str] = &["spec", "ingressClassName"];
 

@@ -2,11 +2,12 @@
 //! `plugin/pkg/admission/storage/storageclass/setdefault`.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::{persistent_volume_claims, persistent_volumes};
+use labkit_kinds::groups::storage::storage_classes;
 use serde_json::json;
 
 use super::default_ingress_class::newest;
-use crate::admission::plugin::{Attributes, Plugin};
-use crate::kinds::{persistent_volume_claims, persistent_volumes, storage_classes};
+use super::plugin::{Attributes, Plugin};
 
 const CLASS_NAME: &[&str] = &["spec", "storageClassName"];
 

@@ -1,10 +1,10 @@
 //! DefaultTolerationSeconds: pods tolerate a node that is not ready or unreachable for five minutes.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::pods;
 use serde_json::{Value, json};
 
-use crate::admission::plugin::{Attributes, Plugin};
-use crate::kinds::pods;
+use super::plugin::{Attributes, Plugin};
 
 /// Default of `--default-not-ready-toleration-seconds` and `--default-unreachable-toleration-seconds`.
 const SECONDS: i64 = 300;

@@ -2,10 +2,10 @@
 //! `plugin/pkg/admission/network/denyserviceexternalips`.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::services;
+use labkit_kinds::validation::workload::list;
 
-use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
-use crate::kinds::services;
-use crate::kinds::workload::list;
+use super::plugin::{Attributes, Locks, Operation, Plugin};
 
 #[derive(Debug)]
 pub(super) struct DenyServiceExternalIPs;

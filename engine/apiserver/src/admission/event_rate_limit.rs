@@ -5,13 +5,13 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::events;
+use labkit_kinds::validation::field;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::admission::plugin::{Attributes, Locks, Plugin};
+use super::plugin::{Attributes, Locks, Plugin};
 use crate::configuration_file::{aggregate, ensure_valid, fields_of};
-use crate::field;
-use crate::kinds::events;
 use crate::token_bucket::TokenBucket;
 
 const API_VERSION: &str = "eventratelimit.admission.k8s.io/v1alpha1";

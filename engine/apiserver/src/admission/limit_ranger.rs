@@ -4,14 +4,15 @@
 
 use std::sync::Arc;
 
+use labkit_api::pod_amounts;
 use labkit_api::pod_resources::ResourceList;
 use labkit_api::{Object, Quantity, Status};
+use labkit_kinds::groups::core::{limit_ranges, persistent_volume_claims, pods};
+use labkit_kinds::json::text;
+use labkit_kinds::validation::workload::list;
 use serde_json::{Map, Value, json};
 
-use crate::admission::plugin::{Attributes, Locks, Plugin};
-use crate::kinds::workload::list;
-use crate::kinds::{limit_ranges, persistent_volume_claims, pods};
-use crate::pod_spec::{amounts, text};
+use super::plugin::{Attributes, Locks, Plugin};
 
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";
 
@@ -154,13 +155,13 @@ struct ResourceAmounts {
 
 impl ResourceAmounts {
     fn of(container: &Value) -> ResourceAmounts {
-        let part = |field: &str| amounts::of_container(container, field);
+        let part = |field: &str| pod_amounts::of_container(container, field);
         ResourceAmounts { requests: part("requests"), limits: part("limits") }
     }
 
     fn of_pod(pod: &Object) -> ResourceAmounts {
         let spec = pod.rest.get("spec").unwrap_or(&Value::Null);
-        let part = |field: &str| amounts::of_pod(spec, field);
+        let part = |field: &str| pod_amounts::of_pod(spec, field);
         ResourceAmounts { requests: part("requests"), limits: part("limits") }
     }
 

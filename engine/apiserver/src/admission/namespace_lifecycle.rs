@@ -2,9 +2,9 @@
 //! namespaces that a cluster needs. Counterpart: `k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle`.
 
 use labkit_api::{Object, Status, StatusCause};
+use labkit_kinds::groups::core::namespaces;
 
-use crate::admission::plugin::{Attributes, Operation, Plugin};
-use crate::kinds::namespaces;
+use super::plugin::{Attributes, Operation, Plugin};
 use crate::storage::relative_key;
 
 #[derive(Debug)]

@@ -5,13 +5,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::coordination::leases;
+use labkit_kinds::groups::core::pods::{self, MIRROR_ANNOTATION};
+use labkit_kinds::groups::core::{nodes, service_accounts};
+use labkit_kinds::groups::resource::resource_slices;
+use labkit_kinds::groups::storage::csi_nodes;
+use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 
-use crate::admission::plugin::{Attributes, Operation, Plugin};
+use super::plugin::{Attributes, Operation, Plugin};
 use crate::authz::node::{identity, referenced_resource};
-use crate::kind::{Kind, Subresource};
-use crate::kinds::pods::MIRROR_ANNOTATION;
-use crate::kinds::{csi_nodes, leases, nodes, pods, resource_slices, service_accounts};
 use crate::storage::relative_key;
 
 /// Labels in Kubernetes' own domains that a kubelet may set on its Node.

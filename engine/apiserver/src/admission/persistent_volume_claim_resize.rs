@@ -2,11 +2,12 @@
 //! Counterpart: `plugin/pkg/admission/storage/persistentvolume/resize`.
 
 use labkit_api::{Object, Quantity, Status};
+use labkit_kinds::groups::core::persistent_volume_claims;
+use labkit_kinds::groups::core::persistent_volumes::CLASS_ANNOTATION;
+use labkit_kinds::groups::storage::storage_classes;
 use serde_json::Value;
 
-use crate::admission::plugin::{Attributes, Locks, Plugin};
-use crate::kinds::persistent_volumes::CLASS_ANNOTATION;
-use crate::kinds::{persistent_volume_claims, storage_classes};
+use super::plugin::{Attributes, Locks, Plugin};
 use crate::registry::Registry;
 
 #[derive(Debug)]

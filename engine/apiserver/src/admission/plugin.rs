@@ -1,13 +1,13 @@
 //! The contract of an admission plugin, and the chain of plugins that a request passes.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
 
 use super::reinvocation::Reinvocation;
 use super::settings::PluginSettings;
 use crate::audit::Phase;
-use crate::kind::{Kind, Subresource};
 use crate::metrics::admission::{AdmissionMetrics, PhaseTimer};
 use crate::resource_request::ResourceRequest;
 

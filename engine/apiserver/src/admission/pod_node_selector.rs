@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use labkit_api::validation::{is_qualified_name, is_valid_label_value};
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::{namespaces, pods};
+use labkit_kinds::json::string_map;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::admission::plugin::{Attributes, Locks, Plugin};
-use crate::kinds::{namespaces, pods};
-use crate::pod_spec::string_map;
+use super::plugin::{Attributes, Locks, Plugin};
 
 /// Annotation of a namespace with its selector, such as `env=test,disk=ssd`.
 const ANNOTATION: &str = "scheduler.alpha.kubernetes.io/node-selector";

@@ -2,10 +2,10 @@
 //! node name. Counterpart: `plugin/pkg/admission/podtopologylabels`.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::{nodes, pods};
+use labkit_kinds::kind::Subresource;
 
-use crate::admission::plugin::{Attributes, Plugin};
-use crate::kind::Subresource;
-use crate::kinds::{nodes, pods};
+use super::plugin::{Attributes, Plugin};
 use crate::registry::Registry;
 use crate::storage::relative_key;
 

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::pods;
+use labkit_kinds::groups::scheduling::priority_classes;
 use serde_json::{Value, json};
 
-use crate::admission::plugin::{Attributes, Operation, Plugin};
-use crate::kinds::{pods, priority_classes};
+use super::plugin::{Attributes, Operation, Plugin};
 use crate::registry::Registry;
 
 #[derive(Debug)]

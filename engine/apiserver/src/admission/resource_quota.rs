@@ -4,16 +4,17 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use labkit_api::pod_amounts;
 use labkit_api::quota::{Usage, container_usage, matches_scopes, usage, usage_of_objects};
 use labkit_api::{Object, Quantity, Status, Time};
+use labkit_kinds::groups::core::{persistent_volume_claims, pods, resource_quotas, services};
+use labkit_kinds::json::text;
+use labkit_kinds::kind::Kind;
+use labkit_kinds::validation::workload::list;
 use serde_json::Value;
 use tokio::sync::Mutex;
 
-use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
-use crate::kind::Kind;
-use crate::kinds::workload::list;
-use crate::kinds::{persistent_volume_claims, pods, resource_quotas, services};
-use crate::pod_spec::{amounts, text};
+use super::plugin::{Attributes, Locks, Operation, Plugin};
 
 /// Resources that every container must specify if a quota limits them.
 const REQUIRED_RESOURCES: &[&str] =
@@ -68,7 +69,7 @@ impl Plugin for ResourceQuota {
             quotas.iter().map(|quota| quota.object()).filter(|quota| matches_scopes(quota, kind, object))
         {
             let name = &quota.metadata.name;
-            let hard = amounts::parse(quota.at(&["spec", "hard"]));
+            let hard = pod_amounts::parse(quota.at(&["spec", "hard"]));
             if let Some(missing) = missing_amounts(attributes.kind, object, &hard) {
                 let why = format!("failed quota: {name}: must specify {missing}");
                 return Err(attributes.forbidden(Some(object), &why));

@@ -3,12 +3,14 @@
 
 use std::sync::Arc;
 
+use labkit_api::pod_amounts;
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::pods;
+use labkit_kinds::groups::node::runtime_classes;
+use labkit_kinds::json::{list, text};
 use serde_json::{Map, Value, json};
 
-use crate::admission::plugin::{Attributes, Locks, Plugin};
-use crate::kinds::{pods, runtime_classes};
-use crate::pod_spec::{amounts, list, text};
+use super::plugin::{Attributes, Locks, Plugin};
 
 #[derive(Debug)]
 pub(super) struct RuntimeClass;
@@ -40,7 +42,9 @@ impl Plugin for RuntimeClass {
         let class = class_of(attributes, pod).await?;
         let overhead = class.as_ref().and_then(|class| class.at(&["overhead"]));
         let why = match (overhead, pod.at(&["spec", "overhead"])) {
-            (Some(overhead), own) if amounts::parse(overhead.get("podFixed")) != amounts::parse(own) => {
+            (Some(overhead), own)
+                if pod_amounts::parse(overhead.get("podFixed")) != pod_amounts::parse(own) =>
+            {
                 MISMATCH
             }
             (None, Some(_)) => {
@@ -69,8 +73,8 @@ async fn class_of(attributes: &Attributes<'_>, pod: &Object) -> Result<Option<Ar
 fn apply(class: &Object, pod: &mut Object) -> Result<(), String> {
     let Some(spec) = pod.rest.get_mut("spec").and_then(Value::as_object_mut) else { return Ok(()) };
     if let Some(overhead) = class.at(&["overhead", "podFixed"]) {
-        let own = amounts::parse(spec.get("overhead"));
-        if !own.is_empty() && own != amounts::parse(Some(overhead)) {
+        let own = pod_amounts::parse(spec.get("overhead"));
+        if !own.is_empty() && own != pod_amounts::parse(Some(overhead)) {
             return Err(MISMATCH.to_owned());
         }
         spec.insert("overhead".to_owned(), overhead.clone());

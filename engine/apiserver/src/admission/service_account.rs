@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use labkit_api::names::generated_name;
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::{pods, service_accounts};
+use labkit_kinds::pod_spec::defaults::mirror_service_account;
 use rand::RngCore;
 use serde_json::{Map, Value, json};
 
-use crate::admission::plugin::{Attributes, Plugin};
-use crate::kinds::{pods, service_accounts};
-use crate::pod_spec::defaults::mirror_service_account;
+use super::plugin::{Attributes, Plugin};
 use crate::registry::Registry;
 use crate::storage::{Entry, relative_key};
 

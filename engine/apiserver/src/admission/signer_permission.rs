@@ -2,11 +2,11 @@
 //! `approve` or `sign` on its signer. Counterpart: `plugin/pkg/admission/certificates/{approval,signing}`.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::certificates::certificate_signing_requests::KIND;
+use labkit_kinds::kind::Subresource;
 
-use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
+use super::plugin::{Attributes, Locks, Operation, Plugin};
 use crate::authz;
-use crate::kind::Subresource;
-use crate::kinds::certificate_signing_requests::KIND;
 
 #[derive(Debug)]
 pub(super) struct SignerPermission {

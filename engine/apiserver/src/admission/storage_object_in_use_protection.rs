@@ -2,9 +2,9 @@
 //! object any more. Counterpart: `plugin/pkg/admission/storage/storageobjectinuseprotection`.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::{persistent_volume_claims, persistent_volumes};
 
-use crate::admission::plugin::{Attributes, Plugin};
-use crate::kinds::{persistent_volume_claims, persistent_volumes};
+use super::plugin::{Attributes, Plugin};
 
 #[derive(Debug)]
 pub(super) struct StorageObjectInUseProtection;

@@ -2,10 +2,10 @@
 //! cycle controller removes the taint when the node is ready. Counterpart: `plugin/pkg/admission/nodetaint`.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::nodes;
 use serde_json::{Value, json};
 
-use crate::admission::plugin::{Attributes, Plugin};
-use crate::kinds::nodes;
+use super::plugin::{Attributes, Plugin};
 
 #[derive(Debug)]
 pub(super) struct TaintNodesByCondition;

@@ -12,16 +12,18 @@ use std::time::Duration;
 use bytes::Bytes;
 use labkit_api::{Object, Time, UserInfo};
 use labkit_client::{Body, Response};
+use labkit_kinds::conditions::{self, Condition};
+use labkit_kinds::groups::apiextensions::custom_resource_definitions;
+use labkit_kinds::groups::apiregistration::api_services::{AVAILABLE, KIND};
+use labkit_kinds::groups::core::services;
+use labkit_kinds::groups::discovery::endpoint_slices;
 use serde_json::Value;
 use tokio::time::Instant;
 
 use super::connection::{self, Trust};
 use super::endpoint::{self, Endpoint, Unavailable};
 use super::{ServiceReference, registration};
-use crate::conditions::{self, Condition};
 use crate::extensions::Extensions;
-use crate::kinds::api_services::{AVAILABLE, KIND};
-use crate::kinds::{custom_resource_definitions, endpoint_slices, services};
 use crate::registry::{Registry, status};
 
 /// Interval between checks of an available server.

@@ -4,10 +4,11 @@
 use std::net::IpAddr;
 
 use labkit_api::Object;
+use labkit_kinds::groups::core::services;
+use labkit_kinds::groups::discovery::endpoint_slices;
 use serde_json::Value;
 
 use super::ServiceReference;
-use crate::kinds::{endpoint_slices, services};
 use crate::registry::Registry;
 
 const SERVICE_NAME: &str = "kubernetes.io/service-name";

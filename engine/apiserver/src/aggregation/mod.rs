@@ -20,13 +20,13 @@ use std::sync::{Arc, LazyLock, Mutex};
 
 use bytes::Bytes;
 use labkit_api::Object;
+use labkit_kinds::groups::apiregistration::api_services;
+use labkit_kinds::{conditions, groups};
 use serde_json::Value;
 use tokio::sync::OnceCell;
 
 use self::connection::Trust;
 use crate::backends::Backends;
-use crate::conditions;
-use crate::kinds::{self, api_services};
 
 /// A group and version that an aggregated API server serves.
 #[derive(Debug, Clone)]
@@ -102,7 +102,7 @@ impl Aggregation {
         let text = |name: &str| api_service.str_at(&["spec", name]).unwrap_or_default();
         let (group, version) = (text("group"), text("version"));
         let service = ServiceReference::of(api_service)?;
-        if group.is_empty() || kinds::is_served(group, version) {
+        if group.is_empty() || groups::is_served(group, version) {
             return None;
         }
         let priority = |name: &str| api_service.i64_at(&["spec", name]).unwrap_or_default();

@@ -4,12 +4,13 @@
 use std::collections::BTreeSet;
 
 use labkit_api::Status;
+use labkit_kinds::groups::apiextensions::custom_resource_definitions;
+use labkit_kinds::groups::apiregistration::api_services::KIND;
+use labkit_kinds::groups::group_versions;
 use serde_json::json;
 
 use crate::bootstrap::create_if_absent;
 use crate::extensions::Extensions;
-use crate::kinds::api_services::KIND;
-use crate::kinds::{custom_resource_definitions, group_versions};
 use crate::query::DeleteOptions;
 use crate::registry::Registry;
 use crate::registry::write::NoValidation;

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use labkit_api::{Status, UserInfo};
+use labkit_kinds::validation::field::quoted;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
 use super::policy::{Level, Stage};
 use super::target::ObjectReference;
-use crate::field::quoted;
 use crate::user_info;
 
 /// `audit.k8s.io/v1.Event`.

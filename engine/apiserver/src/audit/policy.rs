@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use labkit_api::validation::is_dns1123_subdomain;
 use labkit_api::{StatusCause, UserInfo};
+use labkit_kinds::validation::field;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::target::{ObjectReference, Target};
 use crate::authz::non_resource_url_matches;
-use crate::field;
 use crate::strict_json;
 
 /// How much of a request is recorded.

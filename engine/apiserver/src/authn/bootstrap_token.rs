@@ -5,9 +5,9 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
 use labkit_api::{Object, UserInfo};
+use labkit_kinds::groups::core::secrets;
 
 use crate::access_control::AccessControl;
-use crate::kinds::secrets;
 
 const TYPE: &str = "bootstrap.kubernetes.io/token";
 const GROUP: &str = "system:bootstrappers";

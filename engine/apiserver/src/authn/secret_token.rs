@@ -4,11 +4,11 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use labkit_api::UserInfo;
+use labkit_kinds::groups::core::{secrets, service_accounts};
 use serde::Deserialize;
 
 use super::service_account::{ObjectRef, check_exists, groups, user_name};
 use crate::access_control::AccessControl;
-use crate::kinds::{secrets, service_accounts};
 
 const ISSUER: &str = "kubernetes/serviceaccount";
 

@@ -6,15 +6,15 @@ use std::collections::BTreeMap;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use labkit_api::UserInfo;
+use labkit_kinds::groups::core::{nodes, pods, secrets, service_accounts};
+use labkit_kinds::kind::Kind;
 use labkit_pki::token;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::secret_token::{self, SecretClaims};
+use super::{CREDENTIAL_ID, TokenResult};
 use crate::access_control::AccessControl;
-use crate::authn::secret_token::{self, SecretClaims};
-use crate::authn::{CREDENTIAL_ID, TokenResult};
-use crate::kind::Kind;
-use crate::kinds::{nodes, pods, secrets, service_accounts};
 
 /// `--service-account-issuer`, which is also the API server's only audience.
 pub(crate) const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
+use labkit_kinds::json::{list, text};
 use serde_json::{Value, json};
 
 use super::TokenResult;
 use crate::access_control::AccessControl;
-use crate::pod_spec::{list, text};
 use crate::webhooks::expiring_cache::ExpiringCache;
 use crate::webhooks::review_webhook::ReviewWebhook;
 

@@ -8,13 +8,13 @@ use labkit_api::StatusCause;
 use labkit_api::duration::{format_duration, parse_duration};
 use labkit_api::validation::is_dns1123_subdomain;
 use labkit_expr::{CelType, Checker, Dialect, Environment, Expression};
+use labkit_kinds::validation::field;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::webhook::AuthorizationWebhook;
 use crate::access_options::AuthorizationMode;
 use crate::configuration_file::{ensure_valid, fields_of};
-use crate::field;
 use crate::webhooks::review_webhook::ReviewWebhook;
 
 const API_VERSIONS: [&str; 3] =

@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 
 use labkit_api::{Object, Status, UserInfo};
+use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
+use labkit_kinds::json::list;
+use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 
+use super::rbac::{list_matches, resource_matches, rules_in_role, rules_of, rules_of_role};
+use super::{Attributes, Decision, non_resource_url_matches};
 use crate::access_control::AccessControl;
-use crate::authz::rbac::{list_matches, resource_matches, rules_in_role, rules_of, rules_of_role};
-use crate::authz::{Attributes, Decision, non_resource_url_matches};
-use crate::kind::Kind;
-use crate::kinds::{cluster_role_bindings, cluster_roles, role_bindings, roles};
-use crate::pod_spec::list;
 
 /// Returns 403 for a role or binding that grants more permissions than the user has, unless the user has the verb
 /// `escalate` or `bind`.
@@ -80,7 +80,8 @@ pub(crate) async fn check(
         }
         return Ok(());
     }
-    let groups: Vec<String> = user.groups.iter().map(|group| crate::field::quoted(group)).collect();
+    let groups: Vec<String> =
+        user.groups.iter().map(|group| labkit_kinds::validation::field::quoted(group)).collect();
     forbidden(&format!(
         "user {:?} (groups=[{}]) is attempting to grant RBAC permissions not currently held:\n{}",
         user.name,

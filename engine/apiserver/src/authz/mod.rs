@@ -1,6 +1,6 @@
 //! Authorization. Counterpart: `k8s.io/apiserver/pkg/authorization`.
 
-pub(crate) mod abac;
+mod abac;
 pub(crate) mod bootstrap;
 mod configuration;
 pub(crate) mod escalation;
@@ -68,7 +68,7 @@ impl Attributes {
             name => name.to_owned(),
         };
         // As upstream, a request for a namespace has that namespace in its attributes.
-        let is_namespace = std::ptr::eq(info.kind, &crate::kinds::namespaces::KIND);
+        let is_namespace = std::ptr::eq(info.kind, &labkit_kinds::groups::core::namespaces::KIND);
         let namespace = if is_namespace { &info.name } else { &info.namespace };
         // Only the rule `*` allows OPTIONS, which has no verb.
         let is_options = info.forwarded.as_ref().is_some_and(|forwarded| forwarded.method == Method::OPTIONS);
@@ -109,7 +109,7 @@ impl Attributes {
 
     /// Returns 403 Forbidden with upstream's message.
     pub fn forbidden(&self, reason: &str) -> Status {
-        let (user, verb) = (crate::field::quoted(&self.user.name), &self.verb);
+        let (user, verb) = (labkit_kinds::validation::field::quoted(&self.user.name), &self.verb);
         let mut why = match &self.path {
             Some(path) => format!("User {user} cannot {verb} path {path:?}"),
             None => {

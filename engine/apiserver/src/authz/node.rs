@@ -5,11 +5,13 @@
 //! the caches of claims and volumes.
 
 use labkit_api::{Object, UserInfo};
+use labkit_kinds::groups::core::pods::{self, MIRROR_ANNOTATION};
+use labkit_kinds::groups::core::{persistent_volume_claims, persistent_volumes};
+use labkit_kinds::groups::resource::resource_slices;
+use labkit_kinds::groups::storage::volume_attachments;
 use serde_json::Value;
 
-use crate::authz::{Attributes, Decision, rbac};
-use crate::kinds::pods::MIRROR_ANNOTATION;
-use crate::kinds::{persistent_volume_claims, persistent_volumes, pods, resource_slices, volume_attachments};
+use super::{Attributes, Decision, rbac};
 use crate::registry::Registry;
 
 const USER: &str = "system:node:";

@@ -4,12 +4,12 @@
 //! For a ClusterRole with an aggregation rule, the `rules` field counts; a controller fills it in.
 
 use labkit_api::{Object, UserInfo};
+use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
+use labkit_kinds::json::{list, text};
 use serde_json::Value;
 
+use super::{Attributes, Decision, non_resource_url_matches};
 use crate::authn::service_account::user_name;
-use crate::authz::{Attributes, Decision, non_resource_url_matches};
-use crate::kinds::{cluster_role_bindings, cluster_roles, role_bindings, roles};
-use crate::pod_spec::{list, text};
 use crate::registry::Registry;
 
 /// Allows the request if a rule of the user's roles covers it.

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_expr::{Binding, Expression};
+use labkit_kinds::json::text;
 use labkit_sim::log_error;
 use serde_json::{Value, json};
 
 use super::{Attributes, Decision};
 use crate::configuration_file::aggregate;
-use crate::pod_spec::text;
 use crate::registry::Registry;
 use crate::user_info;
 use crate::webhooks::expiring_cache::ExpiringCache;

@@ -9,18 +9,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::{Object, Status, Time};
+use labkit_kinds::conditions::{self, Condition};
+use labkit_kinds::custom::kind::kind_of;
+use labkit_kinds::groups::apiextensions::custom_resource_definitions::{CLEANUP_FINALIZER, KIND};
+use labkit_kinds::json::{flag, list, string_list, text};
 use serde_json::{Value, json};
 
-use super::kind::kind_of;
-use super::schema::string_list;
-use super::structural::{flag, list, text};
-use crate::conditions::{self, Condition};
 use crate::extensions::Extensions;
-use crate::kinds::custom_resource_definitions::{CLEANUP_FINALIZER, KIND};
 use crate::query::{DeleteOptions, Query, Selectors};
-use crate::registry::Registry;
-use crate::registry::status;
 use crate::registry::write::NoValidation;
+use crate::registry::{Registry, status};
 
 /// Interval between retries for definitions that could not be finished.
 const RETRY: Duration = Duration::from_secs(5);

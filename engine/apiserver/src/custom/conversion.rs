@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
+use labkit_kinds::kind::{Kind, WebhookConversion};
+use labkit_kinds::validation::metadata;
 use serde_json::{Value, json};
 
-use crate::kind::{Kind, WebhookConversion};
-use crate::metadata;
 use crate::registry::Registry;
 use crate::storage::Entry;
 use crate::storage::change_window::Change;

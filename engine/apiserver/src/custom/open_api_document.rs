@@ -1,10 +1,10 @@
 //! The schema of a custom kind as a component of the OpenAPI document, with the fields that all objects have.
 //! Counterpart: `apiextensions-apiserver/pkg/controller/openapi/builder`.
 
+use labkit_kinds::json::{flag, list};
+use labkit_kinds::kind::Kind;
 use serde_json::{Map, Value, json};
 
-use super::structural::{flag, list};
-use crate::kind::Kind;
 use crate::openapi::gvk;
 
 const METADATA: &str = "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";

@@ -7,13 +7,13 @@ use std::sync::{Arc, LazyLock, OnceLock};
 use bytes::Bytes;
 use http::HeaderValue;
 use labkit_api::{Object, Verb};
+use labkit_kinds::conditions;
+use labkit_kinds::custom::kind;
+use labkit_kinds::groups::{self, KINDS};
+use labkit_kinds::json::{flag, list};
+use labkit_kinds::kind::Kind;
 
-use super::kind;
-use super::structural::{flag, list};
 use crate::aggregation::AggregatedApi;
-use crate::conditions;
-use crate::kind::Kind;
-use crate::kinds::{self, KINDS};
 
 const VERBS: &[Verb] = &[
     Verb::Delete,
@@ -64,7 +64,7 @@ impl ServedKinds {
         custom_kinds.sort_by_key(|row| {
             (row.kind.group, Reverse(version_priority(row.kind.version)), row.kind.plural)
         });
-        let mut group_versions = kinds::group_versions().to_vec();
+        let mut group_versions = groups::group_versions().to_vec();
         for kind in custom_kinds.iter().filter(|row| row.is_established).map(|row| row.kind) {
             let own = (kind.group, kind.version);
             if group_versions.contains(&own) {
@@ -106,7 +106,7 @@ impl ServedKinds {
     }
 
     pub fn is_served(&self, group: &str, version: &str) -> bool {
-        kinds::is_served(group, version)
+        groups::is_served(group, version)
             || self.custom_kinds.iter().any(|row| row.kind.has_group_version(group, version))
     }
 
@@ -116,7 +116,7 @@ impl ServedKinds {
             let mut rows = self.custom_kinds.iter().filter(|row| row.kind.has_group_version(group, version));
             rows.find(|row| row.kind.plural == plural).map(|row| row.kind)
         };
-        kinds::find(group, version, plural).or_else(custom)
+        groups::find(group, version, plural).or_else(custom)
     }
 
     /// Returns the other versions in which the objects of a kind are served.

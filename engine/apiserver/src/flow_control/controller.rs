@@ -6,21 +6,21 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status, Time};
+use labkit_kinds::conditions::{self, Condition};
+use labkit_kinds::flow_control::defaults::{self, Defaults};
+use labkit_kinds::flow_control::level::LevelSpec;
+use labkit_kinds::flow_control::schema::SchemaSpec;
+use labkit_kinds::groups::flowcontrol::flow_schemas::KIND as SCHEMAS;
+use labkit_kinds::groups::flowcontrol::priority_level_configurations::KIND as LEVELS;
+use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::{Value, json};
 use tokio::sync::OnceCell;
 use tokio::time::Instant;
 
-use super::defaults::{self, Defaults};
 use super::dispatcher::Named;
 use super::filter::FlowControl;
-use super::level::LevelSpec;
 use super::options::FlowControlOptions;
-use super::schema::SchemaSpec;
 use crate::bootstrap::create_if_absent;
-use crate::conditions::{self, Condition};
-use crate::kind::{Kind, Subresource};
-use crate::kinds::flow_schemas::KIND as SCHEMAS;
-use crate::kinds::priority_level_configurations::KIND as LEVELS;
 use crate::query::DeleteOptions;
 use crate::registry::Registry;
 use crate::registry::update::UpdateOptions;

@@ -1,11 +1,11 @@
 //! Describes requests for flow control.
 
 use labkit_api::UserInfo;
+use labkit_kinds::flow_control::schema::{RequestDigest, RequestedResource};
+use labkit_kinds::groups::core::namespaces;
+use labkit_kinds::kind::Subresource;
 
-use super::schema::{RequestDigest, RequestedResource};
 use crate::audit::Target;
-use crate::kind::Subresource;
-use crate::kinds::namespaces;
 use crate::request_info::RequestInfo;
 
 /// Describes a request for a resource of this server.

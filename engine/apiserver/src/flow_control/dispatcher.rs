@@ -8,13 +8,13 @@ use std::time::Duration;
 use http::HeaderValue;
 use labkit_api::names::fnv32a;
 use labkit_client::Metrics;
+use labkit_kinds::flow_control::defaults::CATCH_ALL;
+use labkit_kinds::flow_control::level::{LevelSpec, Limits};
+use labkit_kinds::flow_control::schema::{RequestDigest, SchemaSpec};
 use tokio::sync::oneshot;
 
-use super::defaults::CATCH_ALL;
-use super::level::{LevelSpec, Limits};
 use super::queues::{self, Queues};
 use super::retry_after::RetryAfter;
-use super::schema::{RequestDigest, SchemaSpec};
 use super::statistics::{self, EXECUTION, QUEUE_LENGTH, Rejection, Statistics, WAIT};
 
 /// Name, uid and spec of an object.

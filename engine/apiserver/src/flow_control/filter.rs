@@ -8,13 +8,13 @@ use std::time::Duration;
 use http::{HeaderName, HeaderValue, StatusCode, header};
 use labkit_api::duration::parse_duration;
 use labkit_client::{Metric, Metrics, Response};
+use labkit_kinds::flow_control::defaults;
+use labkit_kinds::flow_control::level::LevelSpec;
+use labkit_kinds::flow_control::schema::{RequestDigest, SchemaSpec};
 use labkit_sim::Clock;
 
-use super::defaults;
 use super::dispatcher::{Arrival, Dispatcher, Named, Outcome};
-use super::level::LevelSpec;
 use super::options::FlowControlOptions;
-use super::schema::{RequestDigest, SchemaSpec};
 use super::statistics::{REASONS, Rejection};
 use crate::audit::{Audit, Classification};
 use crate::metrics::gauge;

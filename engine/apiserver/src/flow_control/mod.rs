@@ -2,9 +2,9 @@
 //! `k8s.io/apiserver/pkg/util/flowcontrol`.
 //!
 //! - `filter`: [`FlowControl`](filter::FlowControl), the step of the request chain. `options`: its flags.
-//! - `schema`: flow schemas, and the requests that they match. `digest` describes a request. `level`: priority levels.
+//! - `digest`: describes a request for the flow schemas of [`labkit_kinds::flow_control`].
 //! - `dispatcher`: gives seats to requests. `queues`: the queues of one level. `retry_after`: the advice in a 429.
-//! - `defaults`: the mandatory and the suggested objects. `controller`: stores them, and applies the stored ones.
+//! - `controller`: stores the default objects, and applies the stored ones.
 //! - `statistics`, `debug`: metrics, and the tables at `/debug/api_priority_and_fairness`.
 //!
 //! Invariants: a request that finds a free seat neither yields nor sets a timer. Until somebody asks for the objects,
@@ -12,13 +12,10 @@
 
 pub(crate) mod controller;
 pub(crate) mod debug;
-pub(crate) mod defaults;
 pub(crate) mod digest;
 mod dispatcher;
 pub(crate) mod filter;
-pub(crate) mod level;
 pub(crate) mod options;
 mod queues;
 mod retry_after;
-pub(crate) mod schema;
 mod statistics;

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use super::level::Queuing;
+use labkit_kinds::flow_control::level::Queuing;
 
 /// What a queue is charged for a request until its real duration is known.
 pub(super) const ESTIMATED_DURATION: Duration = Duration::from_millis(3);

@@ -1,8 +1,8 @@
 //! The metrics `apiserver_flowcontrol_*`. Counterpart: `util/flowcontrol/metrics`.
 
 use labkit_client::{Metric, Metrics, Observations};
+use labkit_kinds::flow_control::level::Limits;
 
-use super::level::Limits;
 use crate::metrics::{counter, gauge, histogram};
 
 const LEVEL: &[&str] = &["priority_level"];

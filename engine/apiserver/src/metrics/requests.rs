@@ -11,10 +11,10 @@ use http::{HeaderMap, Method};
 use jiff::Timestamp;
 use labkit_api::Verb;
 use labkit_client::{Body, Metric, Metrics, Observations, Response};
+use labkit_kinds::kind::Subresource;
 
 use super::{REQUEST_SECONDS, counter, gauge, histogram};
 use crate::decode;
-use crate::kind::Subresource;
 use crate::query::Query;
 use crate::request_info::RequestInfo;
 

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use labkit_client::{Metric, Metrics};
+use labkit_kinds::conditions;
+use labkit_kinds::groups::apiregistration::api_services;
+use labkit_kinds::kind::Kind;
 
 use super::{counter, gauge};
-use crate::conditions;
 use crate::custom::ServedKinds;
-use crate::kind::Kind;
-use crate::kinds::api_services;
 use crate::registry::Registry;
 
 /// How long the metrics wait for the size of the database.

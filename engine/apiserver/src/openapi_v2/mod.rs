@@ -11,10 +11,10 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use http::{HeaderMap, StatusCode};
 use labkit_client::Response;
+use labkit_kinds::kind::Kind;
 use serde_json::{Map, Value, json};
 
 use crate::custom::ServedKinds;
-use crate::kind::Kind;
 use crate::openapi::{
     SCHEMAS, gvk_value, path_parameters, request_schema_name, response_schema_name, schema_names_by_gvk,
     schemas,

@@ -3,8 +3,8 @@
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_api::{Object, Resource, Status, Time};
+use labkit_kinds::kind::Kind;
 
-use crate::kind::Kind;
 use crate::query::{DeleteOptions, PropagationPolicy};
 
 const ORPHAN: &str = "orphan";
@@ -159,7 +159,7 @@ pub(crate) fn check_preconditions(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kinds::{config_maps, namespaces, pods};
+    use labkit_kinds::groups::core::{config_maps, namespaces, pods};
     use serde_json::{Value, json};
 
     fn now() -> Timestamp {

@@ -1,10 +1,9 @@
 //! Binding a pod to a node. Counterpart: `BindingREST` in `pkg/registry/core/pod/storage`.
 
 use labkit_api::{Object, Resource, Status, Time};
+use labkit_kinds::groups::core::pods;
+use labkit_kinds::validation::field;
 use serde_json::{Value, json};
-
-use crate::field;
-use crate::kinds::pods;
 
 /// Returns the pod with the node that the Binding names.
 pub(crate) fn bind(pod: &Object, binding: &Object, now: Time) -> Result<Object, Status> {

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_api::names::generated_name;
 use labkit_api::{Object, Status, StatusCause, Time};
+use labkit_kinds::kind::Kind;
+use labkit_kinds::validation::metadata;
 use rand::RngCore;
 
-use crate::kind::Kind;
-use crate::metadata;
-use crate::registry::write::{Committed, Validator};
-use crate::registry::{Registry, random_uid};
+use super::write::{Committed, Validator};
+use super::{Registry, random_uid};
 use crate::storage::{Entry, RelatedKeys, SwapResult, WriteResult, prefix, relative_key};
 
 /// Number of names tried for an object with `generateName`.

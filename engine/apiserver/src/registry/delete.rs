@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::Status;
+use labkit_kinds::kind::Kind;
 
-use crate::kind::Kind;
+use super::Registry;
+use super::before_delete::{DeletionStep, check_preconditions, next_step};
+use super::write::{Committed, Validator};
 use crate::query::{DeleteOptions, Selectors};
-use crate::registry::Registry;
-use crate::registry::before_delete::{DeletionStep, check_preconditions, next_step};
-use crate::registry::write::{Committed, Validator};
 use crate::storage::{Entry, SwapResult, relative_key};
 
 /// Result of a deletion.

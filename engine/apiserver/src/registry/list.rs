@@ -7,12 +7,12 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_api::{GroupVersionKind, Status, StatusCause};
 use labkit_etcd::{EtcdError, RangeRequest};
+use labkit_kinds::kind::Kind;
+use labkit_kinds::validation::field;
 
-use crate::field;
-use crate::kind::Kind;
+use super::Registry;
+use super::continue_token::{self, ContinueToken};
 use crate::query::{Query, Selectors};
-use crate::registry::Registry;
-use crate::registry::continue_token::{self, ContinueToken};
 use crate::storage::cache::is_compacted;
 use crate::storage::{Entry, error, prefix};
 

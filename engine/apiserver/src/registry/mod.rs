@@ -1,9 +1,9 @@
 //! The generic registry: create, read, update and delete for objects of any kind.
 //! Counterpart: `k8s.io/apiserver/pkg/registry/generic/registry/store.go`.
 
-pub(crate) mod before_delete;
+mod before_delete;
 pub(crate) mod bind;
-pub(crate) mod continue_token;
+mod continue_token;
 pub(crate) mod create;
 pub(crate) mod delete;
 pub(crate) mod list;
@@ -17,12 +17,12 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use futures::future::BoxFuture;
 use labkit_api::Status;
+use labkit_kinds::groups::KINDS;
+use labkit_kinds::kind::Kind;
 use labkit_sim::{Component, Rng, World};
 use rand::RngCore;
 
 use crate::backends::Backends;
-use crate::kind::Kind;
-use crate::kinds::KINDS;
 use crate::registry::write::{Allocation, Allocator};
 use crate::storage::cache::Cache;
 use crate::storage::lease::LeaseManager;

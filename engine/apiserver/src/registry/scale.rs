@@ -4,10 +4,9 @@ use jiff::Timestamp;
 use labkit_api::managed_fields::ApplyError;
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, Status, StatusCause};
+use labkit_kinds::kind::{Kind, ScalePaths};
+use labkit_kinds::validation::field;
 use serde_json::{Value, json};
-
-use crate::field;
-use crate::kind::{Kind, ScalePaths};
 
 /// Converts a workload to a Scale for a read request. Fails if a custom resource has no value at `specReplicasPath`.
 pub(crate) fn scale_for_read(kind: &Kind, workload: &Object) -> Result<Object, Status> {
@@ -89,8 +88,12 @@ fn scale(workload: &Object, replicas: i64, status: Value) -> Object {
 pub(crate) fn table(scale: &Object, now: Timestamp) -> Value {
     let column = |name: &str, kind: &str, format: &str| json!({"name": name, "type": kind, "format": format, "description": "", "priority": 0});
     let replicas = |part: &str| scale.i64_at(&[part, "replicas"]).unwrap_or_default();
-    let cells =
-        json!([scale.metadata.name, replicas("spec"), replicas("status"), crate::table::age(scale, now)]);
+    let cells = json!([
+        scale.metadata.name,
+        replicas("spec"),
+        replicas("status"),
+        labkit_kinds::table::age(scale, now)
+    ]);
     json!({
         "kind": "Table", "apiVersion": "meta.k8s.io/v1",
         "metadata": {"resourceVersion": scale.metadata.resource_version},
@@ -98,7 +101,7 @@ pub(crate) fn table(scale: &Object, now: Timestamp) -> Value {
             column("Name", "string", "name"), column("Desired", "integer", ""),
             column("Available", "integer", ""), column("Age", "string", ""),
         ],
-        "rows": [{"cells": cells, "object": crate::table::partial_object(scale)}],
+        "rows": [{"cells": cells, "object": labkit_kinds::table::partial_object(scale)}],
     })
 }
 

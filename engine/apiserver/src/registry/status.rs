@@ -2,10 +2,10 @@
 
 use labkit_api::managed_fields::{self, Writer};
 use labkit_api::{Object, Status, Time};
+use labkit_kinds::kind::{Kind, Subresource};
 
-use crate::kind::{Kind, Subresource};
-use crate::registry::Registry;
-use crate::registry::update::UpdateOptions;
+use super::Registry;
+use super::update::UpdateOptions;
 
 /// Updates the status of a cluster-scoped object. The field manager is `kube-apiserver`.
 pub(crate) async fn write(

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
+use labkit_kinds::kind::{Kind, Subresource, restore_field};
+use labkit_kinds::validation::metadata;
 
-use crate::kind::{Kind, Subresource, restore_field};
-use crate::metadata;
-use crate::registry::Registry;
-use crate::registry::create::{CONFLICT_WITHOUT_ALLOCATION, invalid_if_any};
-use crate::registry::write::{Allocation, Change, Committed};
+use super::Registry;
+use super::create::{CONFLICT_WITHOUT_ALLOCATION, invalid_if_any};
+use super::write::{Allocation, Change, Committed};
 use crate::storage::{Entry, RelatedKeys, SwapResult, WriteResult, relative_key};
 
 /// Options of an update.

@@ -3,9 +3,9 @@
 
 use bytes::Bytes;
 use labkit_api::{Object, Status};
+use labkit_kinds::kind::Kind;
 
-use crate::kind::Kind;
-use crate::registry::Registry;
+use super::Registry;
 use crate::storage::{Conflict, RelatedKeys};
 
 /// A write or a deletion that etcd committed.

@@ -3,10 +3,10 @@
 use futures::FutureExt;
 use futures::future::{BoxFuture, join};
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::component_statuses;
 use serde_json::json;
 
 use crate::health;
-use crate::kinds::component_statuses;
 use crate::resource_request::ResourceRequest;
 
 pub(super) fn list(request: &ResourceRequest) -> BoxFuture<'_, Result<Vec<Object>, Status>> {

@@ -6,9 +6,9 @@ use std::future::ready;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
+use labkit_kinds::validation::field;
 
 use super::subject_access_reviews::authorize_named_user;
-use crate::field;
 use crate::resource_request::ResourceRequest;
 
 pub(super) fn answer(request: &ResourceRequest, review: Object) -> BoxFuture<'_, Result<Object, Status>> {

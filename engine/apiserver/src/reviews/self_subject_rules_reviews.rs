@@ -6,9 +6,9 @@ use std::future::ready;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
+use labkit_kinds::json::list;
 use serde_json::{Value, json};
 
-use crate::pod_spec::list;
 use crate::resource_request::ResourceRequest;
 
 pub(super) fn answer(request: &ResourceRequest, mut review: Object) -> BoxFuture<'_, Result<Object, Status>> {

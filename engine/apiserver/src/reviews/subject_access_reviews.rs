@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status, StatusCause, UserInfo};
+use labkit_kinds::json::{list, text};
+use labkit_kinds::validation::field::{self, FormattedValue};
 use serde_json::{Value, json};
 
 use crate::authz::{Attributes, Decision, required_fields};
-use crate::field::{self, FormattedValue};
-use crate::pod_spec::{list, text};
 use crate::resource_request::ResourceRequest;
 
 pub(super) fn answer(request: &ResourceRequest, review: Object) -> BoxFuture<'_, Result<Object, Status>> {

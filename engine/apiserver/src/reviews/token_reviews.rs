@@ -3,12 +3,11 @@
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
+use labkit_kinds::json::list;
 use serde_json::{Value, json};
 
-use crate::authn;
-use crate::pod_spec::list;
 use crate::resource_request::ResourceRequest;
-use crate::user_info;
+use crate::{authn, user_info};
 
 pub(super) fn answer(request: &ResourceRequest, mut review: Object) -> BoxFuture<'_, Result<Object, Status>> {
     async move {

@@ -5,7 +5,7 @@ pub(crate) mod cache;
 pub(crate) mod change_window;
 pub(crate) mod entry;
 pub(crate) mod error;
-pub(crate) mod etcd;
+mod etcd;
 mod json_layout;
 pub(crate) mod lease;
 pub(crate) mod subscriptions;
@@ -18,9 +18,9 @@ use labkit_etcd::{
     Compare, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest, RangeResponse, RequestOp, ResponseOp,
     TxnRequest, TxnResponse,
 };
+use labkit_kinds::kind::Kind;
 use tokio::time::Instant;
 
-use crate::kind::Kind;
 use crate::metrics::etcd::Operation;
 use cache::Cache;
 pub(crate) use entry::{Entry, encode};

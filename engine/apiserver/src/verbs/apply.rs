@@ -5,21 +5,20 @@ use http::StatusCode;
 use labkit_api::managed_fields;
 use labkit_api::{GroupVersionKind, Object, Status};
 use labkit_client::Response;
+use labkit_kinds::kind::{Strategy, Subresource};
+use labkit_kinds::validation::field;
 use serde_json::Value;
 
+use super::field_manager::FieldManager;
+use super::read;
 use crate::admission::plugin::Operation;
 use crate::admission::validation::{AdmittedChange, AdmittedScaleChange, Validation};
 use crate::decode::{self, FieldValidation};
-use crate::field;
-use crate::kind::{Strategy, Subresource};
 use crate::registry::scale;
 use crate::registry::update::UpdateOptions;
 use crate::resource_request::ResourceRequest;
-use crate::respond;
 use crate::strict_errors::yaml_error;
-use crate::strict_json;
-use crate::verbs::field_manager::FieldManager;
-use crate::verbs::read;
+use crate::{respond, strict_json};
 
 pub(super) const CONTENT_TYPE: &str = "application/apply-patch+yaml";
 /// Number of attempts when other clients create and delete the object meanwhile.

@@ -4,14 +4,14 @@
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status, Verb};
 use labkit_client::{Pipe, Response};
+use labkit_kinds::groups::core::pods;
+use labkit_kinds::json::{list, text};
+use labkit_kinds::kind::Subresource;
 use serde_json::json;
 
 use crate::admission::plugin::Operation;
 use crate::authz::{Attributes, Decision};
-use crate::kind::Subresource;
-use crate::kinds::pods;
 use crate::kubelets::{KubeletError, SessionRequest};
-use crate::pod_spec::{list, text};
 use crate::resource_request::ResourceRequest;
 use crate::streams::{channels, port_forward, upgrade};
 

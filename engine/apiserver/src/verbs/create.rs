@@ -4,19 +4,18 @@ use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Object, Status, StatusDetails, Time};
 use labkit_client::Response;
+use labkit_kinds::groups::core::pods;
+use labkit_kinds::kind::{Source, Subresource};
 
+use super::field_manager::FieldManager;
+use super::read;
 use crate::admission::plugin::Operation;
 use crate::admission::validation::{RecordedChange, Validation};
 use crate::decode::FieldValidation;
-use crate::kind::{Source, Subresource};
-use crate::kinds::pods;
 use crate::registry::bind;
 use crate::registry::update::UpdateOptions;
 use crate::resource_request::ResourceRequest;
-use crate::respond;
-use crate::reviews;
-use crate::verbs::field_manager::FieldManager;
-use crate::verbs::read;
+use crate::{respond, reviews};
 
 pub(super) fn create(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
     Box::pin(async move {

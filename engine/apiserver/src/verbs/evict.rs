@@ -5,18 +5,19 @@ use futures::future::BoxFuture;
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, Status, StatusCause, StatusDetails, Time};
 use labkit_client::Response;
+use labkit_kinds::groups::core::pods;
+use labkit_kinds::groups::policy::pod_disruption_budgets;
+use labkit_kinds::kind::Subresource;
 use serde_json::{Value, json};
 
+use super::create::{body, created_status};
 use crate::admission::plugin::Operation;
 use crate::admission::validation::{RecordedChange, RecordedDeletion};
-use crate::kind::Subresource;
-use crate::kinds::{pod_disruption_budgets, pods};
 use crate::query::DeleteOptions;
 use crate::registry::bind;
 use crate::registry::update::UpdateOptions;
 use crate::resource_request::ResourceRequest;
 use crate::storage::relative_key;
-use crate::verbs::create::{body, created_status};
 
 /// Maximum number of entries in a budget's `status.disruptedPods`. Counterpart: `MaxDisruptedPodSize`.
 const DISRUPTED_PODS_MAX: usize = 2000;

@@ -3,9 +3,9 @@
 
 use labkit_api::managed_fields::{self, FieldSchema, Writer};
 use labkit_api::{GroupVersionKind, ManagedFields, Object, Status, StatusCause, Time};
+use labkit_kinds::kind::{Kind, Subresource};
+use labkit_kinds::validation::field;
 
-use crate::field;
-use crate::kind::{Kind, Subresource};
 use crate::resource_request::ResourceRequest;
 
 /// Maximum length of a manager's name, in bytes.

@@ -4,13 +4,13 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_api::{GroupVersionKind, Status, StatusCause};
 use labkit_client::{Pipe, Response};
+use labkit_kinds::groups::core::pods;
+use labkit_kinds::validation::field;
 
-use crate::field;
-use crate::kinds::pods;
+use super::connect;
 use crate::kubelets::LogRequest;
 use crate::resource_request::ResourceRequest;
 use crate::streams::{body, upgrade};
-use crate::verbs::connect;
 
 pub(super) fn log(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
     Box::pin(async move {

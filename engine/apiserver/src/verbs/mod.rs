@@ -5,7 +5,7 @@ pub(crate) mod apply;
 mod connect;
 mod create;
 mod delete;
-pub(crate) mod evict;
+mod evict;
 pub(crate) mod field_manager;
 mod html_links;
 pub(crate) mod json_patch;
@@ -19,10 +19,10 @@ mod watch;
 
 use labkit_api::{Status, Verb};
 use labkit_client::Response;
+use labkit_kinds::kind::{Source, Subresource};
 
 pub(crate) use create::bind_pod;
 
-use crate::kind::{Source, Subresource};
 use crate::resource_request::ResourceRequest;
 
 /// Calls the handler of the request's verb and subresource.

@@ -5,18 +5,18 @@ use http::StatusCode;
 use labkit_api::patch::{merge_patch, strategic_merge_patch};
 use labkit_api::{GroupVersionKind, ManagedFields, Object, Status};
 use labkit_client::Response;
+use labkit_kinds::kind::{Kind, Subresource};
+use labkit_kinds::validation::field;
 use serde_json::Value;
 
+use super::field_manager::FieldManager;
+use super::{apply, json_patch, read, update};
 use crate::admission::validation::AdmittedChange;
 use crate::decode::{self, FieldValidation};
-use crate::field;
-use crate::kind::{Kind, Subresource};
 use crate::registry::update::UpdateOptions;
 use crate::resource_request::ResourceRequest;
 use crate::strict_errors;
 use crate::strict_json::{self, ParseReport};
-use crate::verbs::field_manager::FieldManager;
-use crate::verbs::{apply, json_patch, read, update};
 
 const JSON: &str = "application/json-patch+json";
 const MERGE: &str = "application/merge-patch+json";

@@ -8,20 +8,20 @@ use http::header::{AUTHORIZATION, CONNECTION, LOCATION, TE, TRANSFER_ENCODING, U
 use http::{HeaderValue, Method, StatusCode};
 use labkit_api::{Object, Status};
 use labkit_client::{Request, Response};
+use labkit_kinds::groups::core::{endpoints, nodes, pods, services};
+use labkit_kinds::json::{list, text};
+use labkit_kinds::kind::Subresource;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use rand::Rng as _;
 use serde_json::{Value, json};
 
+use super::html_links;
 use crate::admission::plugin::Operation;
-use crate::kind::Subresource;
-use crate::kinds::{endpoints, nodes, pods, services};
 use crate::kubelets::KubeletError;
-use crate::pod_spec::{list, text};
 use crate::request_info::ForwardedRequest;
 use crate::resource_request::ResourceRequest;
 use crate::respond;
 use crate::response_options::Unchanged;
-use crate::verbs::html_links;
 
 /// Headers that the pod does not get: the client's credentials, and those about the client's connection.
 const DROPPED_HEADERS: [http::HeaderName; 5] = [AUTHORIZATION, CONNECTION, TE, TRANSFER_ENCODING, UPGRADE];

@@ -6,16 +6,15 @@ use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Object, Status, Verb};
 use labkit_client::Response;
+use labkit_kinds::kind::Subresource;
 
-use crate::kind::Subresource;
 use crate::negotiate::View;
 use crate::query::Selectors;
 use crate::registry::list::{List, ListOptions, parse_version};
 use crate::registry::scale;
 use crate::resource_request::ResourceRequest;
-use crate::respond;
-use crate::reviews;
 use crate::storage::Entry;
+use crate::{respond, reviews};
 
 pub(super) async fn get(request: ResourceRequest) -> Result<Response, Status> {
     let format = request.object_format()?;

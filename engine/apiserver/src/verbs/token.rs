@@ -6,15 +6,15 @@ use http::StatusCode;
 use jiff::{SignedDuration, Timestamp};
 use labkit_api::{Object, Status, StatusCause, Time};
 use labkit_client::Response;
+use labkit_kinds::groups::core::{nodes, pods, secrets, service_accounts};
+use labkit_kinds::json::list;
+use labkit_kinds::kind::{Kind, Subresource};
+use labkit_kinds::validation::field;
 use serde_json::{Value, json};
 
 use crate::admission::plugin::Operation;
 use crate::authn::service_account::{self, Claims, ObjectRef, PrivateClaims};
 use crate::decode::FieldValidation;
-use crate::field;
-use crate::kind::{Kind, Subresource};
-use crate::kinds::{nodes, pods, secrets, service_accounts};
-use crate::pod_spec::list;
 use crate::resource_request::ResourceRequest;
 use crate::respond;
 

@@ -6,19 +6,19 @@ use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Object, Status, Verb};
 use labkit_client::Response;
+use labkit_kinds::kind::{Kind, Subresource};
 
+use super::field_manager::FieldManager;
+use super::read;
 use crate::admission::plugin::Operation;
 use crate::admission::validation::{AdmittedChange, AdmittedScaleChange, Validation};
 use crate::authz::Attributes;
 use crate::decode::FieldValidation;
-use crate::kind::{Kind, Subresource};
 use crate::registry::update::UpdateOptions;
 use crate::registry::{self, scale};
 use crate::resource_request::ResourceRequest;
 use crate::respond;
 use crate::storage::Entry;
-use crate::verbs::field_manager::FieldManager;
-use crate::verbs::read;
 
 /// Number of attempts when other clients create and delete the object meanwhile.
 const ATTEMPTS: usize = 5;

@@ -12,12 +12,12 @@ use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Status, StatusCause};
 use labkit_client::{Body, Chunk, Response, WatchEventInfo};
+use labkit_kinds::validation::field;
 use rand::Rng;
 use serde_json::json;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, Sleep};
 
-use crate::field;
 use crate::negotiate::{Encoding, View};
 use crate::query::{Query, Selectors};
 use crate::registry::Registry;

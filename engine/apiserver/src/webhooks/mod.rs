@@ -1,6 +1,5 @@
 //! Calls to webhooks: programs that the server asks during a request. Counterpart: `k8s.io/apiserver/pkg/util/webhook`.
 //!
-//! - `client_config`: where a webhook is, and which certificates it may have.
 //! - `service`: connections to a service in the cluster. `certificates`: checks the certificate of a webhook.
 //! - `response`: reads responses, with client-go's messages for errors.
 //! - `outgoing_request`: chooses the way to the other program. `review_webhook`: webhooks that a kubeconfig names.
@@ -10,7 +9,6 @@
 //! webhooks in `custom::conversion`, those for tokens in `authn`, those for permissions in `authz`.
 
 pub(crate) mod certificates;
-pub(crate) mod client_config;
 pub(crate) mod expiring_cache;
 pub(crate) mod outgoing_request;
 mod response;
@@ -21,9 +19,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use labkit_kinds::validation::client_config::ClientConfig;
 use serde_json::Value;
 
-pub use client_config::{ClientConfig, ServiceReference};
 use outgoing_request::{Credentials, OutgoingRequest};
 
 use crate::registry::Registry;

@@ -6,11 +6,11 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use labkit_client::Request;
+use labkit_kinds::validation::client_config::ServiceReference;
 use serde_json::Value;
 
-use super::{ServiceReference, WebhookResponse, response_too_large, service};
+use super::{RESPONSE_BYTES_MAX, WebhookResponse, response_too_large, service};
 use crate::registry::Registry;
-use crate::webhooks::RESPONSE_BYTES_MAX;
 
 /// How the server identifies itself to the other program.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -4,10 +4,11 @@
 use std::net::IpAddr;
 
 use labkit_client::{Body, Request};
+use labkit_kinds::groups::core::services;
+use labkit_kinds::validation::client_config::ServiceReference;
 
-use super::{ServiceReference, WebhookResponse, certificates};
+use super::{WebhookResponse, certificates};
 use crate::aggregation::endpoint;
-use crate::kinds::services;
 use crate::registry::Registry;
 
 /// Returns the service with this address and port, if `host` is the cluster IP of one.

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use labkit_kinds::json::{list, text};
 use serde_json::Value;
 
 use super::checks::{Pod, Violation, containers_with, named, plural, quoted, setters};
-use crate::pod_spec::{list, text};
 
 const APP_ARMOR_PREFIX: &str = "container.apparmor.security.beta.kubernetes.io/";
 

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use labkit_kinds::json::{list, text};
 use serde_json::Value;
 
 use super::policy::{Level, LevelVersion, Version};
 use super::{baseline, restricted};
-use crate::pod_spec::{list, text};
 
 /// A pod, or the pod template of a workload.
 #[derive(Debug, Clone, Copy)]

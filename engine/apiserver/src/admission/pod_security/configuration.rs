@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use labkit_api::validation::{is_dns1123_label, is_dns1123_subdomain};
+use labkit_kinds::validation::field;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::policy::Policy;
 use crate::configuration_file::{ensure_valid, fields_of};
-use crate::field;
 
 const API_VERSIONS: [&str; 3] = [
     "pod-security.admission.config.k8s.io/v1",

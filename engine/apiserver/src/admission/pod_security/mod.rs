@@ -14,12 +14,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::{namespaces, pods};
+use labkit_kinds::json::{string_map, text};
+use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 
-use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
-use crate::kind::{Kind, Subresource};
-use crate::kinds::{namespaces, pods};
-use crate::pod_spec::{string_map, text};
+use super::plugin::{Attributes, Locks, Operation, Plugin};
 use checks::{Pod, details, plural, reasons, violations};
 use configuration::Exemptions;
 use policy::{LABEL_PREFIX, Level, LevelVersion, Policy};

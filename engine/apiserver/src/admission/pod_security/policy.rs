@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use labkit_api::StatusCause;
-
-use crate::field;
+use labkit_kinds::validation::field;
 
 pub(super) const LABEL_PREFIX: &str = "pod-security.kubernetes.io/";
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use labkit_kinds::json::{list, text};
 use serde_json::Value;
 
 use super::baseline::{
@@ -9,7 +10,6 @@ use super::baseline::{
     seccomp_type, users,
 };
 use super::checks::{Pod, Violation, containers_with, named, setters};
-use crate::pod_spec::{list, text};
 
 /// Kinds of volumes that do not reach beyond the pod's own data.
 const VOLUME_TYPES: &[&str] = &[

@@ -1,6 +1,10 @@
 //! MutatingAdmissionPolicy: changes objects by the expressions of a policy. Counterpart: `plugin/policy/mutating`.
 
 use labkit_api::{Object, Status, StatusCause};
+use labkit_kinds::groups::admissionregistration::{
+    mutating_admission_policies, mutating_admission_policy_bindings as bindings,
+};
+use labkit_kinds::kind::Kind;
 use serde_json::Value;
 
 use super::policy::{self, Binding, Policy};
@@ -8,8 +12,6 @@ use super::{evaluation, mutation, parameters, selection};
 use crate::admission::plugin::{Attributes, Operation, Plugin};
 use crate::admission::webhooks::configuration::{Configurations, FailurePolicy};
 use crate::admission::webhooks::versions;
-use crate::kind::Kind;
-use crate::kinds::{mutating_admission_policies, mutating_admission_policy_bindings as bindings};
 
 #[derive(Debug, Default)]
 pub(in crate::admission) struct MutatingAdmissionPolicy {

@@ -2,12 +2,12 @@
 
 use json_patch::{Patch, PatchErrorKind};
 use labkit_api::{GroupVersionKind, managed_fields};
+use labkit_kinds::groups::admissionregistration::mutating_admission_policies::PatchType;
+use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 
 use super::policy::Mutation;
 use crate::admission::webhooks::mutating::patch_error;
-use crate::kind::{Kind, Subresource};
-use crate::kinds::mutating_admission_policies::PatchType;
 use crate::verbs::apply::check_fields;
 use crate::verbs::json_patch as patches;
 
@@ -75,7 +75,7 @@ fn fails_test(object: &Value, patch: &Patch) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kinds::deployments;
+    use labkit_kinds::groups::apps::deployments;
     use serde_json::json;
 
     #[track_caller]

@@ -2,11 +2,11 @@
 //! `plugin/policy/generic/policy_matcher.go`.
 
 use labkit_api::{LabelSelector, Object};
+use labkit_kinds::kind::Kind;
 use serde_json::Value;
 
 use super::policy::{Binding, ParameterKind, Policy};
 use crate::admission::plugin::Attributes;
-use crate::kind::Kind;
 
 /// Returns the value of `params` for each evaluation, which is null for a policy without parameters.
 pub(super) async fn of(

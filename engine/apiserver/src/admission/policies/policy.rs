@@ -2,13 +2,13 @@
 
 use labkit_api::Object;
 use labkit_expr::Expression;
+use labkit_kinds::groups::admissionregistration::mutating_admission_policies::PatchType;
+use labkit_kinds::json::text;
+use labkit_kinds::validation::workload::list;
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::admission::webhooks::configuration::{FailurePolicy, MatchCondition, MatchCriteria, expression};
-use crate::kinds::mutating_admission_policies::PatchType;
-use crate::kinds::workload::list;
-use crate::pod_spec::text;
 
 /// A validating policy has `validations`, a mutating one `mutations`.
 #[derive(Debug, Default, Deserialize)]

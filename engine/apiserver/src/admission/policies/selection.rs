@@ -1,6 +1,8 @@
 //! Finds the bindings through which a policy applies to a request, and the values of its variables.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::core::namespaces;
+use labkit_kinds::kind::Kind;
 use serde_json::Value;
 
 use super::evaluation::Inputs;
@@ -9,8 +11,6 @@ use crate::admission::plugin::Attributes;
 use crate::admission::webhooks::configuration::FailurePolicy;
 use crate::admission::webhooks::evaluator::Authorizer;
 use crate::admission::webhooks::{matching, review, versions};
-use crate::kind::Kind;
-use crate::kinds::namespaces;
 
 /// Returns the bindings, and the kind that the policy expects. There is at least one binding.
 pub(super) async fn bindings_of<'a>(

@@ -4,6 +4,9 @@
 use std::collections::BTreeMap;
 
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::admissionregistration::{
+    validating_admission_policies, validating_admission_policy_bindings as bindings,
+};
 use serde_json::json;
 
 use super::evaluation::{self, Denial, Inputs, Outcome};
@@ -11,7 +14,6 @@ use super::policy::{self, Binding, Policy};
 use super::{parameters, selection};
 use crate::admission::plugin::{Attributes, Locks, Plugin};
 use crate::admission::webhooks::configuration::{Configurations, FailurePolicy};
-use crate::kinds::{validating_admission_policies, validating_admission_policy_bindings as bindings};
 
 #[derive(Debug, Default)]
 pub(in crate::admission) struct ValidatingAdmissionPolicy {

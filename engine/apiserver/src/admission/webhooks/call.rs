@@ -1,6 +1,7 @@
 //! Calls one webhook. Counterparts: `callHook` and `callAttrMutatingHook`.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
@@ -8,7 +9,6 @@ use super::configuration::{FailurePolicy, Webhook};
 use super::review::{self, Verdict};
 use super::{matching, versions};
 use crate::admission::plugin::Attributes;
-use crate::kind::Kind;
 use crate::metrics::admission::WebhookResult;
 use crate::webhooks;
 

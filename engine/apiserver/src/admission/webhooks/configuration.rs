@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use labkit_api::{LabelSelector, Object};
 use labkit_expr::{Environment, Expression};
+use labkit_kinds::json::text;
+use labkit_kinds::kind::Kind;
+use labkit_kinds::validation::client_config::ClientConfig;
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
 use super::rules::Rule;
-use crate::kind::Kind;
-use crate::pod_spec::text;
 use crate::registry::Registry;
-use crate::webhooks::ClientConfig;
 
 static ENVIRONMENT: LazyLock<Environment> = LazyLock::new(Environment::rules);
 

@@ -3,14 +3,14 @@
 
 use labkit_api::{Object, Status};
 use labkit_expr::{OUT_OF_BUDGET, Scope};
+use labkit_kinds::groups::core::namespaces;
+use labkit_kinds::kind::Kind;
 use serde_json::Value;
 
 use super::configuration::{FailurePolicy, MatchCondition, MatchCriteria, MatchPolicy, Webhook};
 use super::evaluator::{Authorizer, Evaluator};
 use super::rules::{Rule, Target};
 use crate::admission::plugin::{Attributes, Operation};
-use crate::kind::Kind;
-use crate::kinds::namespaces;
 
 /// Upstream's `RuntimeCELCostBudgetMatchConditions`, for all conditions of a webhook.
 const COST_MAX: f64 = 2.5e6;

@@ -3,6 +3,7 @@
 
 use json_patch::PatchOperation;
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::admissionregistration::mutating_webhook_configurations::KIND;
 use serde_json::{Value, json};
 
 use super::call::{Call, CallError};
@@ -10,7 +11,6 @@ use super::configuration::{self, Configurations, Webhook};
 use super::versions;
 use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
 use crate::audit::Level;
-use crate::kinds::mutating_webhook_configurations::KIND;
 use crate::verbs::json_patch as patches;
 
 #[derive(Debug, Default)]

@@ -4,11 +4,11 @@
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use labkit_api::{GroupVersionKind, Object, Status, Verb};
+use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::{Map, Value, json};
 
 use crate::admission::plugin::{Attributes, Operation};
 use crate::decode;
-use crate::kind::{Kind, Subresource};
 
 /// The response of a webhook.
 #[derive(Debug)]

@@ -1,11 +1,11 @@
 //! Rules that select requests by operation, resource and scope. Counterpart: `plugin/webhook/predicates/rules`.
 
 use labkit_api::Object;
+use labkit_kinds::groups::core::namespaces;
+use labkit_kinds::kind::{Kind, Subresource};
 use serde::Deserialize;
 
 use crate::admission::plugin::{Attributes, Operation};
-use crate::kind::{Kind, Subresource};
-use crate::kinds::namespaces;
 
 /// `RuleWithOperations`. `*` in a list matches everything.
 #[derive(Debug, Default, Deserialize)]
@@ -84,7 +84,7 @@ impl Rule {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kinds::{config_maps, pods};
+    use labkit_kinds::groups::core::{config_maps, pods};
     use serde_json::json;
 
     #[track_caller]

@@ -2,11 +2,11 @@
 
 use futures::future::join_all;
 use labkit_api::{Object, Status};
+use labkit_kinds::groups::admissionregistration::validating_webhook_configurations::KIND;
 
 use super::call::Call;
 use super::configuration::{self, Configurations, Webhook};
 use crate::admission::plugin::{Attributes, Locks, Plugin};
-use crate::kinds::validating_webhook_configurations::KIND;
 
 #[derive(Debug, Default)]
 pub(in crate::admission) struct ValidatingAdmissionWebhook {

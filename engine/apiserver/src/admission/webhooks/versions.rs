@@ -1,10 +1,10 @@
 //! Converts the object of a request to the version that a webhook expects, and back.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::kind::Kind;
 use serde_json::Value;
 
 use crate::admission::plugin::Attributes;
-use crate::kind::Kind;
 
 /// Whether the request contains an object of the kind itself, and not one such as a Scale.
 fn is_whole(attributes: &Attributes<'_>, kind: &Kind) -> bool {

@@ -1,0 +1,153 @@
+//! Builds a [`Kind`] for one version of a CustomResourceDefinition.
+
+use std::collections::BTreeMap;
+use std::sync::{LazyLock, Mutex, OnceLock};
+
+use labkit_api::managed_fields::FieldSchema;
+use labkit_api::{Object, Scope};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use super::columns::{self, CustomColumn};
+use super::schema::Schema;
+use super::{fields, rules};
+use crate::json::{flag, list, string_list, text};
+use crate::kind::{CustomDefinition, Kind, ScalePaths, Source, Subresource, WebhookConversion};
+use crate::validation::client_config::ClientConfig;
+
+/// Data of one version of a custom kind.
+#[derive(Debug)]
+pub(crate) struct CustomKind {
+    pub api_version: String,
+    pub kind: String,
+    /// Version that a request converts objects to before they are written. If a webhook converts them, it is the version
+    /// of the request.
+    pub storage_version: String,
+    pub schema: Schema,
+    pub columns: Vec<CustomColumn>,
+    pub has_status: bool,
+    pub scale: Option<ScalePaths>,
+    pub has_rules: bool,
+    /// Whether objects contain embedded resources, which have metadata of their own.
+    pub has_embedded: bool,
+    field_schema: OnceLock<FieldSchema>,
+}
+
+impl CustomKind {
+    /// The ownership schema for server-side apply, built at the first call.
+    pub fn field_schema(&self) -> FieldSchema {
+        *self.field_schema.get_or_init(|| fields::of(&self.schema))
+    }
+}
+
+/// Kinds of all definitions served so far, by a digest of everything that the kind depends on.
+static KINDS_BY_DIGEST: LazyLock<Mutex<BTreeMap<[u8; 32], &'static Kind>>> = LazyLock::new(Mutex::default);
+
+/// Returns the kind for one version of a definition. Equal definitions share one kind.
+pub fn kind_of(definition: &Object, version: &Value) -> &'static Kind {
+    let none = Value::Null;
+    let spec = definition.rest.get("spec").unwrap_or(&none);
+    let names = definition.at(&["status", "acceptedNames"]).unwrap_or(&none);
+    let stored = list(spec, "versions").iter().find(|version| flag(version, "storage")).unwrap_or(version);
+    let source = json!([
+        spec["group"],
+        spec["scope"],
+        names,
+        version,
+        text(stored, "name"),
+        list(spec, "versions").len(),
+        spec["conversion"],
+    ]);
+    let digest: [u8; 32] = Sha256::digest(source.to_string()).into();
+    let mut known = KINDS_BY_DIGEST.lock().expect("no panic happens under this lock");
+    known.entry(digest).or_insert_with(|| build_kind(spec, names, version, text(stored, "name")))
+}
+
+fn build_kind(spec: &Value, names: &Value, version: &Value, storage_version: &str) -> &'static Kind {
+    let fixed = |text: &str| -> &'static str { text.to_owned().leak() };
+    let all_fixed = |texts: Vec<String>| -> &'static [&'static str] {
+        texts.into_iter().map(|text| fixed(&text)).collect::<Vec<&'static str>>().leak()
+    };
+    let (group, name) = (text(spec, "group"), text(version, "name"));
+    let (kind, plural) = (text(names, "kind"), text(names, "plural"));
+    let api_version = format!("{group}/{name}");
+    let schema_source = version["schema"]["openAPIV3Schema"].clone();
+    let schema = Schema::parse(&schema_source);
+    let subresources = &version["subresources"];
+    let scale = subresources.get("scale").filter(|scale| scale.is_object()).map(scale_paths);
+    let has_status = subresources["status"].is_object();
+    let both = [(scale.is_some(), Subresource::Scale), (has_status, Subresource::Status)];
+    let served = both.into_iter().filter_map(|(is_served, subresource)| is_served.then_some(subresource));
+    let warning = flag(version, "deprecated").then(|| match text(version, "deprecationWarning") {
+        "" => format!("{api_version} {kind} is deprecated"),
+        warning => warning.to_owned(),
+    });
+    let has_defaults = schema.any(&mut |schema| schema.default.is_some());
+    let columns = columns::parse(version);
+    let conversion = webhook_conversion(&spec["conversion"]);
+    let stored_as = format!("{group}/{storage_version}");
+    let definition: &'static CustomDefinition = Box::leak(Box::new(CustomDefinition {
+        is_converted: has_defaults || name != storage_version || list(spec, "versions").len() > 1,
+        list_kind: text(names, "listKind").to_owned(),
+        singular: text(names, "singular").to_owned(),
+        storage_version: stored_as.clone(),
+        schema: schema_source,
+        columns: columns.iter().map(CustomColumn::definition).collect(),
+        conversion,
+    }));
+    let custom: &'static CustomKind = Box::leak(Box::new(CustomKind {
+        storage_version: if definition.conversion.is_some() { api_version.clone() } else { stored_as },
+        api_version,
+        kind: kind.to_owned(),
+        columns,
+        has_status,
+        scale,
+        has_rules: rules::has_rules(&schema),
+        has_embedded: schema.any(&mut |schema| schema.is_embedded),
+        schema,
+        field_schema: OnceLock::new(),
+    }));
+    let paths = list(version, "selectableFields").iter().map(|field| text(field, "jsonPath"));
+    let selectable = paths.map(|path| path.trim_start_matches('.').to_owned()).collect();
+    Box::leak(Box::new(Kind {
+        source: Source::Stored,
+        stored_as: None,
+        deprecation: warning.map(|warning| fixed(&warning)),
+        group: fixed(group),
+        version: fixed(name),
+        kind: fixed(kind),
+        plural: fixed(plural),
+        scope: if text(spec, "scope") == "Namespaced" { Scope::Namespaced } else { Scope::Cluster },
+        short_names: all_fixed(string_list(names, "shortNames")),
+        categories: all_fixed(string_list(names, "categories")),
+        prefix: fixed(&format!("{group}/{plural}")),
+        columns: &[],
+        subresources: served.collect::<Vec<Subresource>>().leak(),
+        selectable_fields: all_fixed(selectable),
+        is_eager: false,
+        schema: |_| String::new(),
+        strategy: custom,
+        custom: Some(definition),
+    }))
+}
+
+fn webhook_conversion(conversion: &Value) -> Option<WebhookConversion> {
+    let webhook = conversion.get("webhook").filter(|_| text(conversion, "strategy") == "Webhook")?;
+    Some(WebhookConversion {
+        client_config: ClientConfig::deserialize(&webhook["clientConfig"]).unwrap_or_default(),
+        review_versions: string_list(webhook, "conversionReviewVersions"),
+    })
+}
+
+fn scale_paths(scale: &Value) -> ScalePaths {
+    let steps = |name: &str| -> Vec<String> {
+        text(scale, name).trim_start_matches('.').split('.').map(str::to_owned).collect()
+    };
+    let selector = (!text(scale, "labelSelectorPath").is_empty()).then(|| steps("labelSelectorPath"));
+    ScalePaths {
+        spec_replicas: steps("specReplicasPath"),
+        status_replicas: steps("statusReplicasPath"),
+        selector,
+    }
+}

@@ -1,0 +1,50 @@
+//! MutatingAdmissionPolicyBindings. Counterpart: `pkg/registry/admissionregistration/mutatingadmissionpolicybinding`.
+
+use jiff::Timestamp;
+use k8s_openapi::api::admissionregistration::v1::MutatingAdmissionPolicyBinding;
+use labkit_api::{Object, StatusCause};
+use serde_json::{Value, json};
+
+use super::mutating_admission_policies::validate_operations;
+use crate::json::text as text_of;
+use crate::kind::{AGE, Kind, Strategy, text};
+use crate::table;
+use crate::validation::admission_policies::{param_reference_cell, set_match_defaults, validate_binding};
+
+pub static KIND: Kind = Kind {
+    categories: &["api-extensions"],
+    columns: &[
+        text("PolicyName", "The name of the policy that the binding applies."),
+        text("ParamRef", "The objects that are the policy's parameters."),
+        AGE,
+    ],
+    ..Kind::defaults_for::<MutatingAdmissionPolicyBinding>(&MutatingAdmissionPolicyBindings)
+};
+
+struct MutatingAdmissionPolicyBindings;
+
+impl Strategy for MutatingAdmissionPolicyBindings {
+    fn set_defaults(&self, object: &mut Object) {
+        set_match_defaults(object, "matchResources");
+    }
+
+    fn has_generation(&self) -> bool {
+        true
+    }
+
+    fn validate(&self, object: &Object) -> Vec<StatusCause> {
+        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let mut errors = validate_binding(spec);
+        errors.extend(validate_operations(spec, "matchResources"));
+        errors
+    }
+
+    fn allows_unconditional_update(&self) -> bool {
+        false
+    }
+
+    fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
+        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        vec![json!(text_of(spec, "policyName")), param_reference_cell(spec), table::age(object, now)]
+    }
+}

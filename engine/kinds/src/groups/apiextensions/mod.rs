@@ -1,0 +1,3 @@
+//! The API group `apiextensions.k8s.io`.
+
+pub mod custom_resource_definitions;

@@ -1,0 +1,3 @@
+//! The API group `apiregistration.k8s.io`.
+
+pub mod api_services;

@@ -1,0 +1,4 @@
+//! The API group `autoscaling`.
+
+pub(crate) mod horizontal_pod_autoscalers;
+pub(crate) mod horizontal_pod_autoscalers_v1;

@@ -1,0 +1,3 @@
+//! The API group `events.k8s.io`.
+
+pub(crate) mod events_v1;

@@ -1,0 +1,3 @@
+//! The API group `node.k8s.io`.
+
+pub mod runtime_classes;

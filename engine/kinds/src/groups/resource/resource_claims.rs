@@ -1,0 +1,89 @@
+//! ResourceClaims. No component allocates devices for them. Counterpart:
+//! `pkg/registry/resource/resourceclaim`.
+
+use jiff::Timestamp;
+use k8s_openapi::api::resource::v1::ResourceClaim;
+use labkit_api::protobuf::internal_json;
+use labkit_api::{Object, StatusCause};
+use serde_json::{Value, json};
+
+use crate::devices::{allocation, claim};
+use crate::kind::{AGE, Kind, Strategy, Subresource, restore_all_except, text};
+use crate::table;
+use crate::validation::field::{self, FormattedValue};
+
+pub static KIND: Kind = Kind {
+    columns: &[text("State", "Whether the claim is pending, allocated, reserved or deleted."), AGE],
+    subresources: &[Subresource::Status],
+    ..Kind::defaults_for::<ResourceClaim>(&ResourceClaims)
+};
+
+struct ResourceClaims;
+
+impl Strategy for ResourceClaims {
+    fn set_defaults(&self, object: &mut Object) {
+        object.rest.get_mut("spec").into_iter().for_each(claim::set_defaults);
+    }
+
+    fn new_status(&self) -> Option<Value> {
+        Some(json!({}))
+    }
+
+    fn prepare_for_status_update(&self, object: &mut Object, old: &Object) {
+        restore_all_except(object, old, "status");
+        object.metadata.labels = old.metadata.labels.clone();
+        object.metadata.annotations = old.metadata.annotations.clone();
+        object.metadata.finalizers = old.metadata.finalizers.clone();
+        object.metadata.owner_references = old.metadata.owner_references.clone();
+        if let (Some(status), Some(old)) = (object.rest.get_mut("status"), old.rest.get("status")) {
+            allocation::drop_deallocated(status, old);
+        }
+    }
+
+    fn validate(&self, object: &Object) -> Vec<StatusCause> {
+        claim::validate(object.rest.get("spec").unwrap_or(&Value::Null), "spec")
+    }
+
+    /// Checks only that the spec is unchanged. Users could not fix other errors in it.
+    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        immutable_spec(object, old, "resource.v1.ResourceClaimSpec").into_iter().collect()
+    }
+
+    fn validate_status_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        let part = |object: &Object, name: &str| object.rest.get(name).cloned().unwrap_or_default();
+        let spec = part(object, "spec");
+        allocation::validate(
+            &part(object, "status"),
+            &part(old, "status"),
+            &spec,
+            old.metadata.is_being_deleted(),
+        )
+    }
+
+    fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
+        vec![json!(state(object)), table::age(object, now)]
+    }
+}
+
+/// Returns an error if the spec changed. `message` is the name of its type in `proto/`.
+pub(crate) fn immutable_spec(object: &Object, old: &Object, message: &str) -> Option<StatusCause> {
+    let (new, old) = (object.rest.get("spec"), old.rest.get("spec"));
+    (new != old).then(|| {
+        let shown = internal_json(message, new.unwrap_or(&Value::Null));
+        field::invalid("spec", FormattedValue::literal(shown), "field is immutable")
+    })
+}
+
+fn state(claim: &Object) -> String {
+    let is_allocated = claim.at(&["status", "allocation"]).is_some();
+    let consumers = claim.at(&["status", "reservedFor"]).and_then(Value::as_array);
+    let states = [
+        (claim.metadata.is_being_deleted(), "deleted"),
+        (!claim.metadata.is_being_deleted() && !is_allocated, "pending"),
+        (is_allocated, "allocated"),
+        (is_allocated && consumers.is_some_and(|consumers| !consumers.is_empty()), "reserved"),
+    ];
+    let states: Vec<&str> =
+        states.into_iter().filter(|(applies, _)| *applies).map(|(_, name)| name).collect();
+    states.join(",")
+}

@@ -1,0 +1,3 @@
+//! The API group `scheduling.k8s.io`.
+
+pub mod priority_classes;

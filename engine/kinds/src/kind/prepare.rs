@@ -1,0 +1,62 @@
+//! Functions that strategies share to prepare an object for storage.
+
+use labkit_api::Object;
+use serde_json::Value;
+
+/// Restores everything outside metadata from `old`, except the field `name`.
+pub(crate) fn restore_all_except(object: &mut Object, old: &Object, name: &str) {
+    let own = object.rest.remove(name);
+    object.rest = old.rest.clone();
+    match own {
+        Some(value) => object.rest.insert(name.to_owned(), value),
+        None => object.rest.shift_remove(name),
+    };
+}
+
+/// Restores the field `name` from `old`.
+pub fn restore_field(object: &mut Object, old: &Object, name: &str) {
+    match old.rest.get(name) {
+        Some(value) => object.rest.insert(name.to_owned(), value.clone()),
+        None => object.rest.shift_remove(name),
+    };
+}
+
+/// Increments `metadata.generation` if `spec` changed.
+pub(crate) fn update_generation(object: &mut Object, old: &Object) {
+    if object.rest.get("spec") != old.rest.get("spec") {
+        object.metadata.generation = old.metadata.generation + 1;
+    }
+}
+
+/// Sets defaults for missing fields of the object at `path`.
+pub(crate) fn set_missing_fields(object: &mut Object, path: &[&str], defaults: Value) {
+    let mut place = object.rest.get_mut(path[0]);
+    for name in &path[1..] {
+        place = place.and_then(|value| value.get_mut(*name));
+    }
+    let (Some(Value::Object(fields)), Value::Object(defaults)) = (place, defaults) else { return };
+    for (name, value) in defaults {
+        fields.entry(name).or_insert(value);
+    }
+}
+
+/// The same as [`set_missing_fields`] for numbers where 0 means unset.
+pub(crate) fn set_missing_numbers(object: &mut Object, path: &[&str], defaults: Value) {
+    for (name, value) in defaults.as_object().into_iter().flatten() {
+        let path: Vec<&str> = path.iter().copied().chain([name.as_str()]).collect();
+        if object.at(&path[..path.len() - 1]).is_some() && object.i64_at(&path).unwrap_or_default() == 0 {
+            object.set_at(&path, value.clone());
+        }
+    }
+}
+
+/// Returns the scalar at a path such as `spec.nodeName` as text; empty if there is none.
+pub(crate) fn field_text(object: &Object, path: &str) -> String {
+    let path: Vec<&str> = path.split('.').collect();
+    match object.at(&path) {
+        Some(Value::String(text)) => text.clone(),
+        Some(Value::Bool(flag)) => flag.to_string(),
+        Some(Value::Number(number)) => number.to_string(),
+        _ => String::new(),
+    }
+}
