@@ -17,34 +17,37 @@ use labkit_kinds::groups::admissionregistration::{
 use labkit_kinds::groups::core::namespaces;
 use labkit_sim::World;
 
-use crate::access_control::AccessControl;
-use crate::access_options::AccessOptions;
-use crate::address_range::AddressRange;
+use crate::admission;
 use crate::admission::plugin::Admission;
 use crate::audit::{Audit, AuditConfig, Auditor, Target};
-use crate::authn::impersonation::impersonate;
-use crate::authz::Attributes;
-use crate::backends::Backends;
-use crate::deferred_defaults::DeferredDefaults;
-use crate::endpoint_lease::EndpointLease;
-use crate::extensions::Extensions;
+use crate::auth::access_control::AccessControl;
+use crate::auth::authn::impersonation::impersonate;
+use crate::auth::authz::Attributes;
+use crate::codec::response_options::ResponseOptions;
+use crate::codec::{negotiate, respond};
+use crate::config::access_options::AccessOptions;
+use crate::controllers::deferred_defaults::DeferredDefaults;
+use crate::controllers::endpoint_lease::EndpointLease;
+use crate::controllers::{bootstrap, cluster_ips, compaction};
+use crate::endpoints::non_resource_paths::{self, Observed};
+use crate::endpoints::query::Query;
+use crate::endpoints::request_info::{self, RequestTarget};
+use crate::endpoints::request_log::LoggedRequest;
+use crate::endpoints::resource_request::{ResourceRequest, Warnings};
+use crate::endpoints::verbs;
+use crate::extensions::{Extensions, aggregation};
 use crate::flow_control::controller::Controller;
 use crate::flow_control::digest;
 use crate::flow_control::filter::UidHeaders;
-use crate::kubelets::Kubelets;
 use crate::metrics::admission::WebhookTime;
 use crate::metrics::requests::{FailedHandshake, RequestLabels, RequestMetrics};
-use crate::non_resource_paths::{self, Observed};
-use crate::query::Query;
+use crate::outbound::backends::Backends;
+use crate::outbound::kubelets::Kubelets;
 use crate::registry::Registry;
-use crate::request_info::{self, RequestTarget};
-use crate::request_log::LoggedRequest;
-use crate::resource_request::{ResourceRequest, Warnings};
-use crate::response_options::ResponseOptions;
-use crate::service_allocator::ServiceAllocator;
+use crate::registry::address_range::AddressRange;
+use crate::registry::service_allocator::ServiceAllocator;
 use crate::storage::lease::LeaseManager;
 use crate::storage::{EtcdClient, Store};
-use crate::{admission, aggregation, bootstrap, cluster_ips, compaction, negotiate, respond, verbs};
 
 /// Configuration of an API server.
 #[derive(Debug, Clone)]
@@ -241,7 +244,7 @@ impl Server {
             let (access, request) = (&self.access_control, (request, user));
             return aggregation::proxy::forward(access, &self.extensions, api, request, &query, audit).await;
         }
-        crate::policy_status::start_for(&request, &self.extensions, &self.policy_status_started);
+        crate::controllers::policy_status::start_for(&request, &self.extensions, &self.policy_status_started);
         let target = request_info::parse(request.method(), request.uri().path(), &query, &served)?;
         let (parts, body) = request.into_parts();
         match target {

@@ -17,10 +17,10 @@ pub use labkit_kinds::groups::{KINDS, group_versions};
 pub use labkit_kinds::kind::Kind;
 
 use crate::admission::settings::PluginSettings;
-use crate::authn::client_certificate::{ClientAuthorities, ClientCertificate};
-use crate::custom::ServedKinds;
-use crate::query::Query;
-use crate::request_info::{self, RequestTarget};
+use crate::auth::authn::client_certificate::{ClientAuthorities, ClientCertificate};
+use crate::endpoints::query::Query;
+use crate::endpoints::request_info::{self, RequestTarget};
+use crate::extensions::served_kinds::ServedKinds;
 use crate::{
     AccessOptions, Backends, KubeletError, Kubelets, LogRequest, Server, ServerConfig, SessionRequest,
 };
@@ -49,7 +49,8 @@ pub fn has_watch(server: &Server, kind: &'static Kind) -> bool {
 
 /// Gives a request the client certificate that it would have after a TLS handshake. Both certificates are PEM.
 pub fn present_certificate(world: &World, request: &mut Request, certificate: &str, client_ca: &str) {
-    let (chain, now) = (crate::webhooks::certificates::parse(certificate.as_bytes()), world.clock().now());
+    let (chain, now) =
+        (crate::outbound::webhooks::certificates::parse(certificate.as_bytes()), world.clock().now());
     let authorities = ClientAuthorities::parse(client_ca).expect("the test has a valid authority");
     ClientCertificate::new(&chain, &authorities, now).expect("the text is PEM").attach(request, now);
 }

@@ -11,8 +11,8 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::plugin::{Attributes, Locks, Plugin};
-use crate::configuration_file::{aggregate, ensure_valid, fields_of};
-use crate::token_bucket::TokenBucket;
+use crate::config::configuration_file::{aggregate, ensure_valid, fields_of};
+use crate::flow_control::token_bucket::TokenBucket;
 
 const API_VERSION: &str = "eventratelimit.admission.k8s.io/v1alpha1";
 const TYPES: [&str; 4] = ["Server", "Namespace", "User", "SourceAndObject"];

@@ -14,7 +14,7 @@ use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 
 use super::plugin::{Attributes, Operation, Plugin};
-use crate::authz::node::{identity, referenced_resource};
+use crate::auth::authz::node::{identity, referenced_resource};
 use crate::storage::relative_key;
 
 /// Labels in Kubernetes' own domains that a kubelet may set on its Node.

@@ -8,8 +8,8 @@ use tokio::sync::OwnedMutexGuard;
 use super::reinvocation::Reinvocation;
 use super::settings::PluginSettings;
 use crate::audit::Phase;
+use crate::endpoints::resource_request::ResourceRequest;
 use crate::metrics::admission::{AdmissionMetrics, PhaseTimer};
-use crate::resource_request::ResourceRequest;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Operation {

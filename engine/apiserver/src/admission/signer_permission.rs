@@ -6,7 +6,7 @@ use labkit_kinds::groups::certificates::certificate_signing_requests::KIND;
 use labkit_kinds::kind::Subresource;
 
 use super::plugin::{Attributes, Locks, Operation, Plugin};
-use crate::authz;
+use crate::auth::authz;
 
 #[derive(Debug)]
 pub(super) struct SignerPermission {

@@ -3,9 +3,9 @@
 use labkit_api::{Object, Status};
 
 use super::plugin::{Locks, Operation};
+use crate::endpoints::resource_request::ResourceRequest;
 use crate::registry::scale;
 use crate::registry::write::{Change, Committed, Validator};
-use crate::resource_request::ResourceRequest;
 
 /// Validates the writes of one request. It keeps the plugins' locks until it is dropped.
 pub(crate) struct Validation<'a> {

@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 use super::policy::{Level, Stage};
 use super::target::ObjectReference;
-use crate::user_info;
+use crate::auth::user_info;
 
 /// `audit.k8s.io/v1.Event`.
 #[derive(Debug, Clone, Serialize)]

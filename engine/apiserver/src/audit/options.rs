@@ -7,7 +7,7 @@ use labkit_api::duration::parse_duration;
 
 use super::policy::AuditPolicy;
 use super::webhook::{Mode, WebhookOptions};
-use crate::webhooks::review_webhook::ReviewWebhook;
+use crate::outbound::webhooks::review_webhook::ReviewWebhook;
 
 /// Settings from the flags.
 #[derive(Debug, Clone, Default)]

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::target::{ObjectReference, Target};
-use crate::authz::non_resource_url_matches;
-use crate::strict_json;
+use crate::auth::authz::non_resource_url_matches;
+use crate::codec::strict_json;
 
 /// How much of a request is recorded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -302,7 +302,7 @@ mod tests {
     use http::Method;
 
     use super::*;
-    use crate::query::Query;
+    use crate::endpoints::query::Query;
 
     const HEAD: &str = "{apiVersion: audit.k8s.io/v1, kind: Policy, ";
 

@@ -20,10 +20,10 @@ use super::report::{
 use super::target::Target;
 use super::webhook::{Mode, Receipts, WebhookBackend, WebhookOptions};
 use super::{AuditConfig, id, origin};
-use crate::authz::Decision;
-use crate::counters::{Count, Counters};
-use crate::decode;
-use crate::query::Query;
+use crate::auth::authz::Decision;
+use crate::codec::decode;
+use crate::endpoints::query::Query;
+use crate::metrics::counters::{Count, Counters};
 use crate::registry::Registry;
 use crate::registry::write::Committed;
 use crate::storage::prefix;

@@ -4,8 +4,8 @@
 use http::Method;
 use serde::Serialize;
 
-use crate::authz::required_fields;
-use crate::query::Query;
+use crate::auth::authz::required_fields;
+use crate::endpoints::query::Query;
 
 /// What a request refers to.
 #[derive(Debug, Clone, PartialEq, Eq)]

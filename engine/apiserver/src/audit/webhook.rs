@@ -11,10 +11,10 @@ use labkit_sim::log_error;
 use serde_json::{Value, json};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
-use crate::counters::{Count, Counters};
+use crate::flow_control::token_bucket::TokenBucket;
+use crate::metrics::counters::{Count, Counters};
+use crate::outbound::webhooks::review_webhook::ReviewWebhook;
 use crate::registry::Registry;
-use crate::token_bucket::TokenBucket;
-use crate::webhooks::review_webhook::ReviewWebhook;
 
 /// Upstream's backoff after any error: five attempts, with pauses that grow by a factor of 1.5.
 const ATTEMPTS: u32 = 5;

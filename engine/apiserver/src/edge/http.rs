@@ -22,10 +22,10 @@ use tower::util::BoxCloneSyncService;
 use warp::filters::path::FullPath;
 use warp::{Filter, Reply};
 
+use super::websocket::UpgradeRequest;
 use crate::audit;
-use crate::authn::client_certificate::ClientCertificate;
-use crate::decode::BODY_BYTES_MAX;
-use crate::edge::websocket::UpgradeRequest;
+use crate::auth::authn::client_certificate::ClientCertificate;
+use crate::codec::decode::BODY_BYTES_MAX;
 
 /// `--request-timeout`: how long a client may take to send the body.
 const BODY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -95,7 +95,7 @@ impl HttpsServer {
         };
         let body = match body {
             Ok(Some(body)) => body,
-            Ok(None) => return error_response(&crate::decode::too_large()),
+            Ok(None) => return error_response(&crate::codec::decode::too_large()),
             Err(_) => {
                 let why = "request did not complete within requested timeout - context deadline exceeded";
                 return error_response(&crate::storage::error::timeout(why));

@@ -19,8 +19,8 @@ use rustls::{ClientConfig, DigitallySignedStruct, Error, SignatureScheme};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
-use crate::webhooks::outgoing_request::Credentials;
-use crate::webhooks::{RESPONSE_BYTES_MAX, WebhookResponse, certificates, response_too_large};
+use crate::outbound::webhooks::outgoing_request::Credentials;
+use crate::outbound::webhooks::{RESPONSE_BYTES_MAX, WebhookResponse, certificates, response_too_large};
 
 /// Sends a request over HTTPS and reads the response. Errors have Go's text.
 pub(crate) async fn send(

@@ -10,7 +10,7 @@ use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::sign::SingleCertAndKey;
 use rustls::{DigitallySignedStruct, DistinguishedName, Error, ServerConfig, SignatureScheme};
 
-use crate::authn::client_certificate::ClientAuthorities;
+use crate::auth::authn::client_certificate::ClientAuthorities;
 
 /// A server's certificate, and the authorities of its clients.
 #[derive(Debug, Clone)]

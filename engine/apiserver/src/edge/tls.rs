@@ -13,9 +13,9 @@ use labkit_sim::{Component, World};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 
+use super::http::{self, Service};
 use super::server_tls::ServerTls;
-use crate::authn::client_certificate::ClientCertificate;
-use crate::edge::http::{self, Service};
+use crate::auth::authn::client_certificate::ClientCertificate;
 use crate::metrics::requests::FailedHandshake;
 
 /// Pause after an error of `accept`.

@@ -10,8 +10,8 @@ use super::dispatcher::{Dispatcher, Level, Ticket};
 use super::filter::FlowControl;
 use super::queues::{ESTIMATED_DURATION, Queue};
 use super::statistics::Rejection;
-use crate::query::Query;
-use crate::respond;
+use crate::codec::respond;
+use crate::endpoints::query::Query;
 
 /// Queues from this index on are listed only if they were used.
 const UNUSED_QUEUES_MAX: u64 = 1024;

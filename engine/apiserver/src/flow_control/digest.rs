@@ -6,7 +6,7 @@ use labkit_kinds::groups::core::namespaces;
 use labkit_kinds::kind::Subresource;
 
 use crate::audit::Target;
-use crate::request_info::RequestInfo;
+use crate::endpoints::request_info::RequestInfo;
 
 /// Describes a request for a resource of this server.
 pub(crate) fn of_resource<'a>(user: &'a UserInfo, info: &'a RequestInfo, path: &'a str) -> RequestDigest<'a> {

@@ -17,9 +17,9 @@ use super::dispatcher::{Arrival, Dispatcher, Named, Outcome};
 use super::options::FlowControlOptions;
 use super::statistics::{REASONS, Rejection};
 use crate::audit::{Audit, Classification};
+use crate::codec::respond;
+use crate::endpoints::query::Query;
 use crate::metrics::gauge;
-use crate::query::Query;
-use crate::respond;
 
 /// A request waits for a quarter of its timeout at most. This is a quarter of `--request-timeout`.
 const WAIT_MAX: Duration = Duration::from_secs(15);

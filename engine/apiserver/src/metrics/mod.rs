@@ -2,10 +2,12 @@
 //!
 //! - `requests`: requests for resources, and their responses. `admission`: plugins and webhooks.
 //! - `etcd`: the server's requests to etcd. `storage`: objects and watch caches, read when the metrics are asked for.
+//! - `counters`: authentication, authorization and the audit log.
 //!
 //! What every request passes is counted in plain numbers, and gets its labels only when the metrics are asked for.
 
 pub(crate) mod admission;
+pub(crate) mod counters;
 pub(crate) mod etcd;
 pub(crate) mod requests;
 pub(crate) mod storage;

@@ -14,9 +14,9 @@ use labkit_client::{Body, Metric, Metrics, Observations, Response};
 use labkit_kinds::kind::Subresource;
 
 use super::{REQUEST_SECONDS, counter, gauge, histogram};
-use crate::decode;
-use crate::query::Query;
-use crate::request_info::RequestInfo;
+use crate::codec::decode;
+use crate::endpoints::query::Query;
+use crate::endpoints::request_info::RequestInfo;
 
 const LABELS: &[&str] = &["component", "group", "resource", "scope", "subresource", "verb", "version"];
 

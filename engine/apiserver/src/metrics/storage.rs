@@ -10,7 +10,7 @@ use labkit_kinds::groups::apiregistration::api_services;
 use labkit_kinds::kind::Kind;
 
 use super::{counter, gauge};
-use crate::custom::ServedKinds;
+use crate::extensions::served_kinds::ServedKinds;
 use crate::registry::Registry;
 
 /// How long the metrics wait for the size of the database.

@@ -5,7 +5,7 @@ use jiff::{SignedDuration, Timestamp};
 use labkit_api::{Object, Resource, Status, Time};
 use labkit_kinds::kind::Kind;
 
-use crate::query::{DeleteOptions, PropagationPolicy};
+use crate::endpoints::query::{DeleteOptions, PropagationPolicy};
 
 const ORPHAN: &str = "orphan";
 const FOREGROUND: &str = "foregroundDeletion";

@@ -6,7 +6,7 @@ use base64::{DecodeError, Engine};
 use labkit_api::Status;
 use serde::{Deserialize, Serialize};
 
-use crate::go_json;
+use crate::codec::go_json;
 
 const VERSION: &str = "meta.k8s.io/v1";
 

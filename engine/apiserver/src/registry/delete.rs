@@ -9,7 +9,7 @@ use labkit_kinds::kind::Kind;
 use super::Registry;
 use super::before_delete::{DeletionStep, check_preconditions, next_step};
 use super::write::{Committed, Validator};
-use crate::query::{DeleteOptions, Selectors};
+use crate::endpoints::query::{DeleteOptions, Selectors};
 use crate::storage::{Entry, SwapResult, relative_key};
 
 /// Result of a deletion.

@@ -12,7 +12,7 @@ use labkit_kinds::validation::field;
 
 use super::Registry;
 use super::continue_token::{self, ContinueToken};
-use crate::query::{Query, Selectors};
+use crate::endpoints::query::{Query, Selectors};
 use crate::storage::cache::is_compacted;
 use crate::storage::{Entry, error, prefix};
 

@@ -1,13 +1,16 @@
 //! The generic registry: create, read, update and delete for objects of any kind.
 //! Counterpart: `k8s.io/apiserver/pkg/registry/generic/registry/store.go`.
 
+pub(crate) mod address_range;
 mod before_delete;
 pub(crate) mod bind;
 mod continue_token;
-pub(crate) mod create;
+mod conversion;
+mod create;
 pub(crate) mod delete;
 pub(crate) mod list;
 pub(crate) mod scale;
+pub(crate) mod service_allocator;
 pub(crate) mod status;
 pub(crate) mod update;
 pub(crate) mod write;
@@ -22,7 +25,7 @@ use labkit_kinds::kind::Kind;
 use labkit_sim::{Component, Rng, World};
 use rand::RngCore;
 
-use crate::backends::Backends;
+use crate::outbound::backends::Backends;
 use crate::registry::write::{Allocation, Allocator};
 use crate::storage::cache::Cache;
 use crate::storage::lease::LeaseManager;

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::policy::Policy;
-use crate::configuration_file::{ensure_valid, fields_of};
+use crate::config::configuration_file::{ensure_valid, fields_of};
 
 const API_VERSIONS: [&str; 3] = [
     "pod-security.admission.config.k8s.io/v1",

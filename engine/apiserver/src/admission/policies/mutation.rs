@@ -8,8 +8,8 @@ use serde_json::Value;
 
 use super::policy::Mutation;
 use crate::admission::webhooks::mutating::patch_error;
-use crate::verbs::apply::check_fields;
-use crate::verbs::json_patch as patches;
+use crate::endpoints::verbs::apply::check_fields;
+use crate::endpoints::verbs::json_patch as patches;
 
 const OPERATIONS: &[&str] = &["add", "copy", "move", "remove", "replace", "test"];
 

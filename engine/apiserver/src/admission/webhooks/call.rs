@@ -10,7 +10,7 @@ use super::review::{self, Verdict};
 use super::{matching, versions};
 use crate::admission::plugin::Attributes;
 use crate::metrics::admission::WebhookResult;
-use crate::webhooks;
+use crate::outbound::webhooks;
 
 /// A webhook that a request must pass.
 #[derive(Debug)]

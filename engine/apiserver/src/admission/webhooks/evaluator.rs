@@ -6,10 +6,10 @@ use labkit_expr::{Answer, Expression, NoValue, OUT_OF_BUDGET, Question, Scope};
 use labkit_kinds::json::text;
 use serde_json::Value;
 
-use crate::access_control::AccessControl;
 use crate::admission::plugin::Attributes;
-use crate::authn::service_account;
-use crate::authz::{self, Decision};
+use crate::auth::access_control::AccessControl;
+use crate::auth::authn::service_account;
+use crate::auth::authz::{self, Decision};
 
 /// The server's authorizers, and the request that they are asked about.
 #[derive(Debug, Clone)]

@@ -11,7 +11,7 @@ use super::configuration::{self, Configurations, Webhook};
 use super::versions;
 use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
 use crate::audit::Level;
-use crate::verbs::json_patch as patches;
+use crate::endpoints::verbs::json_patch as patches;
 
 #[derive(Debug, Default)]
 pub(in crate::admission) struct MutatingAdmissionWebhook {

@@ -8,7 +8,7 @@ use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::{Map, Value, json};
 
 use crate::admission::plugin::{Attributes, Operation};
-use crate::decode;
+use crate::codec::decode;
 
 /// The response of a webhook.
 #[derive(Debug)]

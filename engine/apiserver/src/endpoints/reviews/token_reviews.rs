@@ -1,0 +1,31 @@
+//! TokenReviews: the user that a token belongs to. Counterpart: `pkg/registry/authentication/tokenreview`.
+
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use labkit_api::{Object, Status};
+use labkit_kinds::json::list;
+use serde_json::{Value, json};
+
+use crate::auth::{authn, user_info};
+use crate::endpoints::resource_request::ResourceRequest;
+
+pub(super) fn answer(request: &ResourceRequest, mut review: Object) -> BoxFuture<'_, Result<Object, Status>> {
+    async move {
+        let token = review.str_at(&["spec", "token"]).unwrap_or_default().to_owned();
+        if token.is_empty() {
+            return Err(Status::bad_request("token is required for TokenReview in authentication"));
+        }
+        let spec = review.rest.get("spec").unwrap_or(&Value::Null);
+        let audiences: Vec<String> =
+            list(spec, "audiences").iter().filter_map(Value::as_str).map(str::to_owned).collect();
+        let status = match authn::authenticate_token(&request.access_control, &token, &audiences).await {
+            Ok((user, audiences)) => {
+                json!({"authenticated": true, "user": user_info::to_json(&user), "audiences": audiences})
+            }
+            Err(error) => json!({"user": {}, "error": error}),
+        };
+        review.set_at(&["status"], status);
+        Ok(review)
+    }
+    .boxed()
+}
