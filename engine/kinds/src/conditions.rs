@@ -3,6 +3,8 @@
 use labkit_api::{Object, Time};
 use serde_json::{Value, json};
 
+use crate::json::items_of;
+
 /// Whether the condition has the status `True`.
 pub fn is_true(definition: &Object, name: &str) -> bool {
     find(definition, name).is_some_and(|condition| condition["status"] == "True")
@@ -29,8 +31,7 @@ pub fn set(definition: &mut Object, condition: Condition<'_>, now: Time) {
         "type": condition.name, "status": status, "lastTransitionTime": now, "reason": condition.reason,
         "message": condition.message,
     });
-    let mut conditions =
-        definition.at(&["status", "conditions"]).and_then(Value::as_array).cloned().unwrap_or_default();
+    let mut conditions = items_of(definition.at(&["status", "conditions"])).to_vec();
     match conditions.iter_mut().find(|found| found["type"] == condition.name) {
         Some(found) => {
             if found["status"] == status {

@@ -2,7 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::Object;
 use serde_json::Value;
+
+/// Returns the spec of an object; null if it has none.
+pub fn spec_of(object: &Object) -> &Value {
+    object.rest.get("spec").unwrap_or(&Value::Null)
+}
+
+/// Returns the status of an object; null if it has none.
+pub fn status_of(object: &Object) -> &Value {
+    object.rest.get("status").unwrap_or(&Value::Null)
+}
 
 pub fn text<'a>(value: &'a Value, field: &str) -> &'a str {
     value.get(field).and_then(Value::as_str).unwrap_or_default()
@@ -13,12 +24,25 @@ pub fn flag(value: &Value, field: &str) -> bool {
 }
 
 pub fn list<'a>(value: &'a Value, field: &str) -> &'a [Value] {
-    value.get(field).and_then(Value::as_array).map_or(&[], Vec::as_slice)
+    items_of(value.get(field))
+}
+
+/// Like [`list`], for the result of any lookup.
+pub fn items_of(list: Option<&Value>) -> &[Value] {
+    list.and_then(Value::as_array).map_or(&[], Vec::as_slice)
+}
+
+pub fn items_mut(list: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {
+    list.and_then(Value::as_array_mut).into_iter().flatten()
 }
 
 /// Returns the strings in a list. Other items are skipped.
+pub fn texts<'a>(value: &'a Value, field: &str) -> impl Iterator<Item = &'a str> + use<'a> {
+    list(value, field).iter().filter_map(Value::as_str)
+}
+
 pub fn string_list(value: &Value, field: &str) -> Vec<String> {
-    list(value, field).iter().filter_map(Value::as_str).map(str::to_owned).collect()
+    texts(value, field).map(str::to_owned).collect()
 }
 
 /// Converts a JSON object to a map of strings. Other values are skipped.

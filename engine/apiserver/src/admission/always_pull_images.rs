@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::pods;
-use labkit_kinds::json::{list, text};
+use labkit_kinds::json::{items_mut, list, spec_of, text};
 use labkit_kinds::validation::field;
 use serde_json::{Value, json};
 
@@ -59,7 +59,7 @@ impl Plugin for AlwaysPullImages {
 }
 
 fn containers(pod: &Object) -> impl Iterator<Item = (String, &Value)> {
-    let spec = pod.rest.get("spec").unwrap_or(&Value::Null);
+    let spec = spec_of(pod);
     CONTAINERS.into_iter().flat_map(move |field| {
         let all = list(spec, field).iter().enumerate();
         all.map(move |(index, container)| (format!("spec.{field}[{index}]"), container))
@@ -72,7 +72,7 @@ fn pull_policies(pod: &Object) -> Vec<(String, &str)> {
     for (path, container) in containers(pod) {
         policies.push((format!("{path}.imagePullPolicy"), text(container, "imagePullPolicy")));
     }
-    let volumes = list(pod.rest.get("spec").unwrap_or(&Value::Null), "volumes");
+    let volumes = list(spec_of(pod), "volumes");
     for (index, volume) in volumes.iter().enumerate() {
         if let Some(image) = volume.get("image") {
             policies.push((format!("spec.volumes[{index}].image.pullPolicy"), text(image, "pullPolicy")));
@@ -90,11 +90,11 @@ fn has_new_image(pod: &Object, old: Option<&Object>) -> bool {
 fn set_pull_policies(pod: &mut Object) {
     let Some(spec) = pod.rest.get_mut("spec") else { return };
     for field in CONTAINERS {
-        for container in spec.get_mut(field).and_then(Value::as_array_mut).into_iter().flatten() {
+        for container in items_mut(spec.get_mut(field)) {
             container["imagePullPolicy"] = json!(ALWAYS);
         }
     }
-    for volume in spec.get_mut("volumes").and_then(Value::as_array_mut).into_iter().flatten() {
+    for volume in items_mut(spec.get_mut("volumes")) {
         if let Some(image) = volume.get_mut("image") {
             image["pullPolicy"] = json!(ALWAYS);
         }

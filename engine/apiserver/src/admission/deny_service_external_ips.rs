@@ -3,7 +3,7 @@
 
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::services;
-use labkit_kinds::validation::workload::list;
+use labkit_kinds::json::{list, spec_of};
 
 use super::plugin::{Attributes, Locks, Operation, Plugin};
 
@@ -32,7 +32,7 @@ impl Plugin for DenyServiceExternalIPs {
         _locks: &mut Locks,
     ) -> Result<(), Status> {
         let Some(service) = object else { return Ok(()) };
-        let ips = |service: &Object| list(service.rest.get("spec"), "externalIPs").to_vec();
+        let ips = |service: &Object| list(spec_of(service), "externalIPs").to_vec();
         let known = attributes.old.map(ips).unwrap_or_default();
         if ips(service).iter().all(|ip| known.contains(ip)) {
             return Ok(());

@@ -8,8 +8,7 @@ use labkit_api::pod_amounts;
 use labkit_api::pod_resources::ResourceList;
 use labkit_api::{Object, Quantity, Status};
 use labkit_kinds::groups::core::{limit_ranges, persistent_volume_claims, pods};
-use labkit_kinds::json::text;
-use labkit_kinds::validation::workload::list;
+use labkit_kinds::json::{list, spec_of, text};
 use serde_json::{Map, Value, json};
 
 use super::plugin::{Attributes, Locks, Plugin};
@@ -39,7 +38,7 @@ impl Plugin for LimitRanger {
     async fn admit(&self, attributes: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Status> {
         let Some(pod) = object.filter(|_| attributes.creates(&pods::KIND)) else { return Ok(()) };
         for range in list_limit_ranges(attributes) {
-            let limits = list(range.rest.get("spec"), "limits").iter();
+            let limits = list(spec_of(&range), "limits").iter();
             limits
                 .filter(|limit| text(limit, "type") == "Container")
                 .for_each(|limit| set_container_defaults(pod, limit));
@@ -77,17 +76,14 @@ fn list_limit_ranges(attributes: &Attributes<'_>) -> Vec<Arc<Object>> {
 
 fn validate_limits(range: &Object, object: &Object, is_pod: bool) -> Vec<String> {
     let mut errors = Vec::new();
-    for limit in list(range.rest.get("spec"), "limits") {
+    for limit in list(spec_of(range), "limits") {
         let amounts = Limit { limit, limit_type: text(limit, "type") };
         match (amounts.limit_type, is_pod) {
             ("Container", true) => containers(object)
                 .for_each(|container| amounts.validate(&ResourceAmounts::of(container), &mut errors)),
             ("Pod", true) => amounts.validate(&ResourceAmounts::of_pod(object), &mut errors),
             ("PersistentVolumeClaim", false) => {
-                amounts.validate_claim(
-                    &ResourceAmounts::of(object.rest.get("spec").unwrap_or(&Value::Null)),
-                    &mut errors,
-                );
+                amounts.validate_claim(&ResourceAmounts::of(spec_of(object)), &mut errors);
             }
             _ => {}
         }
@@ -96,7 +92,7 @@ fn validate_limits(range: &Object, object: &Object, is_pod: bool) -> Vec<String>
 }
 
 fn containers(pod: &Object) -> impl Iterator<Item = &Value> {
-    let spec = pod.rest.get("spec");
+    let spec = spec_of(pod);
     list(spec, "containers").iter().chain(list(spec, "initContainers"))
 }
 
@@ -160,7 +156,7 @@ impl ResourceAmounts {
     }
 
     fn of_pod(pod: &Object) -> ResourceAmounts {
-        let spec = pod.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(pod);
         let part = |field: &str| pod_amounts::of_pod(spec, field);
         ResourceAmounts { requests: part("requests"), limits: part("limits") }
     }

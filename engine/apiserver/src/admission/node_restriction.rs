@@ -10,6 +10,7 @@ use labkit_kinds::groups::core::pods::{self, MIRROR_ANNOTATION};
 use labkit_kinds::groups::core::{nodes, service_accounts};
 use labkit_kinds::groups::resource::resource_slices;
 use labkit_kinds::groups::storage::csi_nodes;
+use labkit_kinds::json::spec_of;
 use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 
@@ -187,7 +188,7 @@ fn admit_pod_create(attributes: &Attributes<'_>, node: &str, pod: &Object) -> Re
             ));
         }
     }
-    let spec = pod.rest.get("spec").unwrap_or(&Value::Null);
+    let spec = spec_of(pod);
     let account = spec.get("serviceAccountName").and_then(Value::as_str).unwrap_or_default();
     if !account.is_empty() {
         return Err(format!("node {node:?} can not create pods that reference serviceaccounts"));

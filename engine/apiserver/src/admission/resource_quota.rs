@@ -8,9 +8,8 @@ use labkit_api::pod_amounts;
 use labkit_api::quota::{Usage, container_usage, matches_scopes, usage, usage_of_objects};
 use labkit_api::{Object, Quantity, Status, Time};
 use labkit_kinds::groups::core::{persistent_volume_claims, pods, resource_quotas, services};
-use labkit_kinds::json::text;
+use labkit_kinds::json::{list, spec_of, text};
 use labkit_kinds::kind::Kind;
-use labkit_kinds::validation::workload::list;
 use serde_json::Value;
 use tokio::sync::Mutex;
 
@@ -135,7 +134,7 @@ fn missing_amounts(kind: &'static Kind, object: &Object, hard: &Usage) -> Option
         return None;
     }
     let required = REQUIRED_RESOURCES.iter().filter(|name| hard.contains_key(**name));
-    let spec = object.rest.get("spec");
+    let spec = spec_of(object);
     let containers: Vec<&Value> =
         list(spec, "containers").iter().chain(list(spec, "initContainers")).collect();
     let missing = required.filter_map(|name| {

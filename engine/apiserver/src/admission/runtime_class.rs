@@ -7,7 +7,7 @@ use labkit_api::pod_amounts;
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::pods;
 use labkit_kinds::groups::node::runtime_classes;
-use labkit_kinds::json::{list, text};
+use labkit_kinds::json::{items_of, list, text};
 use serde_json::{Map, Value, json};
 
 use super::plugin::{Attributes, Locks, Plugin};
@@ -83,7 +83,7 @@ fn apply(class: &Object, pod: &mut Object) -> Result<(), String> {
     if let Some(selector) = scheduling.get("nodeSelector").and_then(Value::as_object) {
         add_node_selector(spec, selector)?;
     }
-    let tolerations = spec.get("tolerations").and_then(Value::as_array).into_iter().flatten();
+    let tolerations = items_of(spec.get("tolerations")).iter();
     let all: Vec<&Value> = tolerations.chain(list(scheduling, "tolerations")).collect();
     let merged: Vec<Value> = merge_tolerations(&all).into_iter().cloned().collect();
     if !merged.is_empty() {

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use labkit_api::names::generated_name;
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::{pods, service_accounts};
+use labkit_kinds::json::{items_mut, items_of};
 use labkit_kinds::pod_spec::defaults::mirror_service_account;
 use rand::RngCore;
 use serde_json::{Map, Value, json};
@@ -83,13 +84,13 @@ impl Plugin for ServiceAccount {
 
 /// Mounts the token's volume in the containers that have nothing else at its path.
 fn mount_token(spec: &mut Map<String, Value>, name: String) {
-    let volumes = spec.get("volumes").and_then(Value::as_array).into_iter().flatten();
+    let volumes = items_of(spec.get("volumes")).iter();
     let mut names = volumes.filter_map(|volume| volume["name"].as_str());
     let existing = names.find(|name| name.starts_with(VOLUME_PREFIX)).map(str::to_owned);
     let (is_new, name) = (existing.is_none(), existing.unwrap_or(name));
     let mut is_used = false;
     for list in ["initContainers", "containers"] {
-        for container in spec.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
+        for container in items_mut(spec.get_mut(list)) {
             let Some(container) = container.as_object_mut() else { continue };
             let mounts = container.entry("volumeMounts").or_insert_with(|| json!([]));
             let Some(mounts) = mounts.as_array_mut() else { continue };

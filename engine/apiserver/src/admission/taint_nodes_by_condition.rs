@@ -3,6 +3,7 @@
 
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::nodes;
+use labkit_kinds::json::items_of;
 use serde_json::{Value, json};
 
 use super::plugin::{Attributes, Plugin};
@@ -23,7 +24,7 @@ impl Plugin for TaintNodesByCondition {
     async fn admit(&self, _attributes: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Status> {
         let Some(node) = object else { return Ok(()) };
         let taint = json!({"key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"});
-        let mut taints = node.at(&["spec", "taints"]).and_then(Value::as_array).cloned().unwrap_or_default();
+        let mut taints = items_of(node.at(&["spec", "taints"])).to_vec();
         if !taints.iter().any(|own| own["key"] == taint["key"] && own["effect"] == taint["effect"]) {
             taints.push(taint);
             node.set_at(&["spec", "taints"], Value::Array(taints));

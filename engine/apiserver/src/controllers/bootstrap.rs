@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use labkit_api::{Object, Status, Time};
 use labkit_kinds::groups::core::{config_maps, namespaces, services};
 use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
-use labkit_kinds::json::list;
+use labkit_kinds::json::{items_of, list};
 use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 
@@ -100,7 +100,7 @@ async fn reconcile(
         return create(registry, kind, default).await;
     }
     let field = if default.get("roleRef").is_some() { "subjects" } else { "rules" };
-    let items = |object: &Object| object.at(&[field]).and_then(Value::as_array).cloned().unwrap_or_default();
+    let items = |object: &Object| items_of(object.at(&[field])).to_vec();
     let held = items(&present);
     let is_lacking = |item: &&Value| match field {
         "rules" => !escalation::uncovered_permissions(std::slice::from_ref(*item), &held).is_empty(),

@@ -14,7 +14,7 @@ use labkit_api::{Object, Status, Time};
 use labkit_kinds::conditions::{self, Condition};
 use labkit_kinds::groups::core::{events, services};
 use labkit_kinds::groups::networking::{ip_addresses, service_cidrs};
-use labkit_kinds::json::list;
+use labkit_kinds::json::{list, spec_of, status_of};
 use serde_json::{Value, json};
 
 use super::bootstrap;
@@ -77,14 +77,14 @@ pub(crate) fn ranges(registry: &Registry, default: &AddressRange) -> Vec<Address
     let usable = all.iter().filter(|range| !range.metadata.is_being_deleted() && is_ready(range));
     usable
         .flat_map(|range| {
-            let cidrs = list(range.rest.get("spec").unwrap_or(&Value::Null), "cidrs").iter();
+            let cidrs = list(spec_of(range), "cidrs").iter();
             cidrs.filter_map(|cidr| AddressRange::parse(cidr.as_str()?)).collect::<Vec<_>>()
         })
         .collect()
 }
 
 fn ready_condition(range: &Object) -> Option<&Value> {
-    let conditions = list(range.rest.get("status").unwrap_or(&Value::Null), "conditions");
+    let conditions = list(status_of(range), "conditions");
     conditions.iter().find(|condition| condition["type"] == "Ready")
 }
 

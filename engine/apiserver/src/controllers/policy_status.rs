@@ -13,7 +13,7 @@ use labkit_api::Object;
 use labkit_client::Request;
 use labkit_expr::{CelType, Checker, Shape};
 use labkit_kinds::groups::admissionregistration::validating_admission_policies::KIND;
-use labkit_kinds::json::{list, text};
+use labkit_kinds::json::{list, spec_of, text, texts};
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::admission_expressions::Scope;
 use serde_json::{Value, json};
@@ -48,7 +48,7 @@ async fn run(extensions: Arc<Extensions>) {
             if observed.and_then(Value::as_i64).unwrap_or_default() >= meta.generation {
                 continue;
             }
-            let warnings = warnings(&extensions, policy.rest.get("spec").unwrap_or(&Value::Null)).await;
+            let warnings = warnings(&extensions, spec_of(&policy)).await;
             let checking =
                 if warnings.is_empty() { json!({}) } else { json!({"expressionWarnings": warnings}) };
             let change = |live: &Object| {
@@ -116,8 +116,8 @@ async fn kinds_of(extensions: &Arc<Extensions>, group: &str, version: &str) -> V
 async fn matched_kinds(extensions: &Arc<Extensions>, spec: &Value) -> BTreeMap<String, &'static Kind> {
     let mut found = BTreeMap::new();
     for rule in list(&spec["matchConstraints"], "resourceRules") {
-        for group in list(rule, "apiGroups").iter().filter_map(Value::as_str).filter(|group| *group != "*") {
-            for version in list(rule, "apiVersions").iter().filter_map(Value::as_str) {
+        for group in texts(rule, "apiGroups").filter(|group| *group != "*") {
+            for version in texts(rule, "apiVersions") {
                 for kind in kinds_of(extensions, group, version).await {
                     if found.len() < KINDS_MAX
                         && list(rule, "resources").iter().any(|name| name == kind.plural)

@@ -2,6 +2,7 @@
 
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_api::{Object, Status, StatusCause};
+use labkit_kinds::json::items_of;
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::field;
 use serde_json::Value;
@@ -202,13 +203,7 @@ impl DeleteOptions {
             let value = body.get("preconditions").and_then(|preconditions| preconditions.get(name));
             value.and_then(Value::as_str).filter(|text| !text.is_empty()).map(str::to_owned)
         };
-        let given: Vec<&str> = body
-            .get("dryRun")
-            .and_then(Value::as_array)
-            .into_iter()
-            .flatten()
-            .filter_map(Value::as_str)
-            .collect();
+        let given: Vec<&str> = items_of(body.get("dryRun")).iter().filter_map(Value::as_str).collect();
         let seconds = match body.get("gracePeriodSeconds").and_then(Value::as_i64) {
             None => query.number("gracePeriodSeconds")?,
             seconds => seconds,

@@ -12,7 +12,7 @@ use labkit_api::{Object, Status, Time};
 use labkit_kinds::conditions::{self, Condition};
 use labkit_kinds::custom::kind::kind_of;
 use labkit_kinds::groups::apiextensions::custom_resource_definitions::{CLEANUP_FINALIZER, KIND};
-use labkit_kinds::json::{flag, list, string_list, text};
+use labkit_kinds::json::{flag, list, spec_of, string_list, text};
 use serde_json::{Value, json};
 
 use super::Extensions;
@@ -117,14 +117,13 @@ struct UsedNames {
 
 fn used_names(registry: &Registry, definition: &Object) -> UsedNames {
     let mut taken = UsedNames::default();
-    let none = Value::Null;
     for entry in registry.cache(&KIND).snapshot("").0 {
         let other = entry.object();
         let is_of_group = other.at(&["spec", "group"]) == definition.at(&["spec", "group"]);
         if !is_of_group || other.metadata.name == definition.metadata.name {
             continue;
         }
-        let names = other.at(&["status", "acceptedNames"]).unwrap_or(&none);
+        let names = other.at(&["status", "acceptedNames"]).unwrap_or(&Value::Null);
         taken.resources.extend(["plural", "singular"].map(|name| text(names, name).to_owned()));
         taken.resources.extend(string_list(names, "shortNames"));
         taken.kinds.extend(["kind", "listKind"].map(|name| text(names, name).to_owned()));
@@ -134,8 +133,7 @@ fn used_names(registry: &Registry, definition: &Object) -> UsedNames {
 
 /// Returns the definition with `status.acceptedNames` and the condition `NamesAccepted`.
 fn accept_names(definition: &Object, taken: &UsedNames, now: Time) -> Object {
-    let none = Value::Null;
-    let asked = definition.at(&["spec", "names"]).unwrap_or(&none);
+    let asked = definition.at(&["spec", "names"]).unwrap_or(&Value::Null);
     let mut accepted = definition.at(&["status", "acceptedNames"]).cloned().unwrap_or_else(|| json!({}));
     let mut conflict: Option<(&str, String)> = None;
     let fresh = |wanted: &str, own: &str, used: &BTreeSet<String>| wanted == own || !used.contains(wanted);
@@ -224,8 +222,7 @@ async fn finalize(registry: &Registry, definition: &Object) -> Result<Outcome, S
 
 /// Deletes all objects of a definition. Returns how many remain because of their finalizers.
 async fn delete_objects(registry: &Registry, definition: &Object) -> Result<usize, Status> {
-    let none = Value::Null;
-    let spec = definition.rest.get("spec").unwrap_or(&none);
+    let spec = spec_of(definition);
     let Some(version) = list(spec, "versions").iter().find(|version| flag(version, "storage")) else {
         return Ok(0);
     };

@@ -12,6 +12,7 @@ use labkit_kinds::flow_control::level::LevelSpec;
 use labkit_kinds::flow_control::schema::SchemaSpec;
 use labkit_kinds::groups::flowcontrol::flow_schemas::KIND as SCHEMAS;
 use labkit_kinds::groups::flowcontrol::priority_level_configurations::KIND as LEVELS;
+use labkit_kinds::json::spec_of;
 use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::{Value, json};
 use tokio::sync::OnceCell;
@@ -167,10 +168,6 @@ impl Controller {
         }
         Ok(())
     }
-}
-
-fn spec_of(object: &Object) -> &Value {
-    object.at(&["spec"]).unwrap_or(&Value::Null)
 }
 
 fn parsed<Spec>(objects: &[Arc<Object>], parse: fn(&Value) -> Spec) -> Vec<Named<Spec>> {

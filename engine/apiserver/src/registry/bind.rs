@@ -2,6 +2,7 @@
 
 use labkit_api::{Object, Resource, Status, Time};
 use labkit_kinds::groups::core::pods;
+use labkit_kinds::json::items_of;
 use labkit_kinds::validation::field;
 use serde_json::{Value, json};
 
@@ -52,8 +53,7 @@ pub(crate) fn bind(pod: &Object, binding: &Object, now: Time) -> Result<Object, 
 
 /// Adds or replaces a condition. `lastTransitionTime` changes only when the status changes.
 pub(crate) fn set_condition(pod: &mut Object, mut condition: Value, now: Time) {
-    let mut conditions =
-        pod.at(&["status", "conditions"]).and_then(Value::as_array).cloned().unwrap_or_default();
+    let mut conditions = items_of(pod.at(&["status", "conditions"])).to_vec();
     condition["lastTransitionTime"] = json!(now);
     match conditions.iter_mut().find(|found| found["type"] == condition["type"]) {
         Some(found) => {

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use labkit_api::{Object, Status, StatusCause};
 use labkit_kinds::groups::core::services;
 use labkit_kinds::groups::networking::ip_addresses;
-use labkit_kinds::json::list;
+use labkit_kinds::json::{list, spec_of};
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::field::{self, FormattedValue};
 use labkit_kinds::validation::service_type;
@@ -95,7 +95,7 @@ impl Allocation for ServiceAllocation<'_> {
             object.remove_at(&["spec", "clusterIP"]);
             object.remove_at(&["spec", "clusterIPs"]);
         }
-        if service_type::has_node_ports(object.rest.get("spec").unwrap_or(&Value::Null)) {
+        if service_type::has_node_ports(spec_of(object)) {
             errors.extend(self.allocate_ports(object, old, &mut allocated));
         }
         invalid_if_any(kind, &object.metadata.name, errors)?;
@@ -307,7 +307,7 @@ fn random_free_port(allocated: &Allocated, rng: &mut Rng) -> i64 {
 /// Returns the ClusterIPs and node ports of a Service.
 fn ips_and_ports(service: &Object) -> (BTreeSet<Ipv4Addr>, BTreeSet<(i64, String)>) {
     let ips = cluster_ips::ips_of_service(service);
-    let ports = list(service.rest.get("spec").unwrap_or(&Value::Null), "ports").iter();
+    let ports = list(spec_of(service), "ports").iter();
     let ports = ports.filter_map(|port| Some((node_port(port)?, protocol(port))));
     let health_check = service.i64_at(&["spec", "healthCheckNodePort"]).map(|port| (port, "TCP".to_owned()));
     (ips.into_iter().collect(), ports.chain(health_check).collect())

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::rule_costs::Costs;
 use super::schema::Schema;
 use super::{conversion_settings, open_api_validation, prune, rules, structural, validate as values};
-use crate::json::{flag, list, text};
+use crate::json::{flag, list, spec_of, text};
 use crate::validation::field::{self, FormattedValue};
 
 const COLUMN_TYPES: [&str; 5] = ["boolean", "date", "integer", "number", "string"];
@@ -46,8 +46,7 @@ const APPROVAL: &str = "api-approved.kubernetes.io";
 
 /// Validates a definition on create and update.
 pub(crate) fn validate(definition: &Object) -> Vec<StatusCause> {
-    let none = Value::Null;
-    let spec = definition.rest.get("spec").unwrap_or(&none);
+    let spec = spec_of(definition);
     let mut errors = Vec::new();
     let required = format!("{}.{}", text(&spec["names"], "plural"), text(spec, "group"));
     if definition.metadata.name != required {
@@ -87,9 +86,8 @@ fn validate_update(definition: &Object, old: &Object) -> Vec<StatusCause> {
     let established = crate::conditions::is_true(old, "Established");
     let always = [&["spec", "group"][..], &["spec", "names", "plural"]];
     let then = [&["spec", "scope"][..], &["spec", "names", "kind"]];
-    let none = Value::Null;
     let changed = |path: &&[&str]| {
-        let (new, old) = (definition.at(path).unwrap_or(&none), old.at(path).unwrap_or(&none));
+        let (new, old) = (definition.at(path).unwrap_or(&Value::Null), old.at(path).unwrap_or(&Value::Null));
         field::validate_immutable_field(&path.join("."), new, old)
     };
     then.iter().filter(|_| established).chain(&always).filter_map(changed).collect()

@@ -12,7 +12,7 @@ use sha2::{Digest, Sha256};
 use super::columns::{self, CustomColumn};
 use super::schema::Schema;
 use super::{fields, rules};
-use crate::json::{flag, list, string_list, text};
+use crate::json::{flag, list, spec_of, string_list, text};
 use crate::kind::{CustomDefinition, Kind, ScalePaths, Source, Subresource, WebhookConversion};
 use crate::validation::client_config::ClientConfig;
 
@@ -46,9 +46,8 @@ static KINDS_BY_DIGEST: LazyLock<Mutex<BTreeMap<[u8; 32], &'static Kind>>> = Laz
 
 /// Returns the kind for one version of a definition. Equal definitions share one kind.
 pub fn kind_of(definition: &Object, version: &Value) -> &'static Kind {
-    let none = Value::Null;
-    let spec = definition.rest.get("spec").unwrap_or(&none);
-    let names = definition.at(&["status", "acceptedNames"]).unwrap_or(&none);
+    let spec = spec_of(definition);
+    let names = definition.at(&["status", "acceptedNames"]).unwrap_or(&Value::Null);
     let stored = list(spec, "versions").iter().find(|version| flag(version, "storage")).unwrap_or(version);
     let source = json!([
         spec["group"],

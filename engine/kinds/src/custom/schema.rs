@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use regex::{Regex, RegexBuilder};
 use serde_json::Value;
 
-use crate::json::string_list;
+use crate::json::{items_of, string_list};
 
 /// Maximum memory of one compiled pattern, in bytes.
 const PATTERN_BYTES_MAX: usize = 1 << 20;
@@ -97,9 +97,8 @@ impl Schema {
     pub fn parse(value: &Value) -> Schema {
         let text = |name: &str| value.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
         let flag = |name: &str| value.get(name).and_then(Value::as_bool).unwrap_or_default();
-        let schemas = |name: &str| -> Vec<Schema> {
-            value.get(name).and_then(Value::as_array).into_iter().flatten().map(Schema::parse).collect()
-        };
+        let schemas =
+            |name: &str| -> Vec<Schema> { items_of(value.get(name)).iter().map(Schema::parse).collect() };
         let single = |name: &str| value.get(name).filter(|inner| inner.is_object()).map(Schema::parse);
         let properties = value.get("properties").and_then(Value::as_object).into_iter().flatten();
         let additional = match value.get("additionalProperties") {
@@ -112,7 +111,7 @@ impl Schema {
             "map" => ListType::Map(string_list(value, "x-kubernetes-list-map-keys")),
             _ => ListType::Atomic,
         };
-        let rules = value.get("x-kubernetes-validations").and_then(Value::as_array).into_iter().flatten();
+        let rules = items_of(value.get("x-kubernetes-validations")).iter();
         Schema {
             kind: text("type"),
             format: text("format"),
@@ -165,7 +164,7 @@ impl ValueValidation {
         let pattern = value.get("pattern").and_then(Value::as_str).filter(|text| !text.is_empty());
         ValueValidation {
             required: string_list(value, "required"),
-            enumeration: value.get("enum").and_then(Value::as_array).cloned().unwrap_or_default(),
+            enumeration: items_of(value.get("enum")).to_vec(),
             pattern: pattern.map(Pattern::new),
             minimum: number("minimum"),
             maximum: number("maximum"),

@@ -91,8 +91,7 @@ pub(crate) fn validate(
 }
 
 fn validate_allocation(allocation: &Value, names: &RequestNames<'_>) -> Vec<StatusCause> {
-    let none = Value::Null;
-    let devices = allocation.get("devices").unwrap_or(&none);
+    let devices = allocation.get("devices").unwrap_or(&Value::Null);
     let at = |field: &str| format!("status.allocation.{field}");
     let mut errors =
         validate_list(list(devices, "results"), REQUESTS_MAX, &at("devices.results"), |result, path| {

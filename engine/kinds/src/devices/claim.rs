@@ -10,7 +10,7 @@ use super::{
     name_of, selector, string_of, taints, validate_configuration, validate_fully_qualified_name,
     validate_label, validate_list, validate_set,
 };
-use crate::json::{list, text};
+use crate::json::{items_mut, list, text};
 use crate::validation::field::{self, FormattedValue, invalid_all};
 
 /// `AllocationResultsMaxSize`: maximum number of devices in one claim.
@@ -40,7 +40,7 @@ fn set_request_defaults(request: &mut Value) {
     if fields["allocationMode"] == "ExactCount" && fields.get("count").is_none_or(|count| count == 0) {
         fields.insert("count".to_owned(), json!(1));
     }
-    for toleration in fields.get_mut("tolerations").and_then(Value::as_array_mut).into_iter().flatten() {
+    for toleration in items_mut(fields.get_mut("tolerations")) {
         if let Some(toleration) = toleration.as_object_mut()
             && toleration.get("operator").and_then(Value::as_str).unwrap_or_default().is_empty()
         {
@@ -90,8 +90,7 @@ impl<'a> RequestNames<'a> {
 }
 
 pub(crate) fn validate(spec: &Value, path: &str) -> Vec<StatusCause> {
-    let none = Value::Null;
-    let (names, devices) = (RequestNames::of(spec), spec.get("devices").unwrap_or(&none));
+    let (names, devices) = (RequestNames::of(spec), spec.get("devices").unwrap_or(&Value::Null));
     let at = |field: &str| format!("{path}.devices.{field}");
     let mut errors =
         validate_set(list(devices, "requests"), REQUESTS_MAX, &at("requests"), name_of, validate_request);

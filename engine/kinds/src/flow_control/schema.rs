@@ -3,6 +3,8 @@
 use labkit_api::UserInfo;
 use serde_json::Value;
 
+use crate::json::{list, string_list, text};
+
 /// What flow control knows about a request. Counterpart: `RequestDigest`.
 #[derive(Debug, Clone, Copy)]
 pub struct RequestDigest<'a> {
@@ -86,44 +88,33 @@ struct PathRule {
     paths: Vec<String>,
 }
 
-/// Returns the items of a list. A missing list is empty.
-pub(crate) fn items(list: &Value) -> &[Value] {
-    list.as_array().map_or(&[], Vec::as_slice)
-}
-
-fn text(value: &Value) -> String {
-    value.as_str().unwrap_or_default().to_owned()
-}
-
-fn texts(list: &Value) -> Vec<String> {
-    items(list).iter().map(text).collect()
-}
-
 impl SchemaSpec {
     pub fn parse(spec: &Value) -> SchemaSpec {
         let resource_rule = |rule: &Value| ResourceRule {
-            verbs: texts(&rule["verbs"]),
-            groups: texts(&rule["apiGroups"]),
-            resources: texts(&rule["resources"]),
-            namespaces: texts(&rule["namespaces"]),
+            verbs: string_list(rule, "verbs"),
+            groups: string_list(rule, "apiGroups"),
+            resources: string_list(rule, "resources"),
+            namespaces: string_list(rule, "namespaces"),
             has_cluster_scope: rule["clusterScope"] == true,
         };
-        let path_rule =
-            |rule: &Value| PathRule { verbs: texts(&rule["verbs"]), paths: texts(&rule["nonResourceURLs"]) };
+        let path_rule = |rule: &Value| PathRule {
+            verbs: string_list(rule, "verbs"),
+            paths: string_list(rule, "nonResourceURLs"),
+        };
         let rule = |rule: &Value| Rule {
-            subjects: items(&rule["subjects"]).iter().map(Subject::parse).collect(),
-            resource_rules: items(&rule["resourceRules"]).iter().map(resource_rule).collect(),
-            path_rules: items(&rule["nonResourceRules"]).iter().map(path_rule).collect(),
+            subjects: list(rule, "subjects").iter().map(Subject::parse).collect(),
+            resource_rules: list(rule, "resourceRules").iter().map(resource_rule).collect(),
+            path_rules: list(rule, "nonResourceRules").iter().map(path_rule).collect(),
         };
         SchemaSpec {
-            level: text(&spec["priorityLevelConfiguration"]["name"]),
+            level: text(&spec["priorityLevelConfiguration"], "name").to_owned(),
             precedence: spec["matchingPrecedence"].as_i64().unwrap_or_default(),
             distinguisher: match spec["distinguisherMethod"]["type"].as_str() {
                 Some("ByUser") => Distinguisher::ByUser,
                 Some("ByNamespace") => Distinguisher::ByNamespace,
                 _ => Distinguisher::None,
             },
-            rules: items(&spec["rules"]).iter().map(rule).collect(),
+            rules: list(spec, "rules").iter().map(rule).collect(),
         }
     }
 
@@ -153,12 +144,12 @@ impl Subject {
     fn parse(subject: &Value) -> Subject {
         match subject["kind"].as_str().unwrap_or_default() {
             "User" if subject["user"]["name"] == "*" => Subject::Everybody,
-            "User" => Subject::User(text(&subject["user"]["name"])),
+            "User" => Subject::User(text(&subject["user"], "name").to_owned()),
             "Group" if subject["group"]["name"] == "*" => Subject::Everybody,
-            "Group" => Subject::Group(text(&subject["group"]["name"])),
+            "Group" => Subject::Group(text(&subject["group"], "name").to_owned()),
             _ => {
                 let account = &subject["serviceAccount"];
-                let prefix = format!("system:serviceaccount:{}:", text(&account["namespace"]));
+                let prefix = format!("system:serviceaccount:{}:", text(account, "namespace"));
                 match account["name"].as_str().unwrap_or_default() {
                     "*" => Subject::ServiceAccounts(prefix),
                     name => Subject::User(prefix + name),

@@ -11,22 +11,24 @@ pub struct Column {
     pub priority: u8,
 }
 
-/// A text column.
-pub(crate) const fn text(name: &'static str, description: &'static str) -> Column {
-    Column { name, format: "string", description, priority: 0 }
+impl Column {
+    /// A text column.
+    pub(crate) const fn text(name: &'static str, description: &'static str) -> Column {
+        Column { name, format: "string", description, priority: 0 }
+    }
+
+    /// A number column.
+    pub(crate) const fn number(name: &'static str, description: &'static str) -> Column {
+        Column { name, format: "integer", description, priority: 0 }
+    }
+
+    /// A text column that is shown with `-o wide`.
+    pub(crate) const fn wide(name: &'static str, description: &'static str) -> Column {
+        Column { name, format: "string", description, priority: 1 }
+    }
 }
 
-/// A number column.
-pub(crate) const fn number(name: &'static str, description: &'static str) -> Column {
-    Column { name, format: "integer", description, priority: 0 }
-}
-
-/// A text column that is shown with `-o wide`.
-pub(crate) const fn wide(name: &'static str, description: &'static str) -> Column {
-    Column { name, format: "string", description, priority: 1 }
-}
-
-pub(crate) const AGE: Column = text(
+pub(crate) const AGE: Column = Column::text(
     "Age",
     "CreationTimestamp is a timestamp representing the server time when this object was created. It is not \
      guaranteed to be set in happens-before order across separate operations. Clients may not set this value. It \
@@ -36,4 +38,4 @@ pub(crate) const AGE: Column = text(
 
 /// The only column of kinds that define none.
 pub(crate) const CREATED_AT: Column =
-    text("Created At", "When the object was created, in RFC 3339 form and in UTC.");
+    Column::text("Created At", "When the object was created, in RFC 3339 form and in UTC.");

@@ -13,7 +13,7 @@ use labkit_api::{GroupVersionKind, Object, Resource, Scope, Verb};
 use schemars::{JsonSchema, SchemaGenerator};
 
 pub use column::Column;
-pub(crate) use column::{AGE, CREATED_AT, number, text, wide};
+pub(crate) use column::{AGE, CREATED_AT};
 pub use custom::{CustomDefinition, ScalePaths, WebhookConversion};
 pub(crate) use normalize::{normalize_built_in, normalize_metadata};
 pub use prepare::restore_field;

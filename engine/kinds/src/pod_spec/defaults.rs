@@ -3,6 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::disabled_fields::drop_disabled_fields;
+use crate::json::items_mut;
 
 type Fields = Map<String, Value>;
 
@@ -55,7 +56,7 @@ pub fn mirror_service_account(spec: &mut Fields) {
 }
 
 fn objects(list: Option<&mut Value>) -> impl Iterator<Item = &mut Fields> {
-    list.and_then(Value::as_array_mut).into_iter().flatten().filter_map(Value::as_object_mut)
+    items_mut(list).filter_map(Value::as_object_mut)
 }
 
 fn set_container_defaults(container: &mut Fields) {

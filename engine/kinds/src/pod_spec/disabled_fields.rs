@@ -2,25 +2,25 @@
 
 use serde_json::{Map, Value};
 
+use crate::json::items_mut;
+
 /// Removes `schedulingGroup` (gate GenericWorkload), `stopSignal` (ContainerStopSignals) and the projected volume
 /// sources for certificates (ClusterTrustBundleProjection, PodCertificateRequest).
 pub(crate) fn drop_disabled_fields(spec: &mut Map<String, Value>) {
     spec.shift_remove("schedulingGroup");
     for field in ["initContainers", "containers", "ephemeralContainers"] {
-        for container in items(spec.get_mut(field)) {
+        for container in items_mut(spec.get_mut(field)) {
             remove(container.get_mut("lifecycle"), "stopSignal");
         }
     }
-    for volume in items(spec.get_mut("volumes")) {
-        for source in items(volume.get_mut("projected").and_then(|projected| projected.get_mut("sources"))) {
+    for volume in items_mut(spec.get_mut("volumes")) {
+        for source in
+            items_mut(volume.get_mut("projected").and_then(|projected| projected.get_mut("sources")))
+        {
             remove(Some(&mut *source), "clusterTrustBundle");
             remove(Some(source), "podCertificate");
         }
     }
-}
-
-fn items(list: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {
-    list.and_then(Value::as_array_mut).into_iter().flatten()
 }
 
 fn remove(object: Option<&mut Value>, field: &str) {

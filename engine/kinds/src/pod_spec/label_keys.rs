@@ -5,28 +5,26 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use crate::json::{items_mut, list};
+
 type Labels = BTreeMap<String, String>;
 
 /// Completes the label selectors of a new pod's affinity terms and topology spread constraints.
 pub(crate) fn apply_match_label_keys(spec: &mut Value, labels: &Labels) {
     for affinity in ["podAffinity", "podAntiAffinity"] {
         let Some(affinity) = spec.get_mut("affinity").and_then(|all| all.get_mut(affinity)) else { continue };
-        for term in items(affinity, "requiredDuringSchedulingIgnoredDuringExecution") {
+        for term in items_mut(affinity.get_mut("requiredDuringSchedulingIgnoredDuringExecution")) {
             merge_term(term, labels);
         }
-        for preferred in items(affinity, "preferredDuringSchedulingIgnoredDuringExecution") {
+        for preferred in items_mut(affinity.get_mut("preferredDuringSchedulingIgnoredDuringExecution")) {
             if let Some(term) = preferred.get_mut("podAffinityTerm") {
                 merge_term(term, labels);
             }
         }
     }
-    for constraint in items(spec, "topologySpreadConstraints") {
+    for constraint in items_mut(spec.get_mut("topologySpreadConstraints")) {
         merge_keys(constraint, "matchLabelKeys", "In", labels);
     }
-}
-
-fn items<'a>(owner: &'a mut Value, field: &str) -> impl Iterator<Item = &'a mut Value> {
-    owner.get_mut(field).and_then(Value::as_array_mut).into_iter().flatten()
 }
 
 fn merge_term(term: &mut Value, labels: &Labels) {
@@ -36,7 +34,7 @@ fn merge_term(term: &mut Value, labels: &Labels) {
 
 /// A missing selector stays missing, because it matches nothing.
 fn merge_keys(owner: &mut Value, field: &str, operator: &str, labels: &Labels) {
-    let keys = owner.get(field).and_then(Value::as_array).cloned().unwrap_or_default();
+    let keys = list(owner, field).to_vec();
     let requirements = keys.iter().filter_map(Value::as_str).filter_map(|key| {
         let value = labels.get(key)?;
         Some(json!({"key": key, "operator": operator, "values": [value]}))

@@ -5,7 +5,7 @@ use labkit_api::StatusCause;
 use labkit_api::pod_amounts::qos_class;
 use serde_json::{Value, json};
 
-use crate::json::{list, text};
+use crate::json::{items_mut, list, text};
 use crate::validation::field;
 
 /// The fields of a container that a resize can change.
@@ -17,7 +17,7 @@ const RESIZABLE: [&str; 2] = ["cpu", "memory"];
 pub(crate) fn resized_spec(new: &Value, old: &Value) -> Value {
     let mut spec = old.clone();
     for containers in ["containers", "initContainers"] {
-        for container in spec.get_mut(containers).and_then(Value::as_array_mut).into_iter().flatten() {
+        for container in items_mut(spec.get_mut(containers)) {
             let name = text(container, "name").to_owned();
             let after = list(new, containers).iter().find(|after| text(after, "name") == name);
             let (Some(after), Some(fields)) = (after, container.as_object_mut()) else { continue };

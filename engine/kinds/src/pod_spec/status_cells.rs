@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use labkit_api::{Object, Time};
 use serde_json::Value;
 
-use crate::json::{list, text};
+use crate::json::{list, spec_of, status_of, text};
 use crate::table;
 
 /// A pod's state in the form of `kubectl get pods`.
@@ -31,8 +31,8 @@ impl Restarts {
 }
 
 pub(crate) fn summarize(object: &Object, now: Timestamp) -> Summary {
-    let spec = object.rest.get("spec").unwrap_or(&Value::Null);
-    let status = object.rest.get("status").unwrap_or(&Value::Null);
+    let spec = spec_of(object);
+    let status = status_of(object);
     let phase = text(status, "phase");
     let mut reason = match text(status, "reason") {
         "" => phase.to_owned(),

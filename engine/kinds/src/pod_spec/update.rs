@@ -5,7 +5,7 @@
 use labkit_api::StatusCause;
 use serde_json::{Value, json};
 
-use crate::json::{list, string_map, text};
+use crate::json::{items_mut, list, string_map, text};
 use crate::validation::field::{self, FormattedValue, format_go_map};
 
 const TERMS: &str =
@@ -115,7 +115,7 @@ fn terms(spec: &Value) -> &[Value] {
 fn without_mutable_fields(spec: &Value, is_gated: bool) -> Value {
     let mut spec = spec.clone();
     for field in ["containers", "initContainers"] {
-        for container in spec.get_mut(field).and_then(Value::as_array_mut).into_iter().flatten() {
+        for container in items_mut(spec.get_mut(field)) {
             container["image"] = json!("");
         }
     }

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::field::{self, invalid_all};
 use super::selectors::{self, as_json, validate_label_selector};
 use super::webhooks::{set_scopes, supported, validate_match_conditions};
-use crate::json::{list, text};
+use crate::json::{list, text, texts};
 use crate::kind::{self, Strategy};
 
 const OPERATIONS: &[&str] = &["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
@@ -170,7 +170,7 @@ fn validate_rule(rule: &Value, path: &str) -> Vec<StatusCause> {
     let at = |field: &str| format!("{path}.{field}");
     let mut errors = Vec::new();
     let mut names = BTreeSet::new();
-    for (index, name) in list(rule, "resourceNames").iter().filter_map(Value::as_str).enumerate() {
+    for (index, name) in texts(rule, "resourceNames").enumerate() {
         let at = format!("{path}.resourceNames[{index}]");
         errors.extend(invalid_all(&at, name, is_path_segment_name(name)));
         if !names.insert(name) {

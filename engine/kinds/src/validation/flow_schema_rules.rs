@@ -5,7 +5,7 @@ use labkit_api::validation::{is_dns1123_label, is_dns1123_subdomain};
 use serde_json::Value;
 
 use super::field;
-use crate::flow_control::schema::items;
+use crate::json::{items_of, list};
 
 const VERBS: [&str; 9] =
     ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
@@ -16,7 +16,7 @@ const SUBJECTS: [(&str, &str); 3] =
 
 pub(crate) fn validate(rule: &Value, path: &str, errors: &mut Vec<StatusCause>) {
     let each = |name: &'static str| {
-        items(&rule[name])
+        list(rule, name)
             .iter()
             .enumerate()
             .map(move |(index, item)| (item, format!("{path}.{name}[{index}]")))
@@ -80,7 +80,7 @@ fn validate_resource_rule(rule: &Value, path: &str, errors: &mut Vec<StatusCause
         let missing = format!("resource rules must supply at least one {what}");
         named_items(&rule[name], &format!("{path}.{name}"), &missing, &format!("{what}s"), errors);
     }
-    if rule["clusterScope"] == true && items(&rule["namespaces"]).is_empty() {
+    if rule["clusterScope"] == true && list(rule, "namespaces").is_empty() {
         return;
     }
     let path = format!("{path}.namespaces");
@@ -110,7 +110,7 @@ fn named_items<'a>(
     what: &str,
     errors: &mut Vec<StatusCause>,
 ) -> Vec<&'a str> {
-    let names: Vec<&str> = items(list).iter().filter_map(Value::as_str).collect();
+    let names: Vec<&str> = items_of(Some(list)).iter().filter_map(Value::as_str).collect();
     if names.is_empty() {
         errors.push(field::required(path, missing));
     }

@@ -6,7 +6,7 @@ use labkit_api::{Quantity, StatusCause};
 use serde_json::Value;
 
 use super::field::{self, FormattedValue, quoted};
-use crate::json::{list, text};
+use crate::json::{list, text, texts};
 
 const SCOPES: &[&str] = &[
     "BestEffort",
@@ -71,7 +71,7 @@ pub(crate) fn validate(spec: &Value) -> Vec<StatusCause> {
         !SCOPES.contains(&scope)
             || limited.iter().filter(|name| is_standard(name)).all(|name| of_scope(&name))
     };
-    let scopes: Vec<&str> = list(spec, "scopes").iter().filter_map(Value::as_str).collect();
+    let scopes: Vec<&str> = texts(spec, "scopes").collect();
     let shown = || {
         let names: Vec<String> = scopes.iter().map(|scope| quoted(scope)).collect();
         FormattedValue::literal(format!("[]core.ResourceQuotaScope{{{}}}", names.join(", ")))

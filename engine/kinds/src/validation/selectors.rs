@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::field::{self, FormattedValue, invalid_all};
 use super::metadata::validate_labels;
-use crate::json::{list, string_map, text};
+use crate::json::{list, string_map, text, texts};
 
 /// Validates a `metav1.LabelSelector`.
 pub(crate) fn validate_label_selector(selector: &Value, path: &str) -> Vec<StatusCause> {
@@ -69,7 +69,7 @@ fn validate_operator(requirement: &Value, path: &str) -> Option<StatusCause> {
 fn validate_key_and_values(requirement: &Value, path: &str) -> Vec<StatusCause> {
     let key = text(requirement, "key");
     let mut errors = invalid_all(&format!("{path}.key"), key, is_qualified_name(key));
-    for (index, value) in list(requirement, "values").iter().filter_map(Value::as_str).enumerate() {
+    for (index, value) in texts(requirement, "values").enumerate() {
         errors.extend(invalid_all(&format!("{path}.values[{index}]"), value, is_valid_label_value(value)));
     }
     errors
@@ -106,7 +106,7 @@ pub(crate) fn format_label_selector(selector: &Value) -> String {
         .map(|(key, value)| format!("{key}: {value},"))
         .collect();
     let requirement = |requirement: &Value| {
-        let values: Vec<&str> = list(requirement, "values").iter().filter_map(Value::as_str).collect();
+        let values: Vec<&str> = texts(requirement, "values").collect();
         let (key, operator) = (text(requirement, "key"), text(requirement, "operator"));
         format!("LabelSelectorRequirement{{Key:{key},Operator:{operator},Values:[{}],}},", values.join(" "))
     };

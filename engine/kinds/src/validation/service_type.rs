@@ -10,7 +10,7 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::field::{self, FormattedValue, quoted};
-use crate::json::{list, text};
+use crate::json::{items_mut, list, string_list, text};
 
 const FAMILIES: &[&str] = &["IPv4", "IPv6"];
 const FAMILY_POLICIES: &[&str] = &["PreferDualStack", "RequireDualStack", "SingleStack"];
@@ -49,7 +49,7 @@ pub(crate) fn patch_allocated_values(spec: &mut Value, old: &Value) {
             list(spec, "ports").iter().filter_map(|port| port["nodePort"].as_i64()).collect()
         };
         let used: BTreeSet<i64> = &numbers(old) & &numbers(spec);
-        for port in spec.get_mut("ports").and_then(Value::as_array_mut).into_iter().flatten() {
+        for port in items_mut(spec.get_mut("ports")) {
             let before = list(old, "ports").iter().rfind(|old| text(old, "name") == text(port, "name"));
             let given = before.and_then(|before| before["nodePort"].as_i64());
             if let (None, Some(given)) = (port.get("nodePort"), given.filter(|given| !used.contains(given))) {
@@ -84,7 +84,7 @@ pub(crate) fn drop_type_dependent_fields(spec: &mut Value, old: &Value) {
             fields.shift_remove(name);
         }
     }
-    for port in fields.get_mut("ports").and_then(Value::as_array_mut).into_iter().flatten() {
+    for port in items_mut(fields.get_mut("ports")) {
         if let Some(port) = port.as_object_mut().filter(|_| drops_ports) {
             port.shift_remove("nodePort");
         }
@@ -93,11 +93,10 @@ pub(crate) fn drop_type_dependent_fields(spec: &mut Value, old: &Value) {
 
 /// Sets the defaults of `ipFamilies` and `ipFamilyPolicy`, and returns errors for families that the cluster lacks.
 pub fn init_ip_families(service: &mut Object, old: Option<&Object>) -> Vec<StatusCause> {
-    let null = Value::Null;
     let Some(spec) = service.rest.get_mut("spec").filter(|spec| has_cluster_ip(spec)) else {
         return Vec::new();
     };
-    let old = old.and_then(|old| old.rest.get("spec")).unwrap_or(&null);
+    let old = old.and_then(|old| old.rest.get("spec")).unwrap_or(&Value::Null);
     let ip = text(spec, "clusterIP").to_owned();
     let has_selector = spec["selector"].as_object().is_some_and(|selector| !selector.is_empty());
     let is_free = ip == "None" && !has_selector;
@@ -108,8 +107,7 @@ pub fn init_ip_families(service: &mut Object, old: Option<&Object>) -> Vec<Statu
         (policy, _) => policy,
     };
     let policy = policy.to_owned();
-    let mut families: Vec<String> =
-        list(spec, "ipFamilies").iter().filter_map(Value::as_str).map(str::to_owned).collect();
+    let mut families: Vec<String> = string_list(spec, "ipFamilies");
     let errors = validate_families(&policy, &families);
     if !errors.is_empty() {
         return errors;

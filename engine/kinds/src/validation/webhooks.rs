@@ -9,19 +9,21 @@ use serde_json::{Map, Value, json};
 use super::admission_expressions::Scope;
 use super::selectors::validate_label_selector;
 use super::{client_config, field};
-use crate::json::{list, text as text_of};
-use crate::kind::{AGE, Column, number};
+use crate::json::{items_mut, items_of, list, text};
+use crate::kind::{AGE, Column};
 use crate::table;
 
-pub(crate) const COLUMNS: &[Column] =
-    &[number("Webhooks", "Webhooks indicates the number of webhooks registered in this configuration"), AGE];
+pub(crate) const COLUMNS: &[Column] = &[
+    Column::number("Webhooks", "Webhooks indicates the number of webhooks registered in this configuration"),
+    AGE,
+];
 
 const MATCH_CONDITIONS_MAX: usize = 64;
 const SECONDS: std::ops::RangeInclusive<i64> = 1..=30;
 
 /// Sets the defaults that all webhooks share, and those in `more`.
 pub(crate) fn set_defaults(object: &mut Object, more: &[(&str, &str)]) {
-    for webhook in object.rest.get_mut("webhooks").and_then(Value::as_array_mut).into_iter().flatten() {
+    for webhook in items_mut(object.rest.get_mut("webhooks")) {
         let Some(webhook) = webhook.as_object_mut() else { continue };
         let mut fill = |name: &str, value: Value| {
             webhook.entry(name).or_insert(value);
@@ -43,7 +45,7 @@ pub(crate) fn set_defaults(object: &mut Object, more: &[(&str, &str)]) {
 
 /// Sets the default scope of rules, which is `*`.
 pub(crate) fn set_scopes(of: &mut Map<String, Value>, field: &str) {
-    for rule in of.get_mut(field).and_then(Value::as_array_mut).into_iter().flatten() {
+    for rule in items_mut(of.get_mut(field)) {
         set_missing_field(rule, "scope", json!("*"));
     }
 }
@@ -66,7 +68,7 @@ pub(crate) fn validate(object: &Object) -> Vec<StatusCause> {
     let mut names: Vec<&str> = Vec::new();
     for (index, webhook) in webhooks(object).iter().enumerate() {
         let path = |field: &str| format!("webhooks[{index}].{field}");
-        let name = text_of(webhook, "name");
+        let name = text(webhook, "name");
         if name.split('.').filter(|segment| !segment.is_empty()).count() < 3 {
             let why = "should be a domain with at least three segments separated by dots";
             errors.push(field::invalid(path("name"), name, why));
@@ -78,23 +80,15 @@ pub(crate) fn validate(object: &Object) -> Vec<StatusCause> {
             let why = "must specify one of v1, v1beta1";
             errors.push(field::required(path("admissionReviewVersions"), why));
         }
-        match text_of(webhook, "sideEffects") {
+        match text(webhook, "sideEffects") {
             "" => {
                 let why = "must specify one of None, NoneOnDryRun";
                 errors.push(field::required(path("sideEffects"), why));
             }
             effects => errors.extend(supported(path("sideEffects"), effects, &["None", "NoneOnDryRun"])),
         }
-        errors.extend(supported(
-            path("failurePolicy"),
-            text_of(webhook, "failurePolicy"),
-            &["Fail", "Ignore"],
-        ));
-        errors.extend(supported(
-            path("matchPolicy"),
-            text_of(webhook, "matchPolicy"),
-            &["Equivalent", "Exact"],
-        ));
+        errors.extend(supported(path("failurePolicy"), text(webhook, "failurePolicy"), &["Fail", "Ignore"]));
+        errors.extend(supported(path("matchPolicy"), text(webhook, "matchPolicy"), &["Equivalent", "Exact"]));
         let seconds = webhook.get("timeoutSeconds").and_then(Value::as_i64);
         if let Some(seconds) = seconds.filter(|seconds| !SECONDS.contains(seconds)) {
             let why = "the timeout value must be between 1 and 30 seconds";
@@ -127,11 +121,11 @@ pub(crate) fn validate_match_conditions(owner: &Value, path: &str, errors: &mut 
     let mut names: Vec<&str> = Vec::new();
     for (index, condition) in conditions.iter().enumerate() {
         let at = |name: &str| format!("{path}[{index}].{name}");
-        errors.extend(match text_of(condition, "expression").trim() {
+        errors.extend(match text(condition, "expression").trim() {
             "" => Some(field::required(at("expression"), "")),
             source => scope.validate(at("expression"), source, &["bool"]),
         });
-        let name = text_of(condition, "name");
+        let name = text(condition, "name");
         if name.is_empty() {
             errors.push(field::required(at("name"), ""));
             continue;
@@ -155,5 +149,5 @@ pub(crate) fn cells(object: &Object, now: Timestamp) -> Vec<Value> {
 }
 
 fn webhooks(object: &Object) -> &[Value] {
-    object.rest.get("webhooks").and_then(Value::as_array).map_or(&[], Vec::as_slice)
+    items_of(object.rest.get("webhooks"))
 }

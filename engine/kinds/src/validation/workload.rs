@@ -5,13 +5,8 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::field::{self, FormattedValue, format_go_map};
-use crate::json::string_map;
+use crate::json::{items_of, list, string_map, texts};
 use crate::pod_spec;
-
-/// Returns a list field; empty if there is none.
-pub fn list<'a>(value: Option<&'a Value>, field: &str) -> &'a [Value] {
-    value.and_then(|value| value.get(field)).and_then(Value::as_array).map_or(&[], Vec::as_slice)
-}
 
 /// Sets defaults in the pod template at `path`. Missing parents are created, as Go's struct fields always exist.
 pub(crate) fn set_template_defaults(object: &mut Object, path: &[&str]) {
@@ -45,9 +40,8 @@ pub(crate) fn validate_replicas(object: &Object) -> Vec<StatusCause> {
 /// Validates the selector and checks that it matches the template's labels. `noun` is the kind's name in error
 /// messages; with `None`, the selector may be empty.
 pub(crate) fn validate_selector(object: &Object, noun: Option<&str>) -> Vec<StatusCause> {
-    let null = Value::Null;
     let mut errors = Vec::new();
-    let selector = object.at(&["spec", "selector"]).unwrap_or(&null);
+    let selector = object.at(&["spec", "selector"]).unwrap_or(&Value::Null);
     let is_empty = |field| {
         selector.get(field).is_none_or(|part| {
             part.as_object()
@@ -60,7 +54,7 @@ pub(crate) fn validate_selector(object: &Object, noun: Option<&str>) -> Vec<Stat
         let shown = FormattedValue::literal(format_label_selector(selector));
         errors.push(field::invalid("spec.selector", shown, &format!("empty selector is invalid for {noun}")));
     }
-    let template = object.at(&["spec", "template"]).unwrap_or(&null);
+    let template = object.at(&["spec", "template"]).unwrap_or(&Value::Null);
     let labels = string_map(template.get("metadata").and_then(|metadata| metadata.get("labels")));
     let misfit = || {
         let shown =
@@ -88,8 +82,7 @@ pub(crate) fn validate_selector(object: &Object, noun: Option<&str>) -> Vec<Stat
 
 /// The selector is immutable.
 pub(crate) fn validate_selector_update(object: &Object, old: &Object) -> Vec<StatusCause> {
-    let null = Value::Null;
-    let selector = object.at(&["spec", "selector"]).unwrap_or(&null);
+    let selector = object.at(&["spec", "selector"]).unwrap_or(&Value::Null);
     if Some(selector) == old.at(&["spec", "selector"]) {
         return Vec::new();
     }
@@ -108,7 +101,7 @@ pub(crate) fn format_label_selector(selector: &Value) -> String {
     };
     let requirement = |requirement: &Value| {
         let text = |name| requirement.get(name).and_then(Value::as_str).unwrap_or_default();
-        let values = list(Some(requirement), "values").iter().filter_map(Value::as_str).map(field::quoted);
+        let values = texts(requirement, "values").map(field::quoted);
         let values: Vec<String> = values.collect();
         let values = if values.is_empty() {
             "[]string(nil)".to_owned()
@@ -121,7 +114,7 @@ pub(crate) fn format_label_selector(selector: &Value) -> String {
             text("operator")
         )
     };
-    let expressions: Vec<String> = list(Some(selector), "matchExpressions").iter().map(requirement).collect();
+    let expressions: Vec<String> = list(selector, "matchExpressions").iter().map(requirement).collect();
     let expressions = match expressions.as_slice() {
         [] => "(nil)".to_owned(),
         some => format!("{{{}}}", some.join(", ")),
@@ -134,7 +127,7 @@ pub(crate) fn format_label_selector(selector: &Value) -> String {
 /// The cells CONTAINERS, IMAGES and SELECTOR of wide tables.
 pub(crate) fn wide_cells(object: &Object, path: &[&str]) -> [Value; 3] {
     let below = |tail: &[&str]| object.at(&[path, tail].concat());
-    let containers = list(below(&["template", "spec"]), "containers");
+    let containers = items_of(below(&["template", "spec", "containers"]));
     let join = |field: &str| {
         let parts: Vec<&str> =
             containers.iter().filter_map(|container| container.get(field)?.as_str()).collect();

@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::{namespaces, pods};
-use labkit_kinds::json::{string_map, text};
+use labkit_kinds::json::{spec_of, string_map, text};
 use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 
@@ -175,7 +175,7 @@ fn template_path(kind: &Kind) -> Option<&'static [&'static str]> {
 }
 
 fn view(pod: &Object) -> Pod<'_> {
-    Pod { annotations: &pod.metadata.annotations, spec: pod.rest.get("spec").unwrap_or(&Value::Null) }
+    Pod { annotations: &pod.metadata.annotations, spec: spec_of(pod) }
 }
 
 /// Describes how a pod violates a level: `PodSecurity "baseline:latest": host namespaces (hostPID=true)`.

@@ -3,8 +3,7 @@
 use labkit_api::Object;
 use labkit_expr::Expression;
 use labkit_kinds::groups::admissionregistration::mutating_admission_policies::PatchType;
-use labkit_kinds::json::text;
-use labkit_kinds::validation::workload::list;
+use labkit_kinds::json::{list, spec_of, text};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -111,8 +110,8 @@ pub(super) struct ParameterReference {
 }
 
 pub(super) fn policy(object: &Object) -> Vec<Policy> {
-    let (name, spec) = (object.metadata.name.clone(), object.rest.get("spec").unwrap_or(&Value::Null));
-    let mutations = || list(Some(spec), "mutations").iter().map(mutation).collect::<Result<_, _>>();
+    let (name, spec) = (object.metadata.name.clone(), spec_of(object));
+    let mutations = || list(spec, "mutations").iter().map(mutation).collect::<Result<_, _>>();
     match Policy::deserialize(spec).and_then(|policy| Ok(Policy { mutations: mutations()?, ..policy })) {
         Ok(policy) => vec![Policy { name, ..policy }],
         Err(_) if text(spec, "failurePolicy") == "Ignore" => Vec::new(),
@@ -131,7 +130,7 @@ fn mutation(value: &Value) -> Result<Mutation, serde_json::Error> {
 }
 
 pub(super) fn binding(object: &Object) -> Vec<Binding> {
-    let (name, spec) = (object.metadata.name.clone(), object.rest.get("spec").unwrap_or(&Value::Null));
+    let (name, spec) = (object.metadata.name.clone(), spec_of(object));
     let mut binding = Binding::deserialize(spec).unwrap_or_else(|error| {
         let error = format!("invalid binding {name:?}: {error}");
         let match_resources = MatchCriteria::of_invalid(&spec["matchResources"], error);

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use labkit_api::{LabelSelector, Object};
 use labkit_expr::{Environment, Expression};
-use labkit_kinds::json::text;
+use labkit_kinds::json::{items_of, text};
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::client_config::ClientConfig;
 use serde::{Deserialize, Deserializer};
@@ -172,7 +172,7 @@ impl<T> Configurations<T> {
 
 /// Returns the webhooks of a configuration.
 pub(super) fn webhooks(configuration: &Object) -> Vec<Webhook> {
-    let webhooks = configuration.at(&["webhooks"]).and_then(Value::as_array).into_iter().flatten();
+    let webhooks = items_of(configuration.at(&["webhooks"])).iter();
     let parsed = webhooks.filter_map(|webhook| {
         let name = text(webhook, "name");
         let id = format!("{}/{name}", configuration.metadata.name);

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
-use labkit_kinds::json::{list, text};
+use labkit_kinds::json::{string_list, text};
 use serde_json::{Value, json};
 
 use super::TokenResult;
@@ -69,19 +69,15 @@ fn user(status: &Value, access: &AccessControl, wanted: &[String]) -> TokenResul
             error => Err(error.to_owned()),
         };
     }
-    let texts = |values: &[Value]| -> Vec<String> {
-        values.iter().filter_map(Value::as_str).map(str::to_owned).collect()
-    };
-    let audiences = access.audiences_or_default(&texts(list(status, "audiences")));
+    let audiences = access.audiences_or_default(&string_list(status, "audiences"));
     let audiences: Vec<String> = wanted.iter().filter(|one| audiences.contains(one)).cloned().collect();
     if audiences.is_empty() {
         return Ok(None);
     }
     let user = &status["user"];
     let extra = user["extra"].as_object().into_iter().flatten();
-    let extra: BTreeMap<String, Vec<String>> = extra
-        .map(|(key, values)| (key.clone(), texts(values.as_array().map_or(&[][..], Vec::as_slice))))
-        .collect();
-    let (name, uid, groups) = (text(user, "username"), text(user, "uid"), texts(list(user, "groups")));
+    let extra: BTreeMap<String, Vec<String>> =
+        extra.map(|(key, _)| (key.clone(), string_list(&user["extra"], key))).collect();
+    let (name, uid, groups) = (text(user, "username"), text(user, "uid"), string_list(user, "groups"));
     Ok(Some((UserInfo { name: name.to_owned(), uid: uid.to_owned(), groups, extra }, audiences)))
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use labkit_api::{Object, Status, UserInfo};
 use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
-use labkit_kinds::json::list;
+use labkit_kinds::json::{list, string_list, texts};
 use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 
@@ -120,21 +120,18 @@ struct Permission {
 }
 
 fn permissions_of(rule: &Value) -> Vec<Permission> {
-    let texts = |field: &str| -> Vec<String> {
-        list(rule, field).iter().filter_map(Value::as_str).map(str::to_owned).collect()
-    };
-    let names: Vec<Option<String>> = match texts("resourceNames") {
+    let names: Vec<Option<String>> = match string_list(rule, "resourceNames") {
         none if none.is_empty() => vec![None],
         names => names.into_iter().map(Some).collect(),
     };
     let mut parts = Vec::new();
-    for verb in texts("verbs") {
-        for url in texts("nonResourceURLs") {
+    for verb in string_list(rule, "verbs") {
+        for url in string_list(rule, "nonResourceURLs") {
             let (group, resource) = (String::new(), String::new());
             parts.push(Permission { verb: verb.clone(), group, resource, name: None, url: Some(url) });
         }
-        for group in texts("apiGroups") {
-            for resource in texts("resources") {
+        for group in string_list(rule, "apiGroups") {
+            for resource in string_list(rule, "resources") {
                 for name in &names {
                     let (verb, group) = (verb.clone(), group.clone());
                     parts.push(Permission {
@@ -156,10 +153,7 @@ fn covers(rule: &Value, part: &Permission) -> bool {
         return false;
     }
     if let Some(url) = &part.url {
-        return list(rule, "nonResourceURLs")
-            .iter()
-            .filter_map(Value::as_str)
-            .any(|held| non_resource_url_matches(held, url));
+        return texts(rule, "nonResourceURLs").any(|held| non_resource_url_matches(held, url));
     }
     let (resource, subresource) = part.resource.split_once('/').unwrap_or((&part.resource, ""));
     let own_names = list(rule, "resourceNames");

@@ -9,6 +9,7 @@ use labkit_kinds::groups::core::pods::{self, MIRROR_ANNOTATION};
 use labkit_kinds::groups::core::{persistent_volume_claims, persistent_volumes};
 use labkit_kinds::groups::resource::resource_slices;
 use labkit_kinds::groups::storage::volume_attachments;
+use labkit_kinds::json::{list, text};
 use serde_json::Value;
 
 use super::{Attributes, Decision, rbac};
@@ -224,10 +225,6 @@ fn is_related(registry: &Registry, node: &str, attributes: &Attributes) -> bool 
     }
 }
 
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value.get(field).and_then(Value::as_str).unwrap_or_default()
-}
-
 /// Whether `names` is true for any pod in the namespace that runs on the node. Mirror pods are ignored, because the
 /// kubelet creates them itself.
 fn is_used_by_pod(
@@ -252,7 +249,7 @@ fn has_pod(registry: &Registry, node: &str, namespace: &str, matches: impl Fn(&O
 fn is_device_claim_used(registry: &Registry, node: &str, namespace: &str, claim: &str) -> bool {
     has_pod(registry, node, namespace, |pod| {
         let names = |part: &str, field: &str| {
-            let claims = pod.rest.get(part).into_iter().flat_map(|part| items(part, field));
+            let claims = pod.rest.get(part).into_iter().flat_map(|part| list(part, field));
             claims.into_iter().any(|one| text(one, "resourceClaimName") == claim)
         };
         names("spec", "resourceClaims")
@@ -302,24 +299,21 @@ fn is_secret_of_a_volume(registry: &Registry, node: &str, namespace: &str, name:
     })
 }
 
-fn items<'a>(value: &'a Value, field: &str) -> impl Iterator<Item = &'a Value> {
-    value.get(field).and_then(Value::as_array).into_iter().flatten()
-}
-
 fn volumes(pod: &Value) -> impl Iterator<Item = &Value> {
-    items(pod, "volumes")
+    list(pod, "volumes").iter()
 }
 
 fn containers(pod: &Value) -> impl Iterator<Item = &Value> {
-    ["containers", "initContainers", "ephemeralContainers"].into_iter().flat_map(|field| items(pod, field))
+    ["containers", "initContainers", "ephemeralContainers"].into_iter().flat_map(|field| list(pod, field))
 }
 
 /// Whether a container reads environment variables from the object.
 fn is_in_environment(pod: &Value, key_reference: &str, reference: &str, name: &str) -> bool {
     containers(pod).any(|container| {
-        let one =
-            items(container, "env").filter_map(|variable| variable.get("valueFrom")?.get(key_reference));
-        let all = items(container, "envFrom").filter_map(|from| from.get(reference));
+        let one = list(container, "env")
+            .iter()
+            .filter_map(|variable| variable.get("valueFrom")?.get(key_reference));
+        let all = list(container, "envFrom").iter().filter_map(|from| from.get(reference));
         one.chain(all).any(|from| text(from, "name") == name)
     })
 }
@@ -328,7 +322,7 @@ fn is_in_environment(pod: &Value, key_reference: &str, reference: &str, name: &s
 fn is_projected(pod: &Value, field: &str, name: &str) -> bool {
     let projected = volumes(pod).filter_map(|volume| volume.get("projected"));
     projected
-        .flat_map(|projected| items(projected, "sources"))
+        .flat_map(|projected| list(projected, "sources"))
         .filter_map(|source| source.get(field))
         .any(|source| text(source, "name") == name)
 }
@@ -350,7 +344,7 @@ pub(crate) fn uses_secret(pod: &Value, name: &str) -> bool {
                     .any(|found| text(found, "name") == name)
         })
     };
-    items(pod, "imagePullSecrets").any(|secret| text(secret, "name") == name)
+    list(pod, "imagePullSecrets").iter().any(|secret| text(secret, "name") == name)
         || is_in_environment(pod, "secretKeyRef", "secretRef", name)
         || is_projected(pod, "secret", name)
         || volumes(pod).any(of_volume)
@@ -360,27 +354,28 @@ pub(crate) fn uses_secret(pod: &Value, name: &str) -> bool {
 pub(crate) fn referenced_resource(pod: &Value) -> Option<&'static str> {
     let environment = |key: &str, all: &str| {
         containers(pod).any(|container| {
-            items(container, "env")
+            list(container, "env")
+                .iter()
                 .any(|one| one.get("valueFrom").is_some_and(|from| from.get(key).is_some()))
-                || items(container, "envFrom").any(|from| from.get(all).is_some())
+                || list(container, "envFrom").iter().any(|from| from.get(all).is_some())
         })
     };
     let volume = |field: &str| {
         volumes(pod).any(|volume| {
             volume.get(field).is_some()
                 || volume.get("projected").is_some_and(|projected| {
-                    items(projected, "sources").any(|source| source.get(field).is_some())
+                    list(projected, "sources").iter().any(|source| source.get(field).is_some())
                 })
         })
     };
-    if items(pod, "imagePullSecrets").next().is_some()
+    if !list(pod, "imagePullSecrets").is_empty()
         || environment("secretKeyRef", "secretRef")
         || volume("secret")
     {
         Some("secrets")
     } else if environment("configMapKeyRef", "configMapRef") || volume("configMap") {
         Some("configmaps")
-    } else if items(pod, "resourceClaims").next().is_some() {
+    } else if !list(pod, "resourceClaims").is_empty() {
         Some("resourceclaims")
     } else if volume("persistentVolumeClaim") {
         Some("persistentvolumeclaims")

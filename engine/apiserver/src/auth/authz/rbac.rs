@@ -5,7 +5,7 @@
 
 use labkit_api::{Object, UserInfo};
 use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
-use labkit_kinds::json::{list, text};
+use labkit_kinds::json::{items_of, list, text, texts};
 use serde_json::Value;
 
 use super::{Attributes, Decision, non_resource_url_matches};
@@ -126,7 +126,7 @@ pub(crate) fn rules_of_role(registry: &Registry, binding: &Object) -> Result<Vec
 }
 
 pub(crate) fn rules_in_role(role: &Object) -> Vec<Value> {
-    role.rest.get("rules").and_then(Value::as_array).cloned().unwrap_or_default()
+    items_of(role.rest.get("rules")).to_vec()
 }
 
 pub(crate) fn rule_allows(rule: &Value, attributes: &Attributes) -> bool {
@@ -134,10 +134,7 @@ pub(crate) fn rule_allows(rule: &Value, attributes: &Attributes) -> bool {
         return false;
     }
     if let Some(path) = &attributes.path {
-        return list(rule, "nonResourceURLs")
-            .iter()
-            .filter_map(Value::as_str)
-            .any(|url| non_resource_url_matches(url, path));
+        return texts(rule, "nonResourceURLs").any(|url| non_resource_url_matches(url, path));
     }
     let resource_names = list(rule, "resourceNames");
     list_matches(rule, "apiGroups", &attributes.group)
@@ -147,12 +144,12 @@ pub(crate) fn rule_allows(rule: &Value, attributes: &Attributes) -> bool {
 
 /// Whether the list contains the value or `*`.
 pub(crate) fn list_matches(rule: &Value, field: &str, wanted: &str) -> bool {
-    list(rule, field).iter().filter_map(Value::as_str).any(|name| name == "*" || name == wanted)
+    texts(rule, field).any(|name| name == "*" || name == wanted)
 }
 
 /// Whether the rule covers a resource. Its entries have the forms `*`, `pods`, `pods/log` and `*/log`.
 pub(crate) fn resource_matches(rule: &Value, resource: &str, subresource: &str) -> bool {
-    list(rule, "resources").iter().filter_map(Value::as_str).any(|named| match named.split_once('/') {
+    texts(rule, "resources").any(|named| match named.split_once('/') {
         _ if named == "*" => true,
         None => named == resource && subresource.is_empty(),
         Some((of, sub)) => sub == subresource && !subresource.is_empty() && (of == "*" || of == resource),

@@ -4,12 +4,12 @@
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
-use serde_json::Value;
+use labkit_kinds::json::spec_of;
 
 use super::subject_access_reviews::{authorize_review, validate};
 use crate::endpoints::resource_request::ResourceRequest;
 
 pub(super) fn answer(request: &ResourceRequest, review: Object) -> BoxFuture<'_, Result<Object, Status>> {
-    let errors = validate(review.rest.get("spec").unwrap_or(&Value::Null));
+    let errors = validate(spec_of(&review));
     async move { authorize_review(request, review, errors, &request.user).await }.boxed()
 }

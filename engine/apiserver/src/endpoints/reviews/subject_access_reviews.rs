@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status, StatusCause, UserInfo};
-use labkit_kinds::json::{list, text};
+use labkit_kinds::json::{list, spec_of, text, texts};
 use labkit_kinds::validation::field::{self, FormattedValue};
 use serde_json::{Value, json};
 
@@ -22,10 +22,9 @@ pub(crate) async fn authorize_named_user(
     request: &ResourceRequest,
     review: Object,
 ) -> Result<Object, Status> {
-    let none = Value::Null;
-    let spec = review.rest.get("spec").unwrap_or(&none);
+    let spec = spec_of(&review);
     let mut errors = validate(spec);
-    let groups: Vec<&str> = list(spec, "groups").iter().filter_map(Value::as_str).collect();
+    let groups: Vec<&str> = texts(spec, "groups").collect();
     if text(spec, "user").is_empty() && groups.is_empty() {
         errors.push(field::required("spec.user", "at least one of user or group must be specified"));
     }
@@ -51,7 +50,7 @@ pub(crate) async fn authorize_review(
     if !errors.is_empty() {
         return Err(Status::invalid(&request.info.kind.gvk(), "", errors));
     }
-    let attributes = attributes(review.rest.get("spec").unwrap_or(&Value::Null), user);
+    let attributes = attributes(spec_of(&review), user);
     let (mut status, reason) = match request.access_control.decide(&attributes).await {
         Decision::Allow(reason) => (json!({"allowed": true}), reason),
         Decision::NoOpinion(reason) => (json!({"allowed": false}), reason),

@@ -3,8 +3,8 @@
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_api::{Object, Status};
-use labkit_kinds::json::list;
-use serde_json::{Value, json};
+use labkit_kinds::json::{spec_of, string_list};
+use serde_json::json;
 
 use crate::auth::{authn, user_info};
 use crate::endpoints::resource_request::ResourceRequest;
@@ -15,9 +15,8 @@ pub(super) fn answer(request: &ResourceRequest, mut review: Object) -> BoxFuture
         if token.is_empty() {
             return Err(Status::bad_request("token is required for TokenReview in authentication"));
         }
-        let spec = review.rest.get("spec").unwrap_or(&Value::Null);
-        let audiences: Vec<String> =
-            list(spec, "audiences").iter().filter_map(Value::as_str).map(str::to_owned).collect();
+        let spec = spec_of(&review);
+        let audiences: Vec<String> = string_list(spec, "audiences");
         let status = match authn::authenticate_token(&request.access_control, &token, &audiences).await {
             Ok((user, audiences)) => {
                 json!({"authenticated": true, "user": user_info::to_json(&user), "audiences": audiences})

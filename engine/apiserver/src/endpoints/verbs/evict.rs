@@ -31,9 +31,8 @@ pub(super) fn evict(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
             return Err(Status::bad_request("name in URL does not match name in Eviction object"));
         }
         request.admit_and_validate(Operation::Create, &mut eviction).await?;
-        let none = Value::Null;
         let mut options =
-            DeleteOptions::parse(eviction.rest.get("deleteOptions").unwrap_or(&none), &request.query)?;
+            DeleteOptions::parse(eviction.rest.get("deleteOptions").unwrap_or(&Value::Null), &request.query)?;
         options.dry_run |= request.query.dry_run("CreateOptions")?;
         let now = Time::new(request.registry.world.clock().now());
         use_budget(&request, options.dry_run, now).await?;

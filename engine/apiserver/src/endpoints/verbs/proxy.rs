@@ -9,7 +9,7 @@ use http::{HeaderValue, Method, StatusCode};
 use labkit_api::{Object, Status};
 use labkit_client::{Request, Response};
 use labkit_kinds::groups::core::{endpoints, nodes, pods, services};
-use labkit_kinds::json::{list, text};
+use labkit_kinds::json::{items_of, list, spec_of, status_of, text};
 use labkit_kinds::kind::Subresource;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use rand::Rng as _;
@@ -116,7 +116,7 @@ async fn node_port(request: &ResourceRequest) -> Result<Destination, Status> {
     if port.is_empty() || of_kubelet.is_some_and(|own| own.to_string() == port) {
         return Ok(Destination::Kubelet(name.to_owned()));
     }
-    let addresses = list(node.rest.get("status").unwrap_or(&Value::Null), "addresses");
+    let addresses = list(status_of(&node), "addresses");
     let internal = addresses.iter().find(|address| text(address, "type") == "InternalIP");
     let address = internal.and_then(|address| text(address, "address").parse().ok());
     let address = address.ok_or_else(|| Status::bad_request("address not allowed"))?;
@@ -137,7 +137,7 @@ async fn pod_port(request: &ResourceRequest) -> Result<(IpAddr, u16), Status> {
         })?;
         return Ok((address, number));
     }
-    let containers = list(pod.rest.get("spec").unwrap_or(&Value::Null), "containers");
+    let containers = list(spec_of(&pod), "containers");
     let declared = containers.iter().find_map(|container| list(container, "ports").first());
     let number = declared.and_then(|port| u16::try_from(port["containerPort"].as_i64()?).ok());
     Ok((address, number.unwrap_or(80)))
@@ -152,13 +152,13 @@ async fn service_port(request: &ResourceRequest) -> Result<(IpAddr, u16), Status
     let mut port_name = port.to_owned();
     if let Ok(number) = port.parse::<i64>() {
         let service = registry.get(&services::KIND, namespace, name, -1).await?.object();
-        let ports = list(service.rest.get("spec").unwrap_or(&Value::Null), "ports");
+        let ports = list(spec_of(&service), "ports");
         let found = ports.iter().find(|own| own["port"].as_i64() == Some(number));
         let missing = || unavailable(format!("no service port {number} found for service {name:?}"));
         text(found.ok_or_else(missing)?, "name").clone_into(&mut port_name);
     }
     let endpoints = registry.get(&endpoints::KIND, namespace, name, -1).await?.object();
-    let subsets = endpoints.rest.get("subsets").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+    let subsets = items_of(endpoints.rest.get("subsets"));
     if subsets.is_empty() {
         return Err(unavailable(format!("no endpoints available for service {name:?}")));
     }

@@ -7,10 +7,10 @@ use jiff::{SignedDuration, Timestamp};
 use labkit_api::{Object, Status, StatusCause, Time};
 use labkit_client::Response;
 use labkit_kinds::groups::core::{nodes, pods, secrets, service_accounts};
-use labkit_kinds::json::list;
+use labkit_kinds::json::{spec_of, string_list};
 use labkit_kinds::kind::{Kind, Subresource};
 use labkit_kinds::validation::field;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::admission::plugin::Operation;
 use crate::auth::authn::service_account::{self, Claims, ObjectRef, PrivateClaims};
@@ -43,12 +43,7 @@ pub(super) fn request(request: ResourceRequest) -> BoxFuture<'static, Result<Res
             ..bound_object_claims(&request, &token_request).await?
         };
         let now = request.registry.world.clock().now();
-        let audiences: Vec<String> =
-            list(token_request.rest.get("spec").unwrap_or(&Value::Null), "audiences")
-                .iter()
-                .filter_map(Value::as_str)
-                .map(str::to_owned)
-                .collect();
+        let audiences: Vec<String> = string_list(spec_of(&token_request), "audiences");
         let claims = Claims {
             aud: request.access_control.audiences_or_default(&audiences),
             exp: now.as_second() + seconds,

@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use labkit_api::Object;
 use labkit_kinds::groups::core::services;
 use labkit_kinds::groups::discovery::endpoint_slices;
+use labkit_kinds::json::items_of;
 use serde_json::Value;
 
 use super::ServiceReference;
@@ -40,12 +41,8 @@ pub(crate) async fn find(registry: &Registry, reference: &ServiceReference) -> R
     };
     let service = service.object();
     let kind = service.str_at(&["spec", "type"]).unwrap_or("ClusterIP");
-    let named = service
-        .at(&["spec", "ports"])
-        .and_then(Value::as_array)
-        .into_iter()
-        .flatten()
-        .find(|own| own["port"].as_i64() == Some(*port));
+    let named =
+        items_of(service.at(&["spec", "ports"])).iter().find(|own| own["port"].as_i64() == Some(*port));
     let host = match kind {
         "ExternalName" => service.str_at(&["spec", "externalName"]),
         _ => service.str_at(&["spec", "clusterIP"]),
@@ -85,14 +82,14 @@ pub(super) async fn is_api_server(registry: &Registry, (address, port): (IpAddr,
         return false;
     };
     let (slice, address) = (slice.object(), address.to_string());
-    let list = |name: &str| slice.rest.get(name).and_then(Value::as_array).into_iter().flatten();
+    let list = |name: &str| items_of(slice.rest.get(name)).iter();
     list("ports").any(|own| own["port"] == port)
         && list("endpoints").any(|own| own["addresses"][0] == *address)
 }
 
 /// Returns the first ready endpoint of a slice, with the port of that name.
 fn ready(slice: &Object, port_name: &str) -> Option<(IpAddr, u16)> {
-    let list = |name: &str| slice.rest.get(name).and_then(Value::as_array).into_iter().flatten();
+    let list = |name: &str| items_of(slice.rest.get(name)).iter();
     let port = list("ports").find(|port| port["name"].as_str().unwrap_or_default() == port_name)?;
     let port = u16::try_from(port["port"].as_i64()?).ok()?;
     let is_ready = |endpoint: &&Value| endpoint["conditions"]["ready"] != Value::Bool(false);

@@ -9,8 +9,8 @@ use labkit_expr::{Dialect, Environment, ExprError, Expression};
 use serde_json::{Value, json};
 
 use crate::custom::rule_costs::compilation_failed;
-use crate::json::{list, text as text_of};
-use crate::kind::{self, AGE, Kind, Strategy, number, text};
+use crate::json::{list, spec_of, text};
+use crate::kind::{self, AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::admission_expressions::Scope;
 use crate::validation::admission_policies::{
@@ -22,8 +22,8 @@ use crate::validation::webhooks::supported;
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
     columns: &[
-        number("Mutations", "Number of mutations in the policy."),
-        text("ParamKind", "Kind of the objects that are the policy's parameters."),
+        Column::number("Mutations", "Number of mutations in the policy."),
+        Column::text("ParamKind", "Kind of the objects that are the policy's parameters."),
         AGE,
     ],
     ..Kind::defaults_for::<MutatingAdmissionPolicy>(&MutatingAdmissionPolicies)
@@ -47,7 +47,7 @@ impl PatchType {
 
     /// Returns the type that `patchType` names.
     pub fn of(mutation: &Value) -> Option<PatchType> {
-        PatchType::ALL.into_iter().find(|patch_type| patch_type.name() == text_of(mutation, "patchType"))
+        PatchType::ALL.into_iter().find(|patch_type| patch_type.name() == text(mutation, "patchType"))
     }
 
     fn name(self) -> &'static str {
@@ -102,7 +102,7 @@ impl Strategy for MutatingAdmissionPolicies {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let (mut errors, mut scope) = (validate_policy(spec), Scope::of(spec));
         errors.extend(scope.add_variables(spec));
         scope.dialect = Dialect::Mutations;
@@ -114,7 +114,7 @@ impl Strategy for MutatingAdmissionPolicies {
         for (index, mutation) in mutations.iter().enumerate() {
             errors.extend(validate_mutation(mutation, &scope, &format!("spec.mutations[{index}]")));
         }
-        match text_of(spec, "reinvocationPolicy") {
+        match text(spec, "reinvocationPolicy") {
             "" => errors.push(field::required("spec.reinvocationPolicy", "")),
             policy => {
                 let at = "spec.reinvocationPolicy".to_owned();
@@ -133,7 +133,7 @@ impl Strategy for MutatingAdmissionPolicies {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         vec![json!(list(spec, "mutations").len()), param_kind_cell(spec), table::age(object, now)]
     }
 }
@@ -152,7 +152,7 @@ pub(crate) fn validate_operations(spec: &Value, field: &str) -> Vec<StatusCause>
 fn validate_mutation(mutation: &Value, scope: &Scope, path: &str) -> Vec<StatusCause> {
     let Some(patch_type) = PatchType::of(mutation) else {
         let path = format!("{path}.patchType");
-        return vec![match text_of(mutation, "patchType") {
+        return vec![match text(mutation, "patchType") {
             "" => field::required(path, ""),
             other => field::not_supported(path, other, &PatchType::ALL.map(PatchType::name)),
         }];
@@ -166,7 +166,7 @@ fn validate_mutation(mutation: &Value, scope: &Scope, path: &str) -> Vec<StatusC
         }
         Some(patch) => {
             let path = format!("{path}.{own}.expression");
-            errors.extend(match text_of(patch, "expression").trim() {
+            errors.extend(match text(patch, "expression").trim() {
                 "" => Some(field::required(path, "")),
                 source => scope.validate(path.clone(), source, &[patch_type.result()]).or_else(|| {
                     patch_type.compile(source).err().map(|why| field::invalid(path, source, &why))

@@ -6,16 +6,16 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::mutating_admission_policies::validate_operations;
-use crate::json::text as text_of;
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::json::{spec_of, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::admission_policies::{param_reference_cell, set_match_defaults, validate_binding};
 
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
     columns: &[
-        text("PolicyName", "The name of the policy that the binding applies."),
-        text("ParamRef", "The objects that are the policy's parameters."),
+        Column::text("PolicyName", "The name of the policy that the binding applies."),
+        Column::text("ParamRef", "The objects that are the policy's parameters."),
         AGE,
     ],
     ..Kind::defaults_for::<MutatingAdmissionPolicyBinding>(&MutatingAdmissionPolicyBindings)
@@ -33,7 +33,7 @@ impl Strategy for MutatingAdmissionPolicyBindings {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = validate_binding(spec);
         errors.extend(validate_operations(spec, "matchResources"));
         errors
@@ -44,7 +44,7 @@ impl Strategy for MutatingAdmissionPolicyBindings {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
-        vec![json!(text_of(spec, "policyName")), param_reference_cell(spec), table::age(object, now)]
+        let spec = spec_of(object);
+        vec![json!(text(spec, "policyName")), param_reference_cell(spec), table::age(object, now)]
     }
 }

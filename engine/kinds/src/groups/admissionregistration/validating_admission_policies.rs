@@ -8,8 +8,8 @@ use labkit_api::validation::is_qualified_name;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, text as text_of};
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, number, text};
+use crate::json::{list, spec_of, text};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::admission_expressions::Scope;
 use crate::validation::admission_policies::{
@@ -21,11 +21,14 @@ use crate::validation::webhooks::supported;
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
     columns: &[
-        number(
+        Column::number(
             "Validations",
             "Validations indicates the number of validation rules defined in this configuration",
         ),
-        text("ParamKind", "ParamKind specifies the kind of resources used to parameterize this policy"),
+        Column::text(
+            "ParamKind",
+            "ParamKind specifies the kind of resources used to parameterize this policy",
+        ),
         AGE,
     ],
     subresources: &[Subresource::Status],
@@ -52,8 +55,7 @@ impl Strategy for ValidatingAdmissionPolicies {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let none = Value::Null;
-        let spec = object.rest.get("spec").unwrap_or(&none);
+        let spec = spec_of(object);
         let (mut errors, mut scope) = (validate_policy(spec), Scope::of(spec));
         errors.extend(scope.add_variables(spec));
         if list(spec, "validations").is_empty() && list(spec, "auditAnnotations").is_empty() {
@@ -76,21 +78,21 @@ impl Strategy for ValidatingAdmissionPolicies {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         vec![json!(list(spec, "validations").len()), param_kind_cell(spec), table::age(object, now)]
     }
 }
 
 fn validate_validation(validation: &Value, scope: &Scope, path: &str) -> Vec<StatusCause> {
     let at = |name: &str| format!("{path}.{name}");
-    let mut errors = Vec::from_iter(match text_of(validation, "expression") {
+    let mut errors = Vec::from_iter(match text(validation, "expression") {
         source if source.trim().is_empty() => {
             Some(field::required(at("expression"), "expression is not specified"))
         }
         source => scope.validate(at("expression"), source, &["bool"]),
     });
     for name in ["messageExpression", "message"] {
-        errors.extend(match text_of(validation, name) {
+        errors.extend(match text(validation, name) {
             "" => None,
             blank if blank.trim().is_empty() => {
                 Some(field::invalid(at(name), blank, "must be non-empty if specified"))
@@ -104,7 +106,7 @@ fn validate_validation(validation: &Value, scope: &Scope, path: &str) -> Vec<Sta
             }
         });
     }
-    errors.extend(supported(at("reason"), text_of(validation, "reason"), REASONS));
+    errors.extend(supported(at("reason"), text(validation, "reason"), REASONS));
     errors
 }
 
@@ -112,10 +114,10 @@ fn validate_annotations(annotations: &[Value], scope: &Scope, policy: &str) -> V
     let (mut errors, mut keys) = (Vec::new(), BTreeSet::new());
     for (index, annotation) in annotations.iter().enumerate() {
         let at = |name: &str| format!("spec.auditAnnotations[{index}].{name}");
-        let (key, path) = (text_of(annotation, "key"), at("valueExpression"));
+        let (key, path) = (text(annotation, "key"), at("valueExpression"));
         let name = format!("{policy}/{key}");
         errors.extend(field::invalid_all(&at("key"), &name, is_qualified_name(&name)));
-        errors.extend(match text_of(annotation, "valueExpression").trim() {
+        errors.extend(match text(annotation, "valueExpression").trim() {
             "" => Some(field::required(path, "valueExpression is not specified")),
             source if source.len() > ANNOTATION_EXPRESSION_BYTES_MAX => {
                 let detail = format!("must not exceed {ANNOTATION_EXPRESSION_BYTES_MAX} bytes in length");

@@ -6,8 +6,8 @@ use k8s_openapi::api::admissionregistration::v1::ValidatingAdmissionPolicyBindin
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, text as text_of};
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::json::{list, spec_of, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::admission_policies::{param_reference_cell, set_match_defaults, validate_binding};
 use crate::validation::field;
@@ -15,8 +15,11 @@ use crate::validation::field;
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
     columns: &[
-        text("PolicyName", "PolicyName indicates the policy definition which the policy binding binded to"),
-        text("ParamRef", "ParamRef indicates the param resource which sets the configuration param"),
+        Column::text(
+            "PolicyName",
+            "PolicyName indicates the policy definition which the policy binding binded to",
+        ),
+        Column::text("ParamRef", "ParamRef indicates the param resource which sets the configuration param"),
         AGE,
     ],
     ..Kind::defaults_for::<ValidatingAdmissionPolicyBinding>(&ValidatingAdmissionPolicyBindings)
@@ -36,7 +39,7 @@ impl Strategy for ValidatingAdmissionPolicyBindings {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = validate_binding(spec);
         let actions = list(spec, "validationActions");
         if actions.is_empty() {
@@ -67,7 +70,7 @@ impl Strategy for ValidatingAdmissionPolicyBindings {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
-        vec![json!(text_of(spec, "policyName")), param_reference_cell(spec), table::age(object, now)]
+        let spec = spec_of(object);
+        vec![json!(text(spec, "policyName")), param_reference_cell(spec), table::age(object, now)]
     }
 }

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::conditions::{self, Condition};
 use crate::custom::definition;
+use crate::json::items_of;
 use crate::kind::{Kind, Strategy, Subresource, restore_field, update_generation};
 
 pub static KIND: Kind = Kind {
@@ -84,11 +85,10 @@ impl Strategy for Definitions {
 
 /// Adds the current storage version to `status.storedVersions`.
 fn add_stored_version(object: &mut Object) {
-    let versions = object.at(&["spec", "versions"]).and_then(Value::as_array).into_iter().flatten();
+    let versions = items_of(object.at(&["spec", "versions"])).iter();
     let mut storage = versions.filter(|version| version["storage"] == true);
     let Some(name) = storage.next().map(|version| version["name"].clone()) else { return };
-    let mut stored =
-        object.at(&["status", "storedVersions"]).and_then(Value::as_array).cloned().unwrap_or_default();
+    let mut stored = items_of(object.at(&["status", "storedVersions"])).to_vec();
     if !stored.contains(&name) {
         stored.push(name);
         object.set_at(&["status", "storedVersions"], Value::Array(stored));

@@ -10,7 +10,7 @@ use labkit_api::{Object, StatusCause, Time};
 use serde_json::{Value, json};
 
 use crate::conditions::{self, Condition};
-use crate::kind::{AGE, Kind, Strategy, Subresource, restore_field, set_missing_fields, text};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field, set_missing_fields};
 use crate::table;
 use crate::validation::field;
 
@@ -18,8 +18,8 @@ pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
     prefix: "apiregistration.k8s.io/apiservices",
     columns: &[
-        text("Service", "The reference to the service that hosts this API endpoint."),
-        text("Available", "Whether this service is available."),
+        Column::text("Service", "The reference to the service that hosts this API endpoint."),
+        Column::text("Available", "Whether this service is available."),
         AGE,
     ],
     subresources: &[Subresource::Status],

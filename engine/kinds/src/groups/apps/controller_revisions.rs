@@ -6,14 +6,14 @@ use k8s_openapi::api::apps::v1::ControllerRevision;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, number, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table::{self, or_none};
 use crate::validation::field;
 
 pub(crate) static KIND: Kind = Kind {
     columns: &[
-        text("Controller", "The object that the revision belongs to."),
-        number("Revision", "The number of the revision."),
+        Column::text("Controller", "The object that the revision belongs to."),
+        Column::number("Revision", "The number of the revision."),
         AGE,
     ],
     ..Kind::defaults_for::<ControllerRevision>(&ControllerRevisions)
@@ -28,8 +28,7 @@ impl Strategy for ControllerRevisions {
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let data = |object: &Object| object.rest.get("data").unwrap_or(&null).clone();
+        let data = |object: &Object| object.rest.get("data").unwrap_or(&Value::Null).clone();
         field::validate_immutable_field("data", &data(object), &data(old)).into_iter().collect()
     }
 

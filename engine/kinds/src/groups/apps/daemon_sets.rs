@@ -5,7 +5,7 @@ use k8s_openapi::api::apps::v1::DaemonSet;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, number, text, wide};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::warnings as pod_warnings;
 use crate::table;
 use crate::validation::{field, workload};
@@ -14,16 +14,16 @@ pub(crate) static KIND: Kind = Kind {
     short_names: &["ds"],
     categories: &["all"],
     columns: &[
-        number("Desired", "The number of nodes that should run the pod."),
-        number("Current", "The number of nodes that run the pod and should run it."),
-        number("Ready", "The number of nodes whose pod is ready."),
-        number("Up-to-date", "The number of nodes whose pod matches the current template."),
-        number("Available", "The number of nodes whose pod has been ready for minReadySeconds."),
-        text("Node Selector", "The labels of the nodes that should run the pod."),
+        Column::number("Desired", "The number of nodes that should run the pod."),
+        Column::number("Current", "The number of nodes that run the pod and should run it."),
+        Column::number("Ready", "The number of nodes whose pod is ready."),
+        Column::number("Up-to-date", "The number of nodes whose pod matches the current template."),
+        Column::number("Available", "The number of nodes whose pod has been ready for minReadySeconds."),
+        Column::text("Node Selector", "The labels of the nodes that should run the pod."),
         AGE,
-        wide("Containers", "Names of each container in the template."),
-        wide("Images", "Images referenced by each container in the template."),
-        wide("Selector", "Label selector of the set's pods."),
+        Column::wide("Containers", "Names of each container in the template."),
+        Column::wide("Images", "Images referenced by each container in the template."),
+        Column::wide("Selector", "Label selector of the set's pods."),
     ],
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<DaemonSet>(&DaemonSets)

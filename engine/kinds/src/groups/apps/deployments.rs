@@ -6,7 +6,7 @@ use labkit_api::int_or_string::scaled_value;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, Subresource, number, restore_field, text, update_generation, wide};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field, update_generation};
 use crate::pod_spec::warnings as pod_warnings;
 use crate::table;
 use crate::validation::{field, workload};
@@ -15,19 +15,19 @@ pub static KIND: Kind = Kind {
     short_names: &["deploy"],
     categories: &["all"],
     columns: &[
-        text("Ready", "Number of the pod with ready state"),
-        number(
+        Column::text("Ready", "Number of the pod with ready state"),
+        Column::number(
             "Up-to-date",
             "Total number of non-terminating pods targeted by this deployment that have the desired template spec.",
         ),
-        number(
+        Column::number(
             "Available",
             "Total number of available non-terminating pods (ready for at least minReadySeconds) targeted by this deployment.",
         ),
         AGE,
-        wide("Containers", "Names of each container in the template."),
-        wide("Images", "Images referenced by each container in the template."),
-        wide(
+        Column::wide("Containers", "Names of each container in the template."),
+        Column::wide("Images", "Images referenced by each container in the template."),
+        Column::wide(
             "Selector",
             "Label selector for pods. Existing ReplicaSets whose pods are selected by this will be the ones affected by this deployment.",
         ),

@@ -5,7 +5,7 @@ use k8s_openapi::api::apps::v1::ReplicaSet;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, Subresource, number, restore_field, update_generation, wide};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field, update_generation};
 use crate::pod_spec::warnings as pod_warnings;
 use crate::table;
 use crate::validation::workload;
@@ -14,19 +14,19 @@ pub(crate) static KIND: Kind = Kind {
     short_names: &["rs"],
     categories: &["all"],
     columns: &[
-        number(
+        Column::number(
             "Desired",
             "Replicas is the number of desired replicas. This is a pointer to distinguish between explicit zero and unspecified. Defaults to 1.",
         ),
-        number("Current", "Replicas is the most recently observed number of replicas."),
-        number(
+        Column::number("Current", "Replicas is the most recently observed number of replicas."),
+        Column::number(
             "Ready",
             "The number of non-terminating pods targeted by this ReplicaSet with a Ready Condition.",
         ),
         AGE,
-        wide("Containers", "Names of each container in the template."),
-        wide("Images", "Images referenced by each container in the template."),
-        wide("Selector", "Selector is a label query over pods that should match the replica count."),
+        Column::wide("Containers", "Names of each container in the template."),
+        Column::wide("Images", "Images referenced by each container in the template."),
+        Column::wide("Selector", "Selector is a label query over pods that should match the replica count."),
     ],
     subresources: &[Subresource::Scale, Subresource::Status],
     selectable_fields: &["status.replicas"],

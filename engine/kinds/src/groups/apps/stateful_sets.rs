@@ -5,7 +5,8 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, text, wide};
+use crate::json::items_mut;
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;
 use crate::validation::{field, workload};
@@ -14,10 +15,10 @@ pub(crate) static KIND: Kind = Kind {
     short_names: &["sts"],
     categories: &["all"],
     columns: &[
-        text("Ready", "The number of ready pods and of desired pods."),
+        Column::text("Ready", "The number of ready pods and of desired pods."),
         AGE,
-        wide("Containers", "Names of each container in the template."),
-        wide("Images", "Images referenced by each container in the template."),
+        Column::wide("Containers", "Names of each container in the template."),
+        Column::wide("Images", "Images referenced by each container in the template."),
     ],
     subresources: &[Subresource::Scale, Subresource::Status],
     ..Kind::defaults_for::<StatefulSet>(&StatefulSets)
@@ -59,9 +60,7 @@ impl Strategy for StatefulSets {
             );
         }
         let claims = object.rest.get_mut("spec").and_then(|spec| spec.get_mut("volumeClaimTemplates"));
-        for claim in
-            claims.and_then(Value::as_array_mut).into_iter().flatten().filter_map(Value::as_object_mut)
-        {
+        for claim in items_mut(claims).filter_map(Value::as_object_mut) {
             claim.insert("apiVersion".to_owned(), json!("v1"));
             claim.insert("kind".to_owned(), json!("PersistentVolumeClaim"));
             claim.insert("status".to_owned(), json!({"phase": "Pending"}));

@@ -6,11 +6,10 @@ use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::text as text_of;
-use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource, number, text};
+use crate::json::{list, spec_of, status_of, text};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::field;
-use crate::validation::workload::list;
 
 pub(crate) static KIND: Kind = Kind {
     short_names: &["hpa"],
@@ -21,11 +20,11 @@ pub(crate) static KIND: Kind = Kind {
 };
 
 pub(crate) const COLUMNS: &[Column] = &[
-    text("Reference", "The object that is scaled."),
-    text("Targets", "The current and the target value of each metric."),
-    text("MinPods", "The minimum number of pods."),
-    text("MaxPods", "The maximum number of pods."),
-    number("Replicas", "The current number of pods."),
+    Column::text("Reference", "The object that is scaled."),
+    Column::text("Targets", "The current and the target value of each metric."),
+    Column::text("MinPods", "The minimum number of pods."),
+    Column::text("MaxPods", "The maximum number of pods."),
+    Column::number("Replicas", "The current number of pods."),
     AGE,
 ];
 
@@ -76,7 +75,7 @@ impl Strategy for HorizontalPodAutoscalers {
                 errors.push(field::required(format!("spec.scaleTargetRef.{name}"), ""));
             }
         }
-        for (index, metric) in list(object.rest.get("spec"), "metrics").iter().enumerate() {
+        for (index, metric) in list(spec_of(object), "metrics").iter().enumerate() {
             errors.extend(validate_metric(metric, &format!("spec.metrics[{index}]")));
         }
         for name in ["scaleUp", "scaleDown"] {
@@ -102,7 +101,7 @@ impl Strategy for HorizontalPodAutoscalers {
 
 /// Name of the field that describes a metric of this type.
 fn source(metric: &Value) -> Option<&'static str> {
-    Some(match text_of(metric, "type") {
+    Some(match text(metric, "type") {
         "Resource" => "resource",
         "ContainerResource" => "containerResource",
         "Pods" => "pods",
@@ -114,7 +113,7 @@ fn source(metric: &Value) -> Option<&'static str> {
 
 fn validate_metric(metric: &Value, path: &str) -> Vec<StatusCause> {
     const TYPES: &[&str] = &["ContainerResource", "External", "Object", "Pods", "Resource"];
-    let kind = text_of(metric, "type");
+    let kind = text(metric, "type");
     let Some(source) = source(metric) else {
         return vec![match kind {
             "" => field::required(format!("{path}.type"), "must specify a metric source type"),
@@ -130,7 +129,7 @@ fn validate_metric(metric: &Value, path: &str) -> Vec<StatusCause> {
     let target = body.get("target").unwrap_or(&Value::Null);
     let path = format!("{path}.{source}.target");
     let mut errors = Vec::new();
-    match text_of(target, "type") {
+    match text(target, "type") {
         "Utilization" | "Value" | "AverageValue" => {}
         "" => errors.push(field::required(format!("{path}.type"), "must specify a metric target type")),
         other => {
@@ -162,12 +161,12 @@ fn validate_scaling_rules(rules: &Value, path: &str) -> Vec<StatusCause> {
         let detail = format!("must be less than or equal to {STABILIZATION_SECONDS_MAX}");
         errors.push(field::invalid(path_of("stabilizationWindowSeconds"), window, &detail));
     }
-    match text_of(rules, "selectPolicy") {
+    match text(rules, "selectPolicy") {
         "" => {}
         policy if SELECT_POLICIES.contains(&policy) => {}
         other => errors.push(field::not_supported(path_of("selectPolicy"), other, SELECT_POLICIES)),
     }
-    let policies = list(Some(rules), "policies");
+    let policies = list(rules, "policies");
     if policies.is_empty() {
         errors.push(field::required(path_of("policies"), "must specify at least one Policy"));
     }
@@ -179,7 +178,7 @@ fn validate_scaling_rules(rules: &Value, path: &str) -> Vec<StatusCause> {
 
 fn validate_scaling_policy(policy: &Value, path: &str) -> Vec<StatusCause> {
     let mut errors = Vec::new();
-    let kind = text_of(policy, "type");
+    let kind = text(policy, "type");
     if !POLICY_TYPES.contains(&kind) {
         errors.push(field::not_supported(format!("{path}.type"), kind, POLICY_TYPES));
     }
@@ -198,11 +197,11 @@ fn validate_scaling_policy(policy: &Value, path: &str) -> Vec<StatusCause> {
 
 /// The cell TARGETS, such as `cpu: 20%/80%, memory: <unknown>/1Gi`.
 fn targets(object: &Object) -> String {
-    let metrics = list(object.rest.get("spec"), "metrics");
+    let metrics = list(spec_of(object), "metrics");
     if metrics.is_empty() {
         return "<none>".to_owned();
     }
-    let current = list(object.rest.get("status"), "currentMetrics");
+    let current = list(status_of(object), "currentMetrics");
     let shown: Vec<String> = metrics
         .iter()
         .take(METRICS_SHOWN)
@@ -217,10 +216,9 @@ fn targets(object: &Object) -> String {
 
 fn target(metric: &Value, current: Option<&Value>) -> String {
     let Some(source) = source(metric) else { return "<unknown type>".to_owned() };
-    let null = Value::Null;
     let wanted = &metric[source]["target"];
-    let now = current.and_then(|current| current.get(source)?.get("current")).unwrap_or(&null);
-    let (field, unit, mark) = match text_of(wanted, "type") {
+    let now = current.and_then(|current| current.get(source)?.get("current")).unwrap_or(&Value::Null);
+    let (field, unit, mark) = match text(wanted, "type") {
         "Utilization" => ("averageUtilization", "%", ""),
         "AverageValue" if matches!(source, "object" | "external") => ("averageValue", "", " (avg)"),
         "AverageValue" => ("averageValue", "", ""),
@@ -233,7 +231,7 @@ fn target(metric: &Value, current: Option<&Value>) -> String {
     let now = shown(now).unwrap_or_else(|| "<unknown>".to_owned());
     let wanted = shown(wanted).unwrap_or_else(|| "<auto>".to_owned());
     let name = match source {
-        "resource" | "containerResource" => format!("{}: ", text_of(&metric[source], "name")),
+        "resource" | "containerResource" => format!("{}: ", text(&metric[source], "name")),
         _ => String::new(),
     };
     format!("{name}{now}/{wanted}{mark}")

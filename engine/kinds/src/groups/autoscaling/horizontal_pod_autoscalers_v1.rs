@@ -7,6 +7,7 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::horizontal_pod_autoscalers as v2;
+use crate::json::items_of;
 use crate::kind::{Kind, Strategy, Subresource};
 
 pub(crate) static KIND: Kind = Kind {
@@ -83,7 +84,7 @@ impl Strategy for HorizontalPodAutoscalersV1 {
 
 /// Inserts the CPU metric at the start of the list.
 fn insert_metric(object: &mut Object, path: &[&str], resource: Value) {
-    let mut metrics = object.at(path).and_then(Value::as_array).cloned().unwrap_or_default();
+    let mut metrics = items_of(object.at(path)).to_vec();
     metrics.insert(0, json!({"type": "Resource", "resource": resource}));
     object.set_at(path, Value::Array(metrics));
 }

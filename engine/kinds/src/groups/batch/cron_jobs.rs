@@ -7,7 +7,8 @@ use labkit_api::{CronSchedule, Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::jobs;
-use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource, number, text, wide};
+use crate::json::{list, status_of};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::warnings as pod_warnings;
 use crate::table::{self, or_none};
 use crate::validation::{field, workload};
@@ -16,15 +17,15 @@ pub(crate) static KIND: Kind = Kind {
     short_names: &["cj"],
     categories: &["all"],
     columns: &[
-        text("Schedule", "When jobs are created, in cron format."),
-        text("Timezone", "The time zone of the schedule."),
-        Column { format: "boolean", ..text("Suspend", "Whether the creation of jobs is suspended.") },
-        number("Active", "The number of running jobs."),
-        text("Last Schedule", "When the last job was created."),
+        Column::text("Schedule", "When jobs are created, in cron format."),
+        Column::text("Timezone", "The time zone of the schedule."),
+        Column { format: "boolean", ..Column::text("Suspend", "Whether the creation of jobs is suspended.") },
+        Column::number("Active", "The number of running jobs."),
+        Column::text("Last Schedule", "When the last job was created."),
         AGE,
-        wide("Containers", "Names of each container in the template."),
-        wide("Images", "Images referenced by each container in the template."),
-        wide("Selector", "Label selector of the jobs' pods."),
+        Column::wide("Containers", "Names of each container in the template."),
+        Column::wide("Images", "Images referenced by each container in the template."),
+        Column::wide("Selector", "Label selector of the jobs' pods."),
     ],
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<CronJob>(&CronJobs)
@@ -137,7 +138,7 @@ impl Strategy for CronJobs {
             json!(object.str_at(&["spec", "schedule"]).unwrap_or_default()),
             or_none(object.str_at(&["spec", "timeZone"]).unwrap_or_default()),
             json!(suspend),
-            json!(workload::list(object.rest.get("status"), "active").len()),
+            json!(list(status_of(object), "active").len()),
             json!(last),
             table::age(object, now),
             containers,

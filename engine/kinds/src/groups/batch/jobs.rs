@@ -10,8 +10,8 @@ use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{string_map, text as text_of};
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, text, wide};
+use crate::json::{list, spec_of, status_of, string_map, text};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;
 use crate::validation::{field, job_policies, workload};
@@ -19,13 +19,13 @@ use crate::validation::{field, job_policies, workload};
 pub(crate) static KIND: Kind = Kind {
     categories: &["all"],
     columns: &[
-        text("Status", "Whether the job is running, complete, failed or suspended."),
-        text("Completions", "The number of succeeded pods and of desired ones."),
-        text("Duration", "Time from the start of the job to its completion, or until now."),
+        Column::text("Status", "Whether the job is running, complete, failed or suspended."),
+        Column::text("Completions", "The number of succeeded pods and of desired ones."),
+        Column::text("Duration", "Time from the start of the job to its completion, or until now."),
         AGE,
-        wide("Containers", "Names of each container in the template."),
-        wide("Images", "Images referenced by each container in the template."),
-        wide("Selector", "Label selector of the job's pods."),
+        Column::wide("Containers", "Names of each container in the template."),
+        Column::wide("Images", "Images referenced by each container in the template."),
+        Column::wide("Selector", "Label selector of the job's pods."),
     ],
     subresources: &[Subresource::Status],
     selectable_fields: &["status.successful"],
@@ -58,7 +58,7 @@ impl Strategy for Jobs {
         let policy = object.rest.get_mut("spec").and_then(|spec| spec.get_mut("podFailurePolicy"));
         let rules = policy.and_then(|policy| policy.get_mut("rules")?.as_array_mut()).into_iter().flatten();
         for pattern in rules.filter_map(|rule| rule.get_mut("onPodConditions")?.as_array_mut()).flatten() {
-            if text_of(pattern, "status").is_empty() && pattern.is_object() {
+            if text(pattern, "status").is_empty() && pattern.is_object() {
                 pattern["status"] = json!("True");
             }
         }
@@ -84,7 +84,7 @@ impl Strategy for Jobs {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = validate_spec(spec, "spec");
         errors.extend(workload::validate_selector(object, None));
         errors
@@ -96,8 +96,8 @@ impl Strategy for Jobs {
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
         let mut errors = workload::validate_selector_update(object, old);
-        let null = Value::Null;
-        let field_of = |object: &Object, name: &str| object.at(&["spec", name]).unwrap_or(&null).clone();
+        let field_of =
+            |object: &Object, name: &str| object.at(&["spec", name]).unwrap_or(&Value::Null).clone();
         let is_suspended =
             old.at(&["spec", "suspend"]) == Some(&json!(true)) && old.at(&["status", "startTime"]).is_none();
         // An elastic indexed job: `completions` may change together with `parallelism`.
@@ -208,7 +208,7 @@ pub(crate) fn validate_spec(spec: &Value, path: &str) -> Vec<StatusCause> {
     {
         errors.extend(field::validate_nonnegative_field(&format!("{path}.{name}"), number(name)));
     }
-    match text_of(spec, "completionMode") {
+    match text(spec, "completionMode") {
         "" | "NonIndexed" => {}
         "Indexed" => {
             if number("completions").is_none() {
@@ -227,7 +227,7 @@ pub(crate) fn validate_spec(spec: &Value, path: &str) -> Vec<StatusCause> {
     let path = format!("{path}.template");
     errors.extend(pod_spec::validate::validate_any_template(template, &path));
     let path = format!("{path}.spec.restartPolicy");
-    match template.get("spec").map(|spec| text_of(spec, "restartPolicy")).unwrap_or_default() {
+    match template.get("spec").map(|spec| text(spec, "restartPolicy")).unwrap_or_default() {
         "" | "Always" => errors.push(field::required(path, "valid values: \"OnFailure\", \"Never\"")),
         policy if !RESTART_POLICIES.contains(&policy) => {
             errors.push(field::not_supported(path, policy, RESTART_POLICIES));
@@ -243,7 +243,7 @@ pub(crate) fn validate_spec(spec: &Value, path: &str) -> Vec<StatusCause> {
 
 fn status(object: &Object) -> &'static str {
     let has = |condition: &str| {
-        let conditions = workload::list(object.rest.get("status"), "conditions");
+        let conditions = list(status_of(object), "conditions");
         conditions.iter().any(|found| found["type"] == condition && found["status"] == "True")
     };
     let ended = ["Complete", "Failed"].into_iter().find(|condition| has(condition));

@@ -9,8 +9,8 @@ use labkit_api::{Object, StatusCause, UserInfo};
 use labkit_pki::SigningRequest;
 use serde_json::{Value, json};
 
-use crate::json::{list, text as text_of};
-use crate::kind::{AGE, Kind, Strategy, Subresource, restore_field, text};
+use crate::json::{items_mut, items_of, list, spec_of, text};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table::{self, or_none};
 use crate::validation::field;
 
@@ -18,10 +18,10 @@ pub static KIND: Kind = Kind {
     short_names: &["csr"],
     columns: &[
         AGE,
-        text("SignerName", "The requested signer."),
-        text("Requestor", "The user who created the request."),
-        text("RequestedDuration", "The requested validity of the certificate."),
-        text("Condition", "Whether the request is pending, approved, denied or failed."),
+        Column::text("SignerName", "The requested signer."),
+        Column::text("Requestor", "The user who created the request."),
+        Column::text("RequestedDuration", "The requested validity of the certificate."),
+        Column::text("Condition", "Whether the request is pending, approved, denied or failed."),
     ],
     subresources: &[Subresource::Approval, Subresource::Status],
     selectable_fields: &["spec.signerName"],
@@ -37,7 +37,7 @@ struct CertificateSigningRequests;
 impl Strategy for CertificateSigningRequests {
     fn set_defaults(&self, object: &mut Object) {
         let conditions = object.rest.get_mut("status").and_then(|status| status.get_mut("conditions"));
-        for condition in conditions.and_then(Value::as_array_mut).into_iter().flatten() {
+        for condition in items_mut(conditions) {
             if let Some(condition) = condition.as_object_mut() {
                 condition.entry("status").or_insert(json!("True"));
             }
@@ -70,7 +70,7 @@ impl Strategy for CertificateSigningRequests {
     fn prepare_for_status_update(&self, object: &mut Object, old: &Object) {
         restore_field(object, old, "spec");
         // The conditions `Approved` and `Denied` can be changed only through the subresource `approval`.
-        let is_verdict = |condition: &&Value| matches!(text_of(condition, "type"), "Approved" | "Denied");
+        let is_verdict = |condition: &&Value| matches!(text(condition, "type"), "Approved" | "Denied");
         let own = conditions(object).iter().filter(|condition| !is_verdict(condition)).cloned();
         let kept = conditions(old).iter().filter(is_verdict).cloned();
         let all: Vec<Value> = kept.chain(own).collect();
@@ -80,15 +80,15 @@ impl Strategy for CertificateSigningRequests {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = Vec::new();
         if let Err(why) = parse(object) {
-            errors.push(field::invalid("spec.request", text_of(spec, "request"), &why));
+            errors.push(field::invalid("spec.request", text(spec, "request"), &why));
         }
         if list(spec, "usages").is_empty() {
             errors.push(field::required("spec.usages", ""));
         }
-        match text_of(spec, "signerName") {
+        match text(spec, "signerName") {
             "" => errors.push(field::required("spec.signerName", "")),
             name @ "kubernetes.io/legacy-unknown" => {
                 let why = "the legacy signerName is not allowed via this API version";
@@ -113,7 +113,7 @@ impl Strategy for CertificateSigningRequests {
 
     fn validate_approval(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
         let has =
-            |object: &Object, kind: &str| conditions(object).iter().any(|own| text_of(own, "type") == kind);
+            |object: &Object, kind: &str| conditions(object).iter().any(|own| text(own, "type") == kind);
         let mut errors = Vec::new();
         for kind in ["Approved", "Denied"] {
             if has(old, kind) && !has(object, kind) {
@@ -146,12 +146,12 @@ impl Strategy for CertificateSigningRequests {
 }
 
 fn conditions(object: &Object) -> &[Value] {
-    object.at(&["status", "conditions"]).and_then(Value::as_array).map_or(&[], Vec::as_slice)
+    items_of(object.at(&["status", "conditions"]))
 }
 
 /// The cell CONDITION, such as `Pending` or `Approved,Issued`.
 fn condition(object: &Object) -> String {
-    let has = |kind: &str| conditions(object).iter().any(|own| text_of(own, "type") == kind);
+    let has = |kind: &str| conditions(object).iter().any(|own| text(own, "type") == kind);
     let is_issued = object.str_at(&["status", "certificate"]).is_some_and(|pem| !pem.is_empty());
     let verdict = if has("Denied") {
         "Denied"

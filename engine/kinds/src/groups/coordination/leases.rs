@@ -6,12 +6,15 @@ use k8s_openapi::api::coordination::v1::Lease;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
-    columns: &[text("Holder", "holderIdentity contains the identity of the holder of a current lease."), AGE],
+    columns: &[
+        Column::text("Holder", "holderIdentity contains the identity of the holder of a current lease."),
+        AGE,
+    ],
     is_eager: true,
     ..Kind::defaults_for::<Lease>(&Leases)
 };

@@ -6,14 +6,14 @@ use k8s_openapi::api::core::v1::ComponentStatus;
 use labkit_api::Object;
 use serde_json::{Value, json};
 
-use crate::kind::{Kind, Source, Strategy, text};
+use crate::kind::{Column, Kind, Source, Strategy};
 
 pub static KIND: Kind = Kind {
     short_names: &["cs"],
     columns: &[
-        text("Status", "Status of the component conditions"),
-        text("Message", "Message of the component conditions"),
-        text("Error", "Error of the component conditions"),
+        Column::text("Status", "Status of the component conditions"),
+        Column::text("Message", "Message of the component conditions"),
+        Column::text("Error", "Error of the component conditions"),
     ],
     source: Source::Computed,
     deprecation: Some("v1 ComponentStatus is deprecated in v1.19+"),

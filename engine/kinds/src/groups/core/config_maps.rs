@@ -5,14 +5,14 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Map, Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, number};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     short_names: &["cm"],
     columns: &[
-        number(
+        Column::number(
             "Data",
             "Data contains the configuration data. Each key must consist of alphanumeric characters, '-', '_' or '.'.",
         ),

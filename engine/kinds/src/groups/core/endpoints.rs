@@ -5,15 +5,15 @@ use k8s_openapi::api::core::v1::Endpoints;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, text as text_of};
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::json::{items_mut, items_of, list, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table::{self, or_none};
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     short_names: &["ep"],
     prefix: "services/endpoints",
-    columns: &[text("Endpoints", "The addresses and ports of the service's pods."), AGE],
+    columns: &[Column::text("Endpoints", "The addresses and ports of the service's pods."), AGE],
     deprecation: Some("v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"),
     ..Kind::defaults_for::<Endpoints>(&EndpointsStrategy)
 };
@@ -25,7 +25,7 @@ struct EndpointsStrategy;
 
 impl Strategy for EndpointsStrategy {
     fn set_defaults(&self, object: &mut Object) {
-        let subsets = object.rest.get_mut("subsets").and_then(Value::as_array_mut).into_iter().flatten();
+        let subsets = items_mut(object.rest.get_mut("subsets"));
         for port in subsets.filter_map(|subset| subset.get_mut("ports")?.as_array_mut()).flatten() {
             if let Some(port) = port.as_object_mut() {
                 port.entry("protocol").or_insert(json!("TCP"));
@@ -41,7 +41,7 @@ impl Strategy for EndpointsStrategy {
                 errors.push(field::required(&path, "must specify `addresses` or `notReadyAddresses`"));
             }
             for (index, address) in list(subset, "addresses").iter().enumerate() {
-                let ip = text_of(address, "ip");
+                let ip = text(address, "ip");
                 if ip.parse::<std::net::IpAddr>().is_err() {
                     let detail = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
                     errors.push(field::invalid(format!("{path}.addresses[{index}].ip"), ip, detail));
@@ -60,7 +60,7 @@ impl Strategy for EndpointsStrategy {
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let mut all = Vec::new();
         for subset in subsets(object) {
-            let addresses = list(subset, "addresses").iter().map(|address| text_of(address, "ip"));
+            let addresses = list(subset, "addresses").iter().map(|address| text(address, "ip"));
             match list(subset, "ports") {
                 [] => all.extend(addresses.map(str::to_owned)),
                 ports => all.extend(ports.iter().flat_map(|port| {
@@ -86,5 +86,5 @@ impl Strategy for EndpointsStrategy {
 }
 
 fn subsets(object: &Object) -> &[Value] {
-    object.rest.get("subsets").and_then(Value::as_array).map_or(&[], Vec::as_slice)
+    items_of(object.rest.get("subsets"))
 }

@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1::Event;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{Column, Kind, Strategy, field_text, number, text, wide};
+use crate::kind::{Column, Kind, Strategy, field_text};
 use crate::table::{self, since};
 use crate::validation::field;
 
@@ -32,25 +32,28 @@ pub static KIND: Kind = Kind {
 
 /// NAME is the last column and only shown in wide tables.
 pub(crate) const COLUMNS: &[Column] = &[
-    text("Last Seen", "The time at which the most recent occurrence of this event was recorded."),
-    text("Type", "Type of this event (Normal, Warning), new types could be added in the future"),
-    text(
+    Column::text("Last Seen", "The time at which the most recent occurrence of this event was recorded."),
+    Column::text("Type", "Type of this event (Normal, Warning), new types could be added in the future"),
+    Column::text(
         "Reason",
         "This should be a short, machine understandable string that gives the reason for the transition into the object's current status.",
     ),
-    text("Object", "The object that this event is about."),
-    wide(
+    Column::text("Object", "The object that this event is about."),
+    Column::wide(
         "Subobject",
         "If referring to a piece of an object instead of an entire object, this string should contain a valid JSON/Go field access statement, such as desiredState.manifest.containers[2].",
     ),
-    wide("Source", "The component reporting this event. Should be a short machine understandable string."),
-    text("Message", "A human-readable description of the status of this operation."),
-    wide(
+    Column::wide(
+        "Source",
+        "The component reporting this event. Should be a short machine understandable string.",
+    ),
+    Column::text("Message", "A human-readable description of the status of this operation."),
+    Column::wide(
         "First Seen",
         "The time at which the event was first recorded. (Time of server receipt is in TypeMeta.)",
     ),
-    Column { priority: 1, ..number("Count", "The number of times this event has occurred.") },
-    wide("Name", "Name must be unique within a namespace."),
+    Column { priority: 1, ..Column::number("Count", "The number of times this event has occurred.") },
+    Column::wide("Name", "Name must be unique within a namespace."),
 ];
 
 struct Events;

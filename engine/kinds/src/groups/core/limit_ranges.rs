@@ -4,9 +4,9 @@ use k8s_openapi::api::core::v1::LimitRange;
 use labkit_api::{Object, Quantity, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::text as text_of;
+use crate::json::{items_mut, list, spec_of, text};
 use crate::kind::{Kind, Strategy};
-use crate::validation::{field, workload};
+use crate::validation::field;
 
 pub static KIND: Kind =
     Kind { short_names: &["limits"], is_eager: true, ..Kind::defaults_for::<LimitRange>(&LimitRanges) };
@@ -16,8 +16,8 @@ struct LimitRanges;
 impl Strategy for LimitRanges {
     fn set_defaults(&self, object: &mut Object) {
         let limits = object.rest.get_mut("spec").and_then(|spec| spec.get_mut("limits"));
-        let limits = limits.and_then(Value::as_array_mut).into_iter().flatten();
-        for limit in limits.filter(|limit| text_of(limit, "type") == "Container") {
+        let limits = items_mut(limits);
+        for limit in limits.filter(|limit| text(limit, "type") == "Container") {
             // As upstream, a missing default limit is the maximum. A missing default request is the default limit or,
             // without one, the minimum.
             for (from, to) in [("max", "default"), ("default", "defaultRequest"), ("min", "defaultRequest")] {
@@ -37,9 +37,9 @@ impl Strategy for LimitRanges {
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         let mut errors = Vec::new();
         let mut types = std::collections::BTreeSet::new();
-        for (index, limit) in workload::list(object.rest.get("spec"), "limits").iter().enumerate() {
+        for (index, limit) in list(spec_of(object), "limits").iter().enumerate() {
             let path = format!("spec.limits[{index}]");
-            let kind = text_of(limit, "type");
+            let kind = text(limit, "type");
             if kind.is_empty() {
                 errors.push(field::required(format!("{path}.type"), ""));
             }

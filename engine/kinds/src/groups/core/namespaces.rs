@@ -6,12 +6,13 @@ use k8s_openapi::api::core::v1::Namespace;
 use labkit_api::Object;
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, Subresource, restore_field, text};
+use crate::json::items_of;
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table;
 
 pub static KIND: Kind = Kind {
     short_names: &["ns"],
-    columns: &[text("Status", "The status of the namespace"), AGE],
+    columns: &[Column::text("Status", "The status of the namespace"), AGE],
     subresources: &[Subresource::Finalize, Subresource::Status],
     selectable_fields: &["status.phase"],
     is_eager: true,
@@ -34,8 +35,7 @@ impl Strategy for Namespaces {
 
     fn prepare_for_create(&self, object: &mut Object) {
         object.rest.insert("status".to_owned(), json!({"phase": "Active"}));
-        let finalizers =
-            object.at(&["spec", "finalizers"]).and_then(Value::as_array).cloned().unwrap_or_default();
+        let finalizers = items_of(object.at(&["spec", "finalizers"])).to_vec();
         let kubernetes = json!("kubernetes");
         if !finalizers.contains(&kubernetes) {
             let all: Vec<Value> = finalizers.into_iter().chain([kubernetes]).collect();

@@ -5,9 +5,8 @@ use k8s_openapi::api::core::v1::Node;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{
-    AGE, Kind, Strategy, Subresource, field_text, restore_all_except, restore_field, text, wide,
-};
+use crate::json::items_of;
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource, field_text, restore_all_except, restore_field};
 use crate::table::{self, or_none};
 use crate::validation::field;
 
@@ -15,27 +14,27 @@ pub static KIND: Kind = Kind {
     short_names: &["no"],
     prefix: "minions",
     columns: &[
-        text("Status", "The status of the node"),
-        text("Roles", "The roles of the node"),
+        Column::text("Status", "The status of the node"),
+        Column::text("Roles", "The roles of the node"),
         AGE,
-        text("Version", "Kubelet Version reported by the node."),
-        wide(
+        Column::text("Version", "Kubelet Version reported by the node."),
+        Column::wide(
             "Internal-IP",
             "List of addresses reachable to the node. Queried from cloud provider, if available.",
         ),
-        wide(
+        Column::wide(
             "External-IP",
             "List of addresses reachable to the node. Queried from cloud provider, if available.",
         ),
-        wide(
+        Column::wide(
             "OS-Image",
             "OS Image reported by the node from /etc/os-release (e.g. Debian GNU/Linux 7 (wheezy)).",
         ),
-        wide(
+        Column::wide(
             "Kernel-Version",
             "Kernel Version reported by the node from 'uname -r' (e.g. 3.16.0-0.bpo.4-amd64).",
         ),
-        wide(
+        Column::wide(
             "Container-Runtime",
             "ContainerRuntime Version reported by the node through runtime remote API (e.g. containerd://1.4.2).",
         ),
@@ -70,7 +69,7 @@ impl Strategy for Nodes {
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         let mut errors = Vec::new();
-        let taints = object.at(&["spec", "taints"]).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+        let taints = items_of(object.at(&["spec", "taints"]));
         let mut seen: Vec<(&str, &str)> = Vec::new();
         for (index, taint) in taints.iter().enumerate() {
             let text = |name| taint.get(name).and_then(Value::as_str).unwrap_or_default();
@@ -141,8 +140,7 @@ fn kernel(object: &Object) -> Value {
 
 /// The cell STATUS, such as `Ready,SchedulingDisabled`.
 fn status(object: &Object) -> String {
-    let conditions =
-        object.at(&["status", "conditions"]).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+    let conditions = items_of(object.at(&["status", "conditions"]));
     let ready = conditions.iter().find(|condition| condition["type"] == "Ready");
     let mut status = match ready.map(|condition| condition["status"] == "True") {
         Some(true) => "Ready".to_owned(),
@@ -168,8 +166,7 @@ fn roles(object: &Object) -> String {
 }
 
 fn address(object: &Object, kind: &str) -> String {
-    let addresses =
-        object.at(&["status", "addresses"]).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+    let addresses = items_of(object.at(&["status", "addresses"]));
     let found = addresses.iter().find(|address| address["type"] == kind);
     found.and_then(|address| address["address"].as_str()).unwrap_or_default().to_owned()
 }

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use super::persistent_volumes::{
     CLASS_ANNOTATION, access_modes, or_unset, validate_access_modes, validate_positive,
 };
-use crate::json::text as text_of;
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, text, wide};
+use crate::json::{spec_of, text};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::field;
 use labkit_api::Quantity;
@@ -17,14 +17,14 @@ use labkit_api::Quantity;
 pub static KIND: Kind = Kind {
     short_names: &["pvc"],
     columns: &[
-        text("Status", "The phase of the claim."),
-        text("Volume", "The volume that the claim is bound to."),
-        text("Capacity", "The size of that volume."),
-        text("Access Modes", "How nodes may mount that volume."),
-        text("StorageClass", "The class of storage that is claimed."),
-        text("VolumeAttributesClass", "The class of the volume's attributes."),
+        Column::text("Status", "The phase of the claim."),
+        Column::text("Volume", "The volume that the claim is bound to."),
+        Column::text("Capacity", "The size of that volume."),
+        Column::text("Access Modes", "How nodes may mount that volume."),
+        Column::text("StorageClass", "The class of storage that is claimed."),
+        Column::text("VolumeAttributesClass", "The class of the volume's attributes."),
         AGE,
-        wide("VolumeMode", "Whether the volume is a file system or a block device."),
+        Column::wide("VolumeMode", "Whether the volume is a file system or a block device."),
     ],
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<PersistentVolumeClaim>(&PersistentVolumeClaims)
@@ -42,7 +42,7 @@ impl Strategy for PersistentVolumeClaims {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = validate_access_modes(spec, "spec.accessModes");
         match object.at(&["spec", "resources", "requests", "storage"]) {
             None => errors.push(field::required("spec.resources[storage]", "")),
@@ -81,8 +81,8 @@ impl Strategy for PersistentVolumeClaims {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
-        let volume = text_of(spec, "volumeName");
+        let spec = spec_of(object);
+        let volume = text(spec, "volumeName");
         let status = object.rest.get("status").filter(|_| !volume.is_empty()).unwrap_or(&Value::Null);
         let capacity = status.get("capacity").and_then(|capacity| capacity.get("storage")?.as_str());
         let phase = object.str_at(&["status", "phase"]).unwrap_or_default();
@@ -91,10 +91,10 @@ impl Strategy for PersistentVolumeClaims {
             json!(volume),
             json!(capacity.unwrap_or_default()),
             json!(access_modes(status)),
-            json!(text_of(spec, "storageClassName")),
-            json!(or_unset(text_of(spec, "volumeAttributesClassName"))),
+            json!(text(spec, "storageClassName")),
+            json!(or_unset(text(spec, "volumeAttributesClassName"))),
             table::age(object, now),
-            json!(or_unset(text_of(spec, "volumeMode"))),
+            json!(or_unset(text(spec, "volumeMode"))),
         ]
     }
 

@@ -5,8 +5,8 @@ use k8s_openapi::api::core::v1::PersistentVolume;
 use labkit_api::{Object, Quantity, StatusCause};
 use serde_json::{Map, Value, json};
 
-use crate::json::{list, text as text_of};
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, text, wide};
+use crate::json::{list, spec_of, text};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::warnings::warnings_about_labels;
 use crate::table;
 use crate::validation::field;
@@ -14,16 +14,16 @@ use crate::validation::field;
 pub static KIND: Kind = Kind {
     short_names: &["pv"],
     columns: &[
-        text("Capacity", "The size of the volume."),
-        text("Access Modes", "How nodes may mount the volume."),
-        text("Reclaim Policy", "What happens to the volume after its claim is deleted."),
-        text("Status", "The phase of the volume."),
-        text("Claim", "The claim that the volume is bound to."),
-        text("StorageClass", "The class of the volume."),
-        text("VolumeAttributesClass", "The class of the volume's attributes."),
-        text("Reason", "Why the volume is in its phase."),
+        Column::text("Capacity", "The size of the volume."),
+        Column::text("Access Modes", "How nodes may mount the volume."),
+        Column::text("Reclaim Policy", "What happens to the volume after its claim is deleted."),
+        Column::text("Status", "The phase of the volume."),
+        Column::text("Claim", "The claim that the volume is bound to."),
+        Column::text("StorageClass", "The class of the volume."),
+        Column::text("VolumeAttributesClass", "The class of the volume's attributes."),
+        Column::text("Reason", "Why the volume is in its phase."),
         AGE,
-        wide("VolumeMode", "Whether the volume is a file system or a block device."),
+        Column::wide("VolumeMode", "Whether the volume is a file system or a block device."),
     ],
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<PersistentVolume>(&PersistentVolumes)
@@ -63,7 +63,7 @@ impl Strategy for PersistentVolumes {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = validate_access_modes(spec, "spec.accessModes");
         match spec.get("capacity").and_then(|capacity| capacity.get("storage")) {
             None if spec.get("capacity").is_none() => errors.push(field::required("spec.capacity", "")),
@@ -74,7 +74,7 @@ impl Strategy for PersistentVolumes {
             )),
             Some(storage) => errors.extend(validate_positive(storage, "spec.capacity[storage]")),
         }
-        let policy = text_of(spec, "persistentVolumeReclaimPolicy");
+        let policy = text(spec, "persistentVolumeReclaimPolicy");
         if !RECLAIM_POLICIES.contains(&policy) {
             errors.push(field::not_supported("spec.persistentVolumeReclaimPolicy", policy, RECLAIM_POLICIES));
         }
@@ -94,8 +94,7 @@ impl Strategy for PersistentVolumes {
             let detail = "spec.persistentvolumesource is immutable after creation";
             errors.push(field::forbidden("spec.persistentvolumesource", detail));
         }
-        let null = Value::Null;
-        let mode = |object: &Object| object.at(&["spec", "volumeMode"]).unwrap_or(&null).clone();
+        let mode = |object: &Object| object.at(&["spec", "volumeMode"]).unwrap_or(&Value::Null).clone();
         errors.extend(field::validate_immutable_field("spec.volumeMode", &mode(object), &mode(old)));
         errors
     }
@@ -105,22 +104,21 @@ impl Strategy for PersistentVolumes {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
-        let claim = spec
-            .get("claimRef")
-            .map(|claim| format!("{}/{}", text_of(claim, "namespace"), text_of(claim, "name")));
+        let spec = spec_of(object);
+        let claim =
+            spec.get("claimRef").map(|claim| format!("{}/{}", text(claim, "namespace"), text(claim, "name")));
         let phase = object.str_at(&["status", "phase"]).unwrap_or_default();
         vec![
             json!(object.str_at(&["spec", "capacity", "storage"]).unwrap_or("0")),
             json!(access_modes(spec)),
-            json!(text_of(spec, "persistentVolumeReclaimPolicy")),
+            json!(text(spec, "persistentVolumeReclaimPolicy")),
             json!(if object.metadata.is_being_deleted() { "Terminating" } else { phase }),
             json!(claim.unwrap_or_default()),
-            json!(text_of(spec, "storageClassName")),
-            json!(or_unset(text_of(spec, "volumeAttributesClassName"))),
+            json!(text(spec, "storageClassName")),
+            json!(or_unset(text(spec, "volumeAttributesClassName"))),
             json!(object.str_at(&["status", "reason"]).unwrap_or_default()),
             table::age(object, now),
-            json!(or_unset(text_of(spec, "volumeMode"))),
+            json!(or_unset(text(spec, "volumeMode"))),
         ]
     }
 
@@ -155,8 +153,8 @@ fn warnings(volume: &Object) -> Vec<String> {
             warnings.push(format!("metadata.annotations[{name}]: {why}"));
         }
     }
-    let spec = volume.rest.get("spec").unwrap_or(&Value::Null);
-    if text_of(spec, "persistentVolumeReclaimPolicy") == "Recycle" {
+    let spec = spec_of(volume);
+    if text(spec, "persistentVolumeReclaimPolicy") == "Recycle" {
         let why = "The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic \
                    provisioning.";
         warnings.push(format!("spec.persistentVolumeReclaimPolicy: {why}"));

@@ -5,15 +5,15 @@ use k8s_openapi::api::core::v1::PodTemplate;
 use labkit_api::{Object, StatusCause};
 use serde_json::Value;
 
-use crate::kind::{Kind, Strategy, text};
+use crate::kind::{Column, Kind, Strategy};
 use crate::validation::workload;
 use crate::{pod_spec, table};
 
 pub(crate) static KIND: Kind = Kind {
     columns: &[
-        text("Containers", "Names of each container in the template."),
-        text("Images", "Images referenced by each container in the template."),
-        text("Pod Labels", "The labels of the template."),
+        Column::text("Containers", "Names of each container in the template."),
+        Column::text("Images", "Images referenced by each container in the template."),
+        Column::text("Pod Labels", "The labels of the template."),
     ],
     ..Kind::defaults_for::<PodTemplate>(&PodTemplates)
 };

@@ -7,10 +7,10 @@ use k8s_openapi::api::core::v1::Pod;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::list;
+use crate::json::{items_mut, list, spec_of, status_of};
 use crate::kind::{
-    AGE, Kind, Strategy, Subresource, field_text, restore_all_except, restore_field, text, update_generation,
-    wide,
+    AGE, Column, Kind, Strategy, Subresource, field_text, restore_all_except, restore_field,
+    update_generation,
 };
 use crate::pod_spec::{self, status_cells, warnings as pod_warnings};
 use crate::table::{self, or_none};
@@ -23,23 +23,26 @@ pub static KIND: Kind = Kind {
     short_names: &["po"],
     categories: &["all"],
     columns: &[
-        text("Ready", "The aggregate readiness state of this pod for accepting traffic."),
-        text("Status", "The aggregate status of the containers in this pod."),
-        text(
+        Column::text("Ready", "The aggregate readiness state of this pod for accepting traffic."),
+        Column::text("Status", "The aggregate status of the containers in this pod."),
+        Column::text(
             "Restarts",
             "The number of times the containers in this pod have been restarted and when the last container in this pod has restarted.",
         ),
         AGE,
-        wide(
+        Column::wide(
             "IP",
             "podIP address allocated to the pod. Routable at least within the cluster. Empty if not yet allocated.",
         ),
-        wide("Node", "NodeName indicates in which node this pod is scheduled."),
-        wide(
+        Column::wide("Node", "NodeName indicates in which node this pod is scheduled."),
+        Column::wide(
             "Nominated Node",
             "nominatedNodeName is set only when this pod preempts other pods on the node, but it cannot be scheduled right away as preemption victims receive their graceful termination periods.",
         ),
-        wide("Readiness Gates", "If specified, all readiness gates will be evaluated for pod readiness."),
+        Column::wide(
+            "Readiness Gates",
+            "If specified, all readiness gates will be evaluated for pod readiness.",
+        ),
     ],
     subresources: &[
         Subresource::Attach,
@@ -78,7 +81,7 @@ impl Strategy for Pods {
     }
 
     fn prepare_for_create(&self, object: &mut Object) {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut status = json!({"phase": "Pending", "qosClass": labkit_api::pod_amounts::qos_class(spec)});
         if !list(spec, "schedulingGates").is_empty() {
             status["conditions"] = json!([{
@@ -108,11 +111,11 @@ impl Strategy for Pods {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        pod_spec::validate::validate_spec(object.rest.get("spec").unwrap_or(&Value::Null), "spec")
+        pod_spec::validate::validate_spec(spec_of(object), "spec")
     }
 
     fn validate_create(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         pod_spec::ephemeral::validate_new(spec).into_iter().collect()
     }
 
@@ -127,14 +130,12 @@ impl Strategy for Pods {
     }
 
     fn validate_ephemeral_containers(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let none = Value::Null;
-        let spec = |object: &Object| object.rest.get("spec").unwrap_or(&none).clone();
+        let spec = |object: &Object| spec_of(object).clone();
         pod_spec::ephemeral::validate_update(&spec(object), &spec(old))
     }
 
     fn prepare_for_resize(&self, object: &mut Object, old: &Object) {
-        let none = Value::Null;
-        let [after, before] = [&*object, old].map(|object| object.rest.get("spec").unwrap_or(&none));
+        let [after, before] = [&*object, old].map(|object| spec_of(object));
         let spec = pod_spec::resize::resized_spec(after, before);
         restore_all_but_managed_fields(object, old);
         object.rest.insert("spec".to_owned(), spec);
@@ -146,8 +147,7 @@ impl Strategy for Pods {
             return vec![field::forbidden("", "static pods cannot be resized")];
         }
         let mut errors = self.validate(object);
-        let none = Value::Null;
-        let [after, before] = [object, old].map(|object| object.rest.get("spec").unwrap_or(&none));
+        let [after, before] = [object, old].map(|object| spec_of(object));
         errors.extend(pod_spec::resize::validate(after, before));
         errors
     }
@@ -220,7 +220,7 @@ fn restore_observed_generations(object: &mut Object, old: &Object) {
         status[FIELD] = before[FIELD].clone();
     }
     let mut known: Vec<&Value> = list(before, "conditions").iter().collect();
-    for condition in status.get_mut("conditions").and_then(Value::as_array_mut).into_iter().flatten() {
+    for condition in items_mut(status.get_mut("conditions")) {
         let Some(index) = known.iter().position(|known| known["type"] == condition["type"]) else { continue };
         let known = known.remove(index);
         if is_missing(condition) && !is_missing(known) {
@@ -238,11 +238,11 @@ fn ips(object: &Object) -> String {
 
 /// The cell READINESS GATES: the number of true gates and of all gates, such as `1/2`.
 fn readiness_gates(object: &Object) -> String {
-    let gates = list(object.rest.get("spec").unwrap_or(&Value::Null), "readinessGates");
+    let gates = list(spec_of(object), "readinessGates");
     if gates.is_empty() {
         return String::new();
     }
-    let conditions = list(object.rest.get("status").unwrap_or(&Value::Null), "conditions");
+    let conditions = list(status_of(object), "conditions");
     let is_open = |gate: &&Value| {
         conditions
             .iter()

@@ -7,7 +7,7 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::string_map;
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, number, wide};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;
 use crate::validation::{field, workload};
@@ -17,13 +17,13 @@ pub(crate) static KIND: Kind = Kind {
     categories: &["all"],
     prefix: "controllers",
     columns: &[
-        number("Desired", "The number of desired pods."),
-        number("Current", "The number of current pods."),
-        number("Ready", "The number of ready pods."),
+        Column::number("Desired", "The number of desired pods."),
+        Column::number("Current", "The number of current pods."),
+        Column::number("Ready", "The number of ready pods."),
         AGE,
-        wide("Containers", "Names of each container in the template."),
-        wide("Images", "Images referenced by each container in the template."),
-        wide("Selector", "Labels of the controller's pods."),
+        Column::wide("Containers", "Names of each container in the template."),
+        Column::wide("Images", "Images referenced by each container in the template."),
+        Column::wide("Selector", "Labels of the controller's pods."),
     ],
     subresources: &[Subresource::Scale, Subresource::Status],
     selectable_fields: &["status.replicas"],

@@ -5,16 +5,16 @@ use k8s_openapi::api::core::v1::ResourceQuota;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::string_map;
-use crate::kind::{AGE, Kind, Strategy, Subresource, text};
+use crate::json::{spec_of, string_map};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::{field, quota};
 
 pub static KIND: Kind = Kind {
     short_names: &["quota"],
     columns: &[
-        text("Request", "The used and the allowed requests and object counts."),
-        text("Limit", "The used and the allowed limits."),
+        Column::text("Request", "The used and the allowed requests and object counts."),
+        Column::text("Limit", "The used and the allowed limits."),
         AGE,
     ],
     subresources: &[Subresource::Status],
@@ -33,13 +33,12 @@ impl Strategy for ResourceQuotas {
         let hard = object.at(&["spec", "hard"]).and_then(Value::as_object).into_iter().flatten();
         let mut errors: Vec<StatusCause> =
             hard.flat_map(|(name, quantity)| quota::validate_hard(name, quantity)).collect();
-        errors.extend(quota::validate(object.rest.get("spec").unwrap_or(&Value::Null)));
+        errors.extend(quota::validate(spec_of(object)));
         errors
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let scopes = |object: &Object| object.at(&["spec", "scopes"]).unwrap_or(&null).clone();
+        let scopes = |object: &Object| object.at(&["spec", "scopes"]).unwrap_or(&Value::Null).clone();
         field::validate_immutable_field("spec.scopes", &scopes(object), &scopes(old)).into_iter().collect()
     }
 

@@ -8,17 +8,17 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Map, Value, json};
 
 use super::config_maps::{DATA_BYTES_MAX, count, entries, validate_immutable};
-use crate::kind::{AGE, Kind, Strategy, number, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     columns: &[
-        text(
+        Column::text(
             "Type",
             "Used to facilitate programmatic handling of secret data. More info: https://kubernetes.io/docs/concepts/configuration/secret/#secret-types",
         ),
-        number(
+        Column::number(
             "Data",
             "Data contains the secret data. Each key must consist of alphanumeric characters, '-', '_' or '.'.",
         ),
@@ -69,8 +69,7 @@ impl Strategy for Secrets {
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let kind = |object: &Object| object.rest.get("type").unwrap_or(&null).clone();
+        let kind = |object: &Object| object.rest.get("type").unwrap_or(&Value::Null).clone();
         let mut errors: Vec<StatusCause> =
             field::validate_immutable_field("type", &kind(object), &kind(old)).into_iter().collect();
         errors.extend(validate_immutable(object, old, &["data"]));

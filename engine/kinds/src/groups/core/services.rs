@@ -10,8 +10,8 @@ use labkit_api::validation::{is_dns1123_label, is_valid_port_name, is_valid_port
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, string_map, text as text_of};
-use crate::kind::{AGE, Kind, Strategy, Subresource, restore_field, text, wide};
+use crate::json::{items_mut, list, spec_of, string_map, text, texts};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table::{self, or_none};
 use crate::validation::field::{self, invalid_all};
 use crate::validation::service_type;
@@ -21,15 +21,21 @@ pub static KIND: Kind = Kind {
     categories: &["all"],
     prefix: "services/specs",
     columns: &[
-        text("Type", "type determines how the Service is exposed. Defaults to ClusterIP."),
-        text("Cluster-IP", "clusterIP is the IP address of the service and is usually assigned randomly."),
-        text(
+        Column::text("Type", "type determines how the Service is exposed. Defaults to ClusterIP."),
+        Column::text(
+            "Cluster-IP",
+            "clusterIP is the IP address of the service and is usually assigned randomly.",
+        ),
+        Column::text(
             "External-IP",
             "externalIPs is a list of IP addresses for which nodes in the cluster will also accept traffic for this service.",
         ),
-        text("Port(s)", "The list of ports that are exposed by this service."),
+        Column::text("Port(s)", "The list of ports that are exposed by this service."),
         AGE,
-        wide("Selector", "Route service traffic to pods with label keys and values matching this selector."),
+        Column::wide(
+            "Selector",
+            "Route service traffic to pods with label keys and values matching this selector.",
+        ),
     ],
     subresources: &[Subresource::Proxy, Subresource::Status],
     selectable_fields: &["spec.clusterIP", "spec.type"],
@@ -60,7 +66,7 @@ impl Strategy for Services {
         {
             spec.insert("sessionAffinityConfig".to_owned(), timeout);
         }
-        for port in spec.get_mut("ports").and_then(Value::as_array_mut).into_iter().flatten() {
+        for port in items_mut(spec.get_mut("ports")) {
             let Some(port) = port.as_object_mut() else { continue };
             port.entry("protocol").or_insert(json!("TCP"));
             let number = port.get("port").cloned().unwrap_or_default();
@@ -111,20 +117,20 @@ impl Strategy for Services {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = validate_ports(spec);
         errors.extend(service_type::validate_traffic(spec));
-        match text_of(spec, "type") {
+        match text(spec, "type") {
             "" => errors.push(field::required("spec.type", "")),
             kind if !TYPES.contains(&kind) => errors.push(field::not_supported("spec.type", kind, TYPES)),
-            "ExternalName" => match text_of(spec, "externalName") {
+            "ExternalName" => match text(spec, "externalName") {
                 "" => errors.push(field::required("spec.externalName", "")),
                 name => {
                     let complaints = labkit_api::validation::is_dns1123_subdomain(name.trim_end_matches('.'));
                     errors.extend(invalid_all("spec.externalName", name, complaints));
                 }
             },
-            "LoadBalancer" if text_of(spec, "clusterIP") == "None" => {
+            "LoadBalancer" if text(spec, "clusterIP") == "None" => {
                 errors.push(field::invalid(
                     "spec.clusterIPs[0]",
                     "None",
@@ -133,7 +139,7 @@ impl Strategy for Services {
             }
             _ => {}
         }
-        match text_of(spec, "clusterIP") {
+        match text(spec, "clusterIP") {
             "" | "None" => {}
             ip if ip.parse::<IpAddr>().is_err() => {
                 let detail = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
@@ -141,11 +147,11 @@ impl Strategy for Services {
             }
             _ => {}
         }
-        let affinity = text_of(spec, "sessionAffinity");
+        let affinity = text(spec, "sessionAffinity");
         if !AFFINITIES.contains(&affinity) {
             errors.push(field::not_supported("spec.sessionAffinity", affinity, AFFINITIES));
         }
-        let distribution = text_of(spec, "trafficDistribution");
+        let distribution = text(spec, "trafficDistribution");
         if spec.get("trafficDistribution").is_some() && !TRAFFIC_DISTRIBUTIONS.contains(&distribution) {
             let field = "spec.trafficDistribution";
             errors.push(field::not_supported(field, distribution, TRAFFIC_DISTRIBUTIONS));
@@ -176,12 +182,12 @@ impl Strategy for Services {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let selector: Vec<String> =
             string_map(spec.get("selector")).iter().map(|(key, value)| format!("{key}={value}")).collect();
         vec![
-            json!(text_of(spec, "type")),
-            or_none(text_of(spec, "clusterIP")),
+            json!(text(spec, "type")),
+            or_none(text(spec, "clusterIP")),
             json!(external_ips(object)),
             or_none(&ports(spec)),
             table::age(object, now),
@@ -205,17 +211,17 @@ fn warnings(service: &Object) -> Vec<String> {
         let instead = "service.kubernetes.io/topology-mode";
         warnings.push(format!("annotation {HINTS} is deprecated, please use {instead} instead"));
     }
-    let spec = service.rest.get("spec").unwrap_or(&Value::Null);
-    let has = |field: &str| !text_of(spec, field).is_empty();
+    let spec = spec_of(service);
+    let has = |field: &str| !text(spec, field).is_empty();
     let (has_external_ips, is_external) =
-        (!list(spec, "externalIPs").is_empty(), text_of(spec, "type") == "ExternalName");
-    let is_headless = text_of(spec, "clusterIP") == "None" && !is_external;
+        (!list(spec, "externalIPs").is_empty(), text(spec, "type") == "ExternalName");
+    let is_headless = text(spec, "clusterIP") == "None" && !is_external;
     let deprecated = "spec.externalIPs is deprecated and may no longer be implemented in some clusters";
     let all = [
         (is_headless && has("loadBalancerIP"), "spec.loadBalancerIP is ignored for headless services"),
         (is_headless && has_external_ips, "spec.externalIPs is ignored for headless services"),
         (
-            is_headless && text_of(spec, "sessionAffinity") != "None",
+            is_headless && text(spec, "sessionAffinity") != "None",
             "spec.SessionAffinity is ignored for headless services",
         ),
         (has_external_ips && !is_headless && !is_external, deprecated),
@@ -225,7 +231,7 @@ fn warnings(service: &Object) -> Vec<String> {
             "spec.externalName is ignored when spec.type is not \"ExternalName\"",
         ),
         (
-            text_of(spec, "trafficDistribution") == "PreferClose",
+            text(spec, "trafficDistribution") == "PreferClose",
             "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"",
         ),
     ];
@@ -236,14 +242,14 @@ fn warnings(service: &Object) -> Vec<String> {
 fn validate_ports(spec: &Value) -> Vec<StatusCause> {
     let ports = list(spec, "ports");
     let mut errors = Vec::new();
-    let needs_ports = text_of(spec, "type") != "ExternalName" && text_of(spec, "clusterIP") != "None";
+    let needs_ports = text(spec, "type") != "ExternalName" && text(spec, "clusterIP") != "None";
     if ports.is_empty() && needs_ports {
         errors.push(field::required("spec.ports", ""));
     }
     let (mut names, mut numbers) = (BTreeSet::new(), BTreeSet::new());
     for (index, port) in ports.iter().enumerate() {
         let at = format!("spec.ports[{index}]");
-        match text_of(port, "name") {
+        match text(port, "name") {
             "" if ports.len() > 1 => errors.push(field::required(format!("{at}.name"), "")),
             "" => {}
             name => {
@@ -257,7 +263,7 @@ fn validate_ports(spec: &Value) -> Vec<StatusCause> {
         errors.extend(
             is_valid_port_num(number).iter().map(|why| field::invalid(format!("{at}.port"), number, why)),
         );
-        let protocol = text_of(port, "protocol");
+        let protocol = text(port, "protocol");
         match protocol {
             "" => errors.push(field::required(format!("{at}.protocol"), "")),
             other if !PROTOCOLS.contains(&other) => {
@@ -288,15 +294,15 @@ fn validate_ports(spec: &Value) -> Vec<StatusCause> {
 }
 
 fn external_ips(object: &Object) -> String {
-    let spec = object.rest.get("spec").unwrap_or(&Value::Null);
-    let own: Vec<&str> = list(spec, "externalIPs").iter().filter_map(Value::as_str).collect();
+    let spec = spec_of(object);
+    let own: Vec<&str> = texts(spec, "externalIPs").collect();
     let none = |text: String| if text.is_empty() { "<none>".to_owned() } else { text };
-    match text_of(spec, "type") {
-        "ExternalName" => none(text_of(spec, "externalName").to_owned()),
+    match text(spec, "type") {
+        "ExternalName" => none(text(spec, "externalName").to_owned()),
         "LoadBalancer" => {
             let balancer = object.at(&["status", "loadBalancer"]).unwrap_or(&Value::Null);
-            let name = |ingress: &'_ Value| match text_of(ingress, "ip") {
-                "" => text_of(ingress, "hostname").to_owned(),
+            let name = |ingress: &'_ Value| match text(ingress, "ip") {
+                "" => text(ingress, "hostname").to_owned(),
                 ip => ip.to_owned(),
             };
             let mut all: Vec<String> = list(balancer, "ingress").iter().map(name).collect();
@@ -310,7 +316,7 @@ fn external_ips(object: &Object) -> String {
 /// The cell PORT(S), such as `80/TCP,443:30443/TCP`.
 fn ports(spec: &Value) -> String {
     let port = |port: &Value| {
-        let (number, protocol) = (port["port"].as_i64().unwrap_or_default(), text_of(port, "protocol"));
+        let (number, protocol) = (port["port"].as_i64().unwrap_or_default(), text(port, "protocol"));
         match port.get("nodePort").and_then(Value::as_i64).unwrap_or_default() {
             0 => format!("{number}/{protocol}"),
             node_port => format!("{number}:{node_port}/{protocol}"),

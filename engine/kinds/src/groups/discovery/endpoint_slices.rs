@@ -5,18 +5,22 @@ use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::json::{items_mut, items_of};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     columns: &[
-        text(
+        Column::text(
             "AddressType",
             "addressType specifies the type of address carried by this EndpointSlice. All addresses in this slice must be the same type.",
         ),
-        text("Ports", "ports specifies the list of network ports exposed by each endpoint in this slice."),
-        text(
+        Column::text(
+            "Ports",
+            "ports specifies the list of network ports exposed by each endpoint in this slice.",
+        ),
+        Column::text(
             "Endpoints",
             "endpoints is a list of unique endpoints in this slice. Each slice may include a maximum of 1000 endpoints.",
         ),
@@ -33,7 +37,7 @@ struct EndpointSlices;
 
 impl Strategy for EndpointSlices {
     fn set_defaults(&self, object: &mut Object) {
-        for port in object.rest.get_mut("ports").and_then(Value::as_array_mut).into_iter().flatten() {
+        for port in items_mut(object.rest.get_mut("ports")) {
             let Some(port) = port.as_object_mut() else { continue };
             port.entry("name").or_insert(json!(""));
             port.entry("protocol").or_insert(json!("TCP"));
@@ -59,7 +63,7 @@ impl Strategy for EndpointSlices {
             }
             _ => {}
         }
-        let endpoints = list(object, "endpoints");
+        let endpoints = items_of(object.rest.get("endpoints"));
         if endpoints.len() > ENDPOINTS_MAX {
             let mut error = field::required("endpoints", "");
             error.reason = "FieldValueTooMany".to_owned();
@@ -81,11 +85,13 @@ impl Strategy for EndpointSlices {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let ports = list(object, "ports").iter().map(|port| match port.get("port").and_then(Value::as_i64) {
-            Some(port) => port.to_string(),
-            None => "*".to_owned(),
+        let ports = items_of(object.rest.get("ports")).iter().map(|port| {
+            match port.get("port").and_then(Value::as_i64) {
+                Some(port) => port.to_string(),
+                None => "*".to_owned(),
+            }
         });
-        let addresses = list(object, "endpoints").iter().flat_map(|endpoint| {
+        let addresses = items_of(object.rest.get("endpoints")).iter().flat_map(|endpoint| {
             let addresses = endpoint.get("addresses").and_then(Value::as_array);
             addresses.into_iter().flatten().filter_map(Value::as_str).map(str::to_owned)
         });
@@ -109,10 +115,6 @@ fn warnings(slice: &Object) -> Vec<String> {
         warnings.push("spec.addressType: FQDN endpoints are deprecated".to_owned());
     }
     warnings
-}
-
-fn list<'a>(object: &'a Object, field: &str) -> &'a [Value] {
-    object.rest.get(field).and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
 /// Formats up to three items, such as `a,b,c + 2 more...`, or `<unset>`.

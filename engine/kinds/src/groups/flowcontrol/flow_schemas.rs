@@ -5,22 +5,23 @@ use k8s_openapi::api::flowcontrol::v1::FlowSchema;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::flow_control::{defaults, schema};
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, number, text};
+use crate::flow_control::defaults;
+use crate::json::{items_of, list, spec_of};
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table::{self, or_none};
 use crate::validation::webhooks::supported;
 use crate::validation::{field, flow_schema_rules};
 
 pub static KIND: Kind = Kind {
     columns: &[
-        text("PriorityLevel", "The priority level of the matching requests."),
-        number(
+        Column::text("PriorityLevel", "The priority level of the matching requests."),
+        Column::number(
             "MatchingPrecedence",
             "If several flow schemas match a request, the one with the lowest number applies.",
         ),
-        text("DistinguisherMethod", "How requests are divided into flows."),
+        Column::text("DistinguisherMethod", "How requests are divided into flows."),
         AGE,
-        text("MissingPL", "Whether the priority level does not exist."),
+        Column::text("MissingPL", "Whether the priority level does not exist."),
     ],
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<FlowSchema>(&FlowSchemas)
@@ -45,7 +46,7 @@ impl Strategy for FlowSchemas {
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         let mut errors = Vec::new();
-        let (name, spec) = (&object.metadata.name, object.at(&["spec"]).unwrap_or(&Value::Null));
+        let (name, spec) = (&object.metadata.name, spec_of(object));
         let precedence = object.i64_at(&["spec", "matchingPrecedence"]).unwrap_or_default();
         if precedence <= 0 {
             errors.push(field::invalid("spec.matchingPrecedence", precedence, "must be a positive value"));
@@ -62,7 +63,7 @@ impl Strategy for FlowSchemas {
         }
         let method = object.str_at(&["spec", "distinguisherMethod", "type"]).unwrap_or_default();
         errors.extend(supported("spec.distinguisherMethod".to_owned(), method, &["ByNamespace", "ByUser"]));
-        for (index, rule) in schema::items(&spec["rules"]).iter().enumerate() {
+        for (index, rule) in list(spec, "rules").iter().enumerate() {
             flow_schema_rules::validate(rule, &format!("spec.rules[{index}]"), &mut errors);
         }
         if defaults::changes_mandatory(defaults::schemas, name, spec) {
@@ -76,8 +77,7 @@ impl Strategy for FlowSchemas {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let conditions =
-            object.at(&["status", "conditions"]).and_then(Value::as_array).cloned().unwrap_or_default();
+        let conditions = items_of(object.at(&["status", "conditions"])).to_vec();
         let dangling = conditions.iter().find(|condition| condition["type"] == "Dangling");
         let missing = dangling.and_then(|condition| condition["status"].as_str()).unwrap_or("?");
         vec![

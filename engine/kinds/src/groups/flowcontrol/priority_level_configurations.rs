@@ -6,17 +6,18 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::flow_control::defaults;
-use crate::kind::{self, AGE, Kind, Strategy, Subresource, text};
+use crate::json::spec_of;
+use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table::{self, number_or};
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     columns: &[
-        text("Type", "Whether the requests are limited or exempt."),
-        text("NominalConcurrencyShares", "The share of the server's concurrency limit."),
-        text("Queues", "The number of queues."),
-        text("HandSize", "The number of queues that a flow can use."),
-        text("QueueLengthLimit", "The maximum number of requests in a queue."),
+        Column::text("Type", "Whether the requests are limited or exempt."),
+        Column::text("NominalConcurrencyShares", "The share of the server's concurrency limit."),
+        Column::text("Queues", "The number of queues."),
+        Column::text("HandSize", "The number of queues that a flow can use."),
+        Column::text("QueueLengthLimit", "The maximum number of requests in a queue."),
         AGE,
     ],
     subresources: &[Subresource::Status],
@@ -55,7 +56,7 @@ impl Strategy for PriorityLevelConfigurations {
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         let mut errors = Vec::new();
-        let (name, spec) = (&object.metadata.name, object.at(&["spec"]).unwrap_or(&Value::Null));
+        let (name, spec) = (&object.metadata.name, spec_of(object));
         if (name == defaults::EXEMPT) != (spec["type"] == "Exempt") {
             let why = "must be 'Exempt' if and only if `name` is 'exempt'";
             errors.push(field::invalid("spec.type", spec["type"].as_str().unwrap_or_default(), why));

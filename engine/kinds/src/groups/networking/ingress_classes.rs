@@ -5,15 +5,15 @@ use k8s_openapi::api::networking::v1::IngressClass;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::text as text_of;
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::json::text;
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table::{self, or_none};
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     columns: &[
-        text("Controller", "The controller that serves this class."),
-        text("Parameters", "The object that configures the controller."),
+        Column::text("Controller", "The controller that serves this class."),
+        Column::text("Parameters", "The object that configures the controller."),
         AGE,
     ],
     ..Kind::defaults_for::<IngressClass>(&IngressClasses)
@@ -55,8 +55,7 @@ impl Strategy for IngressClasses {
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let controller = |object: &Object| object.at(&["spec", "controller"]).unwrap_or(&null).clone();
+        let controller = |object: &Object| object.at(&["spec", "controller"]).unwrap_or(&Value::Null).clone();
         field::validate_immutable_field("spec.controller", &controller(object), &controller(old))
             .into_iter()
             .collect()
@@ -69,10 +68,10 @@ impl Strategy for IngressClasses {
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let parameters = object.at(&["spec", "parameters"]).map(|reference| {
-            let group = text_of(reference, "apiGroup");
-            let kind = text_of(reference, "kind");
+            let group = text(reference, "apiGroup");
+            let kind = text(reference, "kind");
             let kind = if group.is_empty() { kind.to_owned() } else { format!("{kind}.{group}") };
-            format!("{kind}/{}", text_of(reference, "name"))
+            format!("{kind}/{}", text(reference, "name"))
         });
         vec![
             json!(object.str_at(&["spec", "controller"]).unwrap_or_default()),

@@ -6,8 +6,8 @@ use labkit_api::validation::{is_dns1123_subdomain, is_valid_port_num};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, text as text_of};
-use crate::kind::{AGE, Kind, Strategy, Subresource, text};
+use crate::json::{list, spec_of, text};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table::{self, or_none};
 use crate::validation::field;
 
@@ -15,10 +15,10 @@ pub static KIND: Kind = Kind {
     short_names: &["ing"],
     prefix: "ingress",
     columns: &[
-        text("Class", "The name of the IngressClass."),
-        text("Hosts", "The hosts that the rules apply to."),
-        text("Address", "The address of the load balancer."),
-        text("Ports", "The ports of the ingress."),
+        Column::text("Class", "The name of the IngressClass."),
+        Column::text("Hosts", "The hosts that the rules apply to."),
+        Column::text("Address", "The address of the load balancer."),
+        Column::text("Ports", "The ports of the ingress."),
         AGE,
     ],
     subresources: &[Subresource::Status],
@@ -45,7 +45,7 @@ impl Strategy for Ingresses {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = Vec::new();
         let backend = spec.get("defaultBackend");
         if list(spec, "rules").is_empty() && backend.is_none() {
@@ -63,7 +63,7 @@ impl Strategy for Ingresses {
         if let Some(backend) = backend {
             errors.extend(validate_backend(backend, "spec.defaultBackend"));
         }
-        let class = text_of(spec, "ingressClassName");
+        let class = text(spec, "ingressClassName");
         if !class.is_empty() {
             errors.extend(field::invalid_all("spec.ingressClassName", class, is_dns1123_subdomain(class)));
         }
@@ -74,9 +74,9 @@ impl Strategy for Ingresses {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let annotation = || object.metadata.annotations.get(CLASS_ANNOTATION).map_or("", String::as_str);
-        let class = match text_of(spec, "ingressClassName") {
+        let class = match text(spec, "ingressClassName") {
             "" => annotation(),
             class => class,
         };
@@ -106,7 +106,7 @@ fn warnings(ingress: &Object) -> Vec<String> {
 
 fn validate_rule(rule: &Value, path: &str) -> Vec<StatusCause> {
     let mut errors = Vec::new();
-    let host = text_of(rule, "host");
+    let host = text(rule, "host");
     if !host.is_empty() {
         let name = host.strip_prefix("*.").unwrap_or(host);
         errors.extend(field::invalid_all(&format!("{path}.host"), host, is_dns1123_subdomain(name)));
@@ -118,8 +118,8 @@ fn validate_rule(rule: &Value, path: &str) -> Vec<StatusCause> {
     }
     for (index, entry) in paths.iter().enumerate() {
         let at = format!("{path}.http.paths[{index}]");
-        let value = text_of(entry, "path");
-        match text_of(entry, "pathType") {
+        let value = text(entry, "path");
+        match text(entry, "pathType") {
             "" => errors.push(field::required(format!("{at}.pathType"), "pathType must be specified")),
             "Exact" | "Prefix" if !value.starts_with('/') => {
                 errors.push(field::invalid(format!("{at}.path"), value, "must be an absolute path"));
@@ -150,12 +150,12 @@ fn validate_backend(backend: &Value, path: &str) -> Vec<StatusCause> {
         (Some(service), None) => service,
     };
     let mut errors = Vec::new();
-    if text_of(service, "name").is_empty() {
+    if text(service, "name").is_empty() {
         errors.push(field::required(format!("{path}.service.name"), ""));
     }
     let port = service.get("port").unwrap_or(&Value::Null);
     let number = port.get("number").and_then(Value::as_i64).unwrap_or_default();
-    match (text_of(port, "name"), number) {
+    match (text(port, "name"), number) {
         ("", 0) => errors.push(field::required(path, "port name or number is required")),
         ("", number) => {
             let path = format!("{path}.service.port.number");
@@ -172,7 +172,7 @@ fn validate_backend(backend: &Value, path: &str) -> Vec<StatusCause> {
 
 fn hosts(rules: &[Value]) -> String {
     let hosts: Vec<&str> =
-        rules.iter().map(|rule| text_of(rule, "host")).filter(|host| !host.is_empty()).collect();
+        rules.iter().map(|rule| text(rule, "host")).filter(|host| !host.is_empty()).collect();
     match hosts.len() {
         0 => "*".to_owned(),
         all if all > HOSTS_SHOWN => {
@@ -184,8 +184,8 @@ fn hosts(rules: &[Value]) -> String {
 
 fn address(object: &Object) -> String {
     let balancer = object.at(&["status", "loadBalancer"]).unwrap_or(&Value::Null);
-    let of = |ingress: &'_ Value| match text_of(ingress, "ip") {
-        "" => text_of(ingress, "hostname").to_owned(),
+    let of = |ingress: &'_ Value| match text(ingress, "ip") {
+        "" => text(ingress, "hostname").to_owned(),
         ip => ip.to_owned(),
     };
     let joined = list(balancer, "ingress").iter().map(of).collect::<Vec<_>>().join(",");

@@ -7,15 +7,15 @@ use labkit_api::validation::{is_dns1123_subdomain, is_path_segment_name};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::text as text_of;
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::json::text;
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field::{self, invalid_all};
 use crate::validation::ip::validate_ip;
 
 pub static KIND: Kind = Kind {
     short_names: &["ip"],
-    columns: &[text("ParentRef", "The object that the address belongs to."), AGE],
+    columns: &[Column::text("ParentRef", "The object that the address belongs to."), AGE],
     is_eager: true,
     ..Kind::defaults_for::<IPAddress>(&IpAddresses)
 };
@@ -32,13 +32,13 @@ impl Strategy for IpAddresses {
             return vec![field::required("spec.parentRef", "")];
         };
         let mut errors = Vec::new();
-        let group = text_of(parent, "group");
+        let group = text(parent, "group");
         if !group.is_empty() {
             errors.extend(invalid_all("spec.parentRef.group", group, is_dns1123_subdomain(group)));
         }
         for (name, is_required) in [("resource", true), ("name", true), ("namespace", false)] {
             let path = format!("spec.parentRef.{name}");
-            match text_of(parent, name) {
+            match text(parent, name) {
                 "" if is_required => errors.push(field::required(path, "")),
                 "" => {}
                 value => errors.extend(invalid_all(&path, value, is_path_segment_name(value))),
@@ -60,10 +60,10 @@ impl Strategy for IpAddresses {
 
 /// The cell PARENTREF, such as `services/default/web` or `gateways.example.com/edge`.
 fn shown(parent: &Value) -> String {
-    let part = |before: &str, field: &str| match text_of(parent, field) {
+    let part = |before: &str, field: &str| match text(parent, field) {
         "" => String::new(),
         text => format!("{before}{text}"),
     };
-    let resource = (text_of(parent, "resource").to_owned() + &part(".", "group")).to_lowercase();
-    format!("{resource}{}/{}", part("/", "namespace"), text_of(parent, "name"))
+    let resource = (text(parent, "resource").to_owned() + &part(".", "group")).to_lowercase();
+    format!("{resource}{}/{}", part("/", "namespace"), text(parent, "name"))
 }

@@ -6,14 +6,14 @@ use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{self, AGE, Kind, Strategy, text};
+use crate::json::{items_mut, list, spec_of};
+use crate::kind::{self, AGE, Column, Kind, Strategy};
 use crate::table::{self, or_none};
 use crate::validation::field;
-use crate::validation::workload::list;
 
 pub(crate) static KIND: Kind = Kind {
     short_names: &["netpol"],
-    columns: &[text("Pod-Selector", "The labels of the pods that the policy applies to."), AGE],
+    columns: &[Column::text("Pod-Selector", "The labels of the pods that the policy applies to."), AGE],
     ..Kind::defaults_for::<NetworkPolicy>(&NetworkPolicies)
 };
 
@@ -26,12 +26,12 @@ struct NetworkPolicies;
 
 impl Strategy for NetworkPolicies {
     fn set_defaults(&self, object: &mut Object) {
-        let has_egress = !list(object.rest.get("spec"), "egress").is_empty();
+        let has_egress = !list(spec_of(object), "egress").is_empty();
         let types = if has_egress { json!(["Ingress", "Egress"]) } else { json!(["Ingress"]) };
         kind::set_missing_fields(object, &["spec"], json!({"podSelector": {}, "policyTypes": types}));
         for direction in ["ingress", "egress"] {
             let rules = object.rest.get_mut("spec").and_then(|spec| spec.get_mut(direction));
-            let rules = rules.and_then(Value::as_array_mut).into_iter().flatten();
+            let rules = items_mut(rules);
             for port in rules.filter_map(|rule| rule.get_mut("ports")?.as_array_mut()).flatten() {
                 if let Some(port) = port.as_object_mut() {
                     port.entry("protocol").or_insert(json!("TCP"));
@@ -54,14 +54,14 @@ impl Strategy for NetworkPolicies {
                 &error,
             ));
         }
-        for (index, kind) in list(object.rest.get("spec"), "policyTypes").iter().enumerate() {
+        for (index, kind) in list(spec_of(object), "policyTypes").iter().enumerate() {
             let kind = kind.as_str().unwrap_or_default();
             if !POLICY_TYPES.contains(&kind) {
                 errors.push(field::not_supported(format!("spec.policyTypes[{index}]"), kind, POLICY_TYPES));
             }
         }
         for (direction, peers) in [("ingress", "from"), ("egress", "to")] {
-            for (index, rule) in list(object.rest.get("spec"), direction).iter().enumerate() {
+            for (index, rule) in list(spec_of(object), direction).iter().enumerate() {
                 errors.extend(validate_rule(rule, peers, &format!("spec.{direction}[{index}]")));
             }
         }
@@ -77,7 +77,7 @@ impl Strategy for NetworkPolicies {
 
 fn validate_rule(rule: &Value, peers: &str, path: &str) -> Vec<StatusCause> {
     let mut errors = Vec::new();
-    for (index, port) in list(Some(rule), "ports").iter().enumerate() {
+    for (index, port) in list(rule, "ports").iter().enumerate() {
         let protocol = port.get("protocol").and_then(Value::as_str).unwrap_or_default();
         if !PROTOCOLS.contains(&protocol) {
             errors.push(field::not_supported(format!("{path}.ports[{index}].protocol"), protocol, PROTOCOLS));
@@ -88,7 +88,7 @@ fn validate_rule(rule: &Value, peers: &str, path: &str) -> Vec<StatusCause> {
             errors.extend(complaints.iter().map(|why| field::invalid(&path, number, why)));
         }
     }
-    for (index, peer) in list(Some(rule), peers).iter().enumerate() {
+    for (index, peer) in list(rule, peers).iter().enumerate() {
         let path = format!("{path}.{peers}[{index}]");
         let has = |name: &str| peer.get(name).is_some();
         let by_labels = has("podSelector") || has("namespaceSelector");
@@ -114,7 +114,7 @@ fn validate_ip_block(block: &Value, path: &str) -> Vec<StatusCause> {
         return vec![field::invalid(format!("{path}.cidr"), &cidr, INVALID_CIDR)];
     };
     let mut errors = Vec::new();
-    for (index, except) in list(Some(block), "except").iter().enumerate() {
+    for (index, except) in list(block, "except").iter().enumerate() {
         let (path, except) = (format!("{path}.except[{index}]"), text(except));
         match labkit_api::validation::cidr(&except) {
             None => errors.push(field::invalid(path, &except, INVALID_CIDR)),

@@ -7,13 +7,13 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::list;
-use crate::kind::{AGE, Kind, Strategy, Subresource, text};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::field::{self, FormattedValue};
 use crate::validation::ip::validate_cidr;
 
 pub static KIND: Kind = Kind {
-    columns: &[text("CIDRs", "The ranges in CIDR notation, at most one of each IP family."), AGE],
+    columns: &[Column::text("CIDRs", "The ranges in CIDR notation, at most one of each IP family."), AGE],
     subresources: &[Subresource::Status],
     is_eager: true,
     ..Kind::defaults_for::<ServiceCIDR>(&ServiceCidrs)

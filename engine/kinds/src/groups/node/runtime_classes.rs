@@ -6,13 +6,13 @@ use labkit_api::validation::is_dns1123_label;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::pod_spec::warnings::deprecated_label;
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
-    columns: &[text("Handler", "The name of the handler in the container runtime."), AGE],
+    columns: &[Column::text("Handler", "The name of the handler in the container runtime."), AGE],
     ..Kind::defaults_for::<RuntimeClass>(&RuntimeClasses)
 };
 
@@ -31,8 +31,7 @@ impl Strategy for RuntimeClasses {
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let handler = |object: &Object| object.rest.get("handler").unwrap_or(&null).clone();
+        let handler = |object: &Object| object.rest.get("handler").unwrap_or(&Value::Null).clone();
         field::validate_immutable_field("handler", &handler(object), &handler(old)).into_iter().collect()
     }
 

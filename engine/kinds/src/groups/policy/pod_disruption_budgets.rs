@@ -6,16 +6,16 @@ use labkit_api::int_or_string::scaled_value;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, Subresource, number, text};
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     short_names: &["pdb"],
     columns: &[
-        text("Min Available", "The number of pods that must stay available."),
-        text("Max Unavailable", "The number of pods that may be unavailable."),
-        number("Allowed Disruptions", "The number of evictions that are currently allowed."),
+        Column::text("Min Available", "The number of pods that must stay available."),
+        Column::text("Max Unavailable", "The number of pods that may be unavailable."),
+        Column::number("Allowed Disruptions", "The number of evictions that are currently allowed."),
         AGE,
     ],
     subresources: &[Subresource::Status],

@@ -5,19 +5,19 @@ use k8s_openapi::api::rbac::v1::RoleBinding;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::text as text_of;
-use crate::kind::{AGE, Column, Kind, Strategy, text, wide};
+use crate::json::{items_mut, items_of, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field::{self, FormattedValue};
 
 pub static KIND: Kind = Kind { columns: COLUMNS, ..Kind::defaults_for::<RoleBinding>(&RoleBindings) };
 
 pub(crate) const COLUMNS: &[Column] = &[
-    text("Role", "The role that is granted."),
+    Column::text("Role", "The role that is granted."),
     AGE,
-    wide("Users", "The users that the role is granted to."),
-    wide("Groups", "The groups that the role is granted to."),
-    wide("ServiceAccounts", "The service accounts that the role is granted to."),
+    Column::wide("Users", "The users that the role is granted to."),
+    Column::wide("Groups", "The groups that the role is granted to."),
+    Column::wide("ServiceAccounts", "The service accounts that the role is granted to."),
 ];
 
 const GROUP: &str = "rbac.authorization.k8s.io";
@@ -52,7 +52,7 @@ impl Strategy for RoleBindings {
 }
 
 fn subjects(object: &Object) -> &[Value] {
-    object.rest.get("subjects").and_then(Value::as_array).map_or(&[], Vec::as_slice)
+    items_of(object.rest.get("subjects"))
 }
 
 pub(crate) fn set_defaults(object: &mut Object) {
@@ -61,8 +61,8 @@ pub(crate) fn set_defaults(object: &mut Object) {
     {
         role.insert("apiGroup".to_owned(), json!(GROUP));
     }
-    for subject in object.rest.get_mut("subjects").and_then(Value::as_array_mut).into_iter().flatten() {
-        if matches!(text_of(subject, "kind"), "User" | "Group") && text_of(subject, "apiGroup").is_empty() {
+    for subject in items_mut(object.rest.get_mut("subjects")) {
+        if matches!(text(subject, "kind"), "User" | "Group") && text(subject, "apiGroup").is_empty() {
             subject["apiGroup"] = json!(GROUP);
         }
     }
@@ -87,16 +87,16 @@ pub(crate) fn validate(object: &Object, roles: &[&str], has_namespace: bool) -> 
     }
     for (index, subject) in subjects(object).iter().enumerate() {
         let path = |name: &str| format!("subjects[{index}].{name}");
-        if text_of(subject, "name").is_empty() {
+        if text(subject, "name").is_empty() {
             errors.push(field::required(path("name"), ""));
         }
-        let group = text_of(subject, "apiGroup");
-        match text_of(subject, "kind") {
+        let group = text(subject, "apiGroup");
+        match text(subject, "kind") {
             "ServiceAccount" => {
                 if !group.is_empty() {
                     errors.push(field::not_supported(path("apiGroup"), group, &[""]));
                 }
-                if !has_namespace && text_of(subject, "namespace").is_empty() {
+                if !has_namespace && text(subject, "namespace").is_empty() {
                     errors.push(field::required(path("namespace"), ""));
                 }
             }
@@ -129,8 +129,8 @@ pub(crate) fn validate_update(object: &Object, old: &Object) -> Vec<StatusCause>
 pub(crate) fn cells(object: &Object, now: Timestamp) -> Vec<Value> {
     let role = |name: &str| object.str_at(&["roleRef", name]).unwrap_or_default();
     let named = |kind: &str| {
-        let of_kind = subjects(object).iter().filter(|subject| text_of(subject, "kind") == kind);
-        let name = |subject: &Value| match (kind, text_of(subject, "namespace"), text_of(subject, "name")) {
+        let of_kind = subjects(object).iter().filter(|subject| text(subject, "kind") == kind);
+        let name = |subject: &Value| match (kind, text(subject, "namespace"), text(subject, "name")) {
             ("ServiceAccount", namespace, name) => format!("{namespace}/{name}"),
             (_, _, name) => name.to_owned(),
         };

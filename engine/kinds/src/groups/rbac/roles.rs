@@ -2,9 +2,8 @@
 
 use k8s_openapi::api::rbac::v1::Role;
 use labkit_api::{Object, StatusCause};
-use serde_json::Value;
 
-use crate::json::list;
+use crate::json::{items_of, list};
 use crate::kind::{Kind, Strategy};
 use crate::validation::field;
 
@@ -28,7 +27,7 @@ impl Strategy for Roles {
 
 /// Checks that each rule has verbs, and either groups and resources or, in a ClusterRole, URLs.
 pub(crate) fn validate_rules(object: &Object, is_namespaced: bool) -> Vec<StatusCause> {
-    let rules = object.rest.get("rules").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+    let rules = items_of(object.rest.get("rules"));
     let mut errors = Vec::new();
     for (index, rule) in rules.iter().enumerate() {
         let path = |name: &str| format!("rules[{index}].{name}");

@@ -7,7 +7,7 @@ use labkit_api::{Object, StatusCause};
 use serde_json::Value;
 
 use crate::devices::{selector, validate_configuration, validate_list};
-use crate::json::list;
+use crate::json::{list, spec_of};
 use crate::kind::{AGE, Kind, Strategy};
 use crate::table;
 use crate::validation::field;
@@ -24,7 +24,7 @@ impl Strategy for DeviceClasses {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = selector::validate_all(list(spec, "selectors"), "spec.selectors");
         let configurations = list(spec, "config");
         errors.extend(validate_list(

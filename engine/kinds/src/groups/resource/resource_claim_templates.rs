@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::resource_claims::immutable_spec;
 use crate::devices::claim;
+use crate::json::spec_of;
 use crate::kind::{AGE, Kind, Strategy};
 use crate::pod_spec::validate::validate_template_metadata;
 use crate::table;
@@ -23,7 +24,7 @@ impl Strategy for ResourceClaimTemplates {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let template = object.rest.get("spec").unwrap_or(&Value::Null);
+        let template = spec_of(object);
         let mut errors = validate_template_metadata(template, "spec.metadata");
         errors.extend(claim::validate(template.get("spec").unwrap_or(&Value::Null), "spec.spec"));
         errors

@@ -8,12 +8,13 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::devices::{allocation, claim};
-use crate::kind::{AGE, Kind, Strategy, Subresource, restore_all_except, text};
+use crate::json::spec_of;
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_all_except};
 use crate::table;
 use crate::validation::field::{self, FormattedValue};
 
 pub static KIND: Kind = Kind {
-    columns: &[text("State", "Whether the claim is pending, allocated, reserved or deleted."), AGE],
+    columns: &[Column::text("State", "Whether the claim is pending, allocated, reserved or deleted."), AGE],
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<ResourceClaim>(&ResourceClaims)
 };
@@ -41,7 +42,7 @@ impl Strategy for ResourceClaims {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        claim::validate(object.rest.get("spec").unwrap_or(&Value::Null), "spec")
+        claim::validate(spec_of(object), "spec")
     }
 
     /// Checks only that the spec is unchanged. Users could not fix other errors in it.

@@ -6,17 +6,17 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::devices::{device, name_of, validate_driver, validate_pool, validate_set};
-use crate::json::{list, text as text_of};
-use crate::kind::{self, AGE, Kind, Strategy, text, update_generation};
+use crate::json::{items_mut, list, spec_of, text};
+use crate::kind::{self, AGE, Column, Kind, Strategy, update_generation};
 use crate::table;
 use crate::validation::field;
 use crate::validation::selectors::as_json;
 
 pub static KIND: Kind = Kind {
     columns: &[
-        text("Node", "Name of the node that has the devices."),
-        text("Driver", "Name of the driver that offers the devices."),
-        text("Pool", "Name of the pool that the devices belong to."),
+        Column::text("Node", "Name of the node that has the devices."),
+        Column::text("Driver", "Name of the driver that offers the devices."),
+        Column::text("Pool", "Name of the pool that the devices belong to."),
         AGE,
     ],
     selectable_fields: &["spec.nodeName", "spec.driver"],
@@ -32,7 +32,7 @@ struct ResourceSlices;
 
 fn drop_disabled_fields(object: &mut Object) {
     let spec = object.rest.get_mut("spec").and_then(|spec| spec.get_mut("devices"));
-    spec.and_then(Value::as_array_mut).into_iter().flatten().for_each(device::drop_disabled_fields);
+    items_mut(spec).for_each(device::drop_disabled_fields);
 }
 
 impl Strategy for ResourceSlices {
@@ -51,10 +51,9 @@ impl Strategy for ResourceSlices {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let none = Value::Null;
-        let spec = object.rest.get("spec").unwrap_or(&none);
-        let mut errors = validate_driver(text_of(spec, "driver"), "spec.driver");
-        errors.extend(validate_resource_pool(spec.get("pool").unwrap_or(&none)));
+        let spec = spec_of(object);
+        let mut errors = validate_driver(text(spec, "driver"), "spec.driver");
+        errors.extend(validate_resource_pool(spec.get("pool").unwrap_or(&Value::Null)));
         errors.extend(validate_nodes(spec));
         let (devices, counters) = (list(spec, "devices"), list(spec, "sharedCounters"));
         if !devices.is_empty() && !counters.is_empty() {
@@ -105,7 +104,7 @@ impl Strategy for ResourceSlices {
 }
 
 fn validate_resource_pool(pool: &Value) -> Vec<StatusCause> {
-    let mut errors = validate_pool(text_of(pool, "name"), "spec.pool.name");
+    let mut errors = validate_pool(text(pool, "name"), "spec.pool.name");
     let number = |field: &str| pool.get(field).and_then(Value::as_i64).unwrap_or_default();
     let (slices, generation) = (number("resourceSliceCount"), number("generation"));
     if slices <= 0 {

@@ -5,20 +5,20 @@ use k8s_openapi::api::scheduling::v1::PriorityClass;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Column, Kind, Strategy, number, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     short_names: &["pc"],
     columns: &[
-        number("Value", "The priority of pods of this class."),
+        Column::number("Value", "The priority of pods of this class."),
         Column {
             format: "boolean",
-            ..text("Global-Default", "Whether pods without a priority class get this one.")
+            ..Column::text("Global-Default", "Whether pods without a priority class get this one.")
         },
         AGE,
-        text("PreemptionPolicy", "Whether pods of this class preempt other pods."),
+        Column::text("PreemptionPolicy", "Whether pods of this class preempt other pods."),
     ],
     ..Kind::defaults_for::<PriorityClass>(&PriorityClasses)
 };
@@ -89,8 +89,7 @@ impl Strategy for PriorityClasses {
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let of = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&null).clone();
+        let of = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&Value::Null).clone();
         let mut errors = Vec::new();
         if of(object, "value") != of(old, "value") {
             errors.push(field::forbidden("value", "may not be changed in an update."));

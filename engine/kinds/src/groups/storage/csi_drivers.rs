@@ -5,19 +5,22 @@ use k8s_openapi::api::storage::v1::CSIDriver;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, text as text_of};
-use crate::kind::{self, AGE, Kind, Strategy, text};
+use crate::json::{list, spec_of, text, texts};
+use crate::kind::{self, AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::webhooks::supported;
 
 pub(crate) static KIND: Kind = Kind {
     columns: &[
-        text("AttachRequired", "Whether volumes must be attached before they are mounted."),
-        text("PodInfoOnMount", "Whether the driver receives information about the pod."),
-        text("StorageCapacity", "Whether the scheduler considers the free storage."),
-        text("TokenRequests", "The audiences of the service account tokens that the driver receives."),
-        text("RequiresRepublish", "Whether kubelets publish volumes again periodically."),
-        text("Modes", "The supported volume lifecycle modes."),
+        Column::text("AttachRequired", "Whether volumes must be attached before they are mounted."),
+        Column::text("PodInfoOnMount", "Whether the driver receives information about the pod."),
+        Column::text("StorageCapacity", "Whether the scheduler considers the free storage."),
+        Column::text(
+            "TokenRequests",
+            "The audiences of the service account tokens that the driver receives.",
+        ),
+        Column::text("RequiresRepublish", "Whether kubelets publish volumes again periodically."),
+        Column::text("Modes", "The supported volume lifecycle modes."),
         AGE,
     ],
     ..Kind::defaults_for::<CSIDriver>(&CsiDrivers)
@@ -35,10 +38,10 @@ impl Strategy for CsiDrivers {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let policies = ["ReadWriteOnceWithFSType", "File", "None"];
-        let policy = supported("spec.fsGroupPolicy".to_owned(), text_of(spec, "fsGroupPolicy"), &policies);
-        let modes = list(spec, "volumeLifecycleModes").iter().filter_map(Value::as_str);
+        let policy = supported("spec.fsGroupPolicy".to_owned(), text(spec, "fsGroupPolicy"), &policies);
+        let modes = texts(spec, "volumeLifecycleModes");
         let modes = modes.filter_map(|mode| {
             supported("spec.volumeLifecycleModes".to_owned(), mode, &["Ephemeral", "Persistent"])
         });
@@ -46,15 +49,14 @@ impl Strategy for CsiDrivers {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let flag = |name: &str| json!((spec.get(name) == Some(&json!(true))).to_string());
         let joined = |texts: Vec<&str>, none: &str| match texts.is_empty() {
             true => json!(none),
             false => json!(texts.join(",")),
         };
-        let audiences =
-            list(spec, "tokenRequests").iter().map(|request| text_of(request, "audience")).collect();
-        let modes = list(spec, "volumeLifecycleModes").iter().filter_map(Value::as_str).collect();
+        let audiences = list(spec, "tokenRequests").iter().map(|request| text(request, "audience")).collect();
+        let modes = texts(spec, "volumeLifecycleModes").collect();
         vec![
             flag("attachRequired"),
             flag("podInfoOnMount"),

@@ -5,13 +5,16 @@ use k8s_openapi::api::storage::v1::CSINode;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, text as text_of};
-use crate::kind::{AGE, Kind, Strategy, number};
+use crate::json::{list, spec_of, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
-    columns: &[number("Drivers", "Drivers indicates the number of CSI drivers registered on the node"), AGE],
+    columns: &[
+        Column::number("Drivers", "Drivers indicates the number of CSI drivers registered on the node"),
+        AGE,
+    ],
     ..Kind::defaults_for::<CSINode>(&CsiNodes)
 };
 
@@ -19,11 +22,11 @@ struct CsiNodes;
 
 impl Strategy for CsiNodes {
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = object.rest.get("spec").unwrap_or(&Value::Null);
+        let spec = spec_of(object);
         let mut errors = Vec::new();
         for (index, driver) in list(spec, "drivers").iter().enumerate() {
             for field in ["name", "nodeID"] {
-                if text_of(driver, field).is_empty() {
+                if text(driver, field).is_empty() {
                     errors.push(field::required(format!("spec.drivers[{index}].{field}"), ""));
                 }
             }
@@ -32,7 +35,7 @@ impl Strategy for CsiNodes {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let drivers = list(object.rest.get("spec").unwrap_or(&Value::Null), "drivers");
+        let drivers = list(spec_of(object), "drivers");
         vec![json!(drivers.len()), table::age(object, now)]
     }
 

@@ -6,14 +6,14 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::list;
-use crate::kind::{Kind, Strategy, text};
+use crate::kind::{Column, Kind, Strategy};
 use crate::pod_spec::warnings::{deprecated_label, warnings_about_labels};
 use crate::validation::field;
 
 pub(crate) static KIND: Kind = Kind {
     columns: &[
-        text("StorageClassName", "The storage class that the capacity is for."),
-        text("Capacity", "The amount of free storage."),
+        Column::text("StorageClassName", "The storage class that the capacity is for."),
+        Column::text("Capacity", "The amount of free storage."),
     ],
     ..Kind::defaults_for::<CSIStorageCapacity>(&CsiStorageCapacities)
 };
@@ -29,8 +29,7 @@ impl Strategy for CsiStorageCapacities {
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let value = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&null).clone();
+        let value = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&Value::Null).clone();
         let fields = ["nodeTopology", "storageClassName"];
         fields
             .iter()

@@ -5,8 +5,8 @@ use k8s_openapi::api::storage::v1::StorageClass;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::list;
-use crate::kind::{AGE, Column, Kind, Strategy, text};
+use crate::json::{items_of, list};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::pod_spec::warnings::warnings_about_labels;
 use crate::table;
 use crate::validation::field;
@@ -14,10 +14,13 @@ use crate::validation::field;
 pub static KIND: Kind = Kind {
     short_names: &["sc"],
     columns: &[
-        text("Provisioner", "The provisioner of the volumes."),
-        text("ReclaimPolicy", "What happens to a volume after its claim is deleted."),
-        text("VolumeBindingMode", "When a claim is bound to a volume."),
-        Column { format: "boolean", ..text("AllowVolumeExpansion", "Whether volumes can be expanded.") },
+        Column::text("Provisioner", "The provisioner of the volumes."),
+        Column::text("ReclaimPolicy", "What happens to a volume after its claim is deleted."),
+        Column::text("VolumeBindingMode", "When a claim is bound to a volume."),
+        Column {
+            format: "boolean",
+            ..Column::text("AllowVolumeExpansion", "Whether volumes can be expanded.")
+        },
         AGE,
     ],
     ..Kind::defaults_for::<StorageClass>(&StorageClasses)
@@ -58,8 +61,7 @@ impl Strategy for StorageClasses {
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let of = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&null).clone();
+        let of = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&Value::Null).clone();
         let mut errors = Vec::new();
         for name in ["parameters", "provisioner", "reclaimPolicy"] {
             if of(object, name) != of(old, name) {
@@ -94,7 +96,7 @@ impl Strategy for StorageClasses {
 
 fn warnings(class: &Object) -> Vec<String> {
     let mut warnings = Vec::new();
-    let topologies = class.rest.get("allowedTopologies").and_then(Value::as_array).into_iter().flatten();
+    let topologies = items_of(class.rest.get("allowedTopologies")).iter();
     for (index, topology) in topologies.enumerate() {
         let path = format!("allowedTopologies[{index}].matchLabelExpressions");
         warnings_about_labels(list(topology, "matchLabelExpressions"), &path, &mut warnings);

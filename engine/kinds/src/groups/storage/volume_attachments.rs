@@ -5,16 +5,17 @@ use k8s_openapi::api::storage::v1::VolumeAttachment;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::kind::{AGE, Kind, Strategy, Subresource, text};
+use crate::json::spec_of;
+use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     columns: &[
-        text("Attacher", "The driver that attaches the volume."),
-        text("PV", "The volume."),
-        text("Node", "The node that the volume is attached to."),
-        text("Attached", "Whether the volume is attached."),
+        Column::text("Attacher", "The driver that attaches the volume."),
+        Column::text("PV", "The volume."),
+        Column::text("Node", "The node that the volume is attached to."),
+        Column::text("Attached", "Whether the volume is attached."),
         AGE,
     ],
     subresources: &[Subresource::Status],
@@ -44,8 +45,7 @@ impl Strategy for VolumeAttachments {
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let null = Value::Null;
-        let spec = |object: &Object| object.rest.get("spec").unwrap_or(&null).clone();
+        let spec = |object: &Object| spec_of(object).clone();
         field::validate_immutable_field("spec", &spec(object), &spec(old)).into_iter().collect()
     }
 

@@ -6,13 +6,13 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::string_map;
-use crate::kind::{AGE, Kind, Strategy, text};
+use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field;
 
 pub(crate) static KIND: Kind = Kind {
     short_names: &["vac"],
-    columns: &[text("DriverName", "Name of the CSI driver."), AGE],
+    columns: &[Column::text("DriverName", "Name of the CSI driver."), AGE],
     ..Kind::defaults_for::<VolumeAttributesClass>(&VolumeAttributesClasses)
 };
 
