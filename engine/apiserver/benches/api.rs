@@ -207,7 +207,8 @@ async fn rate(endpoint: &Endpoint, call: Call, clients: usize, names: &AtomicU64
     let mut connections = Vec::new();
     for client in 0..clients {
         let mut connection = endpoint.connect().await.expect("it listens");
-        let _it_may_be_there = post(&mut connection, "configmaps", &format!("own-{client}"), "default").await;
+        // It may exist already.
+        let _ = post(&mut connection, "configmaps", &format!("own-{client}"), "default").await;
         connections.push(connection);
     }
     let start = Instant::now();

@@ -27,9 +27,10 @@ impl Plugin for NamespaceLifecycle {
     async fn admit(&self, attributes: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Status> {
         let object = object.as_deref();
         if attributes.operation == Operation::Delete {
-            return match namespaces::UNDELETABLE.contains(&attributes.name(object)) {
-                true => Err(attributes.forbidden(object, "this namespace may not be deleted")),
-                false => Ok(()),
+            return if namespaces::UNDELETABLE.contains(&attributes.name(object)) {
+                Err(attributes.forbidden(object, "this namespace may not be deleted"))
+            } else {
+                Ok(())
             };
         }
         let (registry, namespace) = (&attributes.request.registry, attributes.namespace());

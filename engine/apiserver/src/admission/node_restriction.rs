@@ -217,12 +217,10 @@ fn admit_node(
         all.filter(|key| after.metadata.labels.get(*key) != labels(key) && !is_allowed_label(key)).collect();
     let changed: Vec<&str> = changed.into_iter().map(String::as_str).collect();
     let Some(before) = &before else {
-        return match changed.is_empty() {
-            true => Ok(()),
-            false => Err(format!(
-                "node {node:?} is not allowed to set the following labels: {}",
-                changed.join(", ")
-            )),
+        return if changed.is_empty() {
+            Ok(())
+        } else {
+            Err(format!("node {node:?} is not allowed to set the following labels: {}", changed.join(", ")))
         };
     };
     let taints = |node: &Object| node.at(&["spec", "taints"]).cloned();
@@ -274,9 +272,10 @@ fn admit_service_account(
             "the UID in the bound object reference ({asked}) does not match the UID in record ({found}). The object might have been deleted and then recreated"
         ));
     }
-    match pod.str_at(&["spec", "nodeName"]) == Some(node) {
-        true => Ok(()),
-        false => Err("node requested token bound to a pod scheduled on a different node".to_owned()),
+    if pod.str_at(&["spec", "nodeName"]) == Some(node) {
+        Ok(())
+    } else {
+        Err("node requested token bound to a pod scheduled on a different node".to_owned())
     }
 }
 
@@ -284,9 +283,10 @@ fn admit_lease(attributes: &Attributes<'_>, node: &str, name: &str) -> Result<()
     if attributes.namespace() != "kube-node-lease" {
         return Err("can only access leases in the \"kube-node-lease\" system namespace".to_owned());
     }
-    match name == node {
-        true => Ok(()),
-        false => Err("can only access node lease with the same name as the requesting node".to_owned()),
+    if name == node {
+        Ok(())
+    } else {
+        Err("can only access node lease with the same name as the requesting node".to_owned())
     }
 }
 

@@ -27,10 +27,10 @@ impl Plugin for PodTopologyLabels {
     async fn admit(&self, attributes: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Status> {
         let Some(object) = object else { return Ok(()) };
         let is_binding = attributes.subresource == Some(Subresource::Binding);
-        let node = match is_binding {
-            true if object.str_at(&["target", "kind"]) == Some("Node") => object.str_at(&["target", "name"]),
-            true => None,
-            false => object.str_at(&["spec", "nodeName"]),
+        let node = if is_binding {
+            object.str_at(&["target", "name"]).filter(|_| object.str_at(&["target", "kind"]) == Some("Node"))
+        } else {
+            object.str_at(&["spec", "nodeName"])
         };
         let labels = labels_of(&attributes.request.registry, node.unwrap_or_default());
         object.metadata.labels.extend(labels);

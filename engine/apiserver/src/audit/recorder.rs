@@ -335,7 +335,8 @@ impl Audit {
         }
         response.map(|body| match body {
             Body::Stream(chunks) => Body::Stream(Box::pin(chunks.inspect(move |_| {
-                let _is_open_as_long_as_the_stream = &self;
+                // The request stays open as long as its stream.
+                let _guard = &self;
             }))),
             body => body,
         })

@@ -142,7 +142,7 @@ impl BatchSender {
                     batch.push(event);
                 }
             };
-            let _a_batch_need_not_be_full = tokio::time::timeout(options.batch_wait_max, fill).await;
+            let _ = tokio::time::timeout(options.batch_wait_max, fill).await;
             while options.is_throttled
                 && let Err(wait) = throttle.take(clock.elapsed())
             {
@@ -166,7 +166,7 @@ impl BatchSender {
             let error = match self.webhook.post(&self.registry, &list).await {
                 Ok(response) if (200..=206).contains(&response.code) => {
                     for arrived in waiting {
-                        let _nobody_waits_in_batch_mode = arrived.send(());
+                        let _ = arrived.send(());
                     }
                     return;
                 }

@@ -54,9 +54,10 @@ pub(crate) fn from_yaml(text: &[u8]) -> Result<(Value, ParseReport), serde_yaml:
     let found = RefCell::default();
     let mut value = Reader::new(None, &found).deserialize(serde_yaml::Deserializer::from_slice(text))?;
     merge_keys::apply(&mut value).map_err(serde_yaml::Error::custom)?;
-    let duplicates = match found.into_inner().is_empty() {
-        true => Vec::new(),
-        false => yaml_duplicates::find(&replace_invalid_utf8(text), REPORTED_MAX),
+    let duplicates = if found.into_inner().is_empty() {
+        Vec::new()
+    } else {
+        yaml_duplicates::find(&replace_invalid_utf8(text), REPORTED_MAX)
     };
     Ok((value, ParseReport { duplicates, is_yaml: true, ..ParseReport::default() }))
 }

@@ -48,10 +48,13 @@ impl Flags {
         let mut parsed = Flags::default();
         let mut plugins = (String::new(), String::new(), String::new());
         for (name, value) in flags {
-            let invalid = |why: String| match name.ends_with("-file") || name.ends_with("-config") {
-                // The text of a file may have keys and tokens.
-                true => format!("invalid argument for \"--{name}\" flag: {why}"),
-                false => format!("invalid argument {value:?} for \"--{name}\" flag: {why}"),
+            let invalid = |why: String| {
+                if name.ends_with("-file") || name.ends_with("-config") {
+                    // The text of a file may have keys and tokens.
+                    format!("invalid argument for \"--{name}\" flag: {why}")
+                } else {
+                    format!("invalid argument {value:?} for \"--{name}\" flag: {why}")
+                }
             };
             match name.as_str() {
                 "service-cluster-ip-range" => {

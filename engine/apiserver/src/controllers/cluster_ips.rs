@@ -98,7 +98,8 @@ pub(crate) async fn run_repairs(registry: Arc<Registry>, range: AddressRange) {
     loop {
         let changed: Vec<_> = repaired.iter().map(|cache| Box::pin(cache.changed())).collect();
         let any = futures::future::select_all(changed);
-        let _another_server_may_have_made_it = ensure_default_service_cidr(&registry, &range).await;
+        // Another server may have created it.
+        let _ = ensure_default_service_cidr(&registry, &range).await;
         match repair(&registry).await {
             Some(wait) => drop(tokio::time::timeout(wait, any).await),
             None => drop(any.await),
@@ -151,7 +152,8 @@ pub(crate) async fn repair(registry: &Registry) -> Option<Duration> {
         let service = entry.object();
         for ip in ips_of_service(&service) {
             if records.get(&ip.to_string()).is_none() {
-                let _the_next_check_retries = create_missing_ip_address(registry, ip, &service).await;
+                // The next pass tries again.
+                let _ = create_missing_ip_address(registry, ip, &service).await;
             }
         }
     }
@@ -221,8 +223,8 @@ async fn remove(registry: &Registry, record: &Object, [reason, note]: &[String; 
         json!({"kind": kind.kind, "apiVersion": kind.api_version(), "name": meta.name, "uid": meta.uid});
     event(registry, about, [reason, "IPAddressAllocation", note]).await;
     let options = DeleteOptions { uid: Some(meta.uid.clone()), ..DeleteOptions::default() };
-    let _another_server_may_have_done_it =
-        registry.delete(kind, "", &meta.name, &options, &mut NoValidation).await;
+    // Another server may have deleted it.
+    let _ = registry.delete(kind, "", &meta.name, &options, &mut NoValidation).await;
 }
 
 /// Creates a warning event, as kube-apiserver's repair controller does.
@@ -236,5 +238,5 @@ async fn event(registry: &Registry, about: Value, [reason, action, message]: [&s
         "involvedObject": about, "reason": reason, "action": action, "message": message, "type": "Warning",
         "eventTime": now.to_string(), "reportingComponent": CONTROLLER, "reportingInstance": CONTROLLER,
     });
-    let _events_are_best_effort = bootstrap::create_if_absent(registry, &events::KIND, event).await;
+    let _ = bootstrap::create_if_absent(registry, &events::KIND, event).await;
 }

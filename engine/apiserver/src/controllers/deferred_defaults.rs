@@ -33,11 +33,13 @@ impl DeferredDefaults {
     /// Whether a request could notice that default objects are missing.
     pub fn are_needed_by(info: &RequestInfo, user: &UserInfo, body: &[u8]) -> bool {
         let is_read = matches!(info.verb, Verb::List | Verb::Watch);
-        let is_concerned = match std::ptr::eq(info.kind, &priority_classes::KIND) {
+        let is_concerned = if !std::ptr::eq(info.kind, &priority_classes::KIND) {
+            info.kind.group == flow_schemas::KIND.group
+        } else if info.verb == Verb::Create {
             // The name is in the body, in any encoding.
-            true if info.verb == Verb::Create => body.windows(7).any(|part| part == b"system-"),
-            true => is_read || priority_classes::system_value(&info.name).is_some(),
-            false => info.kind.group == flow_schemas::KIND.group,
+            body.windows(7).any(|part| part == b"system-")
+        } else {
+            is_read || priority_classes::system_value(&info.name).is_some()
         };
         is_concerned && !(is_read && WATCHERS_OF_ALL_KINDS.contains(&user.name.as_str()))
     }

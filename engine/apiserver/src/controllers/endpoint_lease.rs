@@ -47,7 +47,8 @@ impl EndpointLease {
     pub async fn run(mut self) {
         loop {
             tokio::time::sleep(INTERVAL).await;
-            let _tried_again_soon = self.reconcile().await;
+            // The next round tries again.
+            let _ = self.reconcile().await;
         }
     }
 

@@ -62,7 +62,7 @@ async fn run(extensions: Arc<Extensions>) {
             has_failed |= status::write(registry, &KIND, &meta.name, change).await.is_err();
         }
         if has_failed {
-            let _either_starts_the_next_pass = tokio::time::timeout(RETRY, changed).await;
+            let _ = tokio::time::timeout(RETRY, changed).await;
         } else {
             changed.await;
         }

@@ -33,14 +33,15 @@ pub(crate) async fn send(
     let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
     let port = uri.port_u16().unwrap_or(443);
     let stream = connect(clock, host, port).await?;
-    let _nagle_is_only_slower = stream.set_nodelay(true);
+    let _ = stream.set_nodelay(true);
     let connector = TlsConnector::from(Arc::new(tls(clock, host, ca_bundle, credentials)?));
     let name = ServerName::try_from(host.to_owned()).map_err(|error| error.to_string())?;
     let stream = connector.connect(name, stream).await.map_err(|error| handshake_error(&error))?;
     let (mut sender, connection) =
         http1::handshake(TokioIo::new(stream)).await.map_err(|error| error.to_string())?;
     labkit_sim::spawn(async move {
-        let _errors_also_reach_the_sender = connection.await;
+        // The sender receives the error, too.
+        let _ = connection.await;
     });
     let (mut parts, body) = request.into_parts();
     if let Some(authority) = uri.authority().and_then(|authority| authority.as_str().parse().ok()) {
@@ -52,9 +53,8 @@ pub(crate) async fn send(
     let code = response.status().as_u16();
     let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await;
     let body: Bytes = body
-        .map_err(|error| match error.is::<LengthLimitError>() {
-            true => response_too_large(),
-            false => "unexpected EOF".to_owned(),
+        .map_err(|error| {
+            if error.is::<LengthLimitError>() { response_too_large() } else { "unexpected EOF".to_owned() }
         })?
         .to_bytes();
     Ok(WebhookResponse { code, body })

@@ -81,7 +81,7 @@ async fn accept(listener: &TcpListener) -> TcpStream {
 }
 
 async fn connection(world: World, tls: ServerTls, stream: TcpStream, service: Service, transport: Transport) {
-    let _nagle_is_only_slower = stream.set_nodelay(true);
+    let _ = stream.set_nodelay(true);
     let address =
         stream.peer_addr().map_or_else(|_| RemoteAddress::default(), |peer| RemoteAddress(peer.ip()));
     // If the handshake fails, TLS itself sends the client an alert.

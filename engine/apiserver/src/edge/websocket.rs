@@ -90,7 +90,8 @@ async fn transfer_messages(upgrade: OnUpgrade, pipe: Pipe) {
         // kubectl starts to read before it has created all its streams, and discards messages for a stream that does
         // not exist yet. A real container starts slowly enough to hide this race; a simulated one does not.
         to_client.send(Message::Ping(Bytes::new())).await.ok()?;
-        let _some_clients_do_not_answer = tokio::time::timeout(PONG_MAX, answered.notified()).await;
+        // Some clients do not answer pings.
+        let _ = tokio::time::timeout(PONG_MAX, answered.notified()).await;
         tokio::time::sleep(STREAMS_MAX).await;
         while let Some(bytes) = receiver.recv().await {
             to_client.send(Message::Binary(bytes)).await.ok()?;
@@ -101,7 +102,7 @@ async fn transfer_messages(upgrade: OnUpgrade, pipe: Pipe) {
     if let future::Either::Left((Some(()), inward)) =
         future::select(Box::pin(outward), Box::pin(inward)).await
     {
-        let _the_client_may_be_gone = tokio::time::timeout(CLOSE_MAX, inward).await;
+        let _ = tokio::time::timeout(CLOSE_MAX, inward).await;
     }
 }
 

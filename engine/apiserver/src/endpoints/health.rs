@@ -67,10 +67,12 @@ pub(crate) async fn serve(access: &AccessControl, endpoint: &str, rest: &[&str],
     }
     let (mut lines, mut is_healthy) = (String::new(), true);
     for check in &checks {
-        let (sign, result) = match is_excluded(check) {
-            true => ("[+]", " excluded: ok\n"),
-            false if run(check).is_ok() => ("[+]", " ok\n"),
-            false => ("[-]", " failed: reason withheld\n"),
+        let (sign, result) = if is_excluded(check) {
+            ("[+]", " excluded: ok\n")
+        } else if run(check).is_ok() {
+            ("[+]", " ok\n")
+        } else {
+            ("[-]", " failed: reason withheld\n")
         };
         is_healthy &= sign == "[+]";
         lines.extend([sign, check, result]);
@@ -84,14 +86,12 @@ pub(crate) async fn serve(access: &AccessControl, endpoint: &str, rest: &[&str],
         lines +=
             &format!("warn: some health checks cannot be excluded: no matches for {}\n", names.join(","));
     }
-    match is_healthy {
-        false => {
-            respond::text(StatusCode::INTERNAL_SERVER_ERROR, &format!("{lines}{endpoint} check failed\n"))
-        }
-        true if query.has("verbose") => {
-            respond::text(StatusCode::OK, &format!("{lines}{endpoint} check passed\n"))
-        }
-        true => respond::text(StatusCode::OK, "ok"),
+    if !is_healthy {
+        respond::text(StatusCode::INTERNAL_SERVER_ERROR, &format!("{lines}{endpoint} check failed\n"))
+    } else if query.has("verbose") {
+        respond::text(StatusCode::OK, &format!("{lines}{endpoint} check passed\n"))
+    } else {
+        respond::text(StatusCode::OK, "ok")
     }
 }
 

@@ -48,7 +48,7 @@ pub(crate) async fn run(extensions: Arc<Extensions>) {
         match outcome {
             Outcome::Settled => moved.await,
             Outcome::Unfinished => {
-                let _either_starts_the_next_pass = tokio::time::timeout(RETRY, moved).await;
+                let _ = tokio::time::timeout(RETRY, moved).await;
             }
         }
     }
@@ -177,9 +177,10 @@ fn accept_names(definition: &Object, taken: &UsedNames, now: Time) -> Object {
     let condition = Condition { name: "NamesAccepted", is_true: is_accepted, reason, message: &message };
     conditions::set(&mut next, condition, now);
     if !conditions::is_true(&next, "Established") {
-        let (reason, message) = match is_accepted {
-            true => ("Installing", "the initial names have been accepted"),
-            false => ("NotAccepted", "not all names are accepted"),
+        let (reason, message) = if is_accepted {
+            ("Installing", "the initial names have been accepted")
+        } else {
+            ("NotAccepted", "not all names are accepted")
         };
         conditions::set(&mut next, Condition { name: "Established", is_true: false, reason, message }, now);
     }

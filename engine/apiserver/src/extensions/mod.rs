@@ -74,10 +74,11 @@ impl Extensions {
         if !is_below(path, definitions::KIND.group) && self.aggregation.try_start_controller() {
             registry.component.spawn(availability::run(self.clone()));
         }
-        let _without_them_if_the_store_is_silent = tokio::time::timeout(DEFINITIONS_TIMEOUT, synced).await;
+        // If etcd does not answer, the request is served without them.
+        let _ = tokio::time::timeout(DEFINITIONS_TIMEOUT, synced).await;
         if is_below(path, api_services::KIND.group) {
             // If this fails, the next request tries again.
-            let _a_refusal_is_no_reason_to_refuse_the_request = registration::register(self).await;
+            let _ = registration::register(self).await;
         }
         self.refresh()
     }

@@ -88,11 +88,13 @@ impl Controller {
         let mut next_restore = Instant::now() + RESTORE_PERIOD;
         loop {
             let changed = (schemas.changed(), levels.changed());
-            let _the_next_round_tries_again = self.apply().await;
+            // The next round tries again.
+            let _ = self.apply().await;
             tokio::select! {
                 biased;
                 () = tokio::time::sleep_until(next_restore) => {
-                    let _the_next_round_tries_again = self.restore_defaults().await;
+                    // The next round tries again.
+                    let _ = self.restore_defaults().await;
                     next_restore = Instant::now() + RESTORE_PERIOD;
                 }
                 () = changed.0 => {}

@@ -275,7 +275,7 @@ impl Dispatcher {
             let Some((index, _)) = ready.min_by_key(|(_, level)| level.borrowed()) else { return };
             let id = self.levels[index].queues.pop().expect("the level has a waiting request");
             self.start(id, now);
-            let _the_request_may_be_ending = self.end_waiting(id).map(|wake| wake.send(()));
+            let _ = self.end_waiting(id).map(|wake| wake.send(()));
         }
     }
 

@@ -133,7 +133,7 @@ impl FlowControl {
                 let timeout = parse_duration(query.get("timeout")).ok().filter(|timeout| !timeout.is_zero());
                 let wait_max = timeout.map_or(WAIT_MAX, |timeout| WAIT_MAX.min(timeout / 4));
                 // Boxed, so that the future of every request stays small.
-                let _the_ticket_has_the_result = Box::pin(tokio::time::timeout(wait_max, woken)).await;
+                let _ = Box::pin(tokio::time::timeout(wait_max, woken)).await;
                 waited = self.clock.elapsed().saturating_sub(arrived);
                 let timed_out = self.locked().time_out(id, arrived + waited);
                 timed_out.map_or(Ok(seat), |seconds| Err((Rejection::TimeOut, seconds)))
@@ -154,9 +154,10 @@ impl FlowControl {
 
     /// Applies the two plain limits. Watches do not count, and administrators are never rejected.
     fn admit_in_flight(&self, request: &RequestDigest<'_>) -> Result<Seat<'_>, TooManyRequests> {
-        let (count, limit) = match request.is_mutating() {
-            false => (&self.in_flight[0], self.options.read_only_max),
-            true => (&self.in_flight[1], self.options.mutating_max),
+        let (count, limit) = if request.is_mutating() {
+            (&self.in_flight[1], self.options.mutating_max)
+        } else {
+            (&self.in_flight[0], self.options.read_only_max)
         };
         if limit == 0 || request.is_watch() {
             return Ok(Seat::NotNeeded);

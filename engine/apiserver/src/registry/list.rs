@@ -189,15 +189,13 @@ impl Registry {
         let (mut entries, mut wanted) = (Vec::new(), options.limit);
         loop {
             let request = RangeRequest { key: start.clone(), limit: wanted, revision, ..whole.clone() };
-            let response =
-                self.store.read(&self.cache(kind), request).await.map_err(|error| {
-                    match options.continue_token.is_empty() {
-                        true => list_expired_error(error),
-                        false => {
-                            continue_expired_error(error, &String::from_utf8_lossy(&start[base.len()..]))
-                        }
-                    }
-                })?;
+            let response = self.store.read(&self.cache(kind), request).await.map_err(|error| {
+                if options.continue_token.is_empty() {
+                    list_expired_error(error)
+                } else {
+                    continue_expired_error(error, &String::from_utf8_lossy(&start[base.len()..]))
+                }
+            })?;
             if response.header.revision < not_older_than {
                 self.synced_cache(kind).await.wait_for_revision(not_older_than).await?;
             }

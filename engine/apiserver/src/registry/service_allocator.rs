@@ -173,10 +173,12 @@ impl ServiceAllocation<'_> {
             }
             asked if asked == old.and_then(port) => {}
             Some(asked) => {
-                let why = match allocated.ports.iter().any(|(port, _)| *port == asked) {
-                    true => "provided port is already allocated".to_owned(),
-                    false if NODE_PORTS.contains(&asked) => return Ok(()),
-                    false => out_of_range(),
+                let why = if allocated.ports.iter().any(|(port, _)| *port == asked) {
+                    "provided port is already allocated".to_owned()
+                } else if NODE_PORTS.contains(&asked) {
+                    return Ok(());
+                } else {
+                    out_of_range()
                 };
                 let message = format!("failed to allocate requested HealthCheck NodePort {asked}: {why}");
                 return Err(Status::internal(message));

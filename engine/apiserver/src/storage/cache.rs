@@ -247,12 +247,11 @@ impl Cache {
                 state.revision = state.revision.max(event.kv.mod_revision);
                 let Some(entry) = entry else { continue };
                 let is_deletion = event.kind == EventKind::Delete;
-                match is_deletion {
-                    true => {
-                        entry.set_superseded();
-                        state.objects.remove(&key)
-                    }
-                    false => state.objects.insert(key.clone(), entry.clone()),
+                if is_deletion {
+                    entry.set_superseded();
+                    state.objects.remove(&key)
+                } else {
+                    state.objects.insert(key.clone(), entry.clone())
                 };
                 if let Some(previous) = &previous {
                     previous.set_superseded();

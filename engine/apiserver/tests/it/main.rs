@@ -105,11 +105,11 @@ impl Kubelets for FakeNodes {
             let (session, mut process) = Session::pair();
             labkit_sim::spawn(async move {
                 let words = request.command.unwrap_or_default().join(" ");
-                let _gone = process.output.send(Output::Stdout(words.into())).await;
+                let _ = process.output.send(Output::Stdout(words.into())).await;
                 while let Some(Input::Stdin(bytes)) = process.input.recv().await {
-                    let _gone = process.output.send(Output::Stdout(bytes)).await;
+                    let _ = process.output.send(Output::Stdout(bytes)).await;
                 }
-                let _gone = process.output.send(Output::End(Ok(3))).await;
+                let _ = process.output.send(Output::End(Ok(3))).await;
             });
             Ok(session)
         }

@@ -83,10 +83,12 @@ fn visit(
             for name in names {
                 let Some(inner) = schema.field(name) else { continue };
                 let before = old.and_then(|old| old.get(name));
-                let at = match schema.properties.contains_key(name) {
-                    true if path.is_empty() => name.clone(),
-                    true => format!("{path}.{name}"),
-                    false => format!("{path}[{name}]"),
+                let at = if !schema.properties.contains_key(name) {
+                    format!("{path}[{name}]")
+                } else if path.is_empty() {
+                    name.clone()
+                } else {
+                    format!("{path}.{name}")
                 };
                 visit(inner, &fields[name], before, &at, inner.is_embedded, budget, errors);
             }

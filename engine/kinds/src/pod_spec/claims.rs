@@ -84,9 +84,10 @@ fn validate_uses(claims: &[Value], names: &BTreeSet<&str>, path: &str) -> Vec<St
         if !names.contains(name) {
             let mut error = field::not_found(at, name);
             error.message += ": must be one of the names in pod.spec.resourceClaims";
-            error.message += &match names.is_empty() {
-                true => " which is empty".to_owned(),
-                false => format!(": {}", names.iter().copied().collect::<Vec<_>>().join(", ")),
+            error.message += &if names.is_empty() {
+                " which is empty".to_owned()
+            } else {
+                format!(": {}", names.iter().copied().collect::<Vec<_>>().join(", "))
             };
             errors.push(error);
         }

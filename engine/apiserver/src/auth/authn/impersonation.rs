@@ -35,11 +35,10 @@ pub(crate) async fn impersonate(
         .collect();
     remove_headers(headers, &|header| header.starts_with(PREFIX));
     if name.is_empty() {
-        return match asked_groups.is_empty() && extras.is_empty() && uid.is_empty() {
-            true => Ok(user),
-            false => {
-                Err(Status::internal(format!("requested {asked_groups:?} without impersonating a user")))
-            }
+        return if asked_groups.is_empty() && extras.is_empty() && uid.is_empty() {
+            Ok(user)
+        } else {
+            Err(Status::internal(format!("requested {asked_groups:?} without impersonating a user")))
         };
     }
     let ask = |group: &str, resource: &str, namespace: &str, name: &str| {

@@ -38,9 +38,10 @@ impl AbacPolicies {
     }
 
     pub(crate) fn authorize(&self, attributes: &Attributes) -> Decision {
-        match self.0.iter().any(|policy| policy.matches(attributes)) {
-            true => Decision::Allow(String::new()),
-            false => Decision::NoOpinion("No policy matched.".to_owned()),
+        if self.0.iter().any(|policy| policy.matches(attributes)) {
+            Decision::Allow(String::new())
+        } else {
+            Decision::NoOpinion("No policy matched.".to_owned())
         }
     }
 

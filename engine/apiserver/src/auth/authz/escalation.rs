@@ -57,12 +57,13 @@ pub(crate) async fn check(
         return Ok(());
     }
     let forbidden = |why: &str| Err(Status::forbidden(&kind.resource(), &object.metadata.name, why));
-    let granted = match is_role {
-        true => rules_in_role(object),
-        false => match rules_of_role(&access.registry, object) {
+    let granted = if is_role {
+        rules_in_role(object)
+    } else {
+        match rules_of_role(&access.registry, object) {
             Ok(rules) => rules,
             Err(error) => return forbidden(&error),
-        },
+        }
     };
     let (held, _) = rules_of(&access.registry, user, namespace);
     let missing = uncovered_permissions(&granted, &held);

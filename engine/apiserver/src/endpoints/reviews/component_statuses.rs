@@ -14,9 +14,10 @@ pub(super) fn list(request: &ResourceRequest) -> BoxFuture<'_, Result<Vec<Object
         let backends = &request.backends;
         let (scheduler, controllers) =
             join(backends.healthz("scheduler"), backends.healthz("controller-manager")).await;
-        let etcd = match health::etcd_answers(&request.registry).await {
-            true => Ok(()),
-            false => Err("context deadline exceeded".to_owned()),
+        let etcd = if health::etcd_answers(&request.registry).await {
+            Ok(())
+        } else {
+            Err("context deadline exceeded".to_owned())
         };
         let all = [("scheduler", scheduler), ("controller-manager", controllers), ("etcd-0", etcd)];
         Ok(all.map(|(name, health)| status(name, health)).into())

@@ -36,7 +36,7 @@ pub(crate) async fn send_error(pipe: Pipe, error: KubeletError, path: String) {
         }
         KubeletError::Refused { .. } => format!("unable to upgrade connection: {error}"),
     };
-    let _the_client_may_be_gone = pipe.sender.send(status_message(&Status::internal(message))).await;
+    let _ = pipe.sender.send(status_message(&Status::internal(message))).await;
 }
 
 /// Transfers messages between client and process until the process ends or the client disconnects.
@@ -76,11 +76,11 @@ pub(crate) async fn transfer_session(
     let inward = async {
         while let Some(message) = receiver.recv().await {
             if let Some(said) = parse(protocol, &message) {
-                let _the_process_may_not_listen = input.send(said).await;
+                let _ = input.send(said).await;
             }
         }
     };
-    let _whichever_ends_first = select(std::pin::pin!(outward), std::pin::pin!(inward)).await;
+    let _ = select(std::pin::pin!(outward), std::pin::pin!(inward)).await;
 }
 
 /// Parses a client's message. Returns `None` if the protocol does not define it.

@@ -244,7 +244,7 @@ async fn connection(
             None
         }
     };
-    let _the_client_may_be_gone = events.send(Event::End { data, why }).await;
+    let _ = events.send(Event::End { data, why }).await;
 }
 
 #[cfg(test)]
@@ -269,7 +269,7 @@ mod tests {
                     answer.send(answered).unwrap();
                     labkit_sim::spawn(async move {
                         while let Some(bytes) = far.receiver.recv().await {
-                            let _gone = far.sender.send(bytes).await;
+                            let _ = far.sender.send(bytes).await;
                         }
                     });
                 }

@@ -309,11 +309,7 @@ impl WatchStream {
     fn next_bookmark(&self) -> Instant {
         let now = Instant::now();
         let last = self.deadline - BOOKMARK_BEFORE_END.min(self.deadline - now);
-        match self.bookmarks {
-            false => self.deadline,
-            true if last > now => (now + BOOKMARK_PERIOD).min(last),
-            true => self.deadline,
-        }
+        if self.bookmarks && last > now { (now + BOOKMARK_PERIOD).min(last) } else { self.deadline }
     }
 
     /// Converts a change to an event, or `None` if the watch does not select the object. An object that starts to match

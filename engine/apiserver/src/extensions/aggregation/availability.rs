@@ -68,7 +68,7 @@ pub(crate) async fn run(extensions: Arc<Extensions>) {
         match known.values().map(|known| known.due).min() {
             None => drop(any_change.await),
             Some(due) => {
-                let _either_starts_the_next_pass = tokio::time::timeout_at(due, any_change).await;
+                let _ = tokio::time::timeout_at(due, any_change).await;
             }
         }
     }
@@ -119,7 +119,8 @@ async fn sync(
         live
     };
     if wanted(api_service).rest.get("status") != api_service.rest.get("status") {
-        let _another_server_may_have_noted_it = status::write(registry, &KIND, name, wanted).await;
+        // Another server may have written the same status.
+        let _ = status::write(registry, &KIND, name, wanted).await;
     }
 }
 

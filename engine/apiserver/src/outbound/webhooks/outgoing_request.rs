@@ -43,9 +43,10 @@ impl OutgoingRequest<'_> {
             let sent = tokio::time::timeout(self.timeout, self.route(registry, request)).await;
             let response =
                 sent.unwrap_or_else(|_| Err("context deadline exceeded".to_owned())).map_err(failed)?;
-            match response.body.len() > RESPONSE_BYTES_MAX {
-                true => Err(failed(response_too_large())),
-                false => Ok(response),
+            if response.body.len() > RESPONSE_BYTES_MAX {
+                Err(failed(response_too_large()))
+            } else {
+                Ok(response)
             }
         })
     }

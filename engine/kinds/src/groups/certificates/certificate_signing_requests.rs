@@ -55,9 +55,10 @@ impl Strategy for CertificateSigningRequests {
             ("uid", json!(user.uid), user.uid.is_empty()),
             ("extra", json!(user.extra), user.extra.is_empty()),
         ] {
-            match is_empty {
-                true => drop(object.remove_at(&["spec", name])),
-                false => object.set_at(&["spec", name], value),
+            if is_empty {
+                drop(object.remove_at(&["spec", name]))
+            } else {
+                object.set_at(&["spec", name], value)
             }
         }
     }

@@ -92,13 +92,12 @@ fn validate_rule(rule: &Value, peers: &str, path: &str) -> Vec<StatusCause> {
         let path = format!("{path}.{peers}[{index}]");
         let has = |name: &str| peer.get(name).is_some();
         let by_labels = has("podSelector") || has("namespaceSelector");
-        match has("ipBlock") {
-            true if by_labels => {
-                errors.push(field::forbidden(&path, "may not specify both ipBlock and another peer"));
-            }
-            true => errors.extend(validate_ip_block(&peer["ipBlock"], &format!("{path}.ipBlock"))),
-            false if !by_labels => errors.push(field::required(&path, "must specify a peer")),
-            _ => {}
+        if has("ipBlock") && by_labels {
+            errors.push(field::forbidden(&path, "may not specify both ipBlock and another peer"));
+        } else if has("ipBlock") {
+            errors.extend(validate_ip_block(&peer["ipBlock"], &format!("{path}.ipBlock")));
+        } else if !by_labels {
+            errors.push(field::required(&path, "must specify a peer"));
         }
     }
     errors

@@ -51,9 +51,8 @@ impl Strategy for CsiDrivers {
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let spec = spec_of(object);
         let flag = |name: &str| json!((spec.get(name) == Some(&json!(true))).to_string());
-        let joined = |texts: Vec<&str>, none: &str| match texts.is_empty() {
-            true => json!(none),
-            false => json!(texts.join(",")),
+        let joined = |texts: Vec<&str>, none: &str| {
+            if texts.is_empty() { json!(none) } else { json!(texts.join(",")) }
         };
         let audiences = list(spec, "tokenRequests").iter().map(|request| text(request, "audience")).collect();
         let modes = texts(spec, "volumeLifecycleModes").collect();

@@ -47,12 +47,11 @@ pub(super) fn check(
     }
     let (allowed, used) =
         (&authenticator.signing_algorithms, token.header["alg"].as_str().unwrap_or_default());
-    match allowed.iter().any(|algorithm| algorithm == used) {
-        true => Ok(()),
-        false => {
-            let allowed = go_list(allowed);
-            Err(format!("oidc: id token signed with unsupported algorithm, expected {allowed} got {used:?}"))
-        }
+    if allowed.iter().any(|algorithm| algorithm == used) {
+        Ok(())
+    } else {
+        let allowed = go_list(allowed);
+        Err(format!("oidc: id token signed with unsupported algorithm, expected {allowed} got {used:?}"))
     }
 }
 

@@ -274,12 +274,11 @@ impl OidcFlags {
         .iter()
         .any(|value| !value.is_empty());
         if is_named != [true, true] {
-            return match is_named != [false, false] || has_others {
-                true => {
-                    Err("oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set"
+            return if is_named != [false, false] || has_others {
+                Err("oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set"
                         .to_owned())
-                }
-                false => Ok(None),
+            } else {
+                Ok(None)
             };
         }
         let or = |value: String, default: &str| if value.is_empty() { default.to_owned() } else { value };

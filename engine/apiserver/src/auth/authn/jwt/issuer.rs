@@ -30,12 +30,11 @@ impl IssuerKeys {
         let fetched = fetch(registry, issuer).await;
         let keys = fetched.map_err(|_| "oidc: authenticator not initialized".to_owned())?;
         *self.known() = Some(keys.clone());
-        match has_signed(&keys, token) {
-            true => Ok(()),
-            false => {
-                let why = "failed to verify signature: failed to verify id token signature";
-                Err(format!("oidc: verify token: {why}"))
-            }
+        if has_signed(&keys, token) {
+            Ok(())
+        } else {
+            let why = "failed to verify signature: failed to verify id token signature";
+            Err(format!("oidc: verify token: {why}"))
         }
     }
 
