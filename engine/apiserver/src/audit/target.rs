@@ -1,11 +1,12 @@
 //! What a request refers to, by its method and path alone: a request for an unknown resource is audited, too.
-//! Counterpart: `k8s.io/apiserver/pkg/endpoints/request/requestinfo.go`.
 
 use http::Method;
+use labkit_api::Verb;
 use serde::Serialize;
 
 use crate::auth::authz::required_fields;
 use crate::endpoints::query::Query;
+use crate::endpoints::resource_path::{self, ResourcePath};
 
 /// What a request refers to.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,43 +46,31 @@ const LONG_SUBRESOURCES: [&str; 5] = ["attach", "exec", "proxy", "log", "portfor
 
 impl Target {
     pub fn of(method: &Method, path: &str, query: &Query) -> Target {
-        let path = percent_encoding::percent_decode_str(path).decode_utf8_lossy().into_owned();
-        let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
-        let (group, version, rest) = match parts.as_slice() {
-            ["api", version, rest @ ..] if !rest.is_empty() => ("", *version, rest),
-            ["apis", group, version, rest @ ..] if !rest.is_empty() => (*group, *version, rest),
-            _ => return Target { verb: method.as_str().to_lowercase(), path, object: None },
+        let decoded = resource_path::decode(path);
+        let segments: Vec<&str> = resource_path::segments(&decoded).collect();
+        let Some(path) = ResourcePath::parse(&segments) else {
+            return Target { verb: method.as_str().to_lowercase(), path: decoded.to_string(), object: None };
         };
-        let (mut verb, rest) = match rest {
-            [verb @ ("watch" | "proxy"), rest @ ..] if !rest.is_empty() => (*verb, rest),
-            rest => (verb(method), rest),
-        };
-        let (namespace, rest) = match rest {
-            ["namespaces", namespace, "status" | "finalize", ..] => (*namespace, rest),
-            ["namespaces", namespace, rest @ ..] if !rest.is_empty() => (*namespace, rest),
-            ["namespaces", namespace] => (*namespace, rest),
-            rest => ("", rest),
-        };
-        let part = |index: usize| rest.get(index).copied().unwrap_or_default().to_owned();
-        let mut name = part(1);
-        if name.is_empty() && verb == "get" {
-            verb = if query.is_true("watch") { "watch" } else { "list" };
+        let verb = path.path_verb.unwrap_or_else(|| path.verb(method, query).map_or("", Verb::as_str));
+        let name = if path.path_verb.is_none() && matches!(verb, "list" | "watch") {
             let required = required_fields(query.get("fieldSelector"));
             let selected = required.into_iter().find(|(field, _)| field == "metadata.name");
-            name = selected.map(|(_, name)| name).unwrap_or_default();
-        } else if name.is_empty() && verb == "delete" {
-            verb = "deletecollection";
-        }
+            selected.map(|(_, name)| name).unwrap_or_default()
+        } else {
+            path.name.to_owned()
+        };
+        // As upstream, a request for a namespace is in that namespace.
+        let is_namespace = path.resource == "namespaces" && path.namespace.is_empty();
         let object = ObjectReference {
-            resource: part(0),
-            namespace: namespace.to_owned(),
+            resource: path.resource.to_owned(),
+            namespace: if is_namespace { path.name } else { path.namespace }.to_owned(),
             name,
-            api_group: group.to_owned(),
-            api_version: version.to_owned(),
-            subresource: if verb == "proxy" { String::new() } else { part(2) },
+            api_group: path.group.to_owned(),
+            api_version: path.version.to_owned(),
+            subresource: if verb == "proxy" { "" } else { path.subresource }.to_owned(),
             ..ObjectReference::default()
         };
-        Target { verb: verb.to_owned(), path, object: Some(object) }
+        Target { verb: verb.to_owned(), path: decoded.to_string(), object: Some(object) }
     }
 
     /// Whether the request can change an object. Leases do not count, because they are renewed all the time.
@@ -95,17 +84,6 @@ impl Target {
         let subresource = self.object.as_ref().map(|object| object.subresource.as_str());
         LONG_VERBS.contains(&self.verb.as_str())
             || subresource.is_some_and(|name| LONG_SUBRESOURCES.contains(&name))
-    }
-}
-
-fn verb(method: &Method) -> &'static str {
-    match *method {
-        Method::POST => "create",
-        Method::GET | Method::HEAD => "get",
-        Method::PUT => "update",
-        Method::PATCH => "patch",
-        Method::DELETE => "delete",
-        _ => "",
     }
 }
 

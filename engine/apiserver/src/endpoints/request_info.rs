@@ -1,10 +1,11 @@
-//! Parses the method and path of a request. Counterpart: `k8s.io/apiserver/pkg/endpoints/request/requestinfo.go`.
+//! Routes a request: finds the kind, subresource and verb that its method and path refer to.
 
 use http::Method;
 use labkit_api::{Status, StatusDetails, Verb};
 use labkit_kinds::kind::{Kind, Subresource};
 
 use super::query::Query;
+use super::resource_path::{self, ResourcePath};
 use crate::extensions::served_kinds::ServedKinds;
 
 /// A request for a resource.
@@ -37,76 +38,46 @@ pub(crate) enum RequestTarget {
     Path(Vec<String>),
 }
 
-/// Parses method and path. Paths in a served group and version must refer to a resource. Encoded slashes separate
-/// segments, too, so that a name cannot contain one.
+/// Parses method and path. Paths in a served group and version must refer to a resource.
 pub(crate) fn parse(
     method: &Method,
     path: &str,
     query: &Query,
     served: &ServedKinds,
 ) -> Result<RequestTarget, Status> {
-    let path = percent_encoding::percent_decode_str(path).decode_utf8_lossy();
-    let segments: Vec<String> =
-        path.split('/').filter(|segment| !segment.is_empty()).map(str::to_owned).collect();
-    let parts: Vec<&str> = segments.iter().map(String::as_str).collect();
-    let (group, version, rest) = match parts.as_slice() {
-        ["api", version, rest @ ..] if !rest.is_empty() => ("", *version, rest),
-        ["apis", group, version, rest @ ..] if !rest.is_empty() => (*group, *version, rest),
-        _ => return Ok(RequestTarget::Path(segments)),
+    let decoded = resource_path::decode(path);
+    let segments: Vec<&str> = resource_path::segments(&decoded).collect();
+    let Some(path) = ResourcePath::parse(&segments).filter(|path| served.is_served(path.group, path.version))
+    else {
+        return Ok(RequestTarget::Path(segments.into_iter().map(str::to_owned).collect()));
     };
-    if !served.is_served(group, version) {
-        return Ok(RequestTarget::Path(segments));
+    if path.path_verb.is_some_and(|verb| verb != "watch" || method != Method::GET) {
+        return Err(resource_not_found());
     }
-    // The deprecated watch paths, `/api/v1/watch/...`.
-    let (is_watched, rest) = match rest {
-        ["watch", rest @ ..] if method == Method::GET && !rest.is_empty() => (true, rest),
-        rest => (false, rest),
+    let ResourcePath { namespace, name, .. } = path;
+    let kind = served.find(path.group, path.version, path.resource).ok_or_else(resource_not_found)?;
+    let subresource = match path.subresource {
+        "" => None,
+        name => Some(kind.subresource(name).ok_or_else(resource_not_found)?),
     };
-    let (namespace, rest) = match rest {
-        ["namespaces", namespace, rest @ ..] if !rest.is_empty() && !is_namespace_subresource(rest) => {
-            (*namespace, rest)
-        }
-        rest => ("", rest),
-    };
-    let [plural, rest @ ..] = rest else { return Err(resource_not_found()) };
-    let kind = served.find(group, version, plural).ok_or_else(resource_not_found)?;
-    let ends_with_slash = path.ends_with('/');
-    let (name, subresource) = match rest {
-        [] => ("", None),
-        [name] => (*name, None),
-        [name, subresource, rest @ ..] => {
-            let subresource = kind.subresource(subresource).ok_or_else(resource_not_found)?;
-            if subresource != Subresource::Proxy && !rest.is_empty() {
-                return Err(resource_not_found());
-            }
-            (*name, Some(subresource))
-        }
-    };
-    let forwarded = (subresource == Some(Subresource::Proxy))
-        .then(|| ForwardedRequest { method: method.clone(), path: clean_path(&rest[2..], ends_with_slash) });
-    let fits =
+    let is_proxy = subresource == Some(Subresource::Proxy);
+    let fits_scope =
         if kind.is_namespaced() { !namespace.is_empty() || name.is_empty() } else { namespace.is_empty() };
-    if !fits {
+    if !fits_scope || !is_proxy && !path.rest.is_empty() {
         return Err(resource_not_found());
     }
     check_name(name)?;
-    let info = RequestInfo {
-        verb: if is_watched {
-            legacy_watch_verb(kind, subresource)?
-        } else {
-            verb(kind, method, name, subresource, query)?
-        },
-        kind,
-        namespace: namespace.to_owned(),
-        name: name.to_owned(),
-        subresource,
-        forwarded,
-    };
+    let verb = verb(kind, subresource, &path, method, query)?;
     // The collection of all namespaces is read-only.
-    if kind.is_namespaced() && namespace.is_empty() && !matches!(info.verb, Verb::List | Verb::Watch) {
+    if kind.is_namespaced() && namespace.is_empty() && !matches!(verb, Verb::List | Verb::Watch) {
         return Err(not_allowed());
     }
-    Ok(RequestTarget::Resource(Box::new(info)))
+    let forwarded = is_proxy.then(|| ForwardedRequest {
+        method: method.clone(),
+        path: clean_path(path.rest, decoded.ends_with('/')),
+    });
+    let (namespace, name) = (namespace.to_owned(), name.to_owned());
+    Ok(RequestTarget::Resource(Box::new(RequestInfo { verb, kind, namespace, name, subresource, forwarded })))
 }
 
 /// Joins the segments of a path. As in Go's `path.Join`, `..` removes the segment before it.
@@ -136,46 +107,26 @@ fn check_name(name: &str) -> Result<(), Status> {
     Err(Status::bad_request(format!("Name parameter invalid: {name:?}: {why}")))
 }
 
-/// Distinguishes subresources of a namespace (`namespaces/NAME/status`) from collections in it
-/// (`namespaces/NAME/pods`).
-fn is_namespace_subresource(rest: &[&str]) -> bool {
-    matches!(rest, ["status" | "finalize"])
-}
-
-/// Returns the verb for a deprecated watch path.
-fn legacy_watch_verb(kind: &Kind, subresource: Option<Subresource>) -> Result<Verb, Status> {
-    match subresource {
-        None if kind.verbs().contains(&Verb::Watch) => Ok(Verb::Watch),
-        _ => Err(resource_not_found()),
-    }
-}
-
+/// Returns the verb of a request, if the kind or the subresource supports it.
 fn verb(
     kind: &Kind,
-    method: &Method,
-    name: &str,
     subresource: Option<Subresource>,
+    path: &ResourcePath<'_>,
+    method: &Method,
     query: &Query,
 ) -> Result<Verb, Status> {
-    let is_collection = name.is_empty();
-    let verb = match method.as_str() {
-        "GET" | "HEAD" if is_collection && query.is_true("watch") => Verb::Watch,
-        "GET" | "HEAD" if is_collection => Verb::List,
-        "GET" | "HEAD" => Verb::Get,
-        "POST" if is_collection || subresource.is_some() => Verb::Create,
-        "PUT" if !is_collection => Verb::Update,
-        "PATCH" if !is_collection => Verb::Patch,
-        "DELETE" if is_collection => Verb::DeleteCollection,
-        "DELETE" => Verb::Delete,
-        // Authorization uses an empty verb instead.
-        "OPTIONS" if subresource == Some(Subresource::Proxy) => Verb::Get,
-        _ => return Err(not_allowed()),
-    };
-    match subresource {
-        Some(subresource) if !subresource.verbs().contains(&verb) => Err(not_allowed()),
-        None if !kind.verbs().contains(&verb) => Err(not_allowed()),
-        _ => Ok(verb),
+    let supported = subresource.map_or_else(|| kind.verbs(), Subresource::verbs);
+    if path.path_verb.is_some() {
+        return supported.contains(&Verb::Watch).then_some(Verb::Watch).ok_or_else(resource_not_found);
     }
+    let verb = match path.verb(method, query) {
+        Some(Verb::Create) if !path.name.is_empty() && subresource.is_none() => None,
+        Some(Verb::Update | Verb::Patch) if path.name.is_empty() => None,
+        // Authorization uses an empty verb instead.
+        None if method == Method::OPTIONS && subresource == Some(Subresource::Proxy) => Some(Verb::Get),
+        verb => verb,
+    };
+    verb.filter(|verb| supported.contains(verb)).ok_or_else(not_allowed)
 }
 
 /// Returns 404 for an unknown resource in a served group.
@@ -271,6 +222,9 @@ mod tests {
         }
         check("DELETE", "/api/v1/nodes", "deletecollection nodes /");
         check("GET", "/api/v1/watch", "404");
+        check("GET", "/api/v1/proxy/nodes/a", "404");
+        check("GET", "/api/v1/namespaces/a/status/b", "404");
+        check("GET", "/api/v1/namespaces/a/namespaces/a", "404");
         check("POST", "/api/v1/watch/namespaces/default/pods", "404");
         check("GET", "/api/v1/watch/namespaces/default/pods/a/log", "404");
         check("GET", "/api/v1/namespaces/default/pods/a/binding", "405");

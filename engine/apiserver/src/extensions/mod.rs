@@ -10,12 +10,14 @@ pub(crate) mod served_kinds;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use self::aggregation::{AggregatedApi, Aggregation, availability, registration};
+use self::served_kinds::{ServedCustomKind, ServedKinds, served_versions};
+
 use labkit_kinds::groups;
 use labkit_kinds::groups::apiextensions::custom_resource_definitions as definitions;
 use labkit_kinds::groups::apiregistration::api_services;
 
-use self::aggregation::{AggregatedApi, Aggregation, availability, registration};
-use self::served_kinds::{ServedCustomKind, ServedKinds, served_versions};
+use crate::endpoints::resource_path;
 use crate::outbound::backends::Backends;
 use crate::registry::Registry;
 
@@ -132,7 +134,7 @@ fn is_below(path: &str, group: &str) -> bool {
 
 /// Whether a path concerns built-in kinds only, apart from definitions and APIServices.
 fn is_built_in_path(path: &str) -> bool {
-    let mut segments = path.split('/').filter(|segment| !segment.is_empty());
+    let mut segments = resource_path::segments(path);
     match (segments.next(), segments.next(), segments.next()) {
         (Some("apis"), Some(group), Some(version)) => {
             groups::is_served(group, version)

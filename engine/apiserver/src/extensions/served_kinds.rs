@@ -14,6 +14,7 @@ use labkit_kinds::json::{flag, list};
 use labkit_kinds::kind::Kind;
 
 use super::aggregation::AggregatedApi;
+use crate::endpoints::resource_path;
 
 const VERBS: &[Verb] = &[
     Verb::Delete,
@@ -93,7 +94,7 @@ impl ServedKinds {
 
     /// Returns the aggregated API server for a request path.
     pub fn aggregated_api_at(&self, path: &str) -> Option<&AggregatedApi> {
-        let mut segments = path.split('/').filter(|segment| !segment.is_empty());
+        let mut segments = resource_path::segments(path);
         match (segments.next(), segments.next(), segments.next()) {
             (Some("apis"), Some(group), Some(version)) => self.aggregated_api(group, version),
             _ => None,

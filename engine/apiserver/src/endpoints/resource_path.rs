@@ -1,0 +1,73 @@
+//! Splits the path of a request for a resource, without knowing which kinds exist. Routing, audit and the authorization
+//! of aggregated APIs all read paths this way. Counterpart: `k8s.io/apiserver/pkg/endpoints/request/requestinfo.go`.
+
+use std::borrow::Cow;
+
+use http::Method;
+use labkit_api::Verb;
+
+use super::query::Query;
+
+/// `/apis/GROUP/VERSION/[PATH_VERB/][namespaces/NAMESPACE/]RESOURCE/NAME/SUBRESOURCE/REST`. Missing parts are empty.
+#[derive(Debug)]
+pub(crate) struct ResourcePath<'a> {
+    pub group: &'a str,
+    pub version: &'a str,
+    /// `watch` or `proxy`, in deprecated paths such as `/api/v1/watch/pods`.
+    pub path_verb: Option<&'a str>,
+    /// Empty in a request for a Namespace itself.
+    pub namespace: &'a str,
+    pub resource: &'a str,
+    pub name: &'a str,
+    pub subresource: &'a str,
+    pub rest: &'a [&'a str],
+}
+
+/// Decodes a path before it is split, so that a name cannot contain an encoded slash.
+pub(crate) fn decode(path: &str) -> Cow<'_, str> {
+    percent_encoding::percent_decode_str(path).decode_utf8_lossy()
+}
+
+pub(crate) fn segments(path: &str) -> impl Iterator<Item = &str> {
+    path.split('/').filter(|segment| !segment.is_empty())
+}
+
+impl<'a> ResourcePath<'a> {
+    /// Returns `None` for other paths, such as `/healthz` or `/apis/apps/v1`.
+    pub fn parse(segments: &'a [&'a str]) -> Option<ResourcePath<'a>> {
+        let (group, version, rest) = match segments {
+            ["api", version, rest @ ..] => ("", *version, rest),
+            ["apis", group, version, rest @ ..] => (*group, *version, rest),
+            _ => return None,
+        };
+        let (path_verb, rest) = match rest {
+            [verb @ ("watch" | "proxy"), rest @ ..] if !rest.is_empty() => (Some(*verb), rest),
+            rest => (None, rest),
+        };
+        let (namespace, rest) = match rest {
+            ["namespaces", _] | ["namespaces", _, "status" | "finalize", ..] => ("", rest),
+            ["namespaces", namespace, rest @ ..] => (*namespace, rest),
+            rest => ("", rest),
+        };
+        let resource = *rest.first()?;
+        let [name, subresource] = [1, 2].map(|index| rest.get(index).copied().unwrap_or_default());
+        let rest = rest.get(3..).unwrap_or_default();
+        Some(ResourcePath { group, version, path_verb, namespace, resource, name, subresource, rest })
+    }
+
+    /// Returns the verb that an HTTP method stands for on this path.
+    pub fn verb(&self, method: &Method, query: &Query) -> Option<Verb> {
+        let is_collection = self.name.is_empty();
+        Some(match *method {
+            Method::GET | Method::HEAD if is_collection && query.is_true("watch") => Verb::Watch,
+            Method::GET | Method::HEAD if is_collection => Verb::List,
+            Method::GET | Method::HEAD => Verb::Get,
+            Method::POST => Verb::Create,
+            Method::PUT => Verb::Update,
+            Method::PATCH => Verb::Patch,
+            Method::DELETE if is_collection => Verb::DeleteCollection,
+            Method::DELETE => Verb::Delete,
+            _ => return None,
+        })
+    }
+}
