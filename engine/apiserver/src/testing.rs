@@ -44,7 +44,7 @@ impl ApiServers for SingleServer {
 
 /// Whether the server watches the keys of a kind in etcd.
 pub fn has_watch(server: &Server, kind: &'static Kind) -> bool {
-    server.registry.cache(kind).is_running()
+    server.chain.server.registry.cache(kind).is_running()
 }
 
 /// Gives a request the client certificate that it would have after a TLS handshake. Both certificates are PEM.

@@ -27,7 +27,7 @@ impl Plugin for DefaultIngressClass {
 
     async fn admit(&self, attributes: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Status> {
         let Some(ingress) = object.filter(|ingress| !has_class(ingress)) else { return Ok(()) };
-        let cache = attributes.request.registry.synced_cache(&ingress_classes::KIND).await;
+        let cache = attributes.registry().synced_cache(&ingress_classes::KIND).await;
         let (classes, ..) = cache.snapshot("");
         let classes = classes.iter().map(|class| class.object());
         if let Some(class) = newest(classes.filter(|class| ingress_classes::is_default(class))) {

@@ -31,7 +31,7 @@ impl Plugin for DefaultStorageClass {
                 || claim.metadata.annotations.contains_key(persistent_volumes::CLASS_ANNOTATION)
         };
         let Some(claim) = object.filter(|claim| !has_class(claim)) else { return Ok(()) };
-        let cache = attributes.request.registry.synced_cache(&storage_classes::KIND).await;
+        let cache = attributes.registry().synced_cache(&storage_classes::KIND).await;
         let (classes, ..) = cache.snapshot("");
         let classes = classes.iter().map(|class| class.object());
         if let Some(class) = newest(classes.filter(|class| storage_classes::is_default(class))) {

@@ -100,7 +100,7 @@ impl Plugin for EventRateLimit {
     ) -> Result<(), Status> {
         let request = attributes.request;
         let Some(event) = object.filter(|_| request.query.get("dryRun").is_empty()) else { return Ok(()) };
-        let now = request.registry.world.clock().elapsed();
+        let now = request.registry().world.clock().elapsed();
         let mut errors = Vec::new();
         // An event that one limit refuses still counts for the others.
         for limit in &self.limits {

@@ -69,7 +69,7 @@ impl Plugin for LimitRanger {
 
 /// The limit ranges of the request's namespace.
 fn list_limit_ranges(attributes: &Attributes<'_>) -> Vec<Arc<Object>> {
-    let cache = attributes.request.registry.cache(&limit_ranges::KIND);
+    let cache = attributes.registry().cache(&limit_ranges::KIND);
     let (entries, ..) = cache.snapshot(&format!("{}/", attributes.namespace()));
     entries.iter().map(|entry| entry.object()).collect()
 }

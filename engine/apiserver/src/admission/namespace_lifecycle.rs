@@ -33,7 +33,7 @@ impl Plugin for NamespaceLifecycle {
                 Ok(())
             };
         }
-        let (registry, namespace) = (&attributes.request.registry, attributes.namespace());
+        let (registry, namespace) = (attributes.registry(), attributes.namespace());
         let mut found = registry.cache(&namespaces::KIND).get(namespace);
         if found.is_none() {
             let key = relative_key(&namespaces::KIND, "", namespace);

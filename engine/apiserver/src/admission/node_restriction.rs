@@ -90,12 +90,7 @@ fn cached_object(
     namespace: &str,
     name: &str,
 ) -> Option<Arc<Object>> {
-    attributes
-        .request
-        .registry
-        .cache(kind)
-        .get(&relative_key(kind, namespace, name))
-        .map(|entry| entry.object())
+    attributes.registry().cache(kind).get(&relative_key(kind, namespace, name)).map(|entry| entry.object())
 }
 
 /// Checks the creation and deletion of slices. The Node authorizer checks the other verbs, but it cannot read the

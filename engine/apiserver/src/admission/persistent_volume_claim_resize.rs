@@ -38,7 +38,7 @@ impl Plugin for PersistentVolumeClaimResize {
             return Err(attributes.forbidden(Some(claim), why));
         }
         let is_same_class = class(claim) == class(old);
-        if is_same_class && allows_expansion(&attributes.request.registry, class(claim)).await {
+        if is_same_class && allows_expansion(attributes.registry(), class(claim)).await {
             return Ok(());
         }
         let why = "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must \

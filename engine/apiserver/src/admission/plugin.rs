@@ -10,6 +10,7 @@ use super::settings::PluginSettings;
 use crate::audit::Phase;
 use crate::endpoints::resource_request::ResourceRequest;
 use crate::metrics::admission::{AdmissionMetrics, PhaseTimer};
+use crate::registry::Registry;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Operation {
@@ -43,7 +44,11 @@ pub(crate) struct Attributes<'a> {
     pub reinvocation: Reinvocation,
 }
 
-impl Attributes<'_> {
+impl<'a> Attributes<'a> {
+    pub fn registry(&self) -> &'a Registry {
+        self.request.registry()
+    }
+
     pub fn is_of(&self, kind: &'static Kind) -> bool {
         std::ptr::eq(self.kind, kind)
     }

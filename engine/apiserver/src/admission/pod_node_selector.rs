@@ -87,8 +87,7 @@ impl PodNodeSelector {
         attributes: &Attributes<'_>,
         pod: &Object,
     ) -> Result<Labels, Status> {
-        let namespace =
-            attributes.request.registry.get(&namespaces::KIND, "", attributes.namespace(), 0).await?;
+        let namespace = attributes.registry().get(&namespaces::KIND, "", attributes.namespace(), 0).await?;
         let annotated = namespace.object().metadata.annotations.get(ANNOTATION).map(|text| parse(text));
         let selector =
             annotated.unwrap_or_else(|| Ok(self.cluster_default.clone())).map_err(Status::internal)?;

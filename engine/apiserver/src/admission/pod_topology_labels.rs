@@ -32,7 +32,7 @@ impl Plugin for PodTopologyLabels {
         } else {
             object.str_at(&["spec", "nodeName"])
         };
-        let labels = labels_of(&attributes.request.registry, node.unwrap_or_default());
+        let labels = labels_of(attributes.registry(), node.unwrap_or_default());
         object.metadata.labels.extend(labels);
         Ok(())
     }

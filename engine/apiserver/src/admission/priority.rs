@@ -29,7 +29,7 @@ impl Plugin for Priority {
             keep_priority(pod, old);
             return Ok(());
         }
-        let class = class_of(&attributes.request.registry, pod).await?;
+        let class = class_of(attributes.registry(), pod).await?;
         resolve(pod, class.as_deref()).map_err(|why| attributes.forbidden(Some(pod), &why))
     }
 }

@@ -53,7 +53,7 @@ impl Plugin for ResourceQuota {
         if is_other_update && attributes.old.is_some_and(keeps_scope) {
             return Ok(());
         }
-        let registry = &attributes.request.registry;
+        let registry = attributes.registry();
         let (quotas, ..) =
             registry.cache(&resource_quotas::KIND).snapshot(&format!("{}/", attributes.namespace()));
         if quotas.is_empty() {

@@ -61,7 +61,7 @@ const MISMATCH: &str = "pod rejected: Pod's Overhead doesn't match RuntimeClass'
 /// Returns the class that the pod names, or an error if it does not exist.
 async fn class_of(attributes: &Attributes<'_>, pod: &Object) -> Result<Option<Arc<Object>>, Status> {
     let Some(name) = pod.str_at(&["spec", "runtimeClassName"]) else { return Ok(None) };
-    match attributes.request.registry.get_latest(&runtime_classes::KIND, name).await? {
+    match attributes.registry().get_latest(&runtime_classes::KIND, name).await? {
         Some(class) => Ok(Some(class.object())),
         None => {
             let why = format!("pod rejected: RuntimeClass {name:?} not found");

@@ -47,7 +47,7 @@ impl Plugin for ServiceAccount {
                 _ => Err(attributes.forbidden(Some(pod), "a mirror pod may not reference service accounts")),
             };
         }
-        let (namespace, registry) = (attributes.namespace(), &attributes.request.registry);
+        let (namespace, registry) = (attributes.namespace(), attributes.registry());
         let name = if named.is_empty() { DEFAULT } else { named };
         let account = find(registry, namespace, name).await?;
         if account.is_none() && name != DEFAULT {

@@ -55,7 +55,7 @@ impl Plugin for SignerPermission {
                 name,
                 ..authz::Attributes::default()
             };
-            if attributes.request.access_control.authorize(asked).await.is_ok() {
+            if attributes.request.server.access_control.authorize(asked).await.is_ok() {
                 return Ok(());
             }
         }

@@ -26,7 +26,7 @@ impl Validator for Validation<'_> {
         // Another attempt validates again, so the locks of the previous one are released.
         self.locks.clear();
         let attributes = self.request.attributes(self.operation, old);
-        self.request.admission.validate(&attributes, object, &mut self.locks).await
+        self.request.server.admission.validate(&attributes, object, &mut self.locks).await
     }
 
     fn committed(&mut self, write: Committed<'_>) {

@@ -21,7 +21,7 @@ const WATCHERS_OF_ALL_KINDS: [&str; 2] =
 
 #[derive(Debug)]
 pub(crate) struct DeferredDefaults {
-    pub controller: Arc<Controller>,
+    controller: Arc<Controller>,
     priority_classes: OnceCell<()>,
 }
 

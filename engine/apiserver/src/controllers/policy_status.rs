@@ -6,7 +6,7 @@
 //! cluster without policies has no watch for it.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Once};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::Object;
@@ -28,15 +28,13 @@ const KINDS_MAX: usize = 10;
 /// Interval between attempts to write a status.
 const RETRY: Duration = Duration::from_secs(5);
 
-/// Starts the controller if the request is the first that writes a policy.
-pub(crate) fn start_for(request: &Request, extensions: &Arc<Extensions>, started: &Once) {
-    if !request.method().is_safe() && request.uri().path().starts_with(POLICIES) {
-        started.call_once(|| drop(extensions.registry.component.spawn(run(extensions.clone()))));
-    }
+/// Whether the request writes a policy.
+pub(super) fn is_needed_by(request: &Request) -> bool {
+    !request.method().is_safe() && request.uri().path().starts_with(POLICIES)
 }
 
 /// Checks each generation of a policy once. Never returns.
-async fn run(extensions: Arc<Extensions>) {
+pub(super) async fn run(extensions: Arc<Extensions>) {
     let registry = &extensions.registry;
     let cache = registry.synced_cache(&KIND).await;
     loop {

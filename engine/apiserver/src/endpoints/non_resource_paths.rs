@@ -1,8 +1,7 @@
 //! Non-resource paths: discovery, OpenAPI, version, health and metrics.
 
 use futures::future::BoxFuture;
-use http::StatusCode;
-use http::request::Parts;
+use http::{HeaderMap, StatusCode};
 use labkit_api::{KUBERNETES_MINOR, KUBERNETES_VERSION, Status};
 use labkit_client::{Metrics, Response};
 use serde_json::json;
@@ -31,7 +30,7 @@ pub(crate) fn serve<'a>(
     access: &'a AccessControl,
     observed: Observed<'a>,
     served: &'a ServedKinds,
-    parts: &'a Parts,
+    headers: &'a HeaderMap,
     path: &'a [String],
     query: &'a Query,
 ) -> BoxFuture<'a, Result<Response, Status>> {
@@ -62,9 +61,9 @@ pub(crate) fn serve<'a>(
                 Ok(respond::value(StatusCode::OK, &openid_configuration()))
             }
             ["openid", "v1", "jwks"] => Ok(respond::value(StatusCode::OK, &service_account::key_set(access))),
-            ["api" | "apis", ..] => Ok(api_groups::serve(served, &parts.headers, &segments)),
-            ["openapi", "v2"] => Ok(openapi_v2::serve(served, &parts.headers)),
-            ["openapi", "v3", rest @ ..] => Ok(openapi_v3::serve(served, &parts.headers, rest, query)),
+            ["api" | "apis", ..] => Ok(api_groups::serve(served, headers, &segments)),
+            ["openapi", "v2"] => Ok(openapi_v2::serve(served, headers)),
+            ["openapi", "v3", rest @ ..] => Ok(openapi_v3::serve(served, headers, rest, query)),
             _ => Ok(respond::page_not_found()),
         }
     })

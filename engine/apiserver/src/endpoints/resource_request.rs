@@ -2,30 +2,25 @@
 
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use bytes::Bytes;
-use http::{HeaderMap, Uri};
 use labkit_api::{GroupVersionKind, Object, Status, UserInfo, Verb};
-use labkit_client::Response;
+use labkit_client::{Request, Response};
 use labkit_kinds::kind::{Source, Subresource};
 use labkit_kinds::table::IncludeObject;
 
 use super::query::Query;
 use super::request_info::RequestInfo;
+use super::shared::Shared;
 use crate::admission::devices;
-use crate::admission::plugin::{Admission, Attributes, Operation};
+use crate::admission::plugin::{Attributes, Operation};
 use crate::admission::reinvocation::Reinvocation;
 use crate::admission::validation::Validation;
 use crate::audit::Audit;
-use crate::auth::access_control::AccessControl;
 use crate::auth::authz::escalation;
 use crate::codec::decode::{self, FieldValidation};
 use crate::codec::negotiate::{self, Encoding, SupportedEncodings, View};
 use crate::codec::respond::{self, ObjectFormat};
-use crate::extensions::Extensions;
 use crate::extensions::served_kinds::ServedKinds;
 use crate::metrics::admission::WebhookTime;
-use crate::outbound::backends::Backends;
-use crate::outbound::kubelets::Kubelets;
 use crate::registry::Registry;
 use crate::registry::write::Validator;
 
@@ -53,28 +48,23 @@ impl Warnings {
 
 /// One request for a resource.
 pub(crate) struct ResourceRequest {
-    pub registry: Arc<Registry>,
-    pub kubelets: Arc<dyn Kubelets>,
-    pub backends: Arc<dyn Backends>,
-    pub access_control: Arc<AccessControl>,
-    pub admission: Arc<Admission>,
-    pub info: RequestInfo,
-    pub uri: Uri,
-    pub query: Query,
-    pub headers: HeaderMap,
-    pub body: Bytes,
-    pub user: UserInfo,
-    /// All kinds that are served, with their versions.
+    pub server: Arc<Shared>,
+    /// The kinds that were served when the request arrived.
     pub served: Arc<ServedKinds>,
-    pub extensions: Arc<Extensions>,
+    pub http: Request,
+    pub info: RequestInfo,
+    pub query: Query,
+    pub user: UserInfo,
+    pub audit: Audit,
     pub warnings: Warnings,
     pub webhook_time: WebhookTime,
-    pub audit: Audit,
-    /// Whether the client reads the response in the server's own component; see [`labkit_client::ReadInServer`].
-    pub is_read_in_server: bool,
 }
 
 impl ResourceRequest {
+    pub fn registry(&self) -> &Arc<Registry> {
+        &self.server.registry
+    }
+
     /// How to encode the response: as an object or a Table, in JSON, YAML or protobuf.
     pub fn object_format(&self) -> Result<ObjectFormat, Status> {
         self.negotiate_format(false)
@@ -87,12 +77,12 @@ impl ResourceRequest {
 
     /// Encoding of a response that is not the resource itself, such as a Status or a Scale.
     pub fn encoding(&self) -> Encoding {
-        if self.accepts_json() { Encoding::Json } else { negotiate::status_encoding(&self.headers) }
+        if self.accepts_json() { Encoding::Json } else { negotiate::status_encoding(self.http.headers()) }
     }
 
     /// Whether plain JSON is accepted. Most requests accept it, and then need no content negotiation.
     fn accepts_json(&self) -> bool {
-        self.headers.get(http::header::ACCEPT).is_none_or(|accepted| accepted == "application/json")
+        self.http.headers().get(http::header::ACCEPT).is_none_or(|accepted| accepted == "application/json")
     }
 
     fn negotiate_format(&self, stream: bool) -> Result<ObjectFormat, Status> {
@@ -102,15 +92,18 @@ impl ResourceRequest {
             let protobuf = labkit_api::protobuf::is_known(&self.info.kind.gvk());
             let is_stored =
                 self.info.kind.source != Source::Review && self.info.subresource != Some(Subresource::Token);
-            negotiate::negotiate(&self.headers, SupportedEncodings { protobuf, stream, tables: is_stored })?
+            negotiate::negotiate(
+                self.http.headers(),
+                SupportedEncodings { protobuf, stream, tables: is_stored },
+            )?
         };
         let include_object = match self.query.get("includeObject") {
             "Object" => IncludeObject::Object,
             "None" => IncludeObject::None,
             _ => IncludeObject::Metadata,
         };
-        let now = self.registry.world.clock().now();
-        let managed_fields = !self.headers.contains_key(labkit_client::OMIT_MANAGED_FIELDS);
+        let now = self.registry().world.clock().now();
+        let managed_fields = !self.http.headers().contains_key(labkit_client::OMIT_MANAGED_FIELDS);
         Ok(ObjectFormat { kind: self.info.kind, view, encoding, include_object, managed_fields, now })
     }
 
@@ -121,7 +114,7 @@ impl ResourceRequest {
         validation: FieldValidation,
     ) -> Result<(Object, Vec<String>), Status> {
         let strategy = self.info.kind.strategy;
-        let decoded = decode::object(&self.headers, &self.body, expected, strategy, validation)?;
+        let decoded = decode::object(self.http.headers(), self.http.body(), expected, strategy, validation)?;
         self.audit.set_request_object(&decoded.0);
         Ok(decoded)
     }
@@ -145,12 +138,12 @@ impl ResourceRequest {
         mut object: Option<&mut Object>,
         old: Option<&Object>,
     ) -> Result<(), Status> {
-        self.admission.admit(&self.attributes(operation, old), object.as_deref_mut()).await?;
+        self.server.admission.admit(&self.attributes(operation, old), object.as_deref_mut()).await?;
         // These checks guard privileges, so they must see the object that would be stored.
         let Some(object) = object else { return Ok(()) };
-        devices::admit(&self.registry, self.info.kind, object, old)?;
+        devices::admit(self.registry(), self.info.kind, object, old)?;
         if self.info.subresource.is_none() {
-            escalation::check(&self.access_control, &self.user, self.info.kind, object).await?;
+            escalation::check(&self.server.access_control, &self.user, self.info.kind, object).await?;
         }
         Ok(())
     }

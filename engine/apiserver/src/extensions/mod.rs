@@ -18,7 +18,6 @@ use labkit_kinds::groups::apiextensions::custom_resource_definitions as definiti
 use labkit_kinds::groups::apiregistration::api_services;
 
 use crate::endpoints::resource_path;
-use crate::outbound::backends::Backends;
 use crate::registry::Registry;
 
 /// How long a request waits for the first list of definitions, and for new definitions to be established. After that it is
@@ -43,8 +42,8 @@ struct State {
 }
 
 impl Extensions {
-    pub fn new(registry: Arc<Registry>, backends: Arc<dyn Backends>) -> Extensions {
-        Extensions { registry, aggregation: Aggregation::new(backends), state: Mutex::default() }
+    pub fn new(registry: Arc<Registry>) -> Extensions {
+        Extensions { registry, aggregation: Aggregation::default(), state: Mutex::default() }
     }
 
     /// Returns the kinds for a request path. The first request that may concern custom resources starts the cache of

@@ -82,7 +82,7 @@ impl Plugin for PodSecurity {
             return Ok(());
         }
         let name = attributes.namespace();
-        let policy = match attributes.request.registry.get(&namespaces::KIND, "", name, 0).await {
+        let policy = match attributes.registry().get(&namespaces::KIND, "", name, 0).await {
             Ok(namespace) => Policy::of_labels(&namespace.object().metadata.labels, self.defaults).0,
             Err(_) if template.is_some() => return Ok(()),
             Err(_) => return Err(Status::internal(format!("failed to lookup namespace {name:?}"))),
@@ -148,7 +148,7 @@ impl PodSecurity {
                 ));
             }
         } else if old.is_some() {
-            let entries = attributes.request.registry.list_cached(&pods::KIND, name).await.entries;
+            let entries = attributes.registry().list_cached(&pods::KIND, name).await.entries;
             let classes = &self.exemptions.runtime_classes;
             let is_checked = |pod: &Arc<Object>| {
                 !classes.iter().any(|class| pod.str_at(&["spec", "runtimeClassName"]) == Some(class.as_str()))

@@ -41,7 +41,7 @@ impl Plugin for MutatingAdmissionPolicy {
     }
 
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
-        let registry = &attributes.request.registry;
+        let registry = attributes.registry();
         attributes.operation != Operation::Delete
             && attributes.kind.group != bindings::KIND.group
             && registry.cache(&bindings::KIND).may_have_objects()
@@ -49,7 +49,7 @@ impl Plugin for MutatingAdmissionPolicy {
 
     async fn admit(&self, attributes: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Status> {
         let Some(object) = object else { return Ok(()) };
-        let registry = &attributes.request.registry;
+        let registry = attributes.registry();
         let bindings = self.bindings.read(registry, &bindings::KIND, policy::binding).await;
         if bindings.is_empty() {
             return Ok(());

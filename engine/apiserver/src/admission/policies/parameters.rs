@@ -35,7 +35,7 @@ pub(super) async fn of(
         (true, "") => attributes.namespace(),
         (true, own) => own,
     };
-    let registry = &attributes.request.registry;
+    let registry = attributes.registry();
     let found = match &reference.selector {
         Some(selector) => {
             let selector = LabelSelector::from_value(selector)?;
@@ -64,6 +64,6 @@ async fn kind_of(attributes: &Attributes<'_>, wanted: &ParameterKind) -> Option<
         None => ("api", ("", wanted.api_version.as_str())),
     };
     let path = format!("/{prefix}/{}", wanted.api_version);
-    let served = Box::pin(attributes.request.extensions.served_kinds(&path)).await;
+    let served = Box::pin(attributes.request.server.extensions.served_kinds(&path)).await;
     served.kinds_of(group, version).into_iter().find(|kind| kind.kind == wanted.kind && kind.is_stored())
 }

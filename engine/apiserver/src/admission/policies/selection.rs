@@ -49,7 +49,7 @@ pub(super) async fn inputs<'a>(
     let mut request = review::request(attributes, kind, object.as_ref(), old.as_ref())?;
     let namespace = match attributes.namespace() {
         "" => Value::Null,
-        name => attributes.request.registry.get(&namespaces::KIND, "", name, 0).await?.object().to_value(),
+        name => attributes.registry().get(&namespaces::KIND, "", name, 0).await?.object().to_value(),
     };
     let [object, old_object] = ["object", "oldObject"].map(|name| request[name].take());
     let variables = [

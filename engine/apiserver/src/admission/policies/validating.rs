@@ -28,7 +28,7 @@ impl Plugin for ValidatingAdmissionPolicy {
     }
 
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
-        let registry = &attributes.request.registry;
+        let registry = attributes.registry();
         attributes.kind.group != bindings::KIND.group && registry.cache(&bindings::KIND).may_have_objects()
     }
 
@@ -38,7 +38,7 @@ impl Plugin for ValidatingAdmissionPolicy {
         object: Option<&Object>,
         _locks: &mut Locks,
     ) -> Result<(), Status> {
-        let registry = &attributes.request.registry;
+        let registry = attributes.registry();
         let bindings = self.bindings.read(registry, &bindings::KIND, policy::binding).await;
         if bindings.is_empty() {
             return Ok(());

@@ -63,7 +63,8 @@ impl<'a> Call<'a> {
                 WebhookResult::Failed { is_ignored: self.webhook.failure_policy == FailurePolicy::Ignore }
             }
         };
-        let (metrics, operation) = (&attributes.request.admission.metrics, attributes.operation.name());
+        let (metrics, operation) =
+            (&attributes.request.server.admission.metrics, attributes.operation.name());
         metrics.record_webhook(&self.webhook.name, operation, is_mutating, began, result);
         verdict
     }
@@ -82,7 +83,7 @@ impl<'a> Call<'a> {
         let review = json!({
             "kind": "AdmissionReview", "apiVersion": format!("admission.k8s.io/{version}"), "request": self.request,
         });
-        let registry = &attributes.request.registry;
+        let registry = attributes.registry();
         let response = webhooks::call(registry, client_config, self.webhook.timeout(), &review).await;
         let response = response.map_err(|why| CallError::Failed(format!("failed to call webhook: {why}")))?;
         let verdict = review::verdict(&response, version, &self.request["uid"], name, is_mutating);

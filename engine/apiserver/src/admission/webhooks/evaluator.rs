@@ -31,7 +31,7 @@ impl<'a> Authorizer<'a> {
             name: text(request, "name").to_owned(),
             ..Question::default()
         };
-        let (access_control, user) = (&*attributes.request.access_control, &attributes.request.user);
+        let (access_control, user) = (&attributes.request.server.access_control, &attributes.request.user);
         Authorizer { access_control, user, request_resource }
     }
 

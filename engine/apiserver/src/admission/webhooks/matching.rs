@@ -74,7 +74,7 @@ async fn selects_namespace(
     if let Some(object) = object.filter(|_| attributes.writes(&namespaces::KIND)) {
         return Ok(selector.matches(&object.metadata.labels));
     }
-    let registry = &attributes.request.registry;
+    let registry = attributes.registry();
     let namespace = match registry.cache(&namespaces::KIND).get(name) {
         Some(namespace) => namespace,
         None => registry.get(&namespaces::KIND, "", name, -1).await?,

@@ -25,14 +25,13 @@ impl Plugin for MutatingAdmissionWebhook {
     }
 
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
-        attributes.kind.group != KIND.group && attributes.request.registry.cache(&KIND).may_have_objects()
+        attributes.kind.group != KIND.group && attributes.registry().cache(&KIND).may_have_objects()
     }
 
     async fn admit(&self, attributes: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Status> {
         // A deletion is reviewed in the second phase, which has the object.
         let Some(object) = object else { return Ok(()) };
-        let webhooks =
-            self.configurations.read(&attributes.request.registry, &KIND, configuration::webhooks).await;
+        let webhooks = self.configurations.read(attributes.registry(), &KIND, configuration::webhooks).await;
         if webhooks.is_empty() {
             return Ok(());
         }
@@ -69,8 +68,7 @@ impl Plugin for MutatingAdmissionWebhook {
         if attributes.operation != Operation::Delete {
             return Ok(());
         }
-        let webhooks =
-            self.configurations.read(&attributes.request.registry, &KIND, configuration::webhooks).await;
+        let webhooks = self.configurations.read(attributes.registry(), &KIND, configuration::webhooks).await;
         for (index, webhook) in webhooks.iter().enumerate() {
             let Some(call) = Call::prepare(webhook, attributes, None).await? else { continue };
             let annotation = annotation(attributes, index);

@@ -39,7 +39,7 @@ pub(in crate::admission) fn request(
     let gvr = |kind: &Kind| json!({"group": kind.group, "version": kind.version, "resource": kind.plural});
     let mut fields = Map::new();
     let mut set = |name: &str, value: Value| fields.insert(name.to_owned(), value);
-    set("uid", json!(request.registry.uid()));
+    set("uid", json!(request.registry().uid()));
     set("kind", gvk(kind));
     set("resource", gvr(kind));
     if let Some(subresource) = subresource {
@@ -105,7 +105,7 @@ fn options(attributes: &Attributes<'_>) -> Result<Value, Status> {
     }
     // The body of an eviction is not DeleteOptions.
     if attributes.operation == Operation::Delete && attributes.subresource != Some(Subresource::Eviction) {
-        let body = decode::delete_options(&request.headers, &request.body)?;
+        let body = decode::delete_options(request.http.headers(), request.http.body())?;
         let own = body.as_object().into_iter().flatten();
         let own = own.filter(|(name, _)| !matches!(name.as_str(), "kind" | "apiVersion"));
         own.for_each(|(name, value)| options[name] = value.clone());

@@ -20,7 +20,7 @@ impl Plugin for ValidatingAdmissionWebhook {
     }
 
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
-        attributes.kind.group != KIND.group && attributes.request.registry.cache(&KIND).may_have_objects()
+        attributes.kind.group != KIND.group && attributes.registry().cache(&KIND).may_have_objects()
     }
 
     /// Returns the error of the first webhook that refuses, in the order of the configurations.
@@ -30,8 +30,7 @@ impl Plugin for ValidatingAdmissionWebhook {
         object: Option<&Object>,
         _locks: &mut Locks,
     ) -> Result<(), Status> {
-        let webhooks =
-            self.configurations.read(&attributes.request.registry, &KIND, configuration::webhooks).await;
+        let webhooks = self.configurations.read(attributes.registry(), &KIND, configuration::webhooks).await;
         let mut calls = Vec::new();
         for webhook in webhooks.iter() {
             calls.extend(Call::prepare(webhook, attributes, object).await?);

@@ -21,7 +21,7 @@ pub(in crate::admission) async fn to_version(
     if !is_whole(attributes, kind) || !kind.needs_conversion() {
         return Ok(Some(object));
     }
-    let object = attributes.request.registry.convert_object(kind, object).await?;
+    let object = attributes.registry().convert_object(kind, object).await?;
     Ok(Some(kind.strategy.to_served_version(object)))
 }
 
@@ -52,5 +52,5 @@ async fn from_version(
         return Ok(object);
     }
     let object = kind.strategy.to_storage_version(object);
-    attributes.request.registry.convert_object(attributes.request.info.kind, object).await
+    attributes.registry().convert_object(attributes.request.info.kind, object).await
 }

@@ -11,10 +11,10 @@ use crate::endpoints::resource_request::ResourceRequest;
 
 pub(super) fn list(request: &ResourceRequest) -> BoxFuture<'_, Result<Vec<Object>, Status>> {
     async move {
-        let backends = &request.backends;
+        let backends = &request.server.registry.backends;
         let (scheduler, controllers) =
             join(backends.healthz("scheduler"), backends.healthz("controller-manager")).await;
-        let etcd = if health::etcd_answers(&request.registry).await {
+        let etcd = if health::etcd_answers(request.registry()).await {
             Ok(())
         } else {
             Err("context deadline exceeded".to_owned())

@@ -11,7 +11,7 @@ use serde_json::json;
 use crate::endpoints::resource_request::ResourceRequest;
 
 pub(super) fn answer(request: &ResourceRequest, mut review: Object) -> BoxFuture<'_, Result<Object, Status>> {
-    review.metadata.creation_timestamp = Some(Time(request.registry.world.clock().now()));
+    review.metadata.creation_timestamp = Some(Time(request.registry().world.clock().now()));
     review.set_at(&["status"], json!({"userInfo": crate::auth::user_info::to_json(&request.user)}));
     ready(Ok(review)).boxed()
 }

@@ -16,7 +16,7 @@ pub(super) fn answer(request: &ResourceRequest, mut review: Object) -> BoxFuture
     if namespace.is_empty() {
         return ready(Err(Status::bad_request("no namespace on request"))).boxed();
     }
-    let (rules, errors) = request.access_control.rules_of(&request.user, namespace);
+    let (rules, errors) = request.server.access_control.rules_of(&request.user, namespace);
     let (paths, resources): (Vec<Value>, Vec<Value>) =
         rules.into_iter().partition(|rule| !list(rule, "nonResourceURLs").is_empty());
     let mut status =

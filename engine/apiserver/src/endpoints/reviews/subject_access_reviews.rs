@@ -51,7 +51,7 @@ pub(crate) async fn authorize_review(
         return Err(Status::invalid(&request.info.kind.gvk(), "", errors));
     }
     let attributes = attributes(spec_of(&review), user);
-    let (mut status, reason) = match request.access_control.decide(&attributes).await {
+    let (mut status, reason) = match request.server.access_control.decide(&attributes).await {
         Decision::Allow(reason) => (json!({"allowed": true}), reason),
         Decision::NoOpinion(reason) => (json!({"allowed": false}), reason),
         Decision::Deny(reason) => (json!({"allowed": false, "denied": true}), reason),

@@ -17,7 +17,8 @@ pub(super) fn answer(request: &ResourceRequest, mut review: Object) -> BoxFuture
         }
         let spec = spec_of(&review);
         let audiences: Vec<String> = string_list(spec, "audiences");
-        let status = match authn::authenticate_token(&request.access_control, &token, &audiences).await {
+        let status = match authn::authenticate_token(&request.server.access_control, &token, &audiences).await
+        {
             Ok((user, audiences)) => {
                 json!({"authenticated": true, "user": user_info::to_json(&user), "audiences": audiences})
             }

@@ -53,7 +53,7 @@ pub(super) async fn apply(request: ResourceRequest) -> Result<Response, Status> 
         let change = AdmittedChange::new(&request, |live: &Object| {
             merged(&kind.strategy.to_served_version(live.clone()))
         });
-        match request.registry.update(stored, namespace, name, options, change).await {
+        match request.registry().update(stored, namespace, name, options, change).await {
             Err(status) if status.is_not_found() && subresource.is_none() && attempt < ATTEMPTS => {}
             written => return read::written_response(&request, StatusCode::OK, &written?, &warnings),
         }
@@ -67,7 +67,7 @@ pub(super) async fn apply(request: ResourceRequest) -> Result<Response, Status> 
             return Err(Status::conflict(&kind.resource(), name, &why));
         }
         let mut validation = Validation::new(&request, Operation::Create);
-        match request.registry.create(stored, object, options.dry_run, &mut validation).await {
+        match request.registry().create(stored, object, options.dry_run, &mut validation).await {
             Err(status) if status.is_already_exists() && attempt < ATTEMPTS => attempt += 1,
             created => return read::written_response(&request, StatusCode::CREATED, &created?, &warnings),
         }
@@ -105,17 +105,18 @@ async fn apply_scale(
     };
     let change = AdmittedScaleChange::new(request, change);
     let entry =
-        request.registry.update(kind, &request.info.namespace, &request.info.name, options, change).await?;
+        request.registry().update(kind, &request.info.namespace, &request.info.name, options, change).await?;
     Ok(respond::object(request.encoding(), StatusCode::OK, &scale::to_scale(kind, &entry.object())))
 }
 
 /// Decodes the applied configuration and returns it with warnings. Fields that are not in the schema are errors.
 fn configuration(request: &ResourceRequest) -> Result<(Value, Vec<String>), Status> {
-    decode::check_size(&request.body)?;
+    decode::check_size(request.http.body())?;
     let validation = FieldValidation::parse(&request.query, "PatchOptions")?;
     let undecodable =
         |error: &dyn std::fmt::Display| Status::bad_request(format!("error decoding YAML: {error}"));
-    let (config, report) = strict_json::from_yaml(&request.body).map_err(|error| undecodable(&error))?;
+    let (config, report) =
+        strict_json::from_yaml(request.http.body()).map_err(|error| undecodable(&error))?;
     let duplicates = report.duplicates;
     if !config.is_object() {
         return Err(undecodable(&"json: cannot unmarshal the document into an object"));

@@ -20,7 +20,7 @@ pub(super) fn connect(request: ResourceRequest) -> BoxFuture<'static, Result<Res
         ensure_may_create(&request).await?;
         request.admit_and_validate(Operation::Connect, &mut options(&request)).await?;
         let (namespace, name) = (&request.info.namespace, &request.info.name);
-        let pod = request.registry.get(&pods::KIND, namespace, name, -1).await?.object();
+        let pod = request.registry().get(&pods::KIND, namespace, name, -1).await?.object();
         let is_ports = request.info.subresource == Some(Subresource::PortForward);
         let container =
             if is_ports { String::new() } else { container(&pod, request.query.get("container"))? };
@@ -39,12 +39,12 @@ pub(super) fn connect(request: ResourceRequest) -> BoxFuture<'static, Result<Res
 /// WebSocket upgrades are GET requests, so a user with only the verb `get` could open a session. This requires
 /// `create`.
 async fn ensure_may_create(request: &ResourceRequest) -> Result<(), Status> {
-    if request.info.verb == Verb::Create || request.access_control.allows_everything() {
+    if request.info.verb == Verb::Create || request.server.access_control.allows_everything() {
         return Ok(());
     }
     let asked = Attributes::of_resource(&request.user, &request.info, &request.query);
     let asked = Attributes { verb: Verb::Create.as_str().to_owned(), ..asked };
-    match request.access_control.decide(&asked).await {
+    match request.server.access_control.decide(&asked).await {
         Decision::Allow(_) => Ok(()),
         Decision::Error { message, .. } => Err(Status::internal(message)),
         Decision::NoOpinion(reason) | Decision::Deny(reason) => {
@@ -92,10 +92,10 @@ async fn open_session(request: &ResourceRequest, node: &str, container: String) 
     if !options.stdin && !stdout && !stderr {
         return Err(Status::bad_request("you must specify at least 1 of stdin, stdout, stderr"));
     }
-    let protocol = upgrade::negotiate(&request.headers, channels::PROTOCOLS)?;
+    let protocol = upgrade::negotiate(request.http.headers(), channels::PROTOCOLS)?;
     let verb = if is_exec { "exec" } else { "attach" };
     let path = format!("{verb}/{}/{}/{}", options.namespace, options.pod, options.container);
-    let opened = request.kubelets.open_session(node, options).await;
+    let opened = request.server.kubelets.open_session(node, options).await;
     let (client, own) = Pipe::pair();
     match opened {
         Ok(session) => {
@@ -116,9 +116,9 @@ async fn open_session(request: &ResourceRequest, node: &str, container: String) 
 async fn forward_ports(request: &ResourceRequest, node: &str) -> Result<Response, Status> {
     // Contact the kubelet before the protocol is negotiated: a client that falls back to SPDY then gets the kubelet's
     // error and not one about the protocol.
-    let ports = request.kubelets.pod_ports(node, &request.info.namespace, &request.info.name).await;
+    let ports = request.server.kubelets.pod_ports(node, &request.info.namespace, &request.info.name).await;
     let ports = ports.map_err(proxy_error)?;
-    let protocol = upgrade::negotiate(&request.headers, port_forward::PROTOCOLS)?;
+    let protocol = upgrade::negotiate(request.http.headers(), port_forward::PROTOCOLS)?;
     let (client, own) = Pipe::pair();
     let audit = request.audit.clone();
     labkit_sim::spawn(async move {

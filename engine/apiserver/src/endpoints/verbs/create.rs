@@ -36,7 +36,7 @@ pub(super) fn create(request: ResourceRequest) -> BoxFuture<'static, Result<Resp
         field_manager.update_managed_fields(None, &mut object);
         request.admit(Operation::Create, Some(&mut object), None).await?;
         let mut validation = Validation::new(&request, Operation::Create);
-        let entry = request.registry.create(kind, object, dry_run, &mut validation).await?;
+        let entry = request.registry().create(kind, object, dry_run, &mut validation).await?;
         read::written_response(&request, StatusCode::CREATED, &entry, &warnings)
     })
 }
@@ -69,9 +69,9 @@ pub(crate) async fn bind_pod(request: &ResourceRequest, name: &str, binding: &Ob
         subresource: Some(Subresource::Binding),
         dry_run: request.query.dry_run("CreateOptions")?,
     };
-    let now = Time::new(request.registry.world.clock().now());
+    let now = Time::new(request.registry().world.clock().now());
     let change = RecordedChange::new(request, |pod: &Object| bind::bind(pod, binding, now));
-    request.registry.update(&pods::KIND, &request.info.namespace, name, options, change).await?;
+    request.registry().update(&pods::KIND, &request.info.namespace, name, options, change).await?;
     Ok(())
 }
 

@@ -20,7 +20,7 @@ pub(super) fn delete(request: ResourceRequest) -> BoxFuture<'static, Result<Resp
         request.admit(Operation::Delete, None, None).await?;
         let mut validation = Validation::new(&request, Operation::Delete);
         let (namespace, name) = (&request.info.namespace, &request.info.name);
-        let deleted = request.registry.delete(kind, namespace, name, &options, &mut validation).await?;
+        let deleted = request.registry().delete(kind, namespace, name, &options, &mut validation).await?;
         let entry = match deleted {
             DeleteResult::Removed(entry) if !kind.strategy.returns_deleted_object() => {
                 let object = entry.object();
@@ -50,17 +50,17 @@ pub(super) fn delete_collection(request: ResourceRequest) -> BoxFuture<'static, 
         let mut validation = Validation::new(&request, Operation::Delete);
         let (kind, namespace) = (request.info.kind.storage_kind(), &request.info.namespace);
         let entries = request
-            .registry
+            .registry()
             .delete_collection(kind, namespace, &selectors, &options, &mut validation)
             .await?;
-        let revision = request.registry.cache(request.info.kind).revision();
+        let revision = request.registry().cache(request.info.kind).revision();
         let list = List { entries, revision, continue_token: String::new(), remaining: None };
         Ok(respond::list(&request.object_format()?, list))
     })
 }
 
 fn options(request: &ResourceRequest) -> Result<DeleteOptions, Status> {
-    let options = decode::delete_options(&request.headers, &request.body)?;
+    let options = decode::delete_options(request.http.headers(), request.http.body())?;
     request.audit.set_delete_options(&options);
     DeleteOptions::parse(&options, &request.query)
 }

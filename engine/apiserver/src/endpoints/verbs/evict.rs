@@ -34,7 +34,7 @@ pub(super) fn evict(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
         let mut options =
             DeleteOptions::parse(eviction.rest.get("deleteOptions").unwrap_or(&Value::Null), &request.query)?;
         options.dry_run |= request.query.dry_run("CreateOptions")?;
-        let now = Time::new(request.registry.world.clock().now());
+        let now = Time::new(request.registry().world.clock().now());
         use_budget(&request, options.dry_run, now).await?;
         let update = UpdateOptions { subresource: Some(Subresource::Eviction), dry_run: options.dry_run };
         let change = |pod: &Object| {
@@ -48,16 +48,16 @@ pub(super) fn evict(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
         };
         let (namespace, name) = (&request.info.namespace, &request.info.name);
         let change = RecordedChange::new(&request, change);
-        request.registry.update(&pods::KIND, namespace, name, update, change).await?;
+        request.registry().update(&pods::KIND, namespace, name, update, change).await?;
         let mut recorded = RecordedDeletion(&request);
-        request.registry.delete(&pods::KIND, namespace, name, &options, &mut recorded).await?;
+        request.registry().delete(&pods::KIND, namespace, name, &options, &mut recorded).await?;
         Ok(created_status(&request))
     })
 }
 
 /// Takes one disruption from the pod's budget. Returns 429 if the budget allows none.
 async fn use_budget(request: &ResourceRequest, dry_run: bool, now: Time) -> Result<(), Status> {
-    let (registry, namespace) = (&request.registry, &request.info.namespace);
+    let (registry, namespace) = (request.registry(), &request.info.namespace);
     let budgets = registry.list_latest(&pod_disruption_budgets::KIND, namespace).await?.entries;
     if budgets.is_empty() {
         return Ok(());

@@ -38,7 +38,7 @@ impl FieldManager {
             subresource: request.info.subresource.map_or("", Subresource::name),
             has_status: has_status(request.info.kind),
             schema: request.info.kind.strategy.field_schema(),
-            now: Time::new(request.registry.world.clock().now()),
+            now: Time::new(request.registry().world.clock().now()),
         })
     }
 
@@ -77,7 +77,7 @@ fn user_agent_manager(request: &ResourceRequest) -> String {
     if let Some(program @ ("kube-controller-manager" | "kube-scheduler")) = program {
         return program.to_owned();
     }
-    let agent = request.headers.get(http::header::USER_AGENT).and_then(|agent| agent.to_str().ok());
+    let agent = request.http.headers().get(http::header::USER_AGENT).and_then(|agent| agent.to_str().ok());
     let agent = agent.unwrap_or_default();
     if request.user.name.starts_with("system:serviceaccount:kube-system:") && agent.ends_with("-controller") {
         return "kube-controller-manager".to_owned();

@@ -32,7 +32,7 @@ pub(super) fn log(request: ResourceRequest) -> BoxFuture<'static, Result<Respons
             let gvk = GroupVersionKind::new("", "v1", "PodLogOptions");
             return Err(Status::invalid(&gvk, name, problems));
         }
-        let pod = request.registry.get(&pods::KIND, namespace, name, -1).await?.object();
+        let pod = request.registry().get(&pods::KIND, namespace, name, -1).await?.object();
         options.container = connect::container(&pod, request.query.get("container"))?;
         let node = pod.str_at(&["spec", "nodeName"]).unwrap_or_default();
         if node.is_empty() {
@@ -43,9 +43,9 @@ pub(super) fn log(request: ResourceRequest) -> BoxFuture<'static, Result<Respons
                 bytes::Bytes::new(),
             ));
         }
-        let body = request.kubelets.container_logs(node, options).await?;
-        if upgrade::is_requested(&request.headers) {
-            let protocol = upgrade::negotiate(&request.headers, body::PROTOCOLS)?;
+        let body = request.server.kubelets.container_logs(node, options).await?;
+        if upgrade::is_requested(request.http.headers()) {
+            let protocol = upgrade::negotiate(request.http.headers(), body::PROTOCOLS)?;
             let (client, own) = Pipe::pair();
             labkit_sim::spawn(body::send(own, body));
             return Ok(upgrade::switch(protocol, client));

@@ -37,8 +37,8 @@ enum Change {
 pub(super) fn patch(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
     Box::pin(async move {
         let (kind, subresource) = (request.info.kind, request.info.subresource);
-        request.audit.set_request_patch(&request.headers, &request.body);
-        if decode::content_type(&request.headers) == apply::CONTENT_TYPE {
+        request.audit.set_request_patch(request.http.headers(), request.http.body());
+        if decode::content_type(request.http.headers()) == apply::CONTENT_TYPE {
             return apply::apply(request).await;
         }
         if request.query.has("force") {
@@ -70,14 +70,14 @@ pub(super) fn patch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
         };
         let (namespace, name) = (&request.info.namespace, &request.info.name);
         let change = AdmittedChange::new(&request, change);
-        let entry = request.registry.update(kind.storage_kind(), namespace, name, options, change).await?;
+        let entry = request.registry().update(kind.storage_kind(), namespace, name, options, change).await?;
         read::written_response(&request, StatusCode::OK, &entry, &warnings)
     })
 }
 
 fn parse(request: &ResourceRequest, validation: FieldValidation) -> Result<Patch, Status> {
-    decode::check_size(&request.body)?;
-    let content_type = decode::content_type(&request.headers);
+    decode::check_size(request.http.body())?;
+    let content_type = decode::content_type(request.http.headers());
     let is_strategic = request.info.kind.strategy.supports_strategic_merge();
     if !matches!(content_type, JSON | MERGE) && (content_type != STRATEGIC || !is_strategic) {
         let all = [JSON, MERGE, STRATEGIC, apply::CONTENT_TYPE];
@@ -90,11 +90,11 @@ fn parse(request: &ResourceRequest, validation: FieldValidation) -> Result<Patch
         FieldValidation::Ignore => Status::bad_request(error),
         _ => Status::bad_request(format!("error decoding patch: {error}")),
     };
-    let (patch, report) = strict_json::from_json(&request.body).map_err(undecodable)?;
+    let (patch, report) = strict_json::from_json(request.http.body()).map_err(undecodable)?;
     if content_type == JSON {
         let duplicates = match validation {
             FieldValidation::Ignore => Vec::new(),
-            _ => json_patch::strict_errors(&request.body, &patch),
+            _ => json_patch::strict_errors(request.http.body(), &patch),
         };
         let change = Change::Json(json_patch::read(patch, undecodable)?);
         return Ok(Patch { change, report: ParseReport { duplicates, ..report } });

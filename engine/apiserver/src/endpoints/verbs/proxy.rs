@@ -60,9 +60,10 @@ pub(super) fn proxy(mut request: ResourceRequest) -> BoxFuture<'static, Result<R
         if forwarded.path.is_empty() && matches!(forwarded.method, Method::GET | Method::HEAD) {
             return Ok(redirect_to_root(&request));
         }
-        let path = request.uri.path();
+        let path = request.http.uri().path();
         let prefix = path.strip_suffix(&forwarded.path).unwrap_or(path).to_owned();
-        let (backends, kubelets) = (request.backends.clone(), request.kubelets.clone());
+        let (backends, kubelets) =
+            (request.server.registry.backends.clone(), request.server.kubelets.clone());
         let sent = forwarded_request(request, forwarded)?;
         let answer = match destination {
             Destination::Port((address, port)) => backends.request(address, port, sent).await,
@@ -111,7 +112,7 @@ async fn node_port(request: &ResourceRequest) -> Result<Destination, Status> {
     let id = &request.info.name;
     let invalid = || Status::bad_request(format!("invalid node request {id:?}"));
     let Target { name, port } = Target::parse(id).ok_or_else(invalid)?;
-    let node = request.registry.get(&nodes::KIND, "", name, -1).await?.object();
+    let node = request.registry().get(&nodes::KIND, "", name, -1).await?.object();
     let of_kubelet = node.i64_at(&["status", "daemonEndpoints", "kubeletEndpoint", "Port"]);
     if port.is_empty() || of_kubelet.is_some_and(|own| own.to_string() == port) {
         return Ok(Destination::Kubelet(name.to_owned()));
@@ -128,7 +129,7 @@ async fn pod_port(request: &ResourceRequest) -> Result<(IpAddr, u16), Status> {
     let id = &request.info.name;
     let invalid = || Status::bad_request(format!("invalid pod request {id:?}"));
     let Target { name, port } = Target::parse(id).ok_or_else(invalid)?;
-    let pod = request.registry.get(&pods::KIND, &request.info.namespace, name, -1).await?.object();
+    let pod = request.registry().get(&pods::KIND, &request.info.namespace, name, -1).await?.object();
     let address = pod.str_at(&["status", "podIP"]).and_then(|address| address.parse().ok());
     let address = address.ok_or_else(|| Status::bad_request("address not allowed"))?;
     if !port.is_empty() {
@@ -148,7 +149,7 @@ async fn service_port(request: &ResourceRequest) -> Result<(IpAddr, u16), Status
     let (id, namespace) = (&request.info.name, &request.info.namespace);
     let invalid = || Status::bad_request(format!("invalid service request {id:?}"));
     let Target { name, port } = Target::parse(id).ok_or_else(invalid)?;
-    let registry = &request.registry;
+    let registry = request.registry();
     let mut port_name = port.to_owned();
     if let Ok(number) = port.parse::<i64>() {
         let service = registry.get(&services::KIND, namespace, name, -1).await?.object();
@@ -191,7 +192,8 @@ async fn address_of_pod(request: &ResourceRequest, endpoint: &Value) -> Option<I
     if text(reference, "namespace") != namespace {
         return None;
     }
-    let pod = request.registry.get(&pods::KIND, namespace, text(reference, "name"), -1).await.ok()?.object();
+    let pod =
+        request.registry().get(&pods::KIND, namespace, text(reference, "name"), -1).await.ok()?.object();
     let address = text(endpoint, "ip");
     let is_own = pod.str_at(&["status", "podIP"]) == Some(address);
     address.parse().ok().filter(|_| is_own)
@@ -199,9 +201,9 @@ async fn address_of_pod(request: &ResourceRequest, endpoint: &Value) -> Option<I
 
 /// Redirects `.../proxy` to `.../proxy/`, so that a browser resolves the page's relative links.
 fn redirect_to_root(request: &ResourceRequest) -> Response {
-    let query = request.uri.query().map(|query| format!("?{query}")).unwrap_or_default();
+    let query = request.http.uri().query().map(|query| format!("?{query}")).unwrap_or_default();
     let mut response = respond::full_response(StatusCode::MOVED_PERMANENTLY, "text/plain", "".into());
-    if let Ok(target) = HeaderValue::from_str(&format!("{}/{query}", request.uri.path())) {
+    if let Ok(target) = HeaderValue::from_str(&format!("{}/{query}", request.http.uri().path())) {
         response.headers_mut().insert(LOCATION, target);
     }
     response
@@ -209,14 +211,17 @@ fn redirect_to_root(request: &ResourceRequest) -> Response {
 
 fn forwarded_request(request: ResourceRequest, forwarded: ForwardedRequest) -> Result<Request, Status> {
     let ForwardedRequest { method, path } = forwarded;
-    let query = request.uri.query().map(|query| format!("?{query}")).unwrap_or_default();
+    let query = request.http.uri().query().map(|query| format!("?{query}")).unwrap_or_default();
     let path = if path.is_empty() { "/".to_owned() } else { utf8_percent_encode(&path, ENCODED).to_string() };
-    let sent = http::Request::builder().method(method).uri(format!("{path}{query}")).body(request.body);
+    let sent = http::Request::builder()
+        .method(method)
+        .uri(format!("{path}{query}"))
+        .body(request.http.body().clone());
     let mut sent = sent.map_err(|error| Status::bad_request(error.to_string()))?;
     let is_kept = |name: &http::HeaderName| {
         !DROPPED_HEADERS.contains(name) && !name.as_str().starts_with("impersonate-")
     };
-    let headers = request.headers.iter().filter(|(name, _)| is_kept(name));
+    let headers = request.http.headers().iter().filter(|(name, _)| is_kept(name));
     sent.headers_mut().extend(headers.map(|(name, value)| (name.clone(), value.clone())));
     Ok(sent)
 }

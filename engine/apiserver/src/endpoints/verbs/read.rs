@@ -24,7 +24,7 @@ pub(super) async fn get(request: ResourceRequest) -> Result<Response, Status> {
         text => parse_version(text)?,
     };
     let found = request
-        .registry
+        .registry()
         .get(request.info.kind.storage_kind(), &request.info.namespace, &request.info.name, version)
         .await;
     let reads_scale = request.info.subresource == Some(Subresource::Scale);
@@ -49,7 +49,7 @@ pub(super) async fn list(request: ResourceRequest) -> Result<Response, Status> {
     let kind = request.info.kind.storage_kind();
     let selectors = Selectors::parse(request.info.kind, &request.query)?;
     let options = ListOptions::parse(&request.query)?;
-    let list = request.registry.list(kind, &request.info.namespace, &selectors, &options).await?;
+    let list = request.registry().list(kind, &request.info.namespace, &selectors, &options).await?;
     Ok(respond::list(&format, list))
 }
 
@@ -86,7 +86,8 @@ pub(super) fn written_response(
 ) -> Result<Response, Status> {
     let mut warnings = warnings.to_vec();
     // Clients that omit managedFields are components of the cluster; they ignore warnings.
-    if code == StatusCode::CREATED && !request.headers.contains_key(labkit_client::OMIT_MANAGED_FIELDS) {
+    if code == StatusCode::CREATED && !request.http.headers().contains_key(labkit_client::OMIT_MANAGED_FIELDS)
+    {
         warnings.extend(request.info.kind.storage_kind().strategy.warnings(&entry.object()));
     }
     Ok(respond::add_warnings(respond::entry(&request.object_format()?, code, entry), &warnings))

@@ -36,20 +36,20 @@ pub(super) fn request(request: ResourceRequest) -> BoxFuture<'static, Result<Res
         }
         request.admit_and_validate(Operation::Create, &mut token_request).await?;
         let (namespace, name) = (&request.info.namespace, &request.info.name);
-        let account = request.registry.get(&service_accounts::KIND, namespace, name, -1).await?;
+        let account = request.registry().get(&service_accounts::KIND, namespace, name, -1).await?;
         let private = PrivateClaims {
             namespace: namespace.clone(),
             serviceaccount: ObjectRef { name: name.clone(), uid: account.object().metadata.uid.clone() },
             ..bound_object_claims(&request, &token_request).await?
         };
-        let now = request.registry.world.clock().now();
+        let now = request.registry().world.clock().now();
         let audiences: Vec<String> = string_list(spec_of(&token_request), "audiences");
         let claims = Claims {
-            aud: request.access_control.audiences_or_default(&audiences),
+            aud: request.server.access_control.audiences_or_default(&audiences),
             exp: now.as_second() + seconds,
             iat: now.as_second(),
             iss: service_account::ISSUER.to_owned(),
-            jti: request.registry.uid(),
+            jti: request.registry().uid(),
             private,
             nbf: now.as_second(),
             sub: service_account::user_name(namespace, name),
@@ -63,7 +63,7 @@ pub(super) fn request(request: ResourceRequest) -> BoxFuture<'static, Result<Res
         token_request.set_at(
         &["status"],
         json!({
-            "token": service_account::sign(&request.access_control, &claims), "expirationTimestamp": Time(expires),
+            "token": service_account::sign(&request.server.access_control, &claims), "expirationTimestamp": Time(expires),
         }),
     );
         Ok(respond::add_warnings(respond::value(StatusCode::CREATED, &token_request), &warnings))
@@ -92,7 +92,7 @@ async fn bound_object_claims(
     let (kind, name, uid) = (reference("kind"), reference("name"), reference("uid"));
     let mut private = PrivateClaims::default();
     let find = async |of: &'static Kind, namespace: &str| -> Result<(ObjectRef, Object), Status> {
-        let entry = request.registry.get(of, namespace, name, -1).await?;
+        let entry = request.registry().get(of, namespace, name, -1).await?;
         let object = entry.object();
         let own = &object.metadata.uid;
         if !uid.is_empty() && uid != own {
@@ -115,7 +115,7 @@ async fn bound_object_claims(
                 return Err(Status::bad_request(why));
             }
             if let Some(node) = pod.str_at(&["spec", "nodeName"]).filter(|node| !node.is_empty()) {
-                let found = request.registry.get(&nodes::KIND, "", node, -1).await.ok();
+                let found = request.registry().get(&nodes::KIND, "", node, -1).await.ok();
                 let uid = found.map(|entry| entry.object().metadata.uid.clone()).unwrap_or_default();
                 private.node = Some(ObjectRef { name: node.to_owned(), uid });
             }

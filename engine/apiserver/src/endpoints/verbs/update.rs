@@ -47,7 +47,7 @@ pub(super) fn update(request: ResourceRequest) -> BoxFuture<'static, Result<Resp
         let (namespace, name) = (&request.info.namespace, &request.info.name);
         for _ in 0..ATTEMPTS {
             match request
-                .registry
+                .registry()
                 .update(stored, namespace, name, options, AdmittedChange::new(&request, change))
                 .await
             {
@@ -77,13 +77,13 @@ async fn create(
         verb: Verb::Create.as_str().to_owned(),
         ..Attributes::of_resource(&request.user, &request.info, &request.query)
     };
-    request.access_control.authorize(attributes).await?;
+    request.server.access_control.authorize(attributes).await?;
     registry::update::check_uid(kind, &object, &Object::new(&kind.gvk(), "", &request.info.name))?;
     object.metadata.resource_version.clear();
     kind.strategy.set_requester(&mut object, &request.user);
     field_manager.update_managed_fields(None, &mut object);
     request.admit(Operation::Create, Some(&mut object), None).await?;
-    request.registry.create(kind, object, dry_run, &mut Validation::new(request, Operation::Create)).await
+    request.registry().create(kind, object, dry_run, &mut Validation::new(request, Operation::Create)).await
 }
 
 /// Updates the workload's replicas from a Scale. `change` returns the new Scale for the current one.
@@ -101,7 +101,7 @@ pub(super) async fn update_scale(
         Ok(scaled)
     };
     let entry = request
-        .registry
+        .registry()
         .update(
             kind,
             &request.info.namespace,

@@ -11,7 +11,7 @@ use futures::Stream;
 use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_api::{Status, StatusCause};
-use labkit_client::{Body, Chunk, Response, WatchEventInfo};
+use labkit_client::{Body, Chunk, ReadInServer, Response, WatchEventInfo};
 use labkit_kinds::validation::field;
 use rand::Rng;
 use serde_json::json;
@@ -72,7 +72,7 @@ pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
         let format = request.watch_format()?;
         let selectors = Selectors::parse(request.info.kind, &request.query)?;
         let lifetime = lifetime(&request)?;
-        let cache = request.registry.synced_cache(request.info.kind).await;
+        let cache = request.registry().synced_cache(request.info.kind).await;
         let start = match start(&request, &cache).await {
             Ok(start) => start,
             // If the revision was compacted or is not reached in time, the response is 200 and the stream has a single
@@ -91,16 +91,16 @@ pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
             selectors,
             key_prefix: namespace_prefix(&request.info.namespace),
             format,
-            registry: request.registry.clone(),
+            registry: request.registry().clone(),
             resource: request.info.kind.resource().qualified(),
             bookmarks: request.query.is_true("allowWatchBookmarks"),
             deadline: Instant::now() + lifetime,
-            initial: request.registry.convert_entries(request.info.kind, start.initial).await?.into_iter(),
+            initial: request.registry().convert_entries(request.info.kind, start.initial).await?.into_iter(),
             initial_events_end: start.initial_events_end,
             timer: None,
             is_first: true,
         };
-        if request.is_read_in_server {
+        if request.http.extensions().get::<ReadInServer>().is_some() {
             let chunks = futures::stream::unfold(pump, |mut pump| async move {
                 let chunk = pump.next().await?;
                 Some((chunk, pump))
@@ -108,7 +108,7 @@ pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
             return Ok(answer(format.encoding, Box::pin(chunks)));
         }
         let (sender, receiver) = mpsc::channel(BUFFERED_EVENTS_MAX);
-        request.registry.component.spawn(async move {
+        request.registry().component.spawn(async move {
             loop {
                 tokio::select! {
                     biased;
@@ -163,7 +163,7 @@ async fn start(request: &ResourceRequest, cache: &Cache) -> Result<Start, Status
     if sends_initial == Some(true) && request.query.get("resourceVersion") != "0" {
         // The list must be as recent as the client requests, even if the cache lags behind.
         let kind = request.info.kind.storage_kind();
-        let list = request.registry.list_not_older_than(kind, namespace, version).await?;
+        let list = request.registry().list_not_older_than(kind, namespace, version).await?;
         let cursor = cache.cursor_after(list.revision)?;
         return Ok(Start {
             initial: list.entries,
@@ -212,7 +212,7 @@ fn lifetime(request: &ResourceRequest) -> Result<Duration, Status> {
     let asked = request.query.number("timeoutSeconds")?.and_then(|seconds| u64::try_from(seconds).ok());
     Ok(match asked.filter(|seconds| *seconds > 0) {
         Some(seconds) => Duration::from_secs(seconds),
-        None => LIFETIME_MIN.mul_f64(1.0 + request.registry.component.random(|rng| rng.r#gen::<f64>())),
+        None => LIFETIME_MIN.mul_f64(1.0 + request.registry().component.random(|rng| rng.r#gen::<f64>())),
     })
 }
 

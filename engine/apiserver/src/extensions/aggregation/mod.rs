@@ -26,7 +26,6 @@ use serde_json::Value;
 use tokio::sync::OnceCell;
 
 use self::connection::Trust;
-use crate::outbound::backends::Backends;
 
 /// A group and version that an aggregated API server serves.
 #[derive(Debug, Clone)]
@@ -52,9 +51,8 @@ pub(crate) struct ServiceReference {
 }
 
 /// State of aggregation on one server.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Aggregation {
-    pub backends: Arc<dyn Backends>,
     /// Set after the APIServices of this server's own groups were created.
     pub registered: OnceCell<()>,
     state: Mutex<State>,
@@ -72,10 +70,6 @@ struct State {
 }
 
 impl Aggregation {
-    pub fn new(backends: Arc<dyn Backends>) -> Aggregation {
-        Aggregation { backends, registered: OnceCell::new(), state: Mutex::default() }
-    }
-
     /// Returns true for the first caller, which must then run the controller.
     pub fn try_start_controller(&self) -> bool {
         !std::mem::replace(&mut self.lock_state().is_controlled, true)

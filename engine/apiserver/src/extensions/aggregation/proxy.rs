@@ -7,24 +7,19 @@ use labkit_api::{Status, UserInfo};
 use labkit_client::{Request, Response};
 
 use super::{AggregatedApi, connection, endpoint};
-use crate::audit::{Audit, Target};
-use crate::auth::access_control::AccessControl;
+use crate::audit::Target;
 use crate::auth::authz::Attributes;
 use crate::codec::respond;
 use crate::endpoints::query::Query;
-use crate::extensions::Extensions;
+use crate::registry::Registry;
 
 pub(crate) fn forward<'a>(
-    access: &'a AccessControl,
-    extensions: &'a Extensions,
+    registry: &'a Registry,
     api: &'a AggregatedApi,
-    (request, user): (Request, UserInfo),
-    query: &'a Query,
-    audit: &'a Audit,
+    request: Request,
+    user: UserInfo,
 ) -> BoxFuture<'a, Result<Response, Status>> {
     Box::pin(async move {
-        access.authorize_request(audit, || attributes(&user, &request, query)).await?;
-        let registry = &extensions.registry;
         let found = endpoint::find(registry, &api.service).await.ok().and_then(|endpoint| endpoint.pod);
         let Some(pod) = found else { return Ok(unavailable("service unavailable")) };
         if endpoint::is_api_server(registry, pod).await {
