@@ -4,6 +4,7 @@
 mod http;
 pub(crate) mod outgoing;
 mod server_tls;
+mod signatures;
 mod tls;
 mod websocket;
 

@@ -11,14 +11,14 @@ use hyper::client::conn::http1;
 use hyper_util::rt::TokioIo;
 use labkit_client::Request;
 use labkit_sim::{Clock, Pace};
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
+use rustls::client::danger::{ServerCertVerified, ServerCertVerifier};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
-use rustls::{ClientConfig, DigitallySignedStruct, Error, SignatureScheme};
+use rustls::{ClientConfig, Error};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
+use super::signatures::verify_signatures;
 use crate::outbound::webhooks::outgoing_request::Credentials;
 use crate::outbound::webhooks::{RESPONSE_BYTES_MAX, WebhookResponse, certificates, response_too_large};
 
@@ -88,12 +88,8 @@ fn tls(
     credentials: &Credentials,
 ) -> Result<ClientConfig, String> {
     let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let verifier = BundleVerifier {
-        clock: clock.clone(),
-        host: host.to_owned(),
-        ca_bundle: ca_bundle.to_vec(),
-        provider: provider.clone(),
-    };
+    let verifier =
+        BundleVerifier { clock: clock.clone(), host: host.to_owned(), ca_bundle: ca_bundle.to_vec() };
     let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
     let builder = builder.map_err(|error| error.to_string())?;
     let builder = builder.dangerous().with_custom_certificate_verifier(Arc::new(verifier));
@@ -118,7 +114,6 @@ struct BundleVerifier {
     clock: Clock,
     host: String,
     ca_bundle: Vec<u8>,
-    provider: Arc<CryptoProvider>,
 }
 
 impl fmt::Debug for BundleVerifier {
@@ -142,27 +137,5 @@ impl ServerCertVerifier for BundleVerifier {
         Ok(ServerCertVerified::assertion())
     }
 
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        let algorithms = &self.provider.signature_verification_algorithms;
-        verify_tls12_signature(message, certificate, signature, algorithms)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        let algorithms = &self.provider.signature_verification_algorithms;
-        verify_tls13_signature(message, certificate, signature, algorithms)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.provider.signature_verification_algorithms.supported_schemes()
-    }
+    verify_signatures!();
 }

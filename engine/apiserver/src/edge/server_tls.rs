@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use labkit_pki::Leaf;
-use rustls::client::danger::HandshakeSignatureValid;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use rustls::server::ResolvesServerCert;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::sign::SingleCertAndKey;
-use rustls::{DigitallySignedStruct, DistinguishedName, Error, ServerConfig, SignatureScheme};
+use rustls::{DistinguishedName, Error, ServerConfig};
 
+use super::signatures::verify_signatures;
 use crate::auth::authn::client_certificate::ClientAuthorities;
 
 /// A server's certificate, and the authorities of its clients.
@@ -46,12 +46,12 @@ impl ServerTls {
         clients: ClientAuthorities,
         more_names: &[DistinguishedName],
     ) -> ServerTls {
-        let names = [clients.0.root_hint_subjects(), more_names].concat();
+        let authorities = [clients.0.root_hint_subjects(), more_names].concat();
         let mut config =
             ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
                 .with_safe_default_protocol_versions()
                 .expect("ring speaks the default versions")
-                .with_client_cert_verifier(Arc::new(KeyVerifier(clients.0.clone(), names)))
+                .with_client_cert_verifier(Arc::new(KeyVerifier { authorities }))
                 .with_cert_resolver(certificate);
         config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
         ServerTls { config: Arc::new(config), clients }
@@ -60,7 +60,9 @@ impl ServerTls {
 
 /// Checks only that the client has the key of its certificate. Authentication checks who has signed the certificate.
 #[derive(Debug)]
-struct KeyVerifier(Arc<dyn ClientCertVerifier>, Vec<DistinguishedName>);
+struct KeyVerifier {
+    authorities: Vec<DistinguishedName>,
+}
 
 impl ClientCertVerifier for KeyVerifier {
     fn client_auth_mandatory(&self) -> bool {
@@ -68,7 +70,7 @@ impl ClientCertVerifier for KeyVerifier {
     }
 
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        &self.1
+        &self.authorities
     }
 
     fn verify_client_cert(
@@ -80,25 +82,5 @@ impl ClientCertVerifier for KeyVerifier {
         Ok(ClientCertVerified::assertion())
     }
 
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        self.0.verify_tls12_signature(message, certificate, signature)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        self.0.verify_tls13_signature(message, certificate, signature)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.supported_verify_schemes()
-    }
+    verify_signatures!();
 }
