@@ -353,7 +353,7 @@ fn a_signing_request_is_approved_or_denied_once() {
                 "username": "root", "groups": ["system:masters"],
             }})
         };
-        let made = test.send_as_admin("POST", requests, manifest("a", super::every_kind::REQUEST)).await;
+        let made = test.send_as_admin("POST", requests, manifest("a", super::manifests::REQUEST)).await;
         assert_eq!(
             (&made["spec"]["username"], &made["spec"]["groups"][0]),
             (&json!("root"), &json!("system:masters"))

@@ -148,3 +148,45 @@ fn some_plugins_are_off_by_default() {
         "couldn't init admission plugin \"EventRateLimit\": limits: Invalid value: null: must not be empty";
     assert!(error.contains(expected), "{error}");
 }
+
+#[test]
+fn a_pod_gets_the_priority_of_its_class() {
+    run_test(|cluster| async move {
+        let classes = "/apis/scheduling.k8s.io/v1/priorityclasses";
+        let mut urgent = pod("a");
+        urgent["spec"]["priorityClassName"] = json!("urgent");
+        let message = "pods \"a\" is forbidden: no PriorityClass with name urgent was found";
+        cluster.refused("POST", PODS, urgent.clone(), 403, message).await;
+        cluster
+            .post(
+                classes,
+                json!({"metadata": {"name": "urgent"}, "value": 1000, "preemptionPolicy": "Never"}),
+            )
+            .await;
+        let made = cluster.post(PODS, urgent).await;
+        assert_eq!(
+            (&made["spec"]["priority"], &made["spec"]["preemptionPolicy"]),
+            (&json!(1000), &json!("Never"))
+        );
+        cluster
+            .post(classes, json!({"metadata": {"name": "usual"}, "value": 10, "globalDefault": true}))
+            .await;
+        cluster.get(&format!("{classes}?resourceVersion=0")).await;
+        let made = cluster.post(PODS, pod("b")).await;
+        assert_eq!(
+            (&made["spec"]["priority"], &made["spec"]["priorityClassName"]),
+            (&json!(10), &json!("usual"))
+        );
+        let message = "PriorityClass.scheduling.k8s.io \"big\" is invalid: value: Forbidden: maximum allowed value of a user \
+                       defined priority is 1000000000";
+        cluster
+            .refused(
+                "POST",
+                classes,
+                json!({"metadata": {"name": "big"}, "value": 2_000_000_000}),
+                422,
+                message,
+            )
+            .await;
+    });
+}

@@ -312,3 +312,23 @@ fn a_mutation_that_fails_refuses_the_object() {
         cluster.post(DEPLOYMENTS, deployment("web")).await;
     });
 }
+
+#[test]
+fn a_mutating_policy_says_how_it_mutates() {
+    run_test(|cluster| async move {
+        let policies = "/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicies";
+        let rule = json!({
+            "apiGroups": ["apps"], "apiVersions": ["v1"], "operations": ["CREATE", "DELETE"], "resources": ["deployments"],
+        });
+        let mutations = json!([{"patchType": "JSONPatch", "applyConfiguration": {"expression": "Object{}"}}]);
+        let spec = json!({"matchConstraints": {"resourceRules": [rule]}, "mutations": mutations});
+        let message = "MutatingAdmissionPolicy.admissionregistration.k8s.io \"p\" is invalid: [\
+            spec.matchConstraints.resourceRules.operations: Unsupported value: \"DELETE\": supported values: \"*\", \
+            \"CONNECT\", \"CREATE\", \"UPDATE\", spec.mutations[0].jsonPatch: Required value: must be specified when \
+            patchType is JSONPatch, spec.mutations[0].applyConfiguration: Invalid value: \"{applyConfiguration}\": must \
+            not be specified when patchType is JSONPatch, spec.reinvocationPolicy: Required value]";
+        cluster
+            .refused("POST", policies, json!({"metadata": {"name": "p"}, "spec": spec}), 422, message)
+            .await;
+    });
+}

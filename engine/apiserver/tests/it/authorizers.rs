@@ -145,7 +145,7 @@ fn approving_and_signing_need_a_permission_on_the_signer() {
     run_gates(&[("authorization-mode", "RBAC")], |test| async move {
         let requests = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
         let spec =
-            json!({"request": every_kind::REQUEST, "usages": ["client auth"], "signerName": "example.com/a"});
+            json!({"request": manifests::REQUEST, "usages": ["client auth"], "signerName": "example.com/a"});
         test.cluster.post(requests, json!({"metadata": {"name": "a"}, "spec": spec})).await;
         let rule = |resource: &str, verb: &str, name: &str| json!({"apiGroups": ["certificates.k8s.io"], "resources": [resource], "verbs": [verb], "resourceNames": [name]});
         test.grant("dev", rule("*", "patch", "a")).await;

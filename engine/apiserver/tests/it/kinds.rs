@@ -308,3 +308,60 @@ fn a_quota_counts_sidecars_overhead_and_finished_pods() {
         cluster.refused("POST", PODS, with_sidecar("c", "0"), 403, message).await;
     });
 }
+
+#[test]
+fn a_job_selects_its_pods_by_its_uid() {
+    run_test(|cluster| async move {
+        let jobs = "/apis/batch/v1/namespaces/default/jobs";
+        let once =
+            json!({"spec": {"restartPolicy": "Never", "containers": [{"name": "c", "image": "busybox"}]}});
+        let job = cluster
+            .post(jobs, json!({"metadata": {"generateName": "pi-"}, "spec": {"template": once}}))
+            .await;
+        let (uid, name) = (&job["metadata"]["uid"], &job["metadata"]["name"]);
+        assert_eq!(
+            job["spec"]["selector"],
+            json!({"matchLabels": {"batch.kubernetes.io/controller-uid": uid}})
+        );
+        let labels = &job["spec"]["template"]["metadata"]["labels"];
+        assert_eq!((&labels["batch.kubernetes.io/job-name"], &labels["controller-uid"]), (name, uid));
+        assert_eq!(job["spec"]["backoffLimit"], 6);
+        let always = json!({"spec": {"containers": [{"name": "c", "image": "busybox"}]}});
+        let message = "Job.batch \"a\" is invalid: spec.template.spec.restartPolicy: Required value: valid values: \
+                       \"OnFailure\", \"Never\"";
+        cluster
+            .refused(
+                "POST",
+                jobs,
+                json!({"metadata": {"name": "a"}, "spec": {"template": always}}),
+                422,
+                message,
+            )
+            .await;
+    });
+}
+
+#[test]
+fn an_autoscaler_is_one_object_in_two_versions() {
+    run_test(|cluster| async move {
+        let (v1, v2) = (
+            "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers",
+            "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers",
+        );
+        let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"});
+        let spec = json!({"scaleTargetRef": target, "maxReplicas": 3, "targetCPUUtilizationPercentage": 50});
+        cluster.post(v1, json!({"metadata": {"name": "web"}, "spec": spec})).await;
+        let seen = cluster.get(&format!("{v2}/web")).await;
+        assert_eq!(seen["apiVersion"], "autoscaling/v2");
+        assert_eq!(seen["spec"]["metrics"][0]["resource"]["target"]["averageUtilization"], 50);
+        let seen = cluster.get(&format!("{v1}/web")).await;
+        assert_eq!(seen["spec"]["targetCPUUtilizationPercentage"], 50);
+        let group = cluster.get("/apis/autoscaling").await;
+        assert_eq!(group["preferredVersion"]["version"], "v2");
+        assert_eq!(group["versions"].as_array().unwrap().len(), 2);
+        let message = "HorizontalPodAutoscaler.autoscaling \"b\" is invalid: spec.maxReplicas: Invalid value: 1: must be \
+                       greater than or equal to `minReplicas`";
+        let spec = json!({"scaleTargetRef": {"kind": "Deployment", "name": "web"}, "minReplicas": 2, "maxReplicas": 1});
+        cluster.refused("POST", v2, json!({"metadata": {"name": "b"}, "spec": spec}), 422, message).await;
+    });
+}

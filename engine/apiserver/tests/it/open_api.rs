@@ -1,5 +1,7 @@
 //! OpenAPI and discovery, and CustomResourceDefinitions in protobuf, as client-go sends them.
 
+use labkit_apiserver::testing::{KINDS, group_versions};
+
 use super::*;
 
 const DEFINITIONS: &str = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
@@ -152,5 +154,47 @@ fn the_openapi_v2_document_is_cached_by_etag() {
         gadgets(&cluster).await;
         let changed = cluster.send("GET", "/openapi/v2", &[("if-none-match", &etag)], "").await;
         assert_eq!(changed.status(), 200, "there is a new kind");
+    });
+}
+
+#[test]
+fn every_kind_has_a_schema_with_valid_references() {
+    run_test(|cluster| async move {
+        let index = cluster.get("/openapi/v3").await;
+        let paths = index["paths"].as_object().unwrap();
+        let groups = group_versions();
+        assert_eq!(paths.len(), groups.len());
+        for kind in KINDS {
+            let path = if kind.group.is_empty() {
+                "api/v1".to_owned()
+            } else {
+                format!("apis/{}", kind.api_version())
+            };
+            let document = cluster.get(paths[&path]["serverRelativeURL"].as_str().unwrap()).await;
+            let schemas = document["components"]["schemas"].as_object().unwrap();
+            let own = json!([{"group": kind.group, "version": kind.version, "kind": kind.kind}]);
+            let of_kind =
+                schemas.values().filter(|schema| schema["x-kubernetes-group-version-kind"] == own).count();
+            assert_eq!(of_kind, 1, "{}", kind.plural);
+            let text = document.to_string();
+            for reference in text.split("\"#/components/schemas/").skip(1) {
+                let name = reference.split('"').next().unwrap();
+                assert!(schemas.contains_key(name), "{name} of {path}");
+            }
+        }
+        let apps = cluster.get("/openapi/v3/apis/apps/v1").await;
+        let schemas = &apps["components"]["schemas"];
+        let containers = &schemas["io.k8s.api.core.v1.PodSpec"]["properties"]["containers"];
+        assert_eq!(containers["x-kubernetes-patch-merge-key"], "name");
+        assert_eq!(containers["x-kubernetes-patch-strategy"], "merge");
+        assert!(containers["description"].as_str().unwrap().starts_with("List of containers"));
+        let strategy = &schemas["io.k8s.api.apps.v1.DeploymentSpec"]["properties"]["strategy"];
+        assert_eq!(strategy["x-kubernetes-patch-strategy"], "retainKeys");
+        let response = cluster.send("GET", "/openapi/v3/apis/batch/v1?hash=1", &[], "").await;
+        assert_eq!(response.headers()["cache-control"], "public, immutable");
+        let etag = response.headers()["etag"].to_str().unwrap().to_owned();
+        let again = cluster.send("GET", "/openapi/v3/apis/batch/v1", &[("if-none-match", &etag)], "").await;
+        assert_eq!(again.status(), 304);
+        assert_eq!(cluster.send("GET", "/openapi/v3/apis/batch/v9", &[], "").await.status(), 404);
     });
 }
