@@ -73,7 +73,7 @@ impl Registry {
         dry_run: bool,
         validator: &mut dyn Validator,
     ) -> Result<Arc<Entry>, Status> {
-        if kind.strategy.has_ttl() {
+        if kind.has_ttl {
             // Events need no repeatable uid: there are many of them, and no client refers to their uids.
             object.metadata.uid = self.uid();
             return self.validate_and_create(kind, object, dry_run, validator).await;

@@ -183,6 +183,6 @@ impl Registry {
 
     /// The etcd lease that new objects are written under; 0 for kinds that do not expire.
     pub async fn lease(&self, kind: &Kind) -> Result<i64, Status> {
-        if kind.strategy.has_ttl() { self.event_leases.lease(self.store.etcd()).await } else { Ok(0) }
+        if kind.has_ttl { self.event_leases.lease(self.store.etcd()).await } else { Ok(0) }
     }
 }

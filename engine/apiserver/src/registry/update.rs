@@ -207,7 +207,7 @@ fn check_preconditions(kind: &Kind, object: &mut Object, old: &Object) -> Result
     if meta.resource_version == "0" {
         meta.resource_version.clear();
     }
-    if meta.resource_version.is_empty() && kind.strategy.allows_unconditional_update() {
+    if meta.resource_version.is_empty() && kind.allows_unconditional_update {
         meta.resource_version = before.resource_version.clone();
     }
     if !meta.resource_version.is_empty() && meta.resource_version != before.resource_version {

@@ -102,14 +102,6 @@ impl Strategy for CustomKind {
         errors
     }
 
-    fn allows_unconditional_update(&self) -> bool {
-        false
-    }
-
-    fn supports_strategic_merge(&self) -> bool {
-        false
-    }
-
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let value = object.to_value();
         self.columns.iter().map(|column| column.cell(&value, now)).collect()

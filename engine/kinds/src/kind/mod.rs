@@ -43,6 +43,18 @@ pub struct Kind {
     /// Whether the watch cache starts with the server, because every control plane needs it. Other caches start at
     /// first use.
     pub is_eager: bool,
+    /// Whether the verb `deletecollection` is supported.
+    pub deletes_collections: bool,
+    /// Whether strategic merge patches are supported. Custom resources do not support them.
+    pub supports_strategic_merge: bool,
+    /// Whether an update may omit the resourceVersion.
+    pub allows_unconditional_update: bool,
+    /// Whether an update creates the object if it does not exist.
+    pub allows_create_on_update: bool,
+    /// Whether a delete request returns the object and not a Status.
+    pub returns_deleted_object: bool,
+    /// Whether stored objects expire after `--event-ttl`.
+    pub has_ttl: bool,
     /// Adds the kind's schema to an OpenAPI document and returns its name there.
     pub schema: fn(&mut SchemaGenerator) -> String,
     pub strategy: &'static dyn Strategy,
@@ -121,6 +133,12 @@ impl Kind {
             subresources: &[],
             selectable_fields: &[],
             is_eager: false,
+            deletes_collections: true,
+            supports_strategic_merge: true,
+            allows_unconditional_update: true,
+            allows_create_on_update: false,
+            returns_deleted_object: false,
+            has_ttl: false,
             schema: add_schema::<T>,
             strategy,
             source: Source::Stored,
@@ -152,7 +170,7 @@ impl Kind {
         match self.source {
             Source::Review => &[Verb::Create],
             Source::Computed => &[Verb::Get, Verb::List],
-            Source::Stored if self.strategy.deletes_collections() => COLLECTION_VERBS,
+            Source::Stored if self.deletes_collections => COLLECTION_VERBS,
             Source::Stored => OBJECT_VERBS,
         }
     }

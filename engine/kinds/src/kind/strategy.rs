@@ -129,11 +129,6 @@ pub trait Strategy: Sync {
         Vec::new()
     }
 
-    /// Whether strategic merge patches are supported. Custom resources do not support them.
-    fn supports_strategic_merge(&self) -> bool {
-        true
-    }
-
     /// Field ownership for server-side apply, for kinds that are not built in.
     fn field_schema(&self) -> Option<FieldSchema> {
         None
@@ -142,26 +137,6 @@ pub trait Strategy: Sync {
     /// Paths of the scale subresource of a custom resource.
     fn scale_paths(&self) -> Option<&ScalePaths> {
         None
-    }
-
-    /// Whether the verb `deletecollection` is supported.
-    fn deletes_collections(&self) -> bool {
-        true
-    }
-
-    /// Whether an update may omit the resourceVersion.
-    fn allows_unconditional_update(&self) -> bool {
-        true
-    }
-
-    /// Whether an update creates the object if it does not exist.
-    fn allows_create_on_update(&self) -> bool {
-        false
-    }
-
-    /// Whether a delete request returns the object and not a Status.
-    fn returns_deleted_object(&self) -> bool {
-        false
     }
 
     /// Grace period of a deletion in seconds; `None` for kinds that are deleted immediately.
@@ -203,10 +178,5 @@ pub trait Strategy: Sync {
     /// Converts a stored object to this version.
     fn to_served_version(&self, object: Object) -> Object {
         object
-    }
-
-    /// Whether stored objects expire after `--event-ttl`.
-    fn has_ttl(&self) -> bool {
-        false
     }
 }

@@ -22,7 +22,7 @@ pub(super) fn delete(request: ResourceRequest) -> BoxFuture<'static, Result<Resp
         let (namespace, name) = (&request.info.namespace, &request.info.name);
         let deleted = request.registry().delete(kind, namespace, name, &options, &mut validation).await?;
         let entry = match deleted {
-            DeleteResult::Removed(entry) if !kind.strategy.returns_deleted_object() => {
+            DeleteResult::Removed(entry) if !kind.returns_deleted_object => {
                 let object = entry.object();
                 let meta = &object.metadata;
                 return Ok(request.status_response(&Status::success(StatusDetails {

@@ -78,7 +78,7 @@ pub(super) fn patch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
 fn parse(request: &ResourceRequest, validation: FieldValidation) -> Result<Patch, Status> {
     decode::check_size(request.http.body())?;
     let content_type = decode::content_type(request.http.headers());
-    let is_strategic = request.info.kind.strategy.supports_strategic_merge();
+    let is_strategic = request.info.kind.supports_strategic_merge;
     if !matches!(content_type, JSON | MERGE) && (content_type != STRATEGIC || !is_strategic) {
         let all = [JSON, MERGE, STRATEGIC, apply::CONTENT_TYPE];
         let understood: Vec<&str> =

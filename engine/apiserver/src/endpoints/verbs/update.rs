@@ -43,7 +43,7 @@ pub(super) fn update(request: ResourceRequest) -> BoxFuture<'static, Result<Resp
             Ok(object)
         };
         let stored = kind.storage_kind();
-        let makes = subresource.is_none() && stored.strategy.allows_create_on_update();
+        let makes = subresource.is_none() && stored.allows_create_on_update;
         let (namespace, name) = (&request.info.namespace, &request.info.name);
         for _ in 0..ATTEMPTS {
             match request

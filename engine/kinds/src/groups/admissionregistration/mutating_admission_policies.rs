@@ -26,6 +26,7 @@ pub static KIND: Kind = Kind {
         Column::text("ParamKind", "Kind of the objects that are the policy's parameters."),
         AGE,
     ],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<MutatingAdmissionPolicy>(&MutatingAdmissionPolicies)
 };
 
@@ -126,10 +127,6 @@ impl Strategy for MutatingAdmissionPolicies {
 
     fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
         validate_if_changed(self, object, old)
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

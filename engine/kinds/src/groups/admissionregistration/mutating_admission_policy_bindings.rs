@@ -18,6 +18,7 @@ pub static KIND: Kind = Kind {
         Column::text("ParamRef", "The objects that are the policy's parameters."),
         AGE,
     ],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<MutatingAdmissionPolicyBinding>(&MutatingAdmissionPolicyBindings)
 };
 
@@ -37,10 +38,6 @@ impl Strategy for MutatingAdmissionPolicyBindings {
         let mut errors = validate_binding(spec);
         errors.extend(validate_operations(spec, "matchResources"));
         errors
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

@@ -32,6 +32,7 @@ pub static KIND: Kind = Kind {
         AGE,
     ],
     subresources: &[Subresource::Status],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<ValidatingAdmissionPolicy>(&ValidatingAdmissionPolicies)
 };
 
@@ -71,10 +72,6 @@ impl Strategy for ValidatingAdmissionPolicies {
 
     fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
         validate_if_changed(self, object, old)
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

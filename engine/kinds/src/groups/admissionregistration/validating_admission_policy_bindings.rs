@@ -22,6 +22,7 @@ pub static KIND: Kind = Kind {
         Column::text("ParamRef", "ParamRef indicates the param resource which sets the configuration param"),
         AGE,
     ],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<ValidatingAdmissionPolicyBinding>(&ValidatingAdmissionPolicyBindings)
 };
 
@@ -63,10 +64,6 @@ impl Strategy for ValidatingAdmissionPolicyBindings {
             errors.push(field::invalid("spec.validationActions", shown, why));
         }
         errors
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

@@ -11,6 +11,7 @@ use crate::validation::webhooks;
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
     columns: webhooks::COLUMNS,
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<ValidatingWebhookConfiguration>(&ValidatingWebhookConfigurations)
 };
 
@@ -31,10 +32,6 @@ impl Strategy for ValidatingWebhookConfigurations {
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         webhooks::validate(object)
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

@@ -14,6 +14,7 @@ pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
     prefix: "apiextensions.k8s.io/customresourcedefinitions",
     subresources: &[Subresource::Status],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<CustomResourceDefinition>(&Definitions)
 };
 
@@ -60,10 +61,6 @@ impl Strategy for Definitions {
 
     fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
         definition::validate_full_update(object, old)
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn add_deletion_finalizers(&self, object: &mut Object) {

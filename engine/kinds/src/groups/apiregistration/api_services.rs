@@ -23,6 +23,7 @@ pub static KIND: Kind = Kind {
         AGE,
     ],
     subresources: &[Subresource::Status],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<APIService>(&ApiServices)
 };
 
@@ -90,10 +91,6 @@ impl Strategy for ApiServices {
         }
         errors.extend(validate_service(object));
         errors
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

@@ -16,6 +16,8 @@ pub static KIND: Kind = Kind {
         AGE,
     ],
     is_eager: true,
+    allows_unconditional_update: false,
+    allows_create_on_update: true,
     ..Kind::defaults_for::<Lease>(&Leases)
 };
 
@@ -35,15 +37,7 @@ impl Strategy for Leases {
         errors
     }
 
-    fn allows_unconditional_update(&self) -> bool {
-        false
-    }
-
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         vec![json!(object.str_at(&["spec", "holderIdentity"]).unwrap_or_default()), table::age(object, now)]
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 }

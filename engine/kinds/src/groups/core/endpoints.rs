@@ -15,6 +15,7 @@ pub static KIND: Kind = Kind {
     prefix: "services/endpoints",
     columns: &[Column::text("Endpoints", "The addresses and ports of the service's pods."), AGE],
     deprecation: Some("v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"),
+    allows_create_on_update: true,
     ..Kind::defaults_for::<Endpoints>(&EndpointsStrategy)
 };
 
@@ -78,10 +79,6 @@ impl Strategy for EndpointsStrategy {
             _ => all.join(","),
         };
         vec![or_none(&shown), table::age(object, now)]
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 }
 

@@ -27,6 +27,8 @@ pub static KIND: Kind = Kind {
         "type",
     ],
     is_eager: true,
+    allows_create_on_update: true,
+    has_ttl: true,
     ..Kind::defaults_for::<Event>(&Events)
 };
 
@@ -79,14 +81,6 @@ impl Strategy for Events {
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         cells(object, now)
-    }
-
-    fn has_ttl(&self) -> bool {
-        true
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 }
 

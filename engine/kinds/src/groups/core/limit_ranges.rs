@@ -8,8 +8,12 @@ use crate::json::{items_mut, list, spec_of, text};
 use crate::kind::{Kind, Strategy};
 use crate::validation::field;
 
-pub static KIND: Kind =
-    Kind { short_names: &["limits"], is_eager: true, ..Kind::defaults_for::<LimitRange>(&LimitRanges) };
+pub static KIND: Kind = Kind {
+    short_names: &["limits"],
+    is_eager: true,
+    allows_create_on_update: true,
+    ..Kind::defaults_for::<LimitRange>(&LimitRanges)
+};
 
 struct LimitRanges;
 
@@ -58,10 +62,6 @@ impl Strategy for LimitRanges {
             }
         }
         errors
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 }
 

@@ -16,6 +16,7 @@ pub static KIND: Kind = Kind {
     subresources: &[Subresource::Finalize, Subresource::Status],
     selectable_fields: &["status.phase"],
     is_eager: true,
+    deletes_collections: false,
     ..Kind::defaults_for::<Namespace>(&Namespaces)
 };
 
@@ -50,10 +51,6 @@ impl Strategy for Namespaces {
 
     fn prepare_for_status_update(&self, object: &mut Object, old: &Object) {
         restore_field(object, old, "spec");
-    }
-
-    fn deletes_collections(&self) -> bool {
-        false
     }
 
     fn validate_name(&self, name: &str) -> Vec<String> {

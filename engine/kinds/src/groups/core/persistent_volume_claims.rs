@@ -27,6 +27,7 @@ pub static KIND: Kind = Kind {
         Column::wide("VolumeMode", "Whether the volume is a file system or a block device."),
     ],
     subresources: &[Subresource::Status],
+    returns_deleted_object: true,
     ..Kind::defaults_for::<PersistentVolumeClaim>(&PersistentVolumeClaims)
 };
 
@@ -74,10 +75,6 @@ impl Strategy for PersistentVolumeClaims {
         let detail = "spec is immutable after creation except resources.requests and volumeAttributesClassName for \
                       bound claims";
         vec![field::forbidden("spec", detail)]
-    }
-
-    fn returns_deleted_object(&self) -> bool {
-        true
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

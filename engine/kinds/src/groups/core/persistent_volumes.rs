@@ -26,6 +26,7 @@ pub static KIND: Kind = Kind {
         Column::wide("VolumeMode", "Whether the volume is a file system or a block device."),
     ],
     subresources: &[Subresource::Status],
+    returns_deleted_object: true,
     ..Kind::defaults_for::<PersistentVolume>(&PersistentVolumes)
 };
 
@@ -97,10 +98,6 @@ impl Strategy for PersistentVolumes {
         let mode = |object: &Object| object.at(&["spec", "volumeMode"]).unwrap_or(&Value::Null).clone();
         errors.extend(field::validate_immutable_field("spec.volumeMode", &mode(object), &mode(old)));
         errors
-    }
-
-    fn returns_deleted_object(&self) -> bool {
-        true
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

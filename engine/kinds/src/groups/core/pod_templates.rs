@@ -15,6 +15,7 @@ pub(crate) static KIND: Kind = Kind {
         Column::text("Images", "Images referenced by each container in the template."),
         Column::text("Pod Labels", "The labels of the template."),
     ],
+    returns_deleted_object: true,
     ..Kind::defaults_for::<PodTemplate>(&PodTemplates)
 };
 
@@ -38,10 +39,6 @@ impl Strategy for PodTemplates {
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         let template = object.rest.get("template").unwrap_or(&Value::Null);
         pod_spec::validate::validate_any_template(template, "template")
-    }
-
-    fn returns_deleted_object(&self) -> bool {
-        true
     }
 
     fn cells(&self, object: &Object, _now: Timestamp) -> Vec<Value> {

@@ -68,6 +68,7 @@ pub static KIND: Kind = Kind {
         "status.nominatedNodeName",
     ],
     is_eager: true,
+    returns_deleted_object: true,
     ..Kind::defaults_for::<Pod>(&Pods)
 };
 
@@ -155,10 +156,6 @@ impl Strategy for Pods {
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
         let spec = |object: &Object| object.rest.get("spec").cloned().unwrap_or_default();
         pod_spec::update::validate(&spec(object), &spec(old))
-    }
-
-    fn returns_deleted_object(&self) -> bool {
-        true
     }
 
     /// Pods without a node and pods that ended are deleted immediately.

@@ -19,6 +19,7 @@ pub static KIND: Kind = Kind {
     ],
     subresources: &[Subresource::Status],
     is_eager: true,
+    returns_deleted_object: true,
     ..Kind::defaults_for::<ResourceQuota>(&ResourceQuotas)
 };
 
@@ -40,10 +41,6 @@ impl Strategy for ResourceQuotas {
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
         let scopes = |object: &Object| object.at(&["spec", "scopes"]).unwrap_or(&Value::Null).clone();
         field::validate_immutable_field("spec.scopes", &scopes(object), &scopes(old)).into_iter().collect()
-    }
-
-    fn returns_deleted_object(&self) -> bool {
-        true
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

@@ -13,16 +13,13 @@ pub static KIND: Kind = Kind {
     columns: &[AGE],
     subresources: &[Subresource::Token],
     is_eager: true,
+    returns_deleted_object: true,
     ..Kind::defaults_for::<ServiceAccount>(&ServiceAccounts)
 };
 
 struct ServiceAccounts;
 
 impl Strategy for ServiceAccounts {
-    fn returns_deleted_object(&self) -> bool {
-        true
-    }
-
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         vec![table::age(object, now)]
     }

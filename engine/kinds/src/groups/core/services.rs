@@ -40,6 +40,8 @@ pub static KIND: Kind = Kind {
     subresources: &[Subresource::Proxy, Subresource::Status],
     selectable_fields: &["spec.clusterIP", "spec.type"],
     is_eager: true,
+    allows_create_on_update: true,
+    returns_deleted_object: true,
     ..Kind::defaults_for::<Service>(&Services)
 };
 
@@ -177,10 +179,6 @@ impl Strategy for Services {
         vec![field::invalid("spec.clusterIPs[0]", shown, "may not change once set")]
     }
 
-    fn returns_deleted_object(&self) -> bool {
-        true
-    }
-
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let spec = spec_of(object);
         let selector: Vec<String> =
@@ -193,10 +191,6 @@ impl Strategy for Services {
             table::age(object, now),
             or_none(&selector.join(",")),
         ]
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {

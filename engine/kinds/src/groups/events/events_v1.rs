@@ -25,6 +25,7 @@ pub(crate) static KIND: Kind = Kind {
     ],
     is_eager: true,
     stored_as: Some(&events::KIND),
+    has_ttl: true,
     ..Kind::defaults_for::<Event>(&EventsV1)
 };
 
@@ -71,10 +72,6 @@ impl Strategy for EventsV1 {
         object.api_version = KIND.api_version();
         rename(&mut object, |(here, there)| (*there, *here));
         object
-    }
-
-    fn has_ttl(&self) -> bool {
-        true
     }
 }
 

@@ -13,16 +13,14 @@ use crate::validation::field;
 
 pub static KIND: Kind = Kind {
     columns: &[Column::text("Handler", "The name of the handler in the container runtime."), AGE],
+    allows_unconditional_update: false,
+    allows_create_on_update: true,
     ..Kind::defaults_for::<RuntimeClass>(&RuntimeClasses)
 };
 
 struct RuntimeClasses;
 
 impl Strategy for RuntimeClasses {
-    fn allows_unconditional_update(&self) -> bool {
-        false
-    }
-
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         match object.str_at(&["handler"]).unwrap_or_default() {
             "" => vec![field::required("handler", "")],
@@ -37,10 +35,6 @@ impl Strategy for RuntimeClasses {
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         vec![json!(object.str_at(&["handler"]).unwrap_or_default()), table::age(object, now)]
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {

@@ -20,6 +20,7 @@ pub static KIND: Kind = Kind {
     ],
     subresources: &[Subresource::Status],
     is_eager: true,
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<PodDisruptionBudget>(&PodDisruptionBudgets)
 };
 
@@ -34,10 +35,6 @@ impl Strategy for PodDisruptionBudgets {
 
     fn has_generation(&self) -> bool {
         true
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {

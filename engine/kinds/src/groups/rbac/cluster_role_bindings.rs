@@ -10,6 +10,7 @@ use crate::kind::{Kind, Strategy};
 
 pub static KIND: Kind = Kind {
     columns: role_bindings::COLUMNS,
+    allows_create_on_update: true,
     ..Kind::defaults_for::<ClusterRoleBinding>(&ClusterRoleBindings)
 };
 
@@ -34,9 +35,5 @@ impl Strategy for ClusterRoleBindings {
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         role_bindings::cells(object, now)
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 }

@@ -6,7 +6,8 @@ use labkit_api::{Object, StatusCause};
 use super::roles;
 use crate::kind::{Kind, Strategy};
 
-pub static KIND: Kind = Kind::defaults_for::<ClusterRole>(&ClusterRoles);
+pub static KIND: Kind =
+    Kind { allows_create_on_update: true, ..Kind::defaults_for::<ClusterRole>(&ClusterRoles) };
 
 struct ClusterRoles;
 
@@ -17,9 +18,5 @@ impl Strategy for ClusterRoles {
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         roles::validate_rules(object, false)
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 }

@@ -10,7 +10,11 @@ use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::field::{self, FormattedValue};
 
-pub static KIND: Kind = Kind { columns: COLUMNS, ..Kind::defaults_for::<RoleBinding>(&RoleBindings) };
+pub static KIND: Kind = Kind {
+    columns: COLUMNS,
+    allows_create_on_update: true,
+    ..Kind::defaults_for::<RoleBinding>(&RoleBindings)
+};
 
 pub(crate) const COLUMNS: &[Column] = &[
     Column::text("Role", "The role that is granted."),
@@ -44,10 +48,6 @@ impl Strategy for RoleBindings {
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         cells(object, now)
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 }
 

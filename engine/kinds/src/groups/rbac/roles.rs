@@ -7,7 +7,7 @@ use crate::json::{items_of, list};
 use crate::kind::{Kind, Strategy};
 use crate::validation::field;
 
-pub static KIND: Kind = Kind::defaults_for::<Role>(&Roles);
+pub static KIND: Kind = Kind { allows_create_on_update: true, ..Kind::defaults_for::<Role>(&Roles) };
 
 struct Roles;
 
@@ -18,10 +18,6 @@ impl Strategy for Roles {
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
         validate_rules(object, true)
-    }
-
-    fn allows_create_on_update(&self) -> bool {
-        true
     }
 }
 

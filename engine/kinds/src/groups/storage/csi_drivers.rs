@@ -23,6 +23,7 @@ pub(crate) static KIND: Kind = Kind {
         Column::text("Modes", "The supported volume lifecycle modes."),
         AGE,
     ],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<CSIDriver>(&CsiDrivers)
 };
 
@@ -65,9 +66,5 @@ impl Strategy for CsiDrivers {
             joined(modes, "<none>"),
             table::age(object, now),
         ]
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 }

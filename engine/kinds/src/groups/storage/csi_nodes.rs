@@ -15,6 +15,7 @@ pub static KIND: Kind = Kind {
         Column::number("Drivers", "Drivers indicates the number of CSI drivers registered on the node"),
         AGE,
     ],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<CSINode>(&CsiNodes)
 };
 
@@ -37,9 +38,5 @@ impl Strategy for CsiNodes {
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let drivers = list(spec_of(object), "drivers");
         vec![json!(drivers.len()), table::age(object, now)]
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 }

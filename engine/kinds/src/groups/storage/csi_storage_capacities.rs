@@ -15,6 +15,7 @@ pub(crate) static KIND: Kind = Kind {
         Column::text("StorageClassName", "The storage class that the capacity is for."),
         Column::text("Capacity", "The amount of free storage."),
     ],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<CSIStorageCapacity>(&CsiStorageCapacities)
 };
 
@@ -40,10 +41,6 @@ impl Strategy for CsiStorageCapacities {
     fn cells(&self, object: &Object, _now: Timestamp) -> Vec<Value> {
         let text = |name: &str| json!(object.str_at(&[name]).unwrap_or_default());
         vec![text("storageClassName"), text("capacity")]
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {

@@ -19,6 +19,7 @@ pub static KIND: Kind = Kind {
         AGE,
     ],
     subresources: &[Subresource::Status],
+    allows_unconditional_update: false,
     ..Kind::defaults_for::<VolumeAttachment>(&VolumeAttachments)
 };
 
@@ -59,9 +60,5 @@ impl Strategy for VolumeAttachments {
             json!(attached.to_string()),
             table::age(object, now),
         ]
-    }
-
-    fn allows_unconditional_update(&self) -> bool {
-        false
     }
 }
