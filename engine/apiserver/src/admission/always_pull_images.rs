@@ -9,7 +9,7 @@ use labkit_kinds::json::{items_mut, list, spec_of, text};
 use labkit_kinds::validation::field;
 use serde_json::{Value, json};
 
-use super::plugin::{Attributes, Locks, Operation, Plugin};
+use super::plugin::{Attributes, Operation, Plugin};
 
 const ALWAYS: &str = "Always";
 const CONTAINERS: [&str; 3] = ["initContainers", "containers", "ephemeralContainers"];
@@ -19,14 +19,6 @@ pub(super) struct AlwaysPullImages;
 
 #[async_trait::async_trait]
 impl Plugin for AlwaysPullImages {
-    fn name(&self) -> &'static str {
-        "AlwaysPullImages"
-    }
-
-    fn is_on_by_default(&self) -> bool {
-        false
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.writes(&pods::KIND)
             && matches!(attributes.operation, Operation::Create | Operation::Update)
@@ -40,12 +32,7 @@ impl Plugin for AlwaysPullImages {
     }
 
     /// Checks the policies again, because webhooks can change them.
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let Some(pod) = object.filter(|pod| has_new_image(pod, attributes.old)) else { return Ok(()) };
         let wrong = pull_policies(pod).into_iter().find(|(_, policy)| *policy != ALWAYS);
         match wrong {

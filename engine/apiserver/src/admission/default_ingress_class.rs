@@ -17,10 +17,6 @@ pub(super) struct DefaultIngressClass;
 
 #[async_trait::async_trait]
 impl Plugin for DefaultIngressClass {
-    fn name(&self) -> &'static str {
-        "DefaultIngressClass"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.creates(&ingresses::KIND)
     }

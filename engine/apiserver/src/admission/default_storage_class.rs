@@ -16,10 +16,6 @@ pub(super) struct DefaultStorageClass;
 
 #[async_trait::async_trait]
 impl Plugin for DefaultStorageClass {
-    fn name(&self) -> &'static str {
-        "DefaultStorageClass"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.creates(&persistent_volume_claims::KIND)
     }

@@ -14,10 +14,6 @@ pub(super) struct DefaultTolerationSeconds;
 
 #[async_trait::async_trait]
 impl Plugin for DefaultTolerationSeconds {
-    fn name(&self) -> &'static str {
-        "DefaultTolerationSeconds"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.writes(&pods::KIND)
     }

@@ -5,32 +5,19 @@ use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::services;
 use labkit_kinds::json::{list, spec_of};
 
-use super::plugin::{Attributes, Locks, Operation, Plugin};
+use super::plugin::{Attributes, Operation, Plugin};
 
 #[derive(Debug)]
 pub(super) struct DenyServiceExternalIPs;
 
 #[async_trait::async_trait]
 impl Plugin for DenyServiceExternalIPs {
-    fn name(&self) -> &'static str {
-        "DenyServiceExternalIPs"
-    }
-
-    fn is_on_by_default(&self) -> bool {
-        false
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.writes(&services::KIND)
             && matches!(attributes.operation, Operation::Create | Operation::Update)
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let Some(service) = object else { return Ok(()) };
         let ips = |service: &Object| list(spec_of(service), "externalIPs").to_vec();
         let known = attributes.old.map(ips).unwrap_or_default();

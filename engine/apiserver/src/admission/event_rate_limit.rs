@@ -10,7 +10,7 @@ use labkit_kinds::validation::field;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::plugin::{Attributes, Locks, Plugin};
+use super::plugin::{Attributes, Plugin};
 use crate::config::configuration_file::{aggregate, ensure_valid, fields_of};
 use crate::flow_control::token_bucket::TokenBucket;
 
@@ -50,14 +50,6 @@ struct Limit {
 
 #[async_trait::async_trait]
 impl Plugin for EventRateLimit {
-    fn name(&self) -> &'static str {
-        "EventRateLimit"
-    }
-
-    fn is_on_by_default(&self) -> bool {
-        false
-    }
-
     fn configure(&mut self, configuration: Option<&Value>) -> Result<(), String> {
         if let Some(document) = configuration {
             let fields = fields_of(document, "Configuration", &[API_VERSION])?;
@@ -92,12 +84,7 @@ impl Plugin for EventRateLimit {
         attributes.creates(&events::KIND) || attributes.updates(&events::KIND)
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let request = attributes.request;
         let Some(event) = object.filter(|_| request.query.get("dryRun").is_empty()) else { return Ok(()) };
         let now = request.registry().world.clock().elapsed();

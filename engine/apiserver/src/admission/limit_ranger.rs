@@ -11,7 +11,7 @@ use labkit_kinds::groups::core::{limit_ranges, persistent_volume_claims, pods};
 use labkit_kinds::json::{list, spec_of, text};
 use serde_json::{Map, Value, json};
 
-use super::plugin::{Attributes, Locks, Plugin};
+use super::plugin::{Attributes, Plugin};
 
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";
 
@@ -22,10 +22,6 @@ pub(super) struct LimitRanger;
 
 #[async_trait::async_trait]
 impl Plugin for LimitRanger {
-    fn name(&self) -> &'static str {
-        "LimitRanger"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         let is_being_deleted = attributes.old.is_some_and(|old| old.metadata.is_being_deleted());
         let claims = &persistent_volume_claims::KIND;
@@ -46,12 +42,7 @@ impl Plugin for LimitRanger {
         Ok(())
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let Some(object) = object else { return Ok(()) };
         let is_pod = attributes.is_of(&pods::KIND);
         for range in list_limit_ranges(attributes) {

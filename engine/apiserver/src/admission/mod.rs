@@ -35,50 +35,56 @@ mod taint_nodes_by_condition;
 pub(crate) mod validation;
 mod webhooks;
 
-use plugin::{Admission, Plugin};
+use plugin::{Admission, Registration, off, on};
 use settings::PluginSettings;
 
-/// Every plugin in upstream's order.
-const PLUGINS: &[fn() -> Box<dyn Plugin>] = &[
-    || Box::new(namespace_lifecycle::NamespaceLifecycle),
-    || Box::new(limit_ranger::LimitRanger),
-    || Box::new(service_account::ServiceAccount),
-    || Box::new(node_restriction::NodeRestriction),
-    || Box::new(taint_nodes_by_condition::TaintNodesByCondition),
-    || Box::new(always_pull_images::AlwaysPullImages),
-    || Box::<pod_security::PodSecurity>::default(),
-    || Box::<pod_node_selector::PodNodeSelector>::default(),
-    || Box::new(priority::Priority),
-    || Box::new(default_toleration_seconds::DefaultTolerationSeconds),
-    || Box::<event_rate_limit::EventRateLimit>::default(),
-    || Box::new(default_storage_class::DefaultStorageClass),
-    || Box::new(storage_object_in_use_protection::StorageObjectInUseProtection),
-    || Box::new(persistent_volume_claim_resize::PersistentVolumeClaimResize),
-    || Box::new(runtime_class::RuntimeClass),
-    || Box::new(signer_permission::APPROVAL),
-    || Box::new(signer_permission::SIGNING),
-    || Box::new(certificate_subject_restriction::CertificateSubjectRestriction),
-    || Box::new(default_ingress_class::DefaultIngressClass),
-    || Box::new(deny_service_external_ips::DenyServiceExternalIPs),
-    || Box::new(pod_topology_labels::PodTopologyLabels),
-    || Box::new(policies::MutatingAdmissionPolicy::default()),
-    || Box::new(webhooks::MutatingAdmissionWebhook::default()),
-    || Box::new(policies::ValidatingAdmissionPolicy::default()),
-    || Box::new(webhooks::ValidatingAdmissionWebhook::default()),
-    || Box::<resource_quota::ResourceQuota>::default(),
+/// Every plugin in upstream's order, and whether it is on by default.
+const PLUGINS: &[Registration] = &[
+    on("NamespaceLifecycle", || Box::new(namespace_lifecycle::NamespaceLifecycle)),
+    on("LimitRanger", || Box::new(limit_ranger::LimitRanger)),
+    on("ServiceAccount", || Box::new(service_account::ServiceAccount)),
+    off("NodeRestriction", || Box::new(node_restriction::NodeRestriction)),
+    on("TaintNodesByCondition", || Box::new(taint_nodes_by_condition::TaintNodesByCondition)),
+    off("AlwaysPullImages", || Box::new(always_pull_images::AlwaysPullImages)),
+    on("PodSecurity", || Box::new(pod_security::PodSecurity::default())),
+    off("PodNodeSelector", || Box::new(pod_node_selector::PodNodeSelector::default())),
+    on("Priority", || Box::new(priority::Priority)),
+    on("DefaultTolerationSeconds", || Box::new(default_toleration_seconds::DefaultTolerationSeconds)),
+    off("EventRateLimit", || Box::new(event_rate_limit::EventRateLimit::default())),
+    on("DefaultStorageClass", || Box::new(default_storage_class::DefaultStorageClass)),
+    on("StorageObjectInUseProtection", || {
+        Box::new(storage_object_in_use_protection::StorageObjectInUseProtection)
+    }),
+    on("PersistentVolumeClaimResize", || {
+        Box::new(persistent_volume_claim_resize::PersistentVolumeClaimResize)
+    }),
+    on("RuntimeClass", || Box::new(runtime_class::RuntimeClass)),
+    on("CertificateApproval", || Box::new(signer_permission::APPROVAL)),
+    on("CertificateSigning", || Box::new(signer_permission::SIGNING)),
+    on("CertificateSubjectRestriction", || {
+        Box::new(certificate_subject_restriction::CertificateSubjectRestriction)
+    }),
+    on("DefaultIngressClass", || Box::new(default_ingress_class::DefaultIngressClass)),
+    off("DenyServiceExternalIPs", || Box::new(deny_service_external_ips::DenyServiceExternalIPs)),
+    on("PodTopologyLabels", || Box::new(pod_topology_labels::PodTopologyLabels)),
+    on("MutatingAdmissionPolicy", || Box::new(policies::MutatingAdmissionPolicy::default())),
+    on("MutatingAdmissionWebhook", || Box::new(webhooks::MutatingAdmissionWebhook::default())),
+    on("ValidatingAdmissionPolicy", || Box::new(policies::ValidatingAdmissionPolicy::default())),
+    on("ValidatingAdmissionWebhook", || Box::new(webhooks::ValidatingAdmissionWebhook::default())),
+    on("ResourceQuota", || Box::new(resource_quota::ResourceQuota::default())),
 ];
 
 /// The plugins that run on a server with these settings.
 pub(crate) fn admission(settings: &PluginSettings) -> Admission {
-    Admission::new(PLUGINS.iter().map(|plugin| plugin()), settings).expect("the settings were checked")
+    Admission::new(PLUGINS, settings).expect("the settings were checked")
 }
 
 /// Parses and checks the flags `--enable-admission-plugins`, `--disable-admission-plugins` and
 /// `--admission-control-config-file`.
 pub(crate) fn parse_settings(enable: &str, disable: &str, file: &str) -> Result<PluginSettings, String> {
-    let names: Vec<&str> = PLUGINS.iter().map(|plugin| plugin().name()).collect();
+    let names: Vec<&str> = PLUGINS.iter().map(|plugin| plugin.name).collect();
     let mut settings = PluginSettings::parse(enable, disable, &names)?;
     settings.read_file(file, &names).map_err(|why| format!("failed to read plugin config: {why}"))?;
-    Admission::new(PLUGINS.iter().map(|plugin| plugin()), &settings)?;
+    Admission::new(PLUGINS, &settings)?;
     Ok(settings)
 }

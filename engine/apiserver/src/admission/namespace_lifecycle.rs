@@ -12,10 +12,6 @@ pub(super) struct NamespaceLifecycle;
 
 #[async_trait::async_trait]
 impl Plugin for NamespaceLifecycle {
-    fn name(&self) -> &'static str {
-        "NamespaceLifecycle"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         match attributes.operation {
             Operation::Delete => attributes.is_of(&namespaces::KIND),

@@ -42,14 +42,6 @@ pub(super) struct NodeRestriction;
 
 #[async_trait::async_trait]
 impl Plugin for NodeRestriction {
-    fn name(&self) -> &'static str {
-        "NodeRestriction"
-    }
-
-    fn is_on_by_default(&self) -> bool {
-        false
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.operation != Operation::Connect && identity(&attributes.request.user).is_some()
     }

@@ -7,7 +7,7 @@ use labkit_kinds::groups::core::persistent_volumes::CLASS_ANNOTATION;
 use labkit_kinds::groups::storage::storage_classes;
 use serde_json::Value;
 
-use super::plugin::{Attributes, Locks, Plugin};
+use super::plugin::{Attributes, Plugin};
 use crate::registry::Registry;
 
 #[derive(Debug)]
@@ -15,20 +15,11 @@ pub(super) struct PersistentVolumeClaimResize;
 
 #[async_trait::async_trait]
 impl Plugin for PersistentVolumeClaimResize {
-    fn name(&self) -> &'static str {
-        "PersistentVolumeClaimResize"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.updates(&persistent_volume_claims::KIND)
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let Some((claim, old)) = object.zip(attributes.old) else { return Ok(()) };
         if storage(claim) <= storage(old) {
             return Ok(());

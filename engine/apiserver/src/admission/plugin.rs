@@ -1,5 +1,7 @@
 //! The contract of an admission plugin, and the chain of plugins that a request passes.
 
+use std::sync::Mutex;
+
 use labkit_api::{Object, Status};
 use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
@@ -42,6 +44,7 @@ pub(crate) struct Attributes<'a> {
     /// The stored object. Set for an update, and in the second phase of a deletion.
     pub old: Option<&'a Object>,
     pub reinvocation: Reinvocation,
+    pub locks: Mutex<Vec<OwnedMutexGuard<()>>>,
 }
 
 impl<'a> Attributes<'a> {
@@ -93,24 +96,35 @@ impl<'a> Attributes<'a> {
         self.request.audit.add_annotation(key, value);
     }
 
+    /// Holds a lock that a plugin took in the second phase until the object is written.
+    pub fn hold(&self, guard: OwnedMutexGuard<()>) {
+        self.locks.lock().expect("no panic happens under this lock").push(guard);
+    }
+
     /// Returns 403 with the kind and name of the object.
     pub fn forbidden(&self, object: Option<&Object>, why: &str) -> Status {
         Status::forbidden(&self.kind.resource(), self.name(object), why)
     }
 }
 
-/// Locks that plugins take while they validate. They are released after the write.
-pub(crate) type Locks = Vec<OwnedMutexGuard<()>>;
+/// A line in the list of plugins.
+pub(super) struct Registration {
+    /// The name in `--enable-admission-plugins`.
+    pub name: &'static str,
+    is_on_by_default: bool,
+    new: fn() -> Box<dyn Plugin>,
+}
+
+pub(super) const fn on(name: &'static str, new: fn() -> Box<dyn Plugin>) -> Registration {
+    Registration { name, is_on_by_default: true, new }
+}
+
+pub(super) const fn off(name: &'static str, new: fn() -> Box<dyn Plugin>) -> Registration {
+    Registration { name, is_on_by_default: false, new }
+}
 
 #[async_trait::async_trait]
 pub(crate) trait Plugin: std::fmt::Debug + Send + Sync {
-    /// The plugin's name in `--enable-admission-plugins`.
-    fn name(&self) -> &'static str;
-
-    fn is_on_by_default(&self) -> bool {
-        true
-    }
-
     /// Reads the plugin's entry of `--admission-control-config-file`. It is called once, before the first request.
     fn configure(&mut self, configuration: Option<&Value>) -> Result<(), String> {
         match configuration {
@@ -128,12 +142,7 @@ pub(crate) trait Plugin: std::fmt::Debug + Send + Sync {
     }
 
     /// The second phase: accepts or refuses the object as it will be stored.
-    async fn validate(
-        &self,
-        _request: &Attributes<'_>,
-        _object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, _request: &Attributes<'_>, _object: Option<&Object>) -> Result<(), Status> {
         Ok(())
     }
 }
@@ -141,28 +150,25 @@ pub(crate) trait Plugin: std::fmt::Debug + Send + Sync {
 /// The plugins of one server.
 #[derive(Debug)]
 pub(crate) struct Admission {
-    plugins: Vec<Box<dyn Plugin>>,
+    plugins: Vec<(&'static str, Box<dyn Plugin>)>,
     pub metrics: AdmissionMetrics,
 }
 
 impl Admission {
     /// `all` is in the order in which plugins run. Fails if a configuration is invalid, even that of a disabled plugin.
-    pub fn new(
-        all: impl Iterator<Item = Box<dyn Plugin>>,
-        settings: &PluginSettings,
-    ) -> Result<Admission, String> {
+    pub(super) fn new(all: &[Registration], settings: &PluginSettings) -> Result<Admission, String> {
         let mut plugins = Vec::new();
-        for mut plugin in all {
-            let name = plugin.name();
-            let (is_enabled, configuration) =
-                (settings.enables(name, plugin.is_on_by_default()), settings.configuration_of(name));
+        for &Registration { name, is_on_by_default, new } in all {
+            let mut plugin = new();
+            let is_enabled = settings.enables(name, is_on_by_default);
+            let configuration = settings.configuration_of(name);
             if is_enabled || configuration.is_some() {
                 plugin
                     .configure(configuration)
                     .map_err(|why| format!("couldn't init admission plugin {name:?}: {why}"))?;
             }
             if is_enabled {
-                plugins.push(plugin);
+                plugins.push((name, plugin));
             }
         }
         Ok(Admission { plugins, metrics: AdmissionMetrics::default() })
@@ -182,14 +188,15 @@ impl Admission {
     ) -> Result<(), Status> {
         let mut timer = self.timer(attributes, Phase::Mutation);
         loop {
-            for (index, plugin) in
-                self.plugins.iter().enumerate().filter(|(_, plugin)| plugin.handles(attributes))
-            {
+            for (index, (name, plugin)) in self.plugins.iter().enumerate() {
+                if !plugin.handles(attributes) {
+                    continue;
+                }
                 let audit = &attributes.request.audit;
                 let before = audit.object_before(object.as_deref());
                 let result = plugin.admit(attributes, object.as_deref_mut()).await;
-                audit.add_plugin(Phase::Mutation, plugin.name(), (before, object.as_deref()), &result);
-                timer.end_plugin(index, plugin.name(), result.is_err());
+                audit.add_plugin(Phase::Mutation, name, (before, object.as_deref()), &result);
+                timer.end_plugin(index, name, result.is_err());
                 result?;
             }
             if !attributes.reinvocation.begin_second_run() {
@@ -200,19 +207,15 @@ impl Admission {
     }
 
     /// Runs the second phase of every plugin.
-    pub async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        locks: &mut Locks,
-    ) -> Result<(), Status> {
+    pub async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let mut timer = self.timer(attributes, Phase::Validation);
-        for (index, plugin) in
-            self.plugins.iter().enumerate().filter(|(_, plugin)| plugin.handles(attributes))
-        {
-            let result = plugin.validate(attributes, object, locks).await;
-            attributes.request.audit.add_plugin(Phase::Validation, plugin.name(), (None, None), &result);
-            timer.end_plugin(index, plugin.name(), result.is_err());
+        for (index, (name, plugin)) in self.plugins.iter().enumerate() {
+            if !plugin.handles(attributes) {
+                continue;
+            }
+            let result = plugin.validate(attributes, object).await;
+            attributes.request.audit.add_plugin(Phase::Validation, name, (None, None), &result);
+            timer.end_plugin(index, name, result.is_err());
             result?;
         }
         timer.end();

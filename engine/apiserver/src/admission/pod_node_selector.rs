@@ -10,7 +10,7 @@ use labkit_kinds::json::string_map;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::plugin::{Attributes, Locks, Plugin};
+use super::plugin::{Attributes, Plugin};
 
 /// Annotation of a namespace with its selector, such as `env=test,disk=ssd`.
 const ANNOTATION: &str = "scheduler.alpha.kubernetes.io/node-selector";
@@ -34,14 +34,6 @@ struct Configuration {
 
 #[async_trait::async_trait]
 impl Plugin for PodNodeSelector {
-    fn name(&self) -> &'static str {
-        "PodNodeSelector"
-    }
-
-    fn is_on_by_default(&self) -> bool {
-        false
-    }
-
     fn configure(&mut self, configuration: Option<&Value>) -> Result<(), String> {
         let Some(document) = configuration else { return Ok(()) };
         let parsed: Configuration =
@@ -68,12 +60,7 @@ impl Plugin for PodNodeSelector {
         self.check_allowed(attributes, pod)
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let Some(pod) = object else { return Ok(()) };
         self.selector_of_namespace(attributes, pod).await?;
         self.check_allowed(attributes, pod)

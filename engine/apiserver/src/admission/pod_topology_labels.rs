@@ -16,10 +16,6 @@ pub(super) struct PodTopologyLabels;
 
 #[async_trait::async_trait]
 impl Plugin for PodTopologyLabels {
-    fn name(&self) -> &'static str {
-        "PodTopologyLabels"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.creates(&pods::KIND) || attributes.subresource == Some(Subresource::Binding)
     }

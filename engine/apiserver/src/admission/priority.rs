@@ -15,10 +15,6 @@ pub(super) struct Priority;
 
 #[async_trait::async_trait]
 impl Plugin for Priority {
-    fn name(&self) -> &'static str {
-        "Priority"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.writes(&pods::KIND) && attributes.operation != Operation::Delete
     }

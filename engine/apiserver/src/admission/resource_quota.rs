@@ -13,7 +13,7 @@ use labkit_kinds::kind::Kind;
 use serde_json::Value;
 use tokio::sync::Mutex;
 
-use super::plugin::{Attributes, Locks, Operation, Plugin};
+use super::plugin::{Attributes, Operation, Plugin};
 
 /// Resources that every container must specify if a quota limits them.
 const REQUIRED_RESOURCES: &[&str] =
@@ -27,10 +27,6 @@ pub(super) struct ResourceQuota {
 
 #[async_trait::async_trait]
 impl Plugin for ResourceQuota {
-    fn name(&self) -> &'static str {
-        "ResourceQuota"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         let has_variable_usage = || {
             let kinds = [&pods::KIND, &services::KIND, &persistent_volume_claims::KIND];
@@ -40,12 +36,7 @@ impl Plugin for ResourceQuota {
         attributes.kind.is_namespaced() && (creates || attributes.resizes_pod() || has_variable_usage())
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let Some(object) = object else { return Ok(()) };
         // An update of a pod matters only if it changes resources, or if another scope includes the pod afterwards.
         let keeps_scope = |old: &Object| has_deadline(old) == has_deadline(object);
@@ -59,7 +50,7 @@ impl Plugin for ResourceQuota {
         if quotas.is_empty() {
             return Ok(());
         }
-        locks.push(self.lock.clone().lock_owned().await);
+        attributes.hold(self.lock.clone().lock_owned().await);
         let kind = (attributes.kind.group, attributes.kind.plural);
         let now = Time(registry.world.clock().now());
         let usage_now = usage(kind, object);

@@ -10,17 +10,13 @@ use labkit_kinds::groups::node::runtime_classes;
 use labkit_kinds::json::{items_of, list, text};
 use serde_json::{Map, Value, json};
 
-use super::plugin::{Attributes, Locks, Plugin};
+use super::plugin::{Attributes, Plugin};
 
 #[derive(Debug)]
 pub(super) struct RuntimeClass;
 
 #[async_trait::async_trait]
 impl Plugin for RuntimeClass {
-    fn name(&self) -> &'static str {
-        "RuntimeClass"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.creates(&pods::KIND)
     }
@@ -32,12 +28,7 @@ impl Plugin for RuntimeClass {
     }
 
     /// Checks the overhead again, because webhooks can change it.
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let Some(pod) = object else { return Ok(()) };
         let class = class_of(attributes, pod).await?;
         let overhead = class.as_ref().and_then(|class| class.at(&["overhead"]));

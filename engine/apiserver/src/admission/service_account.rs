@@ -30,10 +30,6 @@ pub(super) struct ServiceAccount;
 
 #[async_trait::async_trait]
 impl Plugin for ServiceAccount {
-    fn name(&self) -> &'static str {
-        "ServiceAccount"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.creates(&pods::KIND)
     }

@@ -5,39 +5,29 @@ use labkit_api::{Object, Status};
 use labkit_kinds::groups::certificates::certificate_signing_requests::KIND;
 use labkit_kinds::kind::Subresource;
 
-use super::plugin::{Attributes, Locks, Operation, Plugin};
+use super::plugin::{Attributes, Operation, Plugin};
 use crate::auth::authz;
 
 #[derive(Debug)]
 pub(super) struct SignerPermission {
-    name: &'static str,
     subresource: Subresource,
     verb: &'static str,
 }
 
 pub(super) const APPROVAL: SignerPermission =
-    SignerPermission { name: "CertificateApproval", subresource: Subresource::Approval, verb: "approve" };
+    SignerPermission { subresource: Subresource::Approval, verb: "approve" };
 pub(super) const SIGNING: SignerPermission =
-    SignerPermission { name: "CertificateSigning", subresource: Subresource::Status, verb: "sign" };
+    SignerPermission { subresource: Subresource::Status, verb: "sign" };
 
 #[async_trait::async_trait]
 impl Plugin for SignerPermission {
-    fn name(&self) -> &'static str {
-        self.name
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.operation == Operation::Update
             && attributes.is_of(&KIND)
             && attributes.subresource == Some(self.subresource)
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let (Some(new), Some(old)) = (object, attributes.old) else { return Ok(()) };
         let keeps = |field: &str| new.at(&["status", field]) == old.at(&["status", field]);
         if self.subresource == Subresource::Status && keeps("certificate") && keeps("conditions") {

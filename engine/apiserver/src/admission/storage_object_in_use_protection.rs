@@ -22,10 +22,6 @@ fn finalizer(attributes: &Attributes<'_>) -> Option<&'static str> {
 
 #[async_trait::async_trait]
 impl Plugin for StorageObjectInUseProtection {
-    fn name(&self) -> &'static str {
-        "StorageObjectInUseProtection"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         finalizer(attributes).is_some()
     }

@@ -13,10 +13,6 @@ pub(super) struct TaintNodesByCondition;
 
 #[async_trait::async_trait]
 impl Plugin for TaintNodesByCondition {
-    fn name(&self) -> &'static str {
-        "TaintNodesByCondition"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.creates(&nodes::KIND)
     }

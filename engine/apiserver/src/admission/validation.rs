@@ -1,8 +1,9 @@
 //! The second phase of admission. The registry runs it between its own validation and the write.
 
 use labkit_api::{Object, Status};
+use tokio::sync::OwnedMutexGuard;
 
-use super::plugin::{Locks, Operation};
+use super::plugin::Operation;
 use crate::endpoints::resource_request::ResourceRequest;
 use crate::registry::scale;
 use crate::registry::write::{Change, Committed, Validator};
@@ -11,12 +12,12 @@ use crate::registry::write::{Change, Committed, Validator};
 pub(crate) struct Validation<'a> {
     request: &'a ResourceRequest,
     operation: Operation,
-    locks: Locks,
+    locks: Vec<OwnedMutexGuard<()>>,
 }
 
 impl<'a> Validation<'a> {
     pub fn new(request: &'a ResourceRequest, operation: Operation) -> Validation<'a> {
-        Validation { request, operation, locks: Locks::new() }
+        Validation { request, operation, locks: Vec::new() }
     }
 }
 
@@ -26,7 +27,9 @@ impl Validator for Validation<'_> {
         // Another attempt validates again, so the locks of the previous one are released.
         self.locks.clear();
         let attributes = self.request.attributes(self.operation, old);
-        self.request.server.admission.validate(&attributes, object, &mut self.locks).await
+        let result = self.request.server.admission.validate(&attributes, object).await;
+        self.locks = attributes.locks.into_inner().expect("no panic happens under this lock");
+        result
     }
 
     fn committed(&mut self, write: Committed<'_>) {

@@ -128,7 +128,8 @@ impl ResourceRequest {
     /// This request as admission plugins see it.
     pub fn attributes<'a>(&'a self, operation: Operation, old: Option<&'a Object>) -> Attributes<'a> {
         let (kind, subresource) = (self.info.kind.storage_kind(), self.info.subresource);
-        Attributes { request: self, operation, kind, subresource, old, reinvocation: Reinvocation::default() }
+        let (reinvocation, locks) = (Reinvocation::default(), Mutex::default());
+        Attributes { request: self, operation, kind, subresource, old, reinvocation, locks }
     }
 
     /// Runs the first phase of admission, which may change the object.

@@ -19,7 +19,7 @@ use labkit_kinds::json::{spec_of, string_map, text};
 use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 
-use super::plugin::{Attributes, Locks, Operation, Plugin};
+use super::plugin::{Attributes, Operation, Plugin};
 use checks::{Pod, details, plural, reasons, violations};
 use configuration::Exemptions;
 use policy::{LABEL_PREFIX, Level, LevelVersion, Policy};
@@ -35,10 +35,6 @@ pub(super) struct PodSecurity {
 
 #[async_trait::async_trait]
 impl Plugin for PodSecurity {
-    fn name(&self) -> &'static str {
-        "PodSecurity"
-    }
-
     fn configure(&mut self, document: Option<&Value>) -> Result<(), String> {
         if let Some(document) = document {
             (self.defaults, self.exemptions) = configuration::parse(document)?;
@@ -59,12 +55,7 @@ impl Plugin for PodSecurity {
             }
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let Some(object) = object else { return Ok(()) };
         if attributes.is_of(&namespaces::KIND) {
             return self.validate_namespace(attributes, object).await;

@@ -36,10 +36,6 @@ struct PolicyError {
 
 #[async_trait::async_trait]
 impl Plugin for MutatingAdmissionPolicy {
-    fn name(&self) -> &'static str {
-        "MutatingAdmissionPolicy"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         let registry = attributes.registry();
         attributes.operation != Operation::Delete

@@ -12,7 +12,7 @@ use serde_json::json;
 use super::evaluation::{self, Denial, Inputs, Outcome};
 use super::policy::{self, Binding, Policy};
 use super::{parameters, selection};
-use crate::admission::plugin::{Attributes, Locks, Plugin};
+use crate::admission::plugin::{Attributes, Plugin};
 use crate::admission::webhooks::configuration::{Configurations, FailurePolicy};
 
 #[derive(Debug, Default)]
@@ -23,21 +23,12 @@ pub(in crate::admission) struct ValidatingAdmissionPolicy {
 
 #[async_trait::async_trait]
 impl Plugin for ValidatingAdmissionPolicy {
-    fn name(&self) -> &'static str {
-        "ValidatingAdmissionPolicy"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         let registry = attributes.registry();
         attributes.kind.group != bindings::KIND.group && registry.cache(&bindings::KIND).may_have_objects()
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let registry = attributes.registry();
         let bindings = self.bindings.read(registry, &bindings::KIND, policy::binding).await;
         if bindings.is_empty() {

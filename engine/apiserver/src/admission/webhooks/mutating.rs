@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::call::{Call, CallError};
 use super::configuration::{self, Configurations, Webhook};
 use super::versions;
-use crate::admission::plugin::{Attributes, Locks, Operation, Plugin};
+use crate::admission::plugin::{Attributes, Operation, Plugin};
 use crate::audit::Level;
 use crate::endpoints::verbs::json_patch as patches;
 
@@ -20,10 +20,6 @@ pub(in crate::admission) struct MutatingAdmissionWebhook {
 
 #[async_trait::async_trait]
 impl Plugin for MutatingAdmissionWebhook {
-    fn name(&self) -> &'static str {
-        "MutatingAdmissionWebhook"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.kind.group != KIND.group && attributes.registry().cache(&KIND).may_have_objects()
     }
@@ -59,12 +55,7 @@ impl Plugin for MutatingAdmissionWebhook {
         Ok(())
     }
 
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        _object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, _object: Option<&Object>) -> Result<(), Status> {
         if attributes.operation != Operation::Delete {
             return Ok(());
         }

@@ -6,7 +6,7 @@ use labkit_kinds::groups::admissionregistration::validating_webhook_configuratio
 
 use super::call::Call;
 use super::configuration::{self, Configurations, Webhook};
-use crate::admission::plugin::{Attributes, Locks, Plugin};
+use crate::admission::plugin::{Attributes, Plugin};
 
 #[derive(Debug, Default)]
 pub(in crate::admission) struct ValidatingAdmissionWebhook {
@@ -15,21 +15,12 @@ pub(in crate::admission) struct ValidatingAdmissionWebhook {
 
 #[async_trait::async_trait]
 impl Plugin for ValidatingAdmissionWebhook {
-    fn name(&self) -> &'static str {
-        "ValidatingAdmissionWebhook"
-    }
-
     fn handles(&self, attributes: &Attributes<'_>) -> bool {
         attributes.kind.group != KIND.group && attributes.registry().cache(&KIND).may_have_objects()
     }
 
     /// Returns the error of the first webhook that refuses, in the order of the configurations.
-    async fn validate(
-        &self,
-        attributes: &Attributes<'_>,
-        object: Option<&Object>,
-        _locks: &mut Locks,
-    ) -> Result<(), Status> {
+    async fn validate(&self, attributes: &Attributes<'_>, object: Option<&Object>) -> Result<(), Status> {
         let webhooks = self.configurations.read(attributes.registry(), &KIND, configuration::webhooks).await;
         let mut calls = Vec::new();
         for webhook in webhooks.iter() {
