@@ -8,13 +8,11 @@
 use std::cell::RefCell;
 use std::io::{BufRead, BufReader, Read};
 use std::process::{Child, Command, Stdio};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures::future::join_all;
-use labkit_apiserver::testing::NoNodes;
-use labkit_apiserver::{AccessOptions, AuditConfig, Server, ServerConfig, edge};
+use labkit_apiserver::{Server, edge, testing};
 use labkit_etcd::{Etcd, EtcdConfig};
 use labkit_pki::{Authority, LeafSpec, kubeconfig};
 use labkit_sim::{Pace, run};
@@ -106,17 +104,7 @@ fn serve(file: &str) {
         world.trace().keep(RECORDS_KEPT);
         let etcd = Etcd::boot(&world, EtcdConfig::default()).await;
         let component = world.component("apiServer/0");
-        let config = ServerConfig {
-            etcd: Arc::new(etcd.client("apiServer/0")),
-            kubelets: Arc::new(NoNodes),
-            backends: Arc::new(NoNodes),
-            service_cluster_ip_range: "10.96.0.0/12".to_owned(),
-            event_ttl: Duration::from_secs(3600),
-            etcd_compaction_interval: Duration::from_secs(300),
-            public_address: None,
-            access: AccessOptions::default(),
-            audit: AuditConfig::default(),
-        };
+        let config = testing::config(etcd.client("apiServer/0"));
         let server = component.run(Server::start(&world, config)).await.expect("the store is up");
         let authority = Authority::new(&world, "kubernetes");
         let leaf = authority.issue(&LeafSpec {

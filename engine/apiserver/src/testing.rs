@@ -22,7 +22,8 @@ use crate::endpoints::query::Query;
 use crate::endpoints::request_info::{self, RequestTarget};
 use crate::extensions::served_kinds::ServedKinds;
 use crate::{
-    AccessOptions, Backends, KubeletError, Kubelets, LogRequest, Server, ServerConfig, SessionRequest,
+    AccessOptions, AuditConfig, Backends, EtcdClient, KubeletError, Kubelets, LogRequest, Server,
+    ServerConfig, SessionRequest,
 };
 
 /// An etcd member, an API server and an administrator's client. Clones share them.
@@ -123,23 +124,29 @@ pub fn run<F: Future>(seed: u64, test: impl FnOnce(TestApiServer) -> F) -> F::Ou
     })
 }
 
+/// Returns kubeadm's settings for a single server without nodes.
+pub fn config(etcd: impl EtcdClient + 'static) -> ServerConfig {
+    ServerConfig {
+        etcd: Arc::new(etcd),
+        kubelets: Arc::new(NoNodes),
+        backends: Arc::new(NoNodes),
+        service_cluster_ip_range: "10.96.0.0/12".to_owned(),
+        event_ttl: Duration::from_secs(3600),
+        etcd_compaction_interval: Duration::from_secs(300),
+        public_address: None,
+        access: AccessOptions::default(),
+        audit: AuditConfig::default(),
+    }
+}
+
 impl TestApiServer {
     async fn boot(world: &World) -> TestApiServer {
         let etcd = Etcd::boot(world, EtcdConfig { members: 1, ..EtcdConfig::default() }).await;
         let component = world.component("apiServer/0");
         // Most tests run no node lifecycle controller, so nothing would remove the taint of a new node.
         let plugins = PluginSettings::parse("", "TaintNodesByCondition", &[]).expect("the names are valid");
-        let config = ServerConfig {
-            etcd: Arc::new(etcd.client("apiServer/0")),
-            kubelets: Arc::new(NoNodes),
-            backends: Arc::new(NoNodes),
-            service_cluster_ip_range: "10.96.0.0/12".to_owned(),
-            event_ttl: Duration::from_secs(3600),
-            etcd_compaction_interval: Duration::from_secs(300),
-            public_address: None,
-            access: AccessOptions { plugins, ..AccessOptions::default() },
-            audit: crate::AuditConfig::default(),
-        };
+        let mut config = config(etcd.client("apiServer/0"));
+        config.access.plugins = plugins;
         let server = component.run(Server::start(world, config)).await.expect("the store is up");
         let servers = Arc::new(SingleServer(component, server.transport()));
         let admin = UserInfo::new("kubernetes-admin", &["system:masters"]);

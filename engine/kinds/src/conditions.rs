@@ -1,18 +1,17 @@
-//! Conditions of definitions and APIServices. Counterpart: `apiextensions-apiserver/pkg/apihelpers`.
+//! The conditions in the status of an object. Counterpart: `apiextensions-apiserver/pkg/apihelpers`.
 
 use labkit_api::{Object, Time};
 use serde_json::{Value, json};
 
-use crate::json::items_of;
+use crate::json::{items_of, list, status_of};
 
 /// Whether the condition has the status `True`.
-pub fn is_true(definition: &Object, name: &str) -> bool {
-    find(definition, name).is_some_and(|condition| condition["status"] == "True")
+pub fn is_true(object: &Object, name: &str) -> bool {
+    find(object, name).is_some_and(|condition| condition["status"] == "True")
 }
 
-pub fn find<'a>(definition: &'a Object, name: &str) -> Option<&'a Value> {
-    let conditions = definition.at(&["status", "conditions"]).and_then(Value::as_array);
-    conditions.into_iter().flatten().find(|condition| condition["type"] == name)
+pub fn find<'a>(object: &'a Object, name: &str) -> Option<&'a Value> {
+    list(status_of(object), "conditions").iter().find(|condition| condition["type"] == name)
 }
 
 /// A condition to set.
@@ -25,13 +24,13 @@ pub struct Condition<'a> {
 }
 
 /// Adds or replaces a condition. `lastTransitionTime` changes only when the status changes.
-pub fn set(definition: &mut Object, condition: Condition<'_>, now: Time) {
+pub fn set(object: &mut Object, condition: Condition<'_>, now: Time) {
     let status = if condition.is_true { "True" } else { "False" };
     let mut next = json!({
         "type": condition.name, "status": status, "lastTransitionTime": now, "reason": condition.reason,
         "message": condition.message,
     });
-    let mut conditions = items_of(definition.at(&["status", "conditions"])).to_vec();
+    let mut conditions = items_of(object.at(&["status", "conditions"])).to_vec();
     match conditions.iter_mut().find(|found| found["type"] == condition.name) {
         Some(found) => {
             if found["status"] == status {
@@ -41,5 +40,5 @@ pub fn set(definition: &mut Object, condition: Condition<'_>, now: Time) {
         }
         None => conditions.push(next),
     }
-    definition.set_at(&["status", "conditions"], Value::Array(conditions));
+    object.set_at(&["status", "conditions"], Value::Array(conditions));
 }

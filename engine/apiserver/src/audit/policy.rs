@@ -129,8 +129,7 @@ impl AuditPolicy {
         let mut warnings = report.duplicates;
         warnings.extend(unknown_fields(&value));
         let document = PolicyDocument::deserialize(&value).map_err(|error| undecodable(&error))?;
-        let errors: Vec<String> =
-            validate(&document).iter().map(|cause| format!("{}: {}", cause.field, cause.message)).collect();
+        let errors = field::messages(&validate(&document));
         match errors.as_slice() {
             [] if document.rules.is_empty() => Err("loaded illegal policy with 0 rules".to_owned()),
             [] => Ok(AuditPolicy { rules: rules(document), warnings }),

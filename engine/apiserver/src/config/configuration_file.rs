@@ -1,6 +1,7 @@
 //! What the configuration files of the server have in common: their kind, and the form of their errors.
 
 use labkit_api::StatusCause;
+use labkit_kinds::validation::field;
 use serde_json::Value;
 
 /// Checks `kind` and `apiVersion` of a document, and returns its other fields. The first version is the current one.
@@ -28,7 +29,6 @@ pub(crate) fn aggregate(errors: &[String]) -> String {
 
 /// Fails with all errors, if there are any.
 pub(crate) fn ensure_valid(errors: &[StatusCause]) -> Result<(), String> {
-    let errors: Vec<String> =
-        errors.iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
+    let errors = field::messages(errors);
     if errors.is_empty() { Ok(()) } else { Err(aggregate(&errors)) }
 }

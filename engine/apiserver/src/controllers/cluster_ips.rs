@@ -14,7 +14,7 @@ use labkit_api::{Object, Status, Time};
 use labkit_kinds::conditions::{self, Condition};
 use labkit_kinds::groups::core::{events, services};
 use labkit_kinds::groups::networking::{ip_addresses, service_cidrs};
-use labkit_kinds::json::{list, spec_of, status_of};
+use labkit_kinds::json::{list, spec_of};
 use serde_json::{Value, json};
 
 use super::bootstrap;
@@ -74,22 +74,14 @@ pub(crate) fn ranges(registry: &Registry, default: &AddressRange) -> Vec<Address
         return vec![default.clone()];
     }
     all.sort_by_key(|range| range.metadata.name != DEFAULT);
-    let usable = all.iter().filter(|range| !range.metadata.is_being_deleted() && is_ready(range));
+    let usable =
+        all.iter().filter(|range| !range.metadata.is_being_deleted() && conditions::is_true(range, "Ready"));
     usable
         .flat_map(|range| {
             let cidrs = list(spec_of(range), "cidrs").iter();
             cidrs.filter_map(|cidr| AddressRange::parse(cidr.as_str()?)).collect::<Vec<_>>()
         })
         .collect()
-}
-
-fn ready_condition(range: &Object) -> Option<&Value> {
-    let conditions = list(status_of(range), "conditions");
-    conditions.iter().find(|condition| condition["type"] == "Ready")
-}
-
-fn is_ready(range: &Object) -> bool {
-    ready_condition(range).is_some_and(|condition| condition["status"] == "True")
 }
 
 /// Repairs ServiceCIDRs and IPAddresses after their changes. Never returns.
@@ -140,7 +132,7 @@ pub(crate) async fn ensure_default_service_cidr(
 
 fn needs_condition(range: &Object, own: &str) -> bool {
     !range.metadata.is_being_deleted()
-        && ready_condition(range).is_none()
+        && conditions::find(range, "Ready").is_none()
         && range.at(&["spec", "cidrs"]) == Some(&json!([own]))
 }
 

@@ -8,19 +8,14 @@ pub(super) struct AccessTest {
     pub cluster: Arc<TestCluster>,
 }
 
-fn run_access_test<F, Fut>(body: F)
-where
-    F: FnOnce(Arc<AccessTest>) -> Fut,
-    Fut: Future<Output = ()>,
-{
+fn run_access_test<Fut: Future<Output = ()>>(body: impl FnOnce(Arc<AccessTest>) -> Fut) {
     run_access_test_with_flags(&[("authorization-mode", "RBAC")], body);
 }
 
-pub(super) fn run_access_test_with_flags<F, Fut>(flags: &[(&str, &str)], body: F)
-where
-    F: FnOnce(Arc<AccessTest>) -> Fut,
-    Fut: Future<Output = ()>,
-{
+pub(super) fn run_access_test_with_flags<Fut: Future<Output = ()>>(
+    flags: &[(&str, &str)],
+    body: impl FnOnce(Arc<AccessTest>) -> Fut,
+) {
     let flags = flags.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let etcd = Etcd::boot(&world, EtcdConfig { members: 1, ..EtcdConfig::default() }).await;

@@ -130,8 +130,7 @@ fn requests_are_forwarded_while_the_service_is_available() {
         assert_eq!(body_bytes(unavailable), "service unavailable\n");
         // Discovery still works for the other groups.
         let accept = ("accept", "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
-        let groups: Value =
-            serde_json::from_slice(&body_bytes(cluster.send("GET", "/apis", &[accept], "").await)).unwrap();
+        let groups = body_json(cluster.send("GET", "/apis", &[accept], "").await);
         let last = groups["items"].as_array().unwrap().last().unwrap().clone();
         assert_eq!(
             (&last["metadata"]["name"], &last["versions"][0]["freshness"]),
@@ -148,8 +147,7 @@ fn requests_are_forwarded_while_the_service_is_available() {
             answer,
             json!({"path": "/apis/metrics.k8s.io/v1beta1/nodes/a", "user": "kubernetes-admin"})
         );
-        let groups: Value =
-            serde_json::from_slice(&body_bytes(cluster.send("GET", "/apis", &[accept], "").await)).unwrap();
+        let groups = body_json(cluster.send("GET", "/apis", &[accept], "").await);
         let version = &groups["items"].as_array().unwrap().last().unwrap()["versions"][0];
         assert_eq!(
             (&version["freshness"], &version["resources"][0]["responseKind"]["kind"]),

@@ -50,11 +50,11 @@ struct AuditTest {
 }
 
 /// Runs a test with a server that has the policy `rules` and further flags.
-fn run_audit_test<F, Fut>(rules: &str, flags: &[(&str, &str)], body: F)
-where
-    F: FnOnce(AuditTest) -> Fut,
-    Fut: Future<Output = ()>,
-{
+fn run_audit_test<Fut: Future<Output = ()>>(
+    rules: &str,
+    flags: &[(&str, &str)],
+    body: impl FnOnce(AuditTest) -> Fut,
+) {
     let policy = format!("{{apiVersion: audit.k8s.io/v1, kind: Policy, rules: {rules}}}");
     let own = [("audit-policy-file", policy.as_str()), ("audit-log-path", "/var/log/audit.log")];
     let flags = own.iter().chain(flags).map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));

@@ -82,7 +82,7 @@ pub(super) async fn patched(
 ) -> (u16, Value) {
     let response = cluster.send("PATCH", target, &[("content-type", content_type)], body.to_string()).await;
     let code = response.status().as_u16();
-    (code, serde_json::from_slice(&body_bytes(response)).unwrap())
+    (code, body_json(response))
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn custom_objects_are_defaulted_validated_and_updated() {
         let response =
             cluster.send("POST", CRON_TABS, &[("content-type", "application/json")], body.to_string()).await;
         assert_eq!(response.headers()["warning"], "299 - \"unknown field \\\"spec.bogus\\\"\"");
-        let made: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+        let made = body_json(response);
         assert_eq!(
             made["spec"],
             json!({"cronSpec": "* * * * */5", "image": "nginx", "raw": {"any": {"thing": [1]}}, "replicas": 1})
@@ -435,7 +435,7 @@ fn all_servers_serve_a_new_definition() {
             .extension(UserInfo::new("kubernetes-admin", &["system:masters"]));
         let request = request.body(Bytes::new()).unwrap();
         let response = component.spawn(async move { second.handle(request).await }).await.unwrap();
-        let list: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+        let list = body_json(response);
         assert_eq!(list["items"][0]["metadata"]["name"], "a");
     });
 }

@@ -66,7 +66,7 @@ fn objects_are_converted_when_they_are_read_and_written() {
         let patched = cluster
             .send("PATCH", &format!("{}/a", of("v2")), &merge, json!({"port": "82"}).to_string())
             .await;
-        assert_eq!(serde_json::from_slice::<Value>(&body_bytes(patched)).unwrap()["port"], "82");
+        assert_eq!(body_json(patched)["port"], "82");
         assert_eq!(events.line().await, "DELETED a");
         assert_eq!(cluster.get(&format!("{}/a", of("v1"))).await["port"], 82);
     });

@@ -16,7 +16,7 @@ async fn check(cluster: &TestCluster, rows: &[(&str, &str, &str, &str, u16, &str
         let response =
             cluster.send(method, target, &[("content-type", content_type)], (*body).to_owned()).await;
         let found = response.status().as_u16();
-        let status: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+        let status = body_json(response);
         let said = status["message"].as_str().unwrap_or_default();
         assert_eq!((found, said), (*code, *message), "{method} {target} {body}");
     }
@@ -351,7 +351,7 @@ fn applied_objects_are_normalized_like_created_ones() {
         let target = format!("{PODS}/a?fieldManager=x");
         let made = cluster.send("PATCH", &target, &[("content-type", APPLY)], body).await;
         assert_eq!(made.status(), 201);
-        let made: Value = serde_json::from_slice(&body_bytes(made)).unwrap();
+        let made = body_json(made);
         assert_eq!(
             (&made["spec"]["priority"], &made["spec"]["containers"][0]["resources"]["limits"]),
             (&json!(7), &json!({"cpu": "1", "memory": "1Gi"}))

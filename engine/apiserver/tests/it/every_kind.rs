@@ -64,10 +64,7 @@ fn every_kind_is_created_read_and_deleted() {
                 )
                 .await;
             let table = [("accept", "application/json;as=Table;v=v1;g=meta.k8s.io")];
-            let table: Value = serde_json::from_slice(&body_bytes(
-                cluster.send("GET", &format!("{path}/x"), &table, "").await,
-            ))
-            .unwrap();
+            let table = body_json(cluster.send("GET", &format!("{path}/x"), &table, "").await);
             let names = table["columnDefinitions"]
                 .as_array()
                 .unwrap()

@@ -61,11 +61,10 @@ pub(super) fn webhook(ca_bundle: &str, path: &str) -> String {
 }
 
 /// Runs a test with these flags and three static tokens: `t-ana`, `t-root` and `t-bob`.
-fn run_with_flags<F, Fut>(flags: fn(&str) -> Vec<(&'static str, String)>, body: F)
-where
-    F: FnOnce(AccessTest) -> Fut,
-    Fut: Future<Output = ()>,
-{
+fn run_with_flags<Fut: Future<Output = ()>>(
+    flags: fn(&str) -> Vec<(&'static str, String)>,
+    body: impl FnOnce(AccessTest) -> Fut,
+) {
     let access = |ca_bundle: &str| {
         let flags: BTreeMap<String, String> =
             flags(ca_bundle).into_iter().map(|(name, value)| (name.to_owned(), value)).collect();

@@ -228,7 +228,7 @@ fn component_statuses_are_checked_on_request() {
         let accept = [("accept", "application/json;as=Table;v=v1;g=meta.k8s.io")];
         let response = cluster.send("GET", "/api/v1/componentstatuses", &accept, "").await;
         assert_eq!(response.headers()["warning"], "299 - \"v1 ComponentStatus is deprecated in v1.19+\"");
-        let table: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+        let table = body_json(response);
         let cells: Vec<&Value> = table["rows"].as_array().unwrap().iter().map(|row| &row["cells"]).collect();
         assert_eq!(
             json!(cells),

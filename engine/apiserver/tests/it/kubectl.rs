@@ -91,11 +91,7 @@ fn has_kubectl() -> bool {
     found
 }
 
-pub(super) fn run_live<F, Fut>(body: F)
-where
-    F: FnOnce(LiveServer) -> Fut,
-    Fut: Future<Output = ()>,
-{
+pub(super) fn run_live<Fut: Future<Output = ()>>(body: impl FnOnce(LiveServer) -> Fut) {
     if !has_kubectl() {
         return;
     }

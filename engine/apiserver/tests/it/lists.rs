@@ -111,7 +111,7 @@ fn a_table_has_upstreams_columns_and_cells() {
         tokio::time::sleep(Duration::from_secs(42)).await;
         let accept = [("accept", "application/json;as=Table;v=v1;g=meta.k8s.io,application/json")];
         let response = cluster.send("GET", &format!("{PODS}?limit=500"), &accept, "").await;
-        let table: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+        let table = body_json(response);
         let columns: Vec<&str> = table["columnDefinitions"]
             .as_array()
             .unwrap()

@@ -181,33 +181,19 @@ pub(crate) struct TestCluster {
 }
 
 pub(crate) fn config(etcd: &Etcd) -> ServerConfig {
-    ServerConfig {
-        etcd: Arc::new(etcd.client("apiserver")),
-        kubelets: Arc::new(FakeNodes),
-        backends: Arc::new(FakeNodes),
-        service_cluster_ip_range: "10.96.0.0/12".to_owned(),
-        event_ttl: Duration::from_secs(3600),
-        etcd_compaction_interval: Duration::from_secs(300),
-        public_address: None,
-        access: AccessOptions::default(),
-        audit: AuditConfig::default(),
-    }
+    let config = labkit_apiserver::testing::config(etcd.client("apiserver"));
+    ServerConfig { kubelets: Arc::new(FakeNodes), backends: Arc::new(FakeNodes), ..config }
 }
 
 /// Starts a server and runs the test. Fails if a component panicked.
-pub(crate) fn run_test<F, Fut>(body: F)
-where
-    F: FnOnce(Arc<TestCluster>) -> Fut,
-    Fut: Future<Output = ()>,
-{
+pub(crate) fn run_test<Fut: Future<Output = ()>>(body: impl FnOnce(Arc<TestCluster>) -> Fut) {
     run_test_with_members(1, body);
 }
 
-pub(crate) fn run_test_with_members<F, Fut>(members: u8, body: F)
-where
-    F: FnOnce(Arc<TestCluster>) -> Fut,
-    Fut: Future<Output = ()>,
-{
+pub(crate) fn run_test_with_members<Fut: Future<Output = ()>>(
+    members: u8,
+    body: impl FnOnce(Arc<TestCluster>) -> Fut,
+) {
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let etcd = Etcd::boot(&world, EtcdConfig { members, ..EtcdConfig::default() }).await;
         let (component, server) = start(&world, &etcd).await;
@@ -251,7 +237,7 @@ impl TestCluster {
         };
         let response = self.send(method, target, &[("content-type", content_type)], body).await;
         let code = response.status().as_u16();
-        (code, serde_json::from_slice(&body_bytes(response)).unwrap())
+        (code, body_json(response))
     }
 
     pub async fn get(&self, target: &str) -> Value {
@@ -347,6 +333,10 @@ pub(crate) fn body_bytes(response: Response) -> Bytes {
         Body::Full(bytes) => bytes,
         body => panic!("not whole: {body:?}"),
     }
+}
+
+pub(crate) fn body_json(response: Response) -> Value {
+    serde_json::from_slice(&body_bytes(response)).unwrap()
 }
 
 pub(crate) fn config_map(name: &str) -> Value {

@@ -153,7 +153,7 @@ async fn sent(
 ) -> (u16, String) {
     let response = cluster.send(method, target, &[("content-type", content_type)], body).await;
     let code = response.status().as_u16();
-    let status: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+    let status = body_json(response);
     (code, status["message"].as_str().unwrap_or_default().to_owned())
 }
 

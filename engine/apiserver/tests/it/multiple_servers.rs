@@ -16,11 +16,7 @@ async fn replica(world: &World, etcd: &Etcd, number: u8) -> TestCluster {
     TestCluster { world: world.clone(), etcd: etcd.clone(), component, server }
 }
 
-fn replicas<F, Fut>(body: F)
-where
-    F: FnOnce(Vec<TestCluster>) -> Fut,
-    Fut: Future<Output = ()>,
-{
+fn replicas<Fut: Future<Output = ()>>(body: impl FnOnce(Vec<TestCluster>) -> Fut) {
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let etcd = Etcd::boot(&world, EtcdConfig { members: 1, ..EtcdConfig::default() }).await;
         let mut labs = Vec::new();

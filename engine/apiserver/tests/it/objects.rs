@@ -165,7 +165,7 @@ fn patches_merge_lists_by_their_keys_or_replace_them() {
         let merge = json!({"metadata": {"labels": {"app": null, "x": "y"}}}).to_string();
         let headers = [("content-type", "application/merge-patch+json")];
         let response = cluster.send("PATCH", &format!("{DEPLOYMENTS}/web"), &headers, merge).await;
-        let merged: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+        let merged = body_json(response);
         assert_eq!(merged["metadata"]["labels"], json!({"x": "y"}));
     });
 }

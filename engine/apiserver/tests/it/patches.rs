@@ -9,7 +9,7 @@ impl TestCluster {
     async fn patch_as(&self, content_type: &str, target: &str, body: &str) -> (u16, Value) {
         let response = self.send("PATCH", target, &[("content-type", content_type)], body.to_owned()).await;
         let code = response.status().as_u16();
-        (code, serde_json::from_slice(&body_bytes(response)).unwrap())
+        (code, body_json(response))
     }
 }
 
@@ -52,7 +52,7 @@ fn strict_validation_refuses_duplicate_and_unknown_fields() {
         let response =
             cluster.send("POST", &format!("{CONFIG_MAPS}?fieldValidation=Strict"), &headers, twice).await;
         assert_eq!(response.status(), 400);
-        let status: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+        let status = body_json(response);
         let message = "ConfigMap in version \"v1\" cannot be handled as a ConfigMap: strict decoding error: duplicate field \"data.k\", unknown field \"foo\"";
         assert_eq!(status["message"], message);
         let response = cluster.send("POST", CONFIG_MAPS, &headers, twice).await;
@@ -138,8 +138,7 @@ fn every_write_updates_managed_fields() {
         assert_eq!(*fields(&found, "controller Update status"), json!({"f:status": {"f:replicas": {}}}));
 
         let headers = [("accept", "application/json"), (labkit_client::OMIT_MANAGED_FIELDS, "true")];
-        let lean: Value =
-            serde_json::from_slice(&body_bytes(cluster.send("GET", &path, &headers, "").await)).unwrap();
+        let lean = body_json(cluster.send("GET", &path, &headers, "").await);
         assert_eq!((lean["metadata"].get("managedFields"), &lean["spec"]), (None, &web["spec"]));
     });
 }

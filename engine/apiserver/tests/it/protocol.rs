@@ -66,7 +66,7 @@ fn discovery_lists_every_kind_in_both_forms() {
         let accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
         let response = cluster.send("GET", "/apis", &[("accept", accept)], "").await;
         let etag = response.headers()["etag"].to_str().unwrap().to_owned();
-        let list: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+        let list = body_json(response);
         assert_eq!(list["kind"], "APIGroupDiscoveryList");
         let groups: Vec<&str> = list["items"]
             .as_array()
@@ -145,8 +145,7 @@ fn objects_can_be_requested_as_yaml_or_metadata_only() {
         let text = String::from_utf8(body_bytes(response).to_vec()).unwrap();
         assert!(text.contains("data:\n  key: value\n"), "{text}");
         let accept = [("accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1")];
-        let list: Value =
-            serde_json::from_slice(&body_bytes(cluster.send("GET", CONFIG_MAPS, &accept, "").await)).unwrap();
+        let list = body_json(cluster.send("GET", CONFIG_MAPS, &accept, "").await);
         assert_eq!(
             (&list["kind"], list["items"][0].get("data")),
             (&json!("PartialObjectMetadataList"), None)

@@ -38,7 +38,7 @@ fn a_request_is_forwarded_to_the_pod() {
             let headers = [("authorization", "Bearer secret"), ("x-own", "1")];
             let path = format!("{PODS}/http:a:81/proxy/some%20path/?b=%2F");
             let response = cluster.send(method, &path, &headers, "text").await;
-            let answer: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+            let answer = body_json(response);
             let expected = json!({
                 "port": 81, "method": method, "target": "/some%20path/?b=%2F", "headers": ["x-own"], "body": "text",
             });

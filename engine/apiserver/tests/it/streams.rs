@@ -19,7 +19,7 @@ async fn bound(cluster: &TestCluster, node: &str) {
 async fn refusal(cluster: &TestCluster, method: &str, target: &str, headers: &[(&str, &str)]) -> String {
     let response = cluster.send(method, target, headers, "").await;
     let code = response.status().as_u16();
-    let body: Value = serde_json::from_slice(&body_bytes(response)).unwrap();
+    let body = body_json(response);
     format!("{code} {}", body["message"].as_str().unwrap())
 }
 

@@ -71,23 +71,19 @@ impl Backends for Webhooks {
 }
 
 /// Runs a test with webhooks that answer like this. The test gets the `caBundle` for them.
-pub(crate) fn run_with_webhooks<F, Fut>(answer: Webhook, body: F)
-where
-    F: FnOnce(Arc<TestCluster>, String) -> Fut,
-    Fut: Future<Output = ()>,
-{
+pub(crate) fn run_with_webhooks<Fut: Future<Output = ()>>(
+    answer: Webhook,
+    body: impl FnOnce(Arc<TestCluster>, String) -> Fut,
+) {
     run_with_webhooks_and_access(answer, |_| AccessOptions::default(), body);
 }
 
 /// The same with a server whose settings for access depend on the `caBundle`. The service exists before it starts.
-pub(crate) fn run_with_webhooks_and_access<F, Fut>(
+pub(crate) fn run_with_webhooks_and_access<Fut: Future<Output = ()>>(
     answer: Webhook,
     access: impl FnOnce(&str) -> AccessOptions,
-    body: F,
-) where
-    F: FnOnce(Arc<TestCluster>, String) -> Fut,
-    Fut: Future<Output = ()>,
-{
+    body: impl FnOnce(Arc<TestCluster>, String) -> Fut,
+) {
     let configure = |_: &World, ca_bundle: &str, config: &mut ServerConfig| {
         config.access = access(ca_bundle);
         ca_bundle.to_owned()

@@ -165,10 +165,6 @@ pub(crate) fn compilation_failed(source: &str, error: &ExprError) -> String {
 mod tests {
     use super::*;
 
-    fn messages(errors: Vec<StatusCause>) -> Vec<String> {
-        errors.into_iter().map(|error| format!("{}: {}", error.field, error.message)).collect()
-    }
-
     fn sized(rule: Value) -> Value {
         json!({"type": "object", "x-kubernetes-validations": [rule], "properties": {
             "min": {"type": "integer"}, "size": {"type": "integer"}, "ratio": {"type": "number"}, "namespace": {"type": "string"},
@@ -178,7 +174,7 @@ mod tests {
     #[track_caller]
     fn check_rules(schema: Value, is_root: bool, expected: &[&str]) {
         let site = RulePosition { path: "s", is_root, uncorrelated: None, cardinality: Some(1.0) };
-        let found = messages(validate_rules(&schema, &site, &mut Costs::default()));
+        let found = field::messages(&validate_rules(&schema, &site, &mut Costs::default()));
         assert_eq!(found.len(), expected.len(), "{found:?}");
         for (found, expected) in found.iter().zip(expected) {
             assert!(found.contains(expected), "{found}");
@@ -215,7 +211,7 @@ mod tests {
     fn rules_in_lists_without_a_limit_may_cost_little() {
         let errors = |rule: &str| {
             let site = RulePosition { path: "s", is_root: false, uncorrelated: None, cardinality: None };
-            messages(validate_rules(&sized(json!({"rule": rule})), &site, &mut Costs::default()))
+            field::messages(&validate_rules(&sized(json!({"rule": rule})), &site, &mut Costs::default()))
         };
         assert_eq!(errors("!has(self.min) || has(self.size)"), Vec::<String>::new());
         assert!(errors("self.list.exists(x, x == 'a')")[0].contains("exceeds budget"));

@@ -224,10 +224,6 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn messages(errors: Vec<StatusCause>) -> Vec<String> {
-        errors.into_iter().map(|error| format!("{}: {}", error.field, error.message)).collect()
-    }
-
     fn rooted(spec: Value) -> Schema {
         Schema::parse(&json!({"type": "object", "properties": {"spec": spec}}))
     }
@@ -237,7 +233,7 @@ mod tests {
         let (root, value) = (rooted(spec), json!({"metadata": {"name": "a"}, "spec": value}));
         let old = old.map(|old| json!({"metadata": {"name": "a"}, "spec": old}));
         let mut budget = BUDGET;
-        assert_eq!(messages(evaluate(&root, &value, old.as_ref(), "", true, &mut budget)), expected);
+        assert_eq!(field::messages(&evaluate(&root, &value, old.as_ref(), "", true, &mut budget)), expected);
     }
 
     fn sized(rule: Value) -> Value {
@@ -307,7 +303,7 @@ mod tests {
         let many: Vec<String> = (0..2_000).map(|number| number.to_string()).collect();
         let (root, value) = (rooted(sized(rule)), json!({"spec": {"list": many}}));
         let mut budget = BUDGET;
-        let errors = messages(evaluate(&root, &value, None, "", true, &mut budget));
+        let errors = field::messages(&evaluate(&root, &value, None, "", true, &mut budget));
         assert_eq!(errors.len(), 1);
         assert!(errors[0].contains("actual cost limit exceeded"), "{errors:?}");
     }

@@ -279,10 +279,7 @@ mod tests {
 
     #[track_caller]
     fn check(schema: Value, expected: &[&str]) {
-        let errors = validate(&schema, "s");
-        let found: Vec<String> =
-            errors.into_iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
-        assert_eq!(found, expected);
+        field::check(validate(&schema, "s"), expected);
     }
 
     #[test]

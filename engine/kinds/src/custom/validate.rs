@@ -425,14 +425,10 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn messages(errors: Vec<StatusCause>) -> Vec<String> {
-        errors.into_iter().map(|error| format!("{}: {}", error.field, error.message)).collect()
-    }
-
     #[track_caller]
     fn check(schema: Value, value: Value, expected: &[&str]) {
         let root = Schema::parse(&json!({"type": "object", "properties": {"spec": schema}}));
-        assert_eq!(messages(validate(&root, &json!({"spec": value}), None, "")), expected);
+        assert_eq!(field::messages(&validate(&root, &json!({"spec": value}), None, "")), expected);
     }
 
     #[test]
@@ -551,7 +547,10 @@ mod tests {
             &json!({"type": "object", "properties": {"a": {"type": "integer", "maximum": 1}, "b": {"type": "integer", "maximum": 1}}}),
         );
         let errors = validate(&root, &json!({"a": 5, "b": 6}), Some(&json!({"a": 5, "b": 5})), "");
-        assert_eq!(messages(errors), ["b: Invalid value: 6: b in body should be less than or equal to 1"]);
+        assert_eq!(
+            field::messages(&errors),
+            ["b: Invalid value: 6: b in body should be less than or equal to 1"]
+        );
     }
 
     #[test]
@@ -564,6 +563,6 @@ mod tests {
             "map[1]: Duplicate value: map[string]interface {}{\"name\":\"x\"}",
             "set[2]: Duplicate value: \"a\"",
         ];
-        assert_eq!(messages(duplicates(&schema, &value, "")), expected);
+        assert_eq!(field::messages(&duplicates(&schema, &value, "")), expected);
     }
 }

@@ -147,7 +147,7 @@ fn validate_report(device: &Value, allocated: &BTreeSet<String>, path: &str) -> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::devices::tests::check;
+    use crate::validation::field::check;
 
     fn result(device: &str) -> Value {
         json!({"request": "gpu", "driver": "a.example", "pool": "node1", "device": device})

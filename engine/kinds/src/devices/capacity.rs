@@ -109,13 +109,12 @@ fn validate_range(range: &Value, default: &Quantity, most: &Quantity, path: &str
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::devices::tests;
     use serde_json::json;
 
     #[track_caller]
     fn check(policy: Value, is_shared: bool, expected: &[&str]) {
         let capacity = json!({"value": "10Gi", "requestPolicy": policy});
-        tests::check(validate(&capacity, is_shared, "c"), expected);
+        field::check(validate(&capacity, is_shared, "c"), expected);
     }
 
     #[test]

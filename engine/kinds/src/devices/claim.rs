@@ -178,13 +178,12 @@ fn validate_device_request(request: &Value, path: &str) -> Vec<StatusCause> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::devices::tests;
 
     #[track_caller]
     fn check(devices: Value, expected: &[&str]) {
         let mut spec = json!({"devices": devices});
         set_defaults(&mut spec);
-        tests::check(validate(&spec, "spec"), expected);
+        field::check(validate(&spec, "spec"), expected);
     }
 
     #[test]

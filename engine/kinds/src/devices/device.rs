@@ -217,7 +217,7 @@ pub(crate) fn validate_binding(device: &Value, path: &str) -> Vec<StatusCause> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::devices::tests::check;
+    use crate::validation::field::check;
     use serde_json::json;
 
     #[test]

@@ -164,16 +164,9 @@ pub(crate) fn validate_raw(value: &Value, bytes_max: usize, path: &str) -> Optio
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
+mod tests {
     use super::*;
-
-    /// Compares errors in the form that clients read.
-    #[track_caller]
-    pub(crate) fn check(errors: Vec<StatusCause>, expected: &[&str]) {
-        let errors: Vec<String> =
-            errors.iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
-        assert_eq!(errors, expected);
-    }
+    use crate::validation::field::check;
 
     #[test]
     fn name_errors_match_upstream() {

@@ -59,12 +59,11 @@ fn validate(expression: &str, path: &str) -> Option<StatusCause> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::devices::tests;
     use serde_json::json;
 
     #[track_caller]
     fn check(expression: &str, expected: &[&str]) {
-        tests::check(validate_all(&[json!({"cel": {"expression": expression}})], "s"), expected);
+        field::check(validate_all(&[json!({"cel": {"expression": expression}})], "s"), expected);
     }
 
     #[test]
@@ -96,6 +95,6 @@ mod tests {
         );
         let errors = validate_all(&[json!({"cel": {"expression": "device.driver =="}})], "s");
         assert!(errors[0].message.contains("compilation failed: ERROR: <input>:1:"), "{errors:?}");
-        tests::check(validate_all(&[json!({})], "s"), &["s[0].cel: Required value"]);
+        field::check(validate_all(&[json!({})], "s"), &["s[0].cel: Required value"]);
     }
 }

@@ -98,7 +98,7 @@ fn validate_uses(claims: &[Value], names: &BTreeSet<&str>, path: &str) -> Vec<St
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::devices::tests::check;
+    use crate::validation::field::check;
     use serde_json::json;
 
     #[test]

@@ -90,10 +90,7 @@ mod tests {
     #[track_caller]
     fn check(old: Value, new: Value, expected: &[&str]) {
         let spec = |resources: Value| json!({"containers": [{"name": "c", "image": "nginx", "resources": resources}]});
-        let errors = validate(&spec(new), &spec(old));
-        let errors: Vec<String> =
-            errors.iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
-        assert_eq!(errors, expected);
+        field::check(validate(&spec(new), &spec(old)), expected);
     }
 
     #[test]

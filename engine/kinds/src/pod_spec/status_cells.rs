@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use labkit_api::{Object, Time};
 use serde_json::Value;
 
-use crate::json::{list, spec_of, status_of, text};
+use crate::json::{flag, list, spec_of, status_of, text};
 use crate::table;
 
 /// A pod's state in the form of `kubectl get pods`.
@@ -102,7 +102,7 @@ fn initialization(
             continue;
         }
         if is_sidecar && container.get("started") == Some(&Value::Bool(true)) {
-            *ready += usize::from(is_ready(container));
+            *ready += usize::from(flag(container, "ready"));
             continue;
         }
         let waiting_for = waiting.map(|waiting| text(waiting, "reason")).unwrap_or_default();
@@ -132,7 +132,7 @@ fn running(status: &Value, ready: &mut usize, reason: &mut String, restarts: &mu
             if exit_code(ended) != 0 {
                 failure = Some(reason.clone());
             }
-        } else if is_ready(container) && state.get("running").is_some() {
+        } else if flag(container, "ready") && state.get("running").is_some() {
             has_running = true;
             *ready += 1;
         }
@@ -159,10 +159,6 @@ fn termination_reason(ended: &Value) -> String {
 
 fn exit_code(ended: &Value) -> i64 {
     ended.get("exitCode").and_then(Value::as_i64).unwrap_or_default()
-}
-
-fn is_ready(container: &Value) -> bool {
-    container.get("ready") == Some(&Value::Bool(true))
 }
 
 fn has_condition(status: &Value, kind: &str) -> bool {

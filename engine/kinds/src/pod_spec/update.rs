@@ -148,9 +148,7 @@ mod tests {
 
     #[track_caller]
     fn check(old: Value, new: Value, expected: &[&str]) {
-        let errors: Vec<String> =
-            validate(&new, &old).iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
-        assert_eq!(errors, expected);
+        field::check(validate(&new, &old), expected);
     }
 
     #[test]

@@ -240,7 +240,7 @@ pub(crate) fn param_reference_cell(spec: &Value) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::devices::tests::check;
+    use crate::validation::field::check;
 
     #[test]
     fn policy_errors_match_upstream() {

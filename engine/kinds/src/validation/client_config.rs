@@ -143,9 +143,7 @@ mod tests {
 
     #[track_caller]
     fn check(config: Value, expected: &[&str]) {
-        let messages =
-            validate(&config, "c").into_iter().map(|error| format!("{}: {}", error.field, error.message));
-        assert_eq!(messages.collect::<Vec<_>>(), expected);
+        field::check(validate(&config, "c"), expected);
     }
 
     #[test]

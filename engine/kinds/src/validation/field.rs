@@ -148,6 +148,17 @@ pub fn validate_nonnegative_field(field: &str, value: Option<i64>) -> Option<Sta
     Some(invalid(field, value, "must be greater than or equal to 0"))
 }
 
+/// Formats errors as clients show them: `spec.replicas: Required value`.
+pub fn messages(errors: &[StatusCause]) -> Vec<String> {
+    errors.iter().map(|error| format!("{}: {}", error.field, error.message)).collect()
+}
+
+#[cfg(test)]
+#[track_caller]
+pub(crate) fn check(errors: Vec<StatusCause>, expected: &[&str]) {
+    assert_eq!(messages(&errors), expected);
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -308,9 +308,7 @@ mod tests {
     fn check(spec: Value, expected: &[&str]) {
         let mut errors = validate_limits(&spec, "spec");
         errors.extend(validate_policies(&spec, "spec"));
-        let errors: Vec<String> =
-            errors.iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
-        assert_eq!(errors, expected);
+        field::check(errors, expected);
     }
 
     fn indexed(mut more: Value) -> Value {

@@ -168,14 +168,8 @@ fn format_go_selector(expressions: &[Value]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::validation::field::check;
     use serde_json::json;
-
-    #[track_caller]
-    fn check(errors: Vec<StatusCause>, expected: &[&str]) {
-        let errors: Vec<String> =
-            errors.iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
-        assert_eq!(errors, expected);
-    }
 
     #[test]
     fn a_quota_accepts_only_supported_resources() {

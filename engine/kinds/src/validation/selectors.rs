@@ -125,14 +125,8 @@ pub(crate) fn as_json(value: &Value) -> FormattedValue {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::validation::field::check;
     use serde_json::json;
-
-    #[track_caller]
-    fn check(errors: Vec<StatusCause>, expected: &[&str]) {
-        let errors: Vec<String> =
-            errors.iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
-        assert_eq!(errors, expected);
-    }
 
     #[test]
     fn each_field_of_a_selector_is_validated() {

@@ -10,7 +10,7 @@ use super::admission_expressions::Scope;
 use super::selectors::validate_label_selector;
 use super::{client_config, field};
 use crate::json::{items_mut, items_of, list, text};
-use crate::kind::{AGE, Column};
+use crate::kind::{AGE, Column, Strategy};
 use crate::table;
 
 pub(crate) const COLUMNS: &[Column] = &[
@@ -21,25 +21,52 @@ pub(crate) const COLUMNS: &[Column] = &[
 const MATCH_CONDITIONS_MAX: usize = 64;
 const SECONDS: std::ops::RangeInclusive<i64> = 1..=30;
 
-/// Sets the defaults that all webhooks share, and those in `more`.
-pub(crate) fn set_defaults(object: &mut Object, more: &[(&str, &str)]) {
-    for webhook in items_mut(object.rest.get_mut("webhooks")) {
-        let Some(webhook) = webhook.as_object_mut() else { continue };
-        let mut fill = |name: &str, value: Value| {
-            webhook.entry(name).or_insert(value);
-        };
-        fill("failurePolicy", json!("Fail"));
-        fill("matchPolicy", json!("Equivalent"));
-        fill("namespaceSelector", json!({}));
-        fill("objectSelector", json!({}));
-        fill("timeoutSeconds", json!(10));
-        for (name, value) in more {
-            fill(name, json!(value));
+/// The strategy of both kinds.
+pub(crate) struct WebhookConfigurations {
+    /// Fields of a webhook that only this kind has, with their defaults.
+    pub own_defaults: &'static [(&'static str, &'static str)],
+}
+
+impl Strategy for WebhookConfigurations {
+    fn set_defaults(&self, object: &mut Object) {
+        for webhook in items_mut(object.rest.get_mut("webhooks")) {
+            let Some(webhook) = webhook.as_object_mut() else { continue };
+            let mut fill = |name: &str, value: Value| {
+                webhook.entry(name).or_insert(value);
+            };
+            fill("failurePolicy", json!("Fail"));
+            fill("matchPolicy", json!("Equivalent"));
+            fill("namespaceSelector", json!({}));
+            fill("objectSelector", json!({}));
+            fill("timeoutSeconds", json!(10));
+            for (name, value) in self.own_defaults {
+                fill(name, json!(value));
+            }
+            if let Some(service) =
+                webhook.get_mut("clientConfig").and_then(|config| config.get_mut("service"))
+            {
+                set_missing_field(service, "port", json!(443));
+            }
+            set_scopes(webhook, "rules");
         }
-        if let Some(service) = webhook.get_mut("clientConfig").and_then(|config| config.get_mut("service")) {
-            set_missing_field(service, "port", json!(443));
+    }
+
+    fn prepare_for_create(&self, object: &mut Object) {
+        object.metadata.generation = 1;
+    }
+
+    fn prepare_for_update(&self, object: &mut Object, old: &Object) {
+        if object.rest.get("webhooks") != old.rest.get("webhooks") {
+            object.metadata.generation = old.metadata.generation + 1;
         }
-        set_scopes(webhook, "rules");
+    }
+
+    fn validate(&self, object: &Object) -> Vec<StatusCause> {
+        validate(object)
+    }
+
+    fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
+        vec![json!(webhooks(object).len()), table::age(object, now)]
     }
 }
 
@@ -56,14 +83,7 @@ fn set_missing_field(value: &mut Value, name: &str, default: Value) {
     }
 }
 
-/// Increments `metadata.generation` if the webhooks changed.
-pub(crate) fn count_generation(object: &mut Object, old: &Object) {
-    if object.rest.get("webhooks") != old.rest.get("webhooks") {
-        object.metadata.generation = old.metadata.generation + 1;
-    }
-}
-
-pub(crate) fn validate(object: &Object) -> Vec<StatusCause> {
+fn validate(object: &Object) -> Vec<StatusCause> {
     let mut errors = Vec::new();
     let mut names: Vec<&str> = Vec::new();
     for (index, webhook) in webhooks(object).iter().enumerate() {
@@ -142,10 +162,6 @@ pub(crate) fn validate_match_conditions(owner: &Value, path: &str, errors: &mut 
 /// Returns an error for a value that is not in the list.
 pub(crate) fn supported(path: String, value: &str, values: &[&str]) -> Option<StatusCause> {
     (!value.is_empty() && !values.contains(&value)).then(|| field::not_supported(path, value, values))
-}
-
-pub(crate) fn cells(object: &Object, now: Timestamp) -> Vec<Value> {
-    vec![json!(webhooks(object).len()), table::age(object, now)]
 }
 
 fn webhooks(object: &Object) -> &[Value] {

@@ -1,12 +1,13 @@
 //! Defaults, validation and columns that workloads share: selector, pod template, replicas.
 
+use jiff::Timestamp;
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::field::{self, FormattedValue, format_go_map};
 use crate::json::{items_of, list, string_map, texts};
-use crate::pod_spec;
+use crate::{pod_spec, table};
 
 /// Sets defaults in the pod template at `path`. Missing parents are created, as Go's struct fields always exist.
 pub(crate) fn set_template_defaults(object: &mut Object, path: &[&str]) {
@@ -124,6 +125,16 @@ pub(crate) fn format_label_selector(selector: &Value) -> String {
     )
 }
 
+/// Appends the cells AGE, CONTAINERS, IMAGES and SELECTOR to a workload's own cells. Its spec is at `path`.
+pub(crate) fn cells<const N: usize>(
+    own: [Value; N],
+    object: &Object,
+    path: &[&str],
+    now: Timestamp,
+) -> Vec<Value> {
+    own.into_iter().chain([table::age(object, now)]).chain(wide_cells(object, path)).collect()
+}
+
 /// The cells CONTAINERS, IMAGES and SELECTOR of wide tables.
 pub(crate) fn wide_cells(object: &Object, path: &[&str]) -> [Value; 3] {
     let below = |tail: &[&str]| object.at(&[path, tail].concat());
@@ -138,5 +149,5 @@ pub(crate) fn wide_cells(object: &Object, path: &[&str]) -> [Value; 3] {
         Some(Ok(selector)) => selector.to_string(),
         _ => String::new(),
     };
-    [join("name"), join("image"), crate::table::or_none(&selector)]
+    [join("name"), join("image"), table::or_none(&selector)]
 }

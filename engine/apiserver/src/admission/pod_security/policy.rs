@@ -161,9 +161,7 @@ mod tests {
             (policy.enforce.to_string(), policy.warn.to_string()),
             (enforce.to_owned(), warn.to_owned())
         );
-        let found: Vec<String> =
-            found.iter().map(|cause| format!("{}: {}", cause.field, cause.message)).collect();
-        assert_eq!(found, errors);
+        assert_eq!(labkit_kinds::validation::field::messages(&found), errors);
     }
 
     #[test]

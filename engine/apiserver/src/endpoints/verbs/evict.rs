@@ -5,6 +5,7 @@ use futures::future::BoxFuture;
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, Status, StatusCause, StatusDetails, Time};
 use labkit_client::Response;
+use labkit_kinds::conditions;
 use labkit_kinds::groups::core::pods;
 use labkit_kinds::groups::policy::pod_disruption_budgets;
 use labkit_kinds::kind::Subresource;
@@ -81,7 +82,7 @@ async fn use_budget(request: &ResourceRequest, dry_run: bool, now: Time) -> Resu
             return Err(Status::failure(500, "", message));
         }
     };
-    if !is_ready(&pod) && may_evict_unready_pods(budget) {
+    if !conditions::is_true(&pod, "Ready") && may_evict_unready_pods(budget) {
         return Ok(());
     }
     let update = UpdateOptions { subresource: Some(Subresource::Status), dry_run };
@@ -159,11 +160,6 @@ fn count(budget: &Object, name: &str) -> i64 {
 fn selects_pod(budget: &Object, pod: &Object) -> bool {
     let selector = budget.at(&["spec", "selector"]).map(LabelSelector::from_value);
     matches!(selector, Some(Ok(selector)) if selector.matches(&pod.metadata.labels))
-}
-
-fn is_ready(pod: &Object) -> bool {
-    let conditions = pod.at(&["status", "conditions"]).and_then(Value::as_array);
-    conditions.into_iter().flatten().any(|found| found["type"] == "Ready" && found["status"] == "True")
 }
 
 #[cfg(test)]

@@ -183,12 +183,11 @@ fn validate_mutation(mutation: &Value, scope: &Scope, path: &str) -> Vec<StatusC
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::devices::tests;
 
     #[track_caller]
     fn check(mutation: Value, expected: &[&str]) {
         let scope = Scope { dialect: Dialect::Mutations, ..Scope::of(&Value::Null) };
-        tests::check(validate_mutation(&mutation, &scope, "m"), expected);
+        field::check(validate_mutation(&mutation, &scope, "m"), expected);
     }
 
     #[test]

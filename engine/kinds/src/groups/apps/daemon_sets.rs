@@ -116,19 +116,15 @@ impl Strategy for DaemonSets {
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let status = |name: &str| json!(object.i64_at(&["status", name]).unwrap_or_default());
-        let [containers, images, selector] = workload::wide_cells(object, &["spec"]);
-        vec![
+        let own = [
             status("desiredNumberScheduled"),
             status("currentNumberScheduled"),
             status("numberReady"),
             status("updatedNumberScheduled"),
             status("numberAvailable"),
             table::labels(object.at(&["spec", "template", "spec", "nodeSelector"])),
-            table::age(object, now),
-            containers,
-            images,
-            selector,
-        ]
+        ];
+        workload::cells(own, object, &["spec"], now)
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {

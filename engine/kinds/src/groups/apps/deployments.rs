@@ -8,7 +8,6 @@ use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field, update_generation};
 use crate::pod_spec::warnings as pod_warnings;
-use crate::table;
 use crate::validation::{field, workload};
 
 pub static KIND: Kind = Kind {
@@ -102,16 +101,12 @@ impl Strategy for Deployments {
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let status = |name: &str| object.i64_at(&["status", name]).unwrap_or_default();
         let desired = object.i64_at(&["spec", "replicas"]).unwrap_or_default();
-        let [containers, images, selector] = workload::wide_cells(object, &["spec"]);
-        vec![
+        let own = [
             json!(format!("{}/{desired}", status("readyReplicas"))),
             json!(status("updatedReplicas")),
             json!(status("availableReplicas")),
-            table::age(object, now),
-            containers,
-            images,
-            selector,
-        ]
+        ];
+        workload::cells(own, object, &["spec"], now)
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {

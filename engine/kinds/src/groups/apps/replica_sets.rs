@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field, update_generation};
 use crate::pod_spec::warnings as pod_warnings;
-use crate::table;
 use crate::validation::workload;
 
 pub(crate) static KIND: Kind = Kind {
@@ -64,16 +63,12 @@ impl Strategy for ReplicaSets {
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         let status = |name: &str| json!(object.i64_at(&["status", name]).unwrap_or_default());
-        let [containers, images, selector] = workload::wide_cells(object, &["spec"]);
-        vec![
+        let own = [
             json!(object.i64_at(&["spec", "replicas"]).unwrap_or_default()),
             status("replicas"),
             status("readyReplicas"),
-            table::age(object, now),
-            containers,
-            images,
-            selector,
-        ]
+        ];
+        workload::cells(own, object, &["spec"], now)
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {

@@ -243,10 +243,7 @@ mod tests {
 
     #[track_caller]
     fn check(rules: Value, expected: &[&str]) {
-        let errors = validate_scaling_rules(&rules, "up");
-        let errors: Vec<String> =
-            errors.iter().map(|error| format!("{}: {}", error.field, error.message)).collect();
-        assert_eq!(errors, expected);
+        field::check(validate_scaling_rules(&rules, "up"), expected);
     }
 
     #[test]

@@ -133,18 +133,14 @@ impl Strategy for CronJobs {
             None => "<none>".to_owned(),
             time => table::since(time, now),
         };
-        let [containers, images, selector] = workload::wide_cells(object, &["spec", "jobTemplate", "spec"]);
-        vec![
+        let own = [
             json!(object.str_at(&["spec", "schedule"]).unwrap_or_default()),
             or_none(object.str_at(&["spec", "timeZone"]).unwrap_or_default()),
             json!(suspend),
             json!(list(status_of(object), "active").len()),
             json!(last),
-            table::age(object, now),
-            containers,
-            images,
-            selector,
-        ]
+        ];
+        workload::cells(own, object, &["spec", "jobTemplate", "spec"], now)
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {

@@ -140,16 +140,8 @@ impl Strategy for Jobs {
             None if parallelism > 1 => format!("{succeeded}/1 of {parallelism}"),
             None => format!("{succeeded}/1"),
         };
-        let [containers, images, selector] = workload::wide_cells(object, &["spec"]);
-        vec![
-            json!(status(object)),
-            json!(completions),
-            json!(duration(object, now)),
-            table::age(object, now),
-            containers,
-            images,
-            selector,
-        ]
+        let own = [json!(status(object)), json!(completions), json!(duration(object, now))];
+        workload::cells(own, object, &["spec"], now)
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
