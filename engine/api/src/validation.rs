@@ -197,22 +197,6 @@ fn is_key_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.')
 }
 
-/// An address range.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Cidr(ipnet::IpNet);
-
-/// Parses `10.9.8.0/24`. Leading zeros are not allowed.
-pub fn cidr(text: &str) -> Option<Cidr> {
-    crate::cidr::parse(text).map(Cidr)
-}
-
-impl Cidr {
-    /// Whether the other range contains this one and is larger.
-    pub fn is_strictly_within(&self, other: &Cidr) -> bool {
-        other.0.contains(&self.0) && self.0.prefix_len() > other.0.prefix_len()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -286,15 +270,5 @@ mod tests {
         check(is_valid_port_name, "a--b", &["must not contain consecutive hyphens"]);
         assert_eq!(is_valid_port_num(0), ["must be between 1 and 65535, inclusive"]);
         assert_eq!(is_valid_port_num(80), [""; 0]);
-    }
-
-    #[test]
-    fn address_ranges_can_contain_each_other() {
-        let within =
-            |inner: &str, outer: &str| cidr(inner).unwrap().is_strictly_within(&cidr(outer).unwrap());
-        assert!(within("10.1.2.0/24", "10.0.0.0/8") && within("10.0.0.0/8", "0.0.0.0/0"));
-        assert!(within("fd00::/64", "fd00::/8"));
-        assert!(!within("10.0.0.0/8", "10.0.0.0/8") && !within("11.0.0.0/16", "10.0.0.0/8"));
-        assert!(!within("fd00::/64", "0.0.0.0/0"));
     }
 }

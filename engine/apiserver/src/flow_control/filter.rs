@@ -19,7 +19,6 @@ use super::statistics::{REASONS, Rejection};
 use crate::audit::{Audit, Classification};
 use crate::codec::respond;
 use crate::endpoints::query::Query;
-use crate::metrics::gauge;
 
 /// A request waits for a quarter of its timeout at most. This is a quarter of `--request-timeout`.
 const WAIT_MAX: Duration = Duration::from_secs(15);
@@ -30,7 +29,7 @@ static UID_HEADERS: [HeaderName; 2] = [
 ];
 
 static IN_QUEUE: Metric =
-    gauge("apiserver_current_inqueue_requests", &["request_kind"], "Requests that wait for a seat.");
+    Metric::gauge("apiserver_current_inqueue_requests", &["request_kind"], "Requests that wait for a seat.");
 
 /// The flow control of one server.
 #[derive(Debug)]

@@ -3,26 +3,26 @@
 use labkit_client::{Metric, Metrics, Observations};
 use labkit_kinds::flow_control::level::Limits;
 
-use crate::metrics::{counter, gauge, histogram};
+use crate::metrics::histogram;
 
 const LEVEL: &[&str] = &["priority_level"];
 const SCHEMA: &[&str] = &["flow_schema", "priority_level"];
 const SECONDS: &[f64] = &[0.0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 15.0, 30.0];
 
 static DISPATCHED: Metric =
-    counter("apiserver_flowcontrol_dispatched_requests_total", SCHEMA, "Requests that got a seat.");
-static REJECTED: Metric = counter(
+    Metric::counter("apiserver_flowcontrol_dispatched_requests_total", SCHEMA, "Requests that got a seat.");
+static REJECTED: Metric = Metric::counter(
     "apiserver_flowcontrol_rejected_requests_total",
     &["flow_schema", "priority_level", "reason"],
     "Requests that got no seat.",
 );
 static WAITING: [Metric; 2] = [
-    gauge("apiserver_flowcontrol_current_inqueue_requests", SCHEMA, "Requests that wait in a queue."),
-    gauge("apiserver_flowcontrol_current_inqueue_seats", SCHEMA, "Seats that waiting requests need."),
+    Metric::gauge("apiserver_flowcontrol_current_inqueue_requests", SCHEMA, "Requests that wait in a queue."),
+    Metric::gauge("apiserver_flowcontrol_current_inqueue_seats", SCHEMA, "Seats that waiting requests need."),
 ];
 static EXECUTING: [Metric; 2] = [
-    gauge("apiserver_flowcontrol_current_executing_requests", SCHEMA, "Requests that have a seat."),
-    gauge("apiserver_flowcontrol_current_executing_seats", SCHEMA, "Seats that are taken."),
+    Metric::gauge("apiserver_flowcontrol_current_executing_requests", SCHEMA, "Requests that have a seat."),
+    Metric::gauge("apiserver_flowcontrol_current_executing_seats", SCHEMA, "Seats that are taken."),
 ];
 pub(super) static QUEUE_LENGTH: Metric = histogram(
     "apiserver_flowcontrol_request_queue_length_after_enqueue",
@@ -43,14 +43,18 @@ pub(super) static EXECUTION: Metric = histogram(
     "How long requests held their seat.",
 );
 static LIMITS: [Metric; 4] = [
-    gauge("apiserver_flowcontrol_nominal_limit_seats", LEVEL, "The seats that a level has by its shares."),
-    gauge("apiserver_flowcontrol_lower_limit_seats", LEVEL, "The seats that a level never lends."),
-    gauge(
+    Metric::gauge(
+        "apiserver_flowcontrol_nominal_limit_seats",
+        LEVEL,
+        "The seats that a level has by its shares.",
+    ),
+    Metric::gauge("apiserver_flowcontrol_lower_limit_seats", LEVEL, "The seats that a level never lends."),
+    Metric::gauge(
         "apiserver_flowcontrol_upper_limit_seats",
         LEVEL,
         "The most seats that a level can have by borrowing.",
     ),
-    gauge(
+    Metric::gauge(
         "apiserver_flowcontrol_current_limit_seats",
         LEVEL,
         "The seats of a level after lending and borrowing.",

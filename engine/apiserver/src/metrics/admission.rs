@@ -8,7 +8,7 @@ use std::time::Duration;
 use labkit_client::{Metric, Metrics, Observations};
 use tokio::time::Instant;
 
-use super::{counter, histogram};
+use super::histogram;
 
 const SECONDS: &[f64] = &[0.005, 0.025, 0.1, 0.5, 1.0, 2.5];
 const NAMED: &[&str] = &["name", "operation", "rejected", "type"];
@@ -31,17 +31,17 @@ static WEBHOOK: Metric = histogram(
     &[0.005, 0.025, 0.1, 0.5, 1.0, 2.5, 10.0, 25.0],
     "How long an admission webhook took.",
 );
-static WEBHOOK_REQUESTS: Metric = counter(
+static WEBHOOK_REQUESTS: Metric = Metric::counter(
     "apiserver_admission_webhook_request_total",
     &["code", "name", "operation", "rejected", "type"],
     "Calls to an admission webhook.",
 );
-static WEBHOOK_REJECTIONS: Metric = counter(
+static WEBHOOK_REJECTIONS: Metric = Metric::counter(
     "apiserver_admission_webhook_rejection_count",
     &["error_type", "name", "operation", "rejection_code", "type"],
     "Requests that a webhook refused, or that failed because it could not be called.",
 );
-static WEBHOOK_FAILS_OPEN: Metric = counter(
+static WEBHOOK_FAILS_OPEN: Metric = Metric::counter(
     "apiserver_admission_webhook_fail_open_count",
     &["name", "type"],
     "Failed calls to a webhook that its failure policy ignored.",

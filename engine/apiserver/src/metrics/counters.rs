@@ -5,21 +5,26 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use labkit_client::{Metric, Metrics};
 
-use super::counter;
-
-static AUTHENTICATIONS: Metric =
-    counter("authentication_attempts", &["result"], "Requests by the result of their authentication.");
-static AUTHORIZATIONS: Metric =
-    counter("authorization_attempts_total", &["result"], "Requests by the result of their authorization.");
-static AUDIT_LEVELS: Metric = counter(
+static AUTHENTICATIONS: Metric = Metric::counter(
+    "authentication_attempts",
+    &["result"],
+    "Requests by the result of their authentication.",
+);
+static AUTHORIZATIONS: Metric = Metric::counter(
+    "authorization_attempts_total",
+    &["result"],
+    "Requests by the result of their authorization.",
+);
+static AUDIT_LEVELS: Metric = Metric::counter(
     "apiserver_audit_level_total",
     &["level"],
     "Requests by the level that the audit policy gave them.",
 );
-static AUDIT_EVENTS: Metric = counter("apiserver_audit_event_total", &[], "Events for the audit log.");
+static AUDIT_EVENTS: Metric =
+    Metric::counter("apiserver_audit_event_total", &[], "Events for the audit log.");
 static AUDIT_ERRORS: Metric =
-    counter("apiserver_audit_error_total", &["plugin"], "Audit events that could not be written.");
-static AUDIT_REJECTIONS: Metric = counter(
+    Metric::counter("apiserver_audit_error_total", &["plugin"], "Audit events that could not be written.");
+static AUDIT_REJECTIONS: Metric = Metric::counter(
     "apiserver_audit_requests_rejected_total",
     &[],
     "Requests that failed because their audit event could not be written.",

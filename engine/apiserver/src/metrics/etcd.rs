@@ -5,14 +5,14 @@ use std::sync::{Mutex, MutexGuard};
 use labkit_client::{Metric, Metrics, Observations};
 use tokio::time::Instant;
 
-use super::{REQUEST_SECONDS, counter, histogram};
+use super::{REQUEST_SECONDS, histogram};
 
 const LABELS: &[&str] = &["group", "operation", "resource"];
 
 static DURATION: Metric =
     histogram("etcd_request_duration_seconds", LABELS, REQUEST_SECONDS, "How long requests to etcd took.");
-static REQUESTS: Metric = counter("etcd_requests_total", LABELS, "Requests to etcd.");
-static ERRORS: Metric = counter("etcd_request_errors_total", LABELS, "Requests to etcd that failed.");
+static REQUESTS: Metric = Metric::counter("etcd_requests_total", LABELS, "Requests to etcd.");
+static ERRORS: Metric = Metric::counter("etcd_request_errors_total", LABELS, "Requests to etcd that failed.");
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Operation {

@@ -14,25 +14,15 @@ pub(crate) mod storage;
 
 use labkit_client::{Metric, MetricKind};
 
-type Labels = &'static [&'static str];
-
 /// Upper bounds for the durations of requests to the server and to etcd.
 pub(crate) const REQUEST_SECONDS: &[f64] = &[
     0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1.0, 1.25, 1.5, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0, 10.0, 15.0,
     20.0, 30.0, 45.0, 60.0,
 ];
 
-pub(crate) const fn counter(name: &'static str, labels: Labels, help: &'static str) -> Metric {
-    Metric { name, help, kind: MetricKind::Counter, labels }
-}
-
-pub(crate) const fn gauge(name: &'static str, labels: Labels, help: &'static str) -> Metric {
-    Metric { name, help, kind: MetricKind::Gauge, labels }
-}
-
 pub(crate) const fn histogram(
     name: &'static str,
-    labels: Labels,
+    labels: &'static [&'static str],
     bounds: &'static [f64],
     help: &'static str,
 ) -> Metric {

@@ -13,14 +13,14 @@ use labkit_api::Verb;
 use labkit_client::{Body, Metric, Metrics, Observations, Response};
 use labkit_kinds::kind::Subresource;
 
-use super::{REQUEST_SECONDS, counter, gauge, histogram};
+use super::{REQUEST_SECONDS, histogram};
 use crate::codec::decode;
 use crate::endpoints::query::Query;
 use crate::endpoints::request_info::RequestInfo;
 
 const LABELS: &[&str] = &["component", "group", "resource", "scope", "subresource", "verb", "version"];
 
-static TOTAL: Metric = counter(
+static TOTAL: Metric = Metric::counter(
     "apiserver_request_total",
     &["code", "component", "dry_run", "group", "resource", "scope", "subresource", "verb", "version"],
     "Requests by the code of their answer.",
@@ -43,34 +43,34 @@ static SIZES: Metric = histogram(
     &[1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9],
     "The bytes of responses to reads, before compression.",
 );
-static TERMINATIONS: Metric = counter(
+static TERMINATIONS: Metric = Metric::counter(
     "apiserver_request_terminations_total",
     &["code", "component", "group", "resource", "scope", "subresource", "verb", "version"],
     "Requests that the server ended because of overload or a timeout.",
 );
 static LONG_RUNNING: Metric =
-    gauge("apiserver_longrunning_requests", LABELS, "Open watches and streams of logs.");
-static WATCH_EVENTS: Metric = counter(
+    Metric::gauge("apiserver_longrunning_requests", LABELS, "Open watches and streams of logs.");
+static WATCH_EVENTS: Metric = Metric::counter(
     "apiserver_watch_events_total",
     &["group", "resource", "version"],
     "Events that watches have sent.",
 );
-static DEPRECATED: Metric = gauge(
+static DEPRECATED: Metric = Metric::gauge(
     "apiserver_requested_deprecated_apis",
     &["group", "removed_release", "resource", "subresource", "version"],
     "1 for each deprecated API that a client has used.",
 );
 static IN_FLIGHT: Metric =
-    gauge("apiserver_current_inflight_requests", &["request_kind"], "Requests under way.");
-static USERS: Metric = counter(
+    Metric::gauge("apiserver_current_inflight_requests", &["request_kind"], "Requests under way.");
+static USERS: Metric = Metric::counter(
     "authenticated_user_requests",
     &["username"],
     "Authenticated requests by the class of their user.",
 );
 static HANDSHAKE_ERRORS: Metric =
-    counter("apiserver_tls_handshake_errors_total", &[], "Connections whose TLS handshake failed.");
+    Metric::counter("apiserver_tls_handshake_errors_total", &[], "Connections whose TLS handshake failed.");
 static START_TIME: Metric =
-    gauge("process_start_time_seconds", &[], "When the server started, in seconds since 1970.");
+    Metric::gauge("process_start_time_seconds", &[], "When the server started, in seconds since 1970.");
 
 /// The values of the label `username`. As upstream, only the first five users have a series of their own.
 const USER_CLASSES: [&str; 7] = [

@@ -9,7 +9,6 @@ use labkit_kinds::conditions;
 use labkit_kinds::groups::apiregistration::api_services;
 use labkit_kinds::kind::Kind;
 
-use super::{counter, gauge};
 use crate::extensions::served_kinds::ServedKinds;
 use crate::registry::Registry;
 
@@ -18,29 +17,51 @@ const SIZE_TIMEOUT: Duration = Duration::from_secs(1);
 
 const KIND: &[&str] = &["group", "resource"];
 
-static OBJECTS: Metric =
-    gauge("apiserver_storage_objects", &["resource"], "Stored objects of the kinds that were asked for.");
+static OBJECTS: Metric = Metric::gauge(
+    "apiserver_storage_objects",
+    &["resource"],
+    "Stored objects of the kinds that were asked for.",
+);
 static CACHE: [Metric; 7] = [
-    gauge("apiserver_resource_objects", KIND, "Stored objects of the kinds that were asked for."),
-    gauge("apiserver_watch_cache_capacity", KIND, "The number of changes that a watch cache can keep."),
-    gauge("apiserver_watch_cache_resource_version", KIND, "The revision that a watch cache has reached."),
-    counter(
+    Metric::gauge("apiserver_resource_objects", KIND, "Stored objects of the kinds that were asked for."),
+    Metric::gauge(
+        "apiserver_watch_cache_capacity",
+        KIND,
+        "The number of changes that a watch cache can keep.",
+    ),
+    Metric::gauge(
+        "apiserver_watch_cache_resource_version",
+        KIND,
+        "The revision that a watch cache has reached.",
+    ),
+    Metric::counter(
         "apiserver_watch_cache_initializations_total",
         KIND,
         "Lists from etcd that filled a watch cache.",
     ),
-    counter("apiserver_storage_events_received_total", KIND, "Events that the server received from etcd."),
-    counter("apiserver_watch_cache_events_received_total", KIND, "Events that a watch cache received."),
-    counter(
+    Metric::counter(
+        "apiserver_storage_events_received_total",
+        KIND,
+        "Events that the server received from etcd.",
+    ),
+    Metric::counter(
+        "apiserver_watch_cache_events_received_total",
+        KIND,
+        "Events that a watch cache received.",
+    ),
+    Metric::counter(
         "apiserver_watch_cache_events_dispatched_total",
         KIND,
         "Events that a watch cache offered to watches.",
     ),
 ];
 static SIZE: Metric =
-    gauge("apiserver_storage_size_bytes", &["storage_cluster_id"], "The size of etcd's database.");
-static UNAVAILABLE: Metric =
-    gauge("aggregator_unavailable_apiservice", &["name"], "1 if an APIService is not available, else 0.");
+    Metric::gauge("apiserver_storage_size_bytes", &["storage_cluster_id"], "The size of etcd's database.");
+static UNAVAILABLE: Metric = Metric::gauge(
+    "aggregator_unavailable_apiservice",
+    &["name"],
+    "1 if an APIService is not available, else 0.",
+);
 
 pub(crate) async fn write(metrics: &Metrics, registry: &Registry, served: &ServedKinds) {
     // Kinds that share their storage are counted once, with the first of them.

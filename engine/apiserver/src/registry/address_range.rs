@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
+use ipnet::Ipv4Net;
+
 /// Random addresses come from the first 65,536 addresses of a range; clients can request any address. Recorded labs
 /// depend on this value: a replay must allocate the same addresses.
 const RANDOM_ADDRESSES_MAX: u32 = 65_536;
@@ -10,22 +12,15 @@ const RANDOM_ADDRESSES_MAX: u32 = 65_536;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct AddressRange {
     text: String,
-    base: u32,
-    /// Number of addresses, without the first and the last of the range.
-    size: u32,
+    network: Ipv4Net,
 }
 
 impl AddressRange {
     /// Parses a range such as `10.96.0.0/12`.
     pub fn parse(text: &str) -> Option<AddressRange> {
-        let (base, bits) = text.split_once('/')?;
-        let (base, bits) = (u32::from(base.parse::<Ipv4Addr>().ok()?), bits.parse::<u32>().ok()?);
-        if !(1..=30).contains(&bits) {
-            return None;
-        }
-        let all = 1_u64 << (32 - bits);
-        let base = base & !(u32::try_from(all - 1).ok()?);
-        Some(AddressRange { text: text.to_owned(), base, size: u32::try_from(all - 2).ok()? })
+        let network =
+            labkit_api::cidr::parse_v4(text).filter(|network| (1..=30).contains(&network.prefix_len()))?;
+        Some(AddressRange { text: text.to_owned(), network })
     }
 
     /// The range as it was written.
@@ -35,12 +30,12 @@ impl AddressRange {
 
     /// The first address. In the cluster's own range it belongs to `default/kubernetes`.
     pub fn first(&self) -> Ipv4Addr {
-        Ipv4Addr::from(self.base + 1)
+        Ipv4Addr::from(u32::from(self.network.network()) + 1)
     }
 
+    /// The network address and the broadcast address are not part of the range.
     pub fn contains(&self, ip: Ipv4Addr) -> bool {
-        let offset = u32::from(ip).wrapping_sub(self.base);
-        (1..=self.size).contains(&offset)
+        self.network.network() < ip && ip < self.network.broadcast()
     }
 
     /// Returns a free random address. The lower part of the range is used only when the upper part is full.
@@ -49,10 +44,10 @@ impl AddressRange {
         taken: &BTreeSet<Ipv4Addr>,
         mut random: impl FnMut() -> u32,
     ) -> Option<Ipv4Addr> {
-        let size = self.size.min(RANDOM_ADDRESSES_MAX);
+        let size = (u32::from(self.network.hostmask()) - 1).min(RANDOM_ADDRESSES_MAX);
         let reserved = (size / 16).clamp(16, 256).min(size);
         let upper = size - reserved;
-        let ip = |offset: u32| Ipv4Addr::from(self.base + 1 + offset);
+        let ip = |offset: u32| Ipv4Addr::from(u32::from(self.first()) + offset);
         let start = if upper == 0 { 0 } else { random() % upper };
         let above = (0..upper).map(|step| reserved + (start + step) % upper);
         above.chain(0..reserved).map(ip).find(|ip| !taken.contains(ip))

@@ -33,11 +33,7 @@ pub(crate) fn supported_or_empty(format: &str) -> &str {
 pub(crate) fn is_valid(format: &str, text: &str) -> bool {
     match format {
         "byte" => base64::engine::general_purpose::STANDARD.decode(text).is_ok(),
-        "cidr" => text.split_once('/').is_some_and(|(address, bits)| {
-            let bits = bits.parse::<u8>().ok();
-            address.parse::<Ipv4Addr>().is_ok() && bits.is_some_and(|bits| bits <= 32)
-                || address.parse::<Ipv6Addr>().is_ok() && bits.is_some_and(|bits| bits <= 128)
-        }),
+        "cidr" => labkit_api::cidr::parse(text).is_some(),
         "date" => text.len() == 10 && text.parse::<jiff::civil::Date>().is_ok(),
         "date-time" | "datetime" => text.contains(['T', 't']) && text.parse::<jiff::Timestamp>().is_ok(),
         "duration" => is_duration(text),

@@ -3,6 +3,8 @@
 
 use std::net::IpAddr;
 
+use ipnet::IpNet;
+
 /// Returns the error message for an invalid address.
 pub(crate) fn validate_ip(text: &str) -> Option<String> {
     let Some(ip) = parse(text) else {
@@ -21,20 +23,20 @@ pub(crate) fn validate_ip(text: &str) -> Option<String> {
 pub(crate) fn validate_cidr(text: &str) -> Option<String> {
     let invalid = || Some("must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)".to_owned());
     let Some((address, length)) = text.split_once('/') else { return invalid() };
-    let (Some(ip), Ok(bits)) = (parse(address), length.parse::<u32>()) else { return invalid() };
-    if bits > if ip.is_ipv4() { 32 } else { 128 } || length.starts_with('+') {
+    let (Some(ip), Ok(bits)) = (parse(address), length.parse::<u8>()) else { return invalid() };
+    let Some(range) = IpNet::new(ip, bits).ok().filter(|_| !length.starts_with('+')) else {
         return invalid();
-    }
+    };
     if address.parse::<IpAddr>().is_err() || length.len() > 1 && length.starts_with('0') {
         return Some("must not have leading 0s in IP or prefix length".to_owned());
     }
     if is_mapped(ip) {
         return Some("must not have an IPv4-mapped IPv6 address".to_owned());
     }
-    if ip != masked(ip, bits) {
+    if ip != range.network() {
         return Some("must not have bits set beyond the prefix length".to_owned());
     }
-    let canonical = format!("{ip}/{bits}");
+    let canonical = range.to_string();
     (text != canonical).then(|| format!("must be in canonical form ({canonical:?})"))
 }
 
@@ -51,15 +53,6 @@ fn parse(text: &str) -> Option<IpAddr> {
 
 fn is_mapped(ip: IpAddr) -> bool {
     matches!(ip, IpAddr::V6(ip) if ip.to_ipv4_mapped().is_some())
-}
-
-fn masked(ip: IpAddr, bits: u32) -> IpAddr {
-    match ip {
-        IpAddr::V4(ip) => IpAddr::V4((u32::from(ip) & u32::MAX.checked_shl(32 - bits).unwrap_or(0)).into()),
-        IpAddr::V6(ip) => {
-            IpAddr::V6((u128::from(ip) & u128::MAX.checked_shl(128 - bits).unwrap_or(0)).into())
-        }
-    }
 }
 
 #[cfg(test)]

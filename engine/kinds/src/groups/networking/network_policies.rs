@@ -109,19 +109,34 @@ fn validate_ip_block(block: &Value, path: &str) -> Vec<StatusCause> {
     if cidr.is_empty() {
         return vec![field::required(format!("{path}.cidr"), "")];
     }
-    let Some(outer) = labkit_api::validation::cidr(&cidr) else {
+    let Some(outer) = labkit_api::cidr::parse(&cidr) else {
         return vec![field::invalid(format!("{path}.cidr"), &cidr, INVALID_CIDR)];
     };
     let mut errors = Vec::new();
     for (index, except) in list(block, "except").iter().enumerate() {
         let (path, except) = (format!("{path}.except[{index}]"), text(except));
-        match labkit_api::validation::cidr(&except) {
+        match labkit_api::cidr::parse(&except) {
             None => errors.push(field::invalid(path, &except, INVALID_CIDR)),
-            Some(inner) if !inner.is_strictly_within(&outer) => {
+            Some(inner) if !outer.contains(&inner) || inner.prefix_len() == outer.prefix_len() => {
                 errors.push(field::invalid(path, &except, "must be a strict subset of `cidr`"));
             }
             Some(_) => {}
         }
     }
     errors
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_exception_is_a_strict_subset_of_its_range() {
+        let is_valid =
+            |cidr, except| validate_ip_block(&json!({"cidr": cidr, "except": [except]}), "b").is_empty();
+        assert!(is_valid("10.0.0.0/8", "10.1.2.0/24") && is_valid("0.0.0.0/0", "10.0.0.0/8"));
+        assert!(is_valid("fd00::/8", "fd00::/64"));
+        assert!(!is_valid("10.0.0.0/8", "10.0.0.0/8") && !is_valid("10.0.0.0/8", "11.0.0.0/16"));
+        assert!(!is_valid("0.0.0.0/0", "fd00::/64"));
+    }
 }
