@@ -213,9 +213,11 @@ async fn run_with_input(mut command: Command, stdin: &str) -> ClientOutput {
 }
 
 fn printed(output: Output) -> ClientOutput {
+    // Since 1.34, kubectl also names the namespace of a deleted object.
+    let deleted = regex::Regex::new(r#"" (force )?deleted from \S+ namespace"#).expect("a constant");
     ClientOutput {
         code: output.status.code().unwrap_or(-1),
-        stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
+        stdout: deleted.replace_all(&String::from_utf8_lossy(&output.stdout), "\" ${1}deleted").into_owned(),
         stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
     }
 }
