@@ -117,3 +117,14 @@ fn book_serve_ends_on_signals() {
     wait_for("it ends", || child.try_wait().unwrap().is_some());
     assert!(Path::new(&home.path().join("site/index.html")).is_file());
 }
+
+#[test]
+fn the_example_lab_of_the_readme_passes_lint() {
+    let example = |readme: &'static str| readme.split("```yaml\n").nth(1).unwrap().split("```").next().unwrap();
+    let lab = example(include_str!("../../../../README.md"));
+    assert_eq!(lab, example(include_str!("../../../../README.ko.md")));
+    let home = Home::new();
+    home.run(&["new", "lab", "two-replicas"]).exits_with(0);
+    home.write("two-replicas/lab.yaml", lab);
+    home.run(&["lint", "two-replicas", "--seeds", "1"]).exits_with(0);
+}
