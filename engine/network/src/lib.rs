@@ -34,7 +34,7 @@ pub use kernel::Kernel;
 pub use kube_proxy::{ProxyMode, run_kube_proxy};
 pub use load_balancers::run_service_controller;
 pub use message::{ConnectError, Message, Reply};
-pub use packet::{Cidr, Packet, Protocol, parse_range};
+pub use packet::{Packet, Protocol, parse_range};
 pub use passage::{Origin, Outcome, RuleStep, Walk};
 pub use policy::run_policy_agent;
 pub use route::{Place, Route, Sender, Topology, route};

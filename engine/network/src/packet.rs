@@ -77,20 +77,6 @@ pub fn parse_range(text: &str) -> Option<Ipv4Net> {
     labkit_api::cidr::parse_v4(text).or_else(|| text.parse::<Ipv4Addr>().ok().map(Ipv4Net::from))
 }
 
-/// The result of [`parse_range`], for crates that do not depend on `ipnet`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Cidr(Ipv4Net);
-
-impl Cidr {
-    pub fn parse(text: &str) -> Option<Cidr> {
-        parse_range(text).map(Cidr)
-    }
-
-    pub fn contains(self, address: Ipv4Addr) -> bool {
-        self.0.contains(&address)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
