@@ -19,18 +19,18 @@ const SMALL_NODES_MAX: u16 = 100;
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct ClusterSpec {
     /// The text of a kubeadm file with a `ClusterConfiguration`. It adds `etcd`, `apiServer`, `controllerManager`,
-    /// `scheduler` and `controlPlane`, with the file's `extraArgs`, `serviceSubnet` and `certSANs`. What the lab sets in
-    /// these fields wins. A lab cannot reach an external etcd: as many simulated members run on the control-plane nodes.
-    /// `labkit lint` names everything in the file that has no effect.
+    /// `scheduler` and `controlPlane`, with the file's `extraArgs`, `serviceSubnet` and `certSANs`. Values that the lab
+    /// sets in these fields take precedence. A lab cannot reach an external etcd, so the same number of simulated
+    /// members run on the control-plane nodes. `labkit lint` lists every setting in the file that has no effect.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kubeadm: Option<String>,
-    /// The store. Everything else needs it.
+    /// The etcd cluster. All other components require it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub etcd: Option<EtcdSpec>,
     /// The API server. Controllers, scheduler and nodes need it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub api_server: Option<ApiServerSpec>,
-    /// The controllers, in one process as upstream.
+    /// The controller manager, which runs all controllers in one process.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub controller_manager: Option<ControllerManagerSpec>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -42,14 +42,14 @@ pub struct ClusterSpec {
     /// Worker nodes with their kubelets.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub nodes: Option<NodesSpec>,
-    /// The network of services: kube-proxy on each node, CoreDNS and network policies. Without it, a pod reaches other
-    /// pods only by their addresses.
+    /// Service networking: kube-proxy on each node, CoreDNS and network policies. Without it, a pod reaches other pods
+    /// only by their addresses.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub network: Option<NetworkSpec>,
     /// The metrics server, for `kubectl top`: a Deployment in kube-system, and the APIService that registers its API.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metrics_server: Option<MetricsServerSpec>,
-    /// Container images and what their containers do, beyond the built-in ones.
+    /// Container images in addition to the built-in ones.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub images: BTreeMap<String, labkit_images::Image>,
 }
@@ -58,7 +58,7 @@ pub struct ClusterSpec {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct EtcdSpec {
-    /// How many members: 1, 3 or 5. They are named etcd1, etcd2, and so on.
+    /// The number of members: 1, 3 or 5. They are named etcd1, etcd2, and so on.
     pub members: u8,
     /// Interval of the leader's heartbeats; etcd's default is 100ms.
     pub heartbeat_interval: String,
@@ -104,7 +104,7 @@ pub(crate) type Flags = BTreeMap<String, String>;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct ApiServerSpec {
-    /// How many API servers share the store, behind a load balancer.
+    /// The number of API servers. They share one etcd cluster and run behind a load balancer.
     pub replicas: u8,
     /// Flags of kube-apiserver, without the dashes: `authorization-mode: RBAC`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -146,11 +146,11 @@ pub struct ControlPlaneSpec {}
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct NodesSpec {
-    /// How many workers. They are named worker1, worker2, and so on.
+    /// The number of worker nodes. They are named worker1, worker2, and so on.
     pub count: u16,
-    /// CPU of each, as a Kubernetes quantity.
+    /// The CPU capacity of each node, as a Kubernetes quantity.
     pub cpu: String,
-    /// Memory of each, as a Kubernetes quantity.
+    /// The memory capacity of each node, as a Kubernetes quantity.
     pub memory: String,
 }
 

@@ -14,9 +14,8 @@ pub struct Uses {
     pub cpu: Amount,
     /// Bytes of memory, as a Kubernetes quantity.
     pub memory: Amount,
-    /// CPUs that all replicas use together, like the work for their clients: with more replicas, each uses less. An
-    /// autoscaler needs such a load to find the right number. Replicas are the running containers with the same name in a
-    /// namespace.
+    /// CPU usage that is shared among all replicas, like client load: with more replicas, each uses less. An autoscaler
+    /// needs such a load to converge. Replicas are the running containers with the same name in a namespace.
     #[serde(skip_serializing_if = "Amount::is_zero")]
     pub shared_cpu: Amount,
 }

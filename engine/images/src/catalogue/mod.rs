@@ -36,17 +36,17 @@ pub const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
 #[serde(transparent)]
 pub struct Catalogue(pub BTreeMap<String, Image>);
 
-/// An image: how it is pulled, and what its containers do if they have no command of their own.
+/// An image: its pull behaviour, and the default behaviour of its containers.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct Image {
     /// Size of the image, which `kubectl describe` shows.
     pub size_bytes: u64,
     pub pull: Pull,
-    /// HTTP services on the pod's address; probes and checks reach them.
+    /// HTTP services on the pod's address, reachable by probes and checks.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub serves: Vec<HttpService>,
-    /// When and how the container ends by itself. Without it, it runs forever.
+    /// When and how the container exits on its own. If omitted, it runs forever.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exits: Option<Exits>,
     pub on_sigterm: OnSigterm,
@@ -56,7 +56,7 @@ pub struct Image {
     /// A built-in program of labkit that the containers run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub runs: Option<AddOn>,
-    /// Lines that it prints when it starts.
+    /// Lines that the container prints when it starts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub logs: Vec<String>,
     /// Contents of a built-in image. A lab cannot declare them.
@@ -71,10 +71,10 @@ pub struct Image {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct Pull {
-    /// How long the pull takes if the image is not on the node yet. By default the node decides.
+    /// How long the pull takes if the image is not on the node yet. By default, the node's setting applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub takes: Option<TextDuration>,
-    /// Why it cannot be pulled.
+    /// The reason why the image cannot be pulled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fails: Option<PullFailure>,
 }
@@ -93,9 +93,9 @@ pub enum PullFailure {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct Exits {
-    /// How long it runs.
+    /// How long the container runs.
     pub after: TextDuration,
-    /// Its exit code: 0 is success.
+    /// The exit code. 0 means success.
     pub code: i32,
 }
 
@@ -106,18 +106,18 @@ pub struct Exits {
 pub enum AddOn {
     /// The metrics server: collects the usage from the kubelets and serves `metrics.k8s.io/v1beta1`.
     MetricsServer,
-    /// CoreDNS: answers questions about the names of services and pods on port 53.
+    /// CoreDNS: resolves the names of services and pods on port 53.
     CoreDns,
 }
 
-/// What a container does when it is asked to stop.
+/// How a container reacts when it is asked to stop.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum OnSigterm {
-    /// It ends at once, with code 0.
+    /// The container exits immediately with code 0.
     #[default]
     Exits,
-    /// It keeps running until it is killed after the grace period (code 137).
+    /// The container keeps running until it is killed after the grace period (code 137).
     Ignores,
 }
 
@@ -126,7 +126,7 @@ pub enum OnSigterm {
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct HttpService {
     pub port: u16,
-    /// How long after the container's start the port opens.
+    /// The delay between the container's start and the opening of the port.
     #[serde(default, skip_serializing_if = "TextDuration::is_zero")]
     pub opens_after: TextDuration,
     /// Responses by path. Any other path returns 404.
@@ -142,7 +142,7 @@ pub struct HttpAnswer {
     pub code: u16,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub body: String,
-    /// A different status code some time after the container's start.
+    /// A change of the status code at a set time after the container starts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub then: Option<LaterAnswer>,
 }
