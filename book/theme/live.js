@@ -15,7 +15,7 @@
     passed: ["✓", word("done", "완료"), "passed"],
     soFar: ["✓", word("so far", "현재까지 충족"), "passed"],
     notYet: ["…", word("not yet", "아직 아님"), ""],
-    failed: ["✗", word("not right", "아직 아님"), "failed"],
+    failed: ["✗", word("failed", "아직 아님"), "failed"],
     skipped: ["-", word("later", "나중에"), ""],
   };
 

@@ -1,4 +1,4 @@
-//! The lab engine: reads a lab from YAML, boots its control plane, rereplays a submission, injects the faults,
+//! The lab engine: reads a lab from YAML, boots its control plane, replays a submission, injects the faults,
 //! evaluates the checks and writes the report.
 //!
 //! The parts, lowest first. A part imports only parts above it in this list:

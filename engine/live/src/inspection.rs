@@ -16,7 +16,7 @@ pub async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failur
         }
         Request::ExplainPacket { from, host, port, protocol } => {
             let report = cluster.explain_packet(&from, &host, port, protocol).await;
-            Ok(json!(report.map_err(|error| packet_failure(error))?))
+            Ok(json!(report.map_err(packet_failure)?))
         }
         Request::ExplainApiCall { audit_id } => {
             let report = cluster.request_reports().find(&audit_id);

@@ -58,7 +58,7 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
         let is_done = checked.current_task.is_none_or(|current| index < current);
         if !task.begun {
             if detail != Detail::Minimal {
-                page.extend(wrapped(screen, Style::Dim, &format!("{number} {title}")));
+                page.extend(wrapped(screen, Style::Dim, format!("{number} {title}")));
             }
             continue;
         }

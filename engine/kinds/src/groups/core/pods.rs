@@ -136,7 +136,7 @@ impl Strategy for Pods {
     }
 
     fn prepare_for_resize(&self, object: &mut Object, old: &Object) {
-        let [after, before] = [&*object, old].map(|object| spec_of(object));
+        let [after, before] = [&*object, old].map(spec_of);
         let spec = pod_spec::resize::resized_spec(after, before);
         restore_all_but_managed_fields(object, old);
         object.rest.insert("spec".to_owned(), spec);
@@ -148,7 +148,7 @@ impl Strategy for Pods {
             return vec![field::forbidden("", "static pods cannot be resized")];
         }
         let mut errors = self.validate(object);
-        let [after, before] = [object, old].map(|object| spec_of(object));
+        let [after, before] = [object, old].map(spec_of);
         errors.extend(pod_spec::resize::validate(after, before));
         errors
     }
