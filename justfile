@@ -8,19 +8,23 @@ check:
     .ci/check
     cargo run --quiet -p labkit-cli -- schema --check
 
-# What `check` complains of and a machine can mend.
+# Fixes the problems that `check` reports, where that can be automated.
 fix:
     cargo fmt --all
     cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
     cargo run --quiet -p labkit-cli -- schema
 
-# Compiles the .proto files of etcd and Kubernetes. Commit what it writes.
+# Compiles the .proto files of etcd and Kubernetes. Commit the result.
 protos:
     cargo run --quiet --manifest-path .ci/protos/Cargo.toml --target-dir target/protos
 
 # The whole suite, as CI runs it; or the tests whose name contains FILTER.
 test *FILTER:
     ./tests/run {{FILTER}}
+
+# The tests that need neither real time nor other programs. Requires cargo-nextest.
+test-fast *FILTER:
+    LABKIT_SEEDS=1 RUSTC_WRAPPER="$PWD/tests/rustc" cargo nextest run --release --workspace -E 'group(computing)' {{FILTER}}
 
 # Rewrites golden files. Read the diff.
 bless:
@@ -34,7 +38,7 @@ lab NAME:
 labs:
     cargo run --release -- lint
 
-# Plays a lab with your own kubectl and etcdctl.
+# Starts a lab for your own kubectl and etcdctl.
 start NAME:
     cargo run --release -- start {{NAME}}
 
@@ -54,8 +58,8 @@ install *WHEEL:
 bench *NAMES:
     .ci/bench {{NAMES}}
 
-# Fuzzes one of the targets in tests/fuzz/fuzz_targets for a while. Wants cargo-fuzz and a C++ compiler. The stable
-# compiler does, because it is told to take the flags of a nightly one.
+# Fuzzes one of the targets in tests/fuzz/fuzz_targets for a while. Requires cargo-fuzz and a C++ compiler.
+# RUSTC_BOOTSTRAP makes the stable compiler accept the flags of a nightly one.
 fuzz TARGET SECONDS="60":
     cd tests && RUSTC_BOOTSTRAP=1 CARGO_PROFILE_DEV_DEBUG=0 \
         cargo fuzz run --dev {{TARGET}} -- -max_total_time={{SECONDS}} -max_len=4096 -rss_limit_mb=4096

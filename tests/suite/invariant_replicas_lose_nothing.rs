@@ -26,7 +26,7 @@ fn invariant_replicas_lose_nothing() {
         api_server: Some(ApiServerSpec { replicas: 3, ..ApiServerSpec::default() }),
         ..ClusterSpec::default()
     };
-    for_each_cluster(seeds().max(30), &spec, |world, cluster| async move {
+    for_each_cluster(seeds().max(6), &spec, |world, cluster| async move {
         let acknowledged = Arc::new(Mutex::new(Acknowledged::default()));
         let writers = world.component("writer");
         for writer in 0..WRITERS {

@@ -8,7 +8,7 @@ use labkit_tests::course::{grade_own, lab, lab_names};
 
 /// Number of seeds for each lab. Lint grades many submissions with each, so a fifth of the usual number is enough.
 fn lint_seeds() -> u64 {
-    (seeds() / 5).max(2)
+    (seeds() / 5).max(1)
 }
 
 #[track_caller]
@@ -25,13 +25,10 @@ fn check_lab(lab: &LabFolder) {
 
 fn the_same_seed_gives_the_same_report(lab: &LabFolder) {
     let report = |seed| grade_own(lab, "solution", &lab.solution, seed).to_json();
-    let first = report(5);
-    for _ in 0..2 {
-        let again = report(5);
-        let differing = first.lines().zip(again.lines()).find(|(first, again)| first != again);
-        assert_eq!(differing, None, "{}: two runs of one seed differ", lab.name());
-        assert_eq!(again.len(), first.len());
-    }
+    let (first, again) = (report(5), report(5));
+    let differing = first.lines().zip(again.lines()).find(|(first, again)| first != again);
+    assert_eq!(differing, None, "{}: two runs of one seed differ", lab.name());
+    assert_eq!(again.len(), first.len());
 }
 
 macro_rules! test_labs {

@@ -1,25 +1,15 @@
-//! Lab 2.4, tested on several seeds. The course has its own tests for the other labs.
+//! Grades lab 2.4 as an example of the course. `tests/suite/labs.rs` lints all labs.
 
 use labkit_lab::{
-    GradeOptions, LabFolder, Language, MemoryFiles, Submission, Verdict, grade, lint_lab, load_submission,
+    GradeOptions, LabFolder, Language, MemoryFiles, Submission, Verdict, grade, load_submission,
 };
 
 use crate::lab;
-
-fn seeds() -> u64 {
-    std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(1)
-}
 
 fn solution(lab: &LabFolder, seed: u64) -> labkit_lab::Report {
     let options =
         GradeOptions { seed, trusted: true, submission: "solution".into(), ..GradeOptions::default() };
     grade(lab, &lab.solution, &options)
-}
-
-#[test]
-fn kill_the_leader_passes_lint() {
-    let result = lint_lab(&lab("session-2/kill-the-leader"), seeds());
-    assert!(result.problems.is_empty(), "{:#?}", result.problems);
 }
 
 #[test]
