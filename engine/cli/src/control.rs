@@ -172,7 +172,7 @@ fn not_running(wanted: &str, running: &[LabState]) -> Failure {
     let message = text!("the lab {wanted} is not running", "실습 {wanted}은(는) 실행 중이 아닙니다");
     Failure::usage(message).next(match names(running).as_str() {
         "" => format!("labkit start {wanted}").into(),
-        names => text!("running now: {names}", "지금 실행 중: {names}"),
+        names => text!("currently running: {names}", "지금 실행 중: {names}"),
     })
 }
 
@@ -181,7 +181,11 @@ fn no_lab_running(state: &State) -> Failure {
     let next = match unfinished(state).first() {
         Some((name, found)) => {
             let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
-            text!("{end}; labkit start {word} continues it", "{end}. 이어서 하려면: labkit start {word}", end)
+            text!(
+                "{end}; to continue, run labkit start {word}",
+                "{end}. 이어서 하려면: labkit start {word}",
+                end
+            )
         }
         None => text!("labkit start LAB (labkit lists the labs)", "labkit start LAB (실습 목록: labkit)"),
     };
@@ -196,7 +200,7 @@ fn terminals_lab_not_running(own: &str, running: &[LabState]) -> Failure {
     let (first, env, names) = (&running[0].name, running[0].env(), names(running));
     let env = shell_quoted(&env.display().to_string());
     Failure::usage(message).next(text!(
-        "running now: {names}. To use this terminal for {first}: . {env}; for one command: --lab {first}",
+        "currently running: {names}. To use this terminal for {first}: . {env}; for one command: --lab {first}",
         "지금 실행 중: {names}. 이 터미널을 {first}에 연결하려면: . {env}; 명령 하나에만 지정하려면: --lab {first}"
     ))
 }

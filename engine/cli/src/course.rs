@@ -195,7 +195,7 @@ fn as_path(word: &str) -> Option<PathBuf> {
 pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
     let whole = path.canonicalize().map_err(|error| {
         cannot_read(path, &error).next(text!(
-            "LAB is a name or number of a lab in the course, or the path of a lab folder",
+            "LAB is a name or number of a lab in the course, or the path to a lab folder",
             "LAB은 강의에 있는 이름이나 번호, 또는 실습 폴더의 경로입니다"
         ))
     })?;

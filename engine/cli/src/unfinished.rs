@@ -45,7 +45,7 @@ pub fn describe_end(name: &str, found: &JournalSummary) -> Text {
             place
         ),
         Some(EndReason::Idle) => text!(
-            "{name} stopped automatically {ago}, after 12 hours without use ({place})",
+            "{name} stopped automatically {ago}, after 12 hours of inactivity ({place})",
             "{name} 실습을 12시간 동안 쓰지 않아 {ago} 저절로 끝났습니다 ({place})",
             ago,
             place

@@ -144,7 +144,8 @@ impl Pool {
                 WorkerReply::Interrupted => return Ok(None),
                 WorkerReply::TimedOut => {
                     let seconds = self.answer_timeout.as_secs();
-                    let message = text!("no answer within {seconds} s", "{seconds}초 안에 응답이 없었습니다");
+                    let message =
+                        text!("no response within {seconds} s", "{seconds}초 안에 응답이 없었습니다");
                     return Ok(Some(self.failed(Outcome::OverLimit, &message)));
                 }
                 WorkerReply::Exited => own.end(),
@@ -185,7 +186,7 @@ impl Pool {
         let over = |message: Text| (Outcome::OverLimit, message);
         match exit.status.signal() {
             Some(signal) if signal == Signal::SIGXCPU as i32 => over(text!(
-                "the submission used more than {seconds} s of processor time",
+                "the submission used more than {seconds} s of CPU time",
                 "CPU 시간을 {seconds}초 넘게 썼습니다"
             )),
             _ if says("memory allocation of") => over(text!(
@@ -223,7 +224,7 @@ impl Pool {
             Answer::Panicked(message) => GradeResult::Failed(Outcome::EngineBug, vec![message]),
             Answer::Ready(_) | Answer::Script(_) => {
                 let message = text!(
-                    "the grading process sent an unexpected answer",
+                    "the grading process sent an unexpected response",
                     "채점 프로세스가 예상하지 못한 응답을 보냈습니다"
                 );
                 self.failed(Outcome::EngineBug, &message)

@@ -37,7 +37,7 @@ pub async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failur
             Ok(json!(reports))
         }
         Request::ControlPlaneNodes {} => Ok(json!(cluster.spec().control_plane_nodes())),
-        _ => Err(Failure::usage(text!("this command needs a lab", "이 명령은 실습에서만 쓸 수 있습니다"))),
+        _ => Err(Failure::usage(text!("this command requires a lab", "이 명령은 실습에서만 쓸 수 있습니다"))),
     }
 }
 
@@ -58,7 +58,7 @@ fn no_request(audit_id: &str) -> Failure {
         "감사 ID가 {audit_id}인 요청이 없습니다"
     ));
     failure.next(text!(
-        "labkit explain request lists the newest requests; reads by components are not recorded",
+        "labkit explain request lists the most recent requests; reads by components are not recorded",
         "최근 요청 목록: labkit explain request. 컴포넌트가 읽기만 한 요청은 남기지 않습니다"
     ))
 }

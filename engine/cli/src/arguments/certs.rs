@@ -9,7 +9,7 @@ use super::LabSelector;
 pub struct CertsArguments {
     #[command(subcommand)]
     pub verb: CertsVerb,
-    /// Only this node [default: all nodes of the control plane].
+    /// Run only on this node [default: all control plane nodes].
     #[arg(long, global = true, value_name = "NODE")]
     pub node: Option<String>,
     #[command(flatten)]
@@ -18,11 +18,11 @@ pub struct CertsArguments {
 
 #[derive(Debug, Clone, PartialEq, Subcommand)]
 pub enum CertsVerb {
-    /// Show when each certificate expires, on the lab's clock.
+    /// Show when each certificate expires, according to the lab's clock.
     CheckExpiration,
     /// Renew certificates for a year. A component uses its new certificate after a restart.
     Renew {
-        /// A certificate as `check-expiration` lists it, or all.
+        /// The certificate to renew, as listed by `check-expiration`, or `all`.
         #[arg(default_value = "all")]
         certificate: String,
     },

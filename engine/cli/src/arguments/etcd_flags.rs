@@ -84,7 +84,7 @@ fn add_variables(
         }
         if given.contains_key(&name) {
             return Err(Failure::usage(text!(
-                "{variable} is set and --{name} is given: unset the variable or omit the flag",
+                "{variable} conflicts with --{name}: unset the variable or omit the flag",
                 "{variable} 변수와 --{name} 플래그를 함께 쓸 수 없습니다. 변수를 지우거나 플래그를 빼세요"
             )));
         }

@@ -15,50 +15,51 @@ pub struct ExplainArguments {
 
 #[derive(Debug, Subcommand)]
 pub enum ExplainVerb {
-    /// Show why the scheduler chose a pod's node, or none.
+    /// Show why the scheduler placed a pod on its node, or why it could not place the pod.
     ///
-    /// For each node: the plugin that rejected it and its message, or the score of each plugin. A plugin's raw score is
-    /// normalized to a number from 0 to 100 and multiplied by the plugin's weight; the highest sum wins.
+    /// For each node, shows either the plugin that rejected it and why, or the score from each plugin. A plugin's raw
+    /// score is normalized to a number from 0 to 100 and multiplied by the plugin's weight; the node with the highest
+    /// total wins.
     Schedule(ExplainScheduleArguments),
     /// Show the rules and policies that apply to the next packet from a pod.
     Packet(ExplainPacketArguments),
     /// Show what the API server decided about a request.
     ///
-    /// The user, the decisions of authorization and of each admission plugin, and the revision that the request wrote to
-    /// etcd. `kubectl -v=8` prints the audit ID of each request, and the audit log has it, too. Without an ID, lists the
-    /// newest requests.
+    /// Shows the user, the authorization decision, the result of each admission plugin, and the revision that the
+    /// request wrote to etcd. `kubectl -v=8` prints the audit ID of each request, which also appears in the audit log.
+    /// If no ID is given, lists the most recent requests.
     Request(ExplainRequestArguments),
 }
 
 #[derive(Debug, Args)]
 pub struct ExplainScheduleArguments {
-    /// The pod's name.
+    /// Name of the pod.
     #[arg(value_name = "POD")]
     pub pod: String,
-    /// The pod's namespace.
+    /// Namespace of the pod.
     #[arg(short, long, value_name = "NAMESPACE", default_value = "default")]
     pub namespace: String,
-    /// The output format, as in kubectl; json is the same as --json.
+    /// The output format, as in kubectl. `-o json` is equivalent to --json.
     #[arg(short, long, value_enum, value_name = "FORMAT")]
     pub output: Option<ExplainFormat>,
 }
 
 #[derive(Debug, Args)]
 pub struct ExplainPacketArguments {
-    /// The pod that sends the packet: NAME or NAMESPACE/NAME.
+    /// The pod that sends the packet, as NAME or NAMESPACE/NAME.
     #[arg(value_name = "FROM")]
     pub packet_from: String,
-    /// The destination: a service, a node or an address, with its port.
+    /// The destination service, node or IP address, followed by a port.
     #[arg(value_name = "TO:PORT")]
     pub packet_to: String,
-    /// Send the packet with UDP instead of TCP.
+    /// Use UDP instead of TCP.
     #[arg(long)]
     pub udp: bool,
 }
 
 #[derive(Debug, Args)]
 pub struct ExplainRequestArguments {
-    /// The request's audit ID.
+    /// Audit ID of the request.
     #[arg(value_name = "AUDIT-ID")]
     pub audit_id: Option<String>,
 }

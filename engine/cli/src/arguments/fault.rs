@@ -18,112 +18,112 @@ pub struct FaultArguments {
 pub enum FaultVerb {
     /// Kill a process immediately, like SIGKILL. Its disk is preserved.
     Kill {
-        /// A component: etcd/leader, etcd/etcd1, apiServer, scheduler, kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
         target: String,
     },
     /// Freeze a process, like SIGSTOP.
     Pause {
-        /// A component: etcd/leader, etcd/etcd1, apiServer, scheduler, kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
         target: String,
     },
-    /// Cut a machine's power: node/worker2.
+    /// Cut the power to a machine, such as node/worker2.
     PowerOff {
-        /// A machine: node/worker1.
+        /// The target machine, such as node/worker1.
         target: String,
     },
-    /// Shut a machine down, after its kubelet has terminated the pods.
+    /// Shut down a machine after its kubelet has terminated the pods.
     ShutDown {
-        /// A machine: node/worker1.
+        /// The target machine, such as node/worker1.
         target: String,
     },
-    /// Kill an etcd member and lose everything that it had not synced to its disk.
+    /// Kill an etcd member and discard any data that it has not synced to disk.
     PowerLoss {
-        /// An etcd member: etcd/leader, etcd/etcd1.
+        /// The target etcd member, such as etcd/leader or etcd/etcd1.
         target: String,
     },
-    /// Drop all messages between groups: "etcd1 | etcd2, etcd3".
+    /// Drop all messages between groups of components, such as "etcd1 | etcd2, etcd3".
     Partition {
-        /// Two or more groups: "etcd1 | etcd2, etcd3".
+        /// Two or more groups of components separated by `|`, for example "etcd1 | etcd2, etcd3".
         link: String,
     },
-    /// Delay the messages between groups.
+    /// Delay messages between groups of components.
     Delay {
-        /// Two or more groups: "etcd1 | etcd2, etcd3".
+        /// Two or more groups of components separated by `|`, for example "etcd1 | etcd2, etcd3".
         link: String,
-        /// A duration: 200ms, 1s.
+        /// The delay to add, such as 200ms or 1s.
         by: String,
     },
-    /// Drop the messages between groups with a probability from 0 to 1.
+    /// Randomly drop messages between groups of components.
     Drop {
-        /// Two or more groups: "etcd1 | etcd2, etcd3".
+        /// Two or more groups of components separated by `|`, for example "etcd1 | etcd2, etcd3".
         link: String,
-        /// The probability that a message is lost: 0.3.
+        /// The probability that a message is dropped, from 0 to 1 (for example, 0.3).
         probability: f64,
     },
-    /// Delay each sync of an etcd member's disk.
+    /// Delay every disk sync on an etcd member.
     SlowDisk {
-        /// An etcd member: etcd/leader, etcd/etcd1.
+        /// The target etcd member, such as etcd/leader or etcd/etcd1.
         target: String,
-        /// A duration: 200ms, 1s.
+        /// The delay to add, such as 200ms or 1s.
         by: String,
     },
-    /// Fill an etcd member's disk, so that its writes fail, or a machine's, so that pods are evicted.
+    /// Fill the disk of an etcd member (so that writes fail) or of a machine (so that pods are evicted).
     FullDisk {
-        /// An etcd member or a machine: etcd/leader, node/worker1.
+        /// The target etcd member or machine, such as etcd/leader or node/worker1.
         target: String,
     },
-    /// Fill a machine's memory, so that pods are evicted.
+    /// Fill a machine's memory so that pods are evicted.
     FullMemory {
-        /// A machine: node/worker1.
+        /// The target machine, such as node/worker1.
         target: String,
     },
-    /// Flip a byte in an etcd member's log. The member notices it at its next start.
+    /// Flip a byte in an etcd member's log. The member detects the corruption the next time it starts.
     CorruptByte {
-        /// An etcd member: etcd/leader, etcd/etcd1.
+        /// The target etcd member, such as etcd/leader or etcd/etcd1.
         target: String,
     },
     /// Kill an etcd member and erase its disk. The member must then be removed and added again.
     WipeDisk {
-        /// An etcd member: etcd/leader, etcd/etcd1.
+        /// The target etcd member, such as etcd/leader or etcd/etcd1.
         target: String,
     },
-    /// Set a component's clock ahead or behind. Its dates become wrong; its timers do not change.
+    /// Set a component's clock ahead or behind. This affects its timestamps but not its timers.
     ClockSkew {
-        /// A component: etcd/leader, etcd/etcd1, apiServer, scheduler, kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
         target: String,
-        /// The offset: 10m, -30s.
+        /// The clock offset, such as 10m or -30s.
         #[arg(allow_hyphen_values = true)]
         by: String,
     },
-    /// Replace a certificate of the control plane with one that has expired.
+    /// Replace a control plane certificate with an expired one.
     ExpireCertificate {
-        /// A certificate: apiserver, apiserver-etcd-client, apiserver-kubelet-client, etcd-server, etcd-peer,
-        /// controller-manager.conf, scheduler.conf.
+        /// The certificate to replace. One of: apiserver, apiserver-etcd-client, apiserver-kubelet-client, etcd-server,
+        /// etcd-peer, controller-manager.conf, scheduler.conf.
         certificate: String,
     },
-    /// Replace a certificate authority of the control plane with another one of the same name.
+    /// Replace a control plane certificate authority with a different one that has the same name.
     SwapAuthority {
-        /// A certificate authority: ca, etcd-ca.
+        /// The certificate authority to replace, either ca or etcd-ca.
         certificate: String,
     },
-    /// Replace a server's certificate with one that was issued for other names.
+    /// Replace a server's certificate with one issued for different hostnames.
     WrongNames {
-        /// A certificate: apiserver, etcd-server, etcd-peer.
+        /// The certificate to replace. One of: apiserver, etcd-server, etcd-peer.
         certificate: String,
     },
-    /// Heal one fault by its ID, or all.
+    /// Heal the fault with the given ID, or all faults if no ID is given.
     Heal {
-        /// The ID from `labkit fault` [default: all].
+        /// ID of the fault, as listed by `labkit fault` [default: all faults].
         id: Option<String>,
     },
-    /// Stop a component gracefully, until `fault start`.
+    /// Stop a component gracefully. Use `labkit fault start` to start it again.
     Stop {
-        /// A component: etcd/leader, etcd/etcd1, apiServer, scheduler, kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
         target: String,
     },
     /// Start a component that was stopped or killed.
     Start {
-        /// A component: etcd/leader, etcd/etcd1, apiServer, scheduler, kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
         target: String,
     },
 }

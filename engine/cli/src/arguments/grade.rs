@@ -6,47 +6,49 @@ use clap::{Args, ValueEnum};
 
 #[derive(Debug, Args)]
 pub struct GradeArguments {
-    /// A lab's name, its number such as 2.4, or the path of its folder.
+    /// The lab's name, its number (such as 2.4), or the path to its folder.
     pub lab: String,
-    /// The class: a folder or ZIP file with one folder per student; or a single submission.
+    /// A folder or ZIP file that contains one folder per student, or a single submission.
     pub dir: PathBuf,
-    /// The number of submissions that are graded at the same time [default: one per core].
+    /// Number of submissions to grade in parallel [default: one per core].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=512))]
     pub jobs: Option<u64>,
     /// The output format.
     #[arg(long, value_enum)]
     pub format: Option<GradeFormat>,
-    /// Write a report per student and a summary into this folder.
+    /// Write a summary and one report per student to this folder.
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// Reuse the grades in --out whose lab and submission are unchanged; delete a report to grade it again.
+    /// Reuse the grades in --out if the lab and the submission have not changed. To regrade a submission, delete its
+    /// report.
     #[arg(long, requires = "out")]
     pub resume: bool,
     /// The student's name, if DIR is a single submission.
     #[arg(long, value_name = "ID")]
     pub student: Option<String>,
-    /// Write a Job for a Kubernetes cluster, which grades the class in several pods.
+    /// Print a Kubernetes Job manifest that grades the submissions across multiple pods.
     #[arg(long, value_enum, requires = "image", conflicts_with_all = ["out", "resume", "student", "format"])]
     pub on: Option<GradeOn>,
-    /// With --on: a container image that has labkit as its entrypoint.
+    /// Container image for the Job, with labkit as its entrypoint. Requires --on.
     #[arg(long, value_name = "IMAGE", requires = "on")]
     pub image: Option<String>,
-    /// With --on: the PersistentVolumeClaim with the class in submissions/; the reports go to grades/ on it.
+    /// PersistentVolumeClaim for the Job. Submissions are read from submissions/ and reports are written to grades/.
+    /// Requires --on.
     #[arg(long, value_name = "NAME", requires = "on", default_value = "labkit-class")]
     pub claim: String,
-    /// The number of parts to split the class into; without --on, grades the part with the number JOB_COMPLETION_INDEX.
+    /// Split the submissions into N shards. Without --on, grade only the shard given by $JOB_COMPLETION_INDEX.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub shards: Option<u64>,
-    /// Run the scripts in submissions, in a sandbox without a network; needs bubblewrap.
+    /// Run submitted scripts in a sandbox without network access. Requires bubblewrap.
     #[arg(long, conflicts_with = "on")]
     pub allow_scripts: bool,
     /// Ignore the observations that a submission reports from the student's own run, and use only the replayed run.
     #[arg(long)]
     pub replay_only: bool,
-    /// CPU seconds that one submission may use.
+    /// CPU time limit per submission, in seconds.
     #[arg(long, value_name = "SECONDS", default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub time_limit: u64,
-    /// MiB of memory that one submission may use.
+    /// Memory limit per submission, in MiB.
     #[arg(long, value_name = "MIB", default_value_t = 512, value_parser = clap::value_parser!(u64).range(16..=65_536))]
     pub memory: u64,
     /// Seconds to wait for a worker's answer [default: four times the time limit, plus 30].

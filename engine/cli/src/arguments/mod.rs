@@ -24,7 +24,7 @@ pub use node::NodeArguments;
 pub use raft::{RaftArguments, RaftVerb};
 pub use up::UpArguments;
 
-/// Hands-on labs about how Kubernetes works inside: real kubectl and etcdctl against a control plane that boots in
+/// Hands-on labs on Kubernetes internals: use the real kubectl and etcdctl against a control plane that boots in
 /// milliseconds.
 #[derive(Debug, Parser)]
 #[command(name = "labkit", version, disable_help_subcommand = false, infer_subcommands = false)]
@@ -39,16 +39,17 @@ pub struct Arguments {
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Global options")]
 pub struct Global {
-    /// The course's folder [default: the nearest parent folder with labs/course.yaml, else the built-in course].
+    /// Path to the course folder [default: the nearest parent folder that contains labs/course.yaml, or the built-in
+    /// course].
     #[arg(long, global = true, value_name = "DIR")]
     pub course: Option<PathBuf>,
-    /// The language, en or ko [default: the language of this terminal's lab, else LANG].
+    /// Output language, either en or ko [default: the language of this terminal's lab, or $LANG].
     #[arg(long, global = true, value_enum, value_name = "LANGUAGE", hide_possible_values = true)]
     pub lang: Option<LanguageTag>,
-    /// Print JSON.
+    /// Print the output as JSON.
     #[arg(long, global = true)]
     pub json: bool,
-    /// Print without colours, like NO_COLOR=1.
+    /// Disable colored output (same as setting NO_COLOR=1).
     #[arg(long, global = true)]
     pub no_color: bool,
 }
@@ -62,76 +63,78 @@ pub enum LanguageTag {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Take a 60-second tour, without kubectl.
+    /// Take a 60-second tour (kubectl is not required).
     ///
     /// Boots a control plane with three etcd members, kills the leader while a client writes, shows the messages
-    /// between the members, and explains one failed check. Begin here.
+    /// between the members, and explains one failed check. Start here if you are new to labkit.
     Tour(TourArguments),
     /// Start a lab with its own control plane, for use with kubectl and etcdctl.
     ///
-    /// The control plane runs in the background until `labkit stop`, even after this terminal closes. Prints the line
-    /// that points kubectl and etcdctl at it, and the first task. Your ~/.kube/config is not touched. Your work is
-    /// saved: if the lab's process ended without `labkit stop`, the lab continues where it was.
+    /// The control plane runs in the background until `labkit stop`, even after this terminal closes. Prints the first
+    /// task and a shell command that points kubectl and etcdctl at the lab. Your ~/.kube/config is not modified. Your
+    /// work is saved: if the lab's process ended without `labkit stop`, the lab resumes where you left off.
     Start(StartArguments),
-    /// Check the running lab: which checks pass, which do not yet, and why.
+    /// Check the running lab and explain any checks that fail.
     ///
     /// Run it as often as you like. For a check that fails, it prints what was expected, what was found, and where to
     /// look. It also lists the questions that are still open.
     Check(LiveArguments),
     /// Check continuously while you work.
     ///
-    /// Shows which checks pass, which do not yet, and why, and checks again whenever the lab changes. Keep it open in a
+    /// Shows which checks pass and why the others fail, and reruns them whenever the lab changes. Keep it open in a
     /// second terminal. Keys: n begins the next task, h gives a hint, l lists the labs, c checks now, q quits while the
     /// lab keeps running. Without a terminal it prints a line for each change; with --json, one JSON document per line.
     Watch(LiveArguments),
     /// Finish the current task with its current score, and begin the next one.
     ///
-    /// The current points of the task become final. When all checks of a task pass, the next task begins automatically and
+    /// Your score for the task becomes final. When all checks of a task pass, the next task begins automatically and
     /// this command is not needed.
     Next(LiveArguments),
     /// Get the next hint for the checks that still fail.
     ///
-    /// Each call gives one more hint, from a nudge to nearly the answer.
+    /// Each run reveals one more hint, starting with a gentle nudge and ending close to the answer.
     Hint(LiveArguments),
-    /// Answer a question of the lab.
+    /// Answer one of the lab's questions.
     ///
-    /// Some tasks ask about your observations. Without an ID, lists the questions.
+    /// Some tasks ask about your observations. If no ID is given, the questions are listed.
     Answer(AnswerArguments),
-    /// Inject a fault, or heal it.
+    /// Inject or heal a fault.
     ///
-    /// Without a verb, lists the faults and the possible targets. TARGET is a name such as etcd/etcd1, scheduler,
-    /// kubelet/worker2 or node/worker2 (the machine's power), or a role: etcd/leader, scheduler/leader,
-    /// controllerManager/leader. LINK is two groups: "etcd1 | etcd2, etcd3".
+    /// If no verb is given, lists the faults and the available targets. TARGET is a name such as etcd/etcd1, scheduler,
+    /// kubelet/worker2 or node/worker2 (the whole machine), or a role such as etcd/leader, scheduler/leader or
+    /// controllerManager/leader. LINK specifies the two sides of a connection, separated by `|`, for example "etcd1 |
+    /// etcd2, etcd3".
     Fault(FaultArguments),
-    /// Fast-forward the lab's time.
+    /// Fast-forward the lab's clock.
     ///
-    /// Every timer in between fires in order, so you do not have to wait 40 s for NotReady. Without a duration, prints the
-    /// lab's time.
+    /// Timers that expire along the way fire in order, so you do not have to wait 40 seconds for a node to become
+    /// NotReady. If no duration is given, prints the current lab time.
     Clock(ClockArguments),
-    /// Pause the lab's time.
+    /// Pause the lab's clock.
     ///
-    /// Requests are still answered, but no timer fires: there are no heartbeats, no expiring leases, no retries.
+    /// Requests are still served, but timers do not fire, so there are no heartbeats, lease expirations or retries.
     /// Continue with `labkit step` or `labkit resume`.
     Pause(LiveArguments),
-    /// Advance paused time by a step.
+    /// Advance the paused clock by one step.
     ///
-    /// A step is one second unless you give a duration. Every timer in between fires in order, then the time is paused
-    /// again.
+    /// A step is one second unless you specify a duration. Timers that expire during the step fire in order, and then
+    /// the clock is paused again.
     Step(StepArguments),
-    /// Resume the lab's time.
+    /// Resume the lab's clock.
     Resume(LiveArguments),
     /// Step through Raft, one message at a time.
     ///
-    /// Without a verb, shows each member's role, term, last index, committed index and applied index. While messages
-    /// are held, the lab's time is paused: no election starts unless you advance time with `labkit step`, and a write
-    /// waits until you have delivered the messages that commit it.
+    /// If no verb is given, shows each member's role, term, last index, committed index and applied index. While
+    /// messages are held, the lab's clock is paused: no election starts unless you advance time with `labkit step`, and
+    /// a write waits until you have delivered the messages that commit it.
     Raft(RaftArguments),
     /// Show what happened, message by message.
     ///
-    /// Shows the messages and faults of the running lab, else of the last run, without heartbeats. With --at, shows the
-    /// store or an object at a revision: etcd keeps every revision until it is compacted.
+    /// Shows the messages and faults of the running lab, or of the last run if no lab is running. Heartbeats are
+    /// omitted. With --at, shows the store or an object as it was at the given revision; etcd keeps every revision
+    /// until it is compacted.
     Timeline(TimelineArguments),
-    /// Show why something happens in the running lab.
+    /// Explain a decision made in the running lab.
     ///
     /// `labkit explain schedule POD` shows how the scheduler chose a node. `labkit explain packet FROM TO:PORT` follows
     /// the next packet from a pod through the rules of kube-proxy and the network policies, without sending it. `labkit
@@ -139,95 +142,97 @@ pub enum Command {
     Explain(ExplainArguments),
     /// Run a command on a node of the cluster, or open a shell there.
     ///
-    /// As over SSH: `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`, and the usual commands on
-    /// files. The exit code is the command's. Works in a lab and, in a terminal with its variables, with `labkit up`.
+    /// Works like SSH: you can run `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`, and the
+    /// usual file utilities. Exits with the exit code of the command. Available in a lab, or with `labkit up` in a
+    /// terminal where the cluster's environment variables are set.
     Node(NodeArguments),
-    /// Check or renew the certificates of the control plane.
+    /// Check or renew the control plane certificates.
     ///
-    /// Runs `kubeadm certs` on the nodes of the control plane, as `labkit node` does. Works in a lab that has such nodes
-    /// and, in a terminal with its variables, with `labkit up --control-plane`.
+    /// Runs `kubeadm certs` on the control plane nodes, in the same way as `labkit node`. Available in a lab that has
+    /// control plane nodes, or with `labkit up --control-plane` in a terminal where the cluster's environment variables
+    /// are set.
     Certs(CertsArguments),
     /// Show the components, their addresses and your points.
     Status(LiveArguments),
     /// Restart the running lab from the beginning, with a fresh cluster.
     ///
-    /// Ports and files stay the same, so your terminals keep working. Your best points in the course are kept, too, and
-    /// `labkit restore previous` brings back your work.
+    /// Ports and files stay the same, so your terminals keep working. Your best score is also kept, and `labkit restore
+    /// previous` brings back your work.
     Reset(LiveArguments),
-    /// Save the running lab's state, to return to it later.
+    /// Save the running lab's state so that you can return to it later.
     ///
     /// Saves everything that you have done so far. `labkit restore` brings the lab back to this moment as often as you
-    /// like, even after `labkit stop`: try something, and undo it.
+    /// like, even after `labkit stop`, so you can experiment and then undo your changes.
     Snapshot(SnapshotArguments),
-    /// Return the running lab to a snapshot.
+    /// Restore the running lab from a snapshot.
     ///
     /// Restarts the lab and replays the steps of the snapshot at their original times, as fast as possible. Ports,
     /// files and generated names stay the same, so your terminals keep working.
     Restore(RestoreArguments),
     /// Save your work as a submission.
     ///
-    /// Your writes, faults and answers go into DIR/submission.yaml with their times. `labkit run LAB --submission DIR`
-    /// grades it as your instructor will.
+    /// Your writes, faults and answers are saved to DIR/submission.yaml with their timestamps. `labkit run LAB
+    /// --submission DIR` grades it the same way your instructor will.
     Submit(SubmitArguments),
     /// Stop the running lab.
     ///
-    /// Stops the control plane and removes its files. Your work is saved: `labkit start LAB --continue` continues it,
-    /// and `labkit start LAB` begins from the start.
+    /// Stops the control plane and removes its files. Your work is saved: `labkit start LAB --continue` resumes it, and
+    /// `labkit start LAB` starts over.
     Stop(StopArguments),
-    /// Run a cluster without a lab, in this terminal.
+    /// Run a standalone cluster in the foreground, without a lab.
     ///
-    /// For your own experiments, and for test suites that need an API server. The flags are those of kube-apiserver, as
-    /// far as labkit supports them. Prints the line that points kubectl at the cluster; Ctrl-C stops it and removes its
-    /// files.
+    /// Use this for your own experiments or for test suites that need an API server. Accepts a subset of the
+    /// kube-apiserver flags, and prints a shell command that points kubectl at the cluster. Press Ctrl-C to stop the
+    /// cluster and remove its files.
     Up(UpArguments),
     /// Grade a submission in virtual time.
     ///
-    /// Without a flag, grades start/, the state in which a student begins, so that you see every check fail. The same
+    /// By default, grades start/ (the state that students start from), so that you can see every check fail. The same
     /// lab, submission and seed give the same report, byte for byte.
     Run(RunArguments),
-    /// Grade a class: every submission in a folder, on all cores.
+    /// Grade all submissions in a folder, in parallel.
     ///
-    /// DIR has one folder per student, named after the student, with submission.yaml in it (or in a folder named after
-    /// the lab, as `labkit submit` writes it). The student's name selects the student's variants. The grades do not
-    /// depend on the number of jobs. Submissions are data: each is read and replayed in a process with few rights and
-    /// limited time and memory. A submission that exceeds its limits loses only its own points, and its report says so.
-    /// With --out, each report is written as soon as it is done: after Ctrl-C or on a full disk the finished reports
-    /// remain, and --resume continues from there.
+    /// DIR must contain one folder per student, named after the student, with submission.yaml in it (or in a folder
+    /// named after the lab, as `labkit submit` writes it). The student's name determines which variants are used. The
+    /// grades do not depend on the number of jobs. Submissions are treated as data: each one is read and replayed in an
+    /// unprivileged process with limited time and memory. A submission that exceeds its limits does not affect the
+    /// others, and its report says so. With --out, each report is written as soon as it is ready, so finished reports
+    /// are kept if you press Ctrl-C or the disk fills up, and --resume continues from there.
     ///
-    /// Exit codes: 0 when every submission was graded, whatever its grade; 1 when some were not, because they exceeded
-    /// their limits or grading was interrupted; 2 when the command or the lab is wrong; 3 when labkit itself failed on
-    /// a submission.
+    /// Exit codes: 0 when every submission was graded, regardless of its score; 1 when some were not, because they
+    /// exceeded their limits or grading was interrupted; 2 when the command or the lab is invalid; 3 when labkit itself
+    /// failed on a submission.
     Grade(GradeArguments),
-    /// Test labs.
+    /// Validate and test labs.
     ///
-    /// Checks every file, then grades: start/ must score below full marks, solution/ must get full marks, each
-    /// submission in wrong/ must fail exactly the checks that it names, and the results must be the same over several
-    /// seeds. No check may pass on an empty cluster. Then it mutates the solution, one mistake at a time, and lists the
-    /// mistakes that cost no points.
+    /// Validates every file, then grades the lab: start/ must score below full marks, solution/ must get full marks,
+    /// each submission in wrong/ must fail exactly the checks that it names, and the results must be the same over
+    /// several seeds. No check may pass on an empty cluster. Then it mutates the solution, one mistake at a time, and
+    /// lists the mistakes that cost no points.
     Lint(LintArguments),
     /// Write a copy of the course for students, without solutions.
     ///
-    /// The folder contains the named labs, or all, with their texts and start files, but without solution/ and wrong/.
-    /// Students run `labkit start LAB` in it.
+    /// The copy contains the specified labs (all labs by default) with their instructions and starter files, but
+    /// without solution/ and wrong/. Students run `labkit start LAB` in it.
     Pack(PackArguments),
     /// Create a lab or a course.
     #[command(subcommand)]
     New(NewCommand),
-    /// Write the JSON Schemas of lab files, for your editor.
+    /// Generate JSON Schemas for lab files, for use in your editor.
     ///
-    /// Writes them to the folder schemas/, where the files of `labkit new lab` refer to them: beside labs/, in a
-    /// course's own folder, or beside a lab that belongs to no course. With --check, only reports whether they are up
-    /// to date.
+    /// The schemas are written to the schemas/ folder, where files created by `labkit new lab` expect them: next to
+    /// labs/, inside a course folder, or next to a standalone lab. With --check, only reports whether the schemas are
+    /// up to date.
     Schema(SchemaArguments),
-    /// Run one etcd member in this terminal, with etcd's flags.
+    /// Run a single etcd member in the foreground, using etcd's flags.
     ///
-    /// Three terminals, or three machines, make a cluster: give each member its own --name and URLs, and all of them
-    /// the same --initial-cluster. The standard etcdctl works with it. A write is acknowledged once it is on the disks
-    /// of a majority, so you can kill a member at any time and start it again with the same command line. It then reads
-    /// its log and its last snapshot from the data directory; the --initial... flags apply only to the first start. Ctrl-C
-    /// ends it.
+    /// To form a cluster, run three members in separate terminals or on separate machines. Give each member its own
+    /// --name and URLs, and give all of them the same --initial-cluster. The standard etcdctl works with it. A write is
+    /// acknowledged once a majority of members have written it to disk, so you can kill a member at any time and start
+    /// it again with the same command line. It then reads its log and its last snapshot from the data directory; the
+    /// --initial... flags apply only to the first start. Press Ctrl-C to stop the member.
     Etcd(EtcdArguments),
-    /// Build the course as a book, or serve it.
+    /// Build or serve the course book.
     #[cfg(feature = "book")]
     #[command(subcommand)]
     Book(BookCommand),
@@ -248,29 +253,29 @@ pub struct TourArguments {
 
 #[derive(Debug, Clone, Args)]
 pub struct StartArguments {
-    /// A lab's name, its number such as 2.4, or the path of its folder.
+    /// The lab's name, its number (such as 2.4), or the path to its folder.
     pub lab: String,
-    /// Run in this terminal; Ctrl-C stops the lab.
+    /// Run the lab in the foreground. Press Ctrl-C to stop it.
     #[arg(long)]
     pub foreground: bool,
-    /// The student whose variants the lab uses, as in `labkit grade` [default: LABKIT_STUDENT, else the variants of
-    /// `labkit run`].
+    /// Use this student's variants of the lab, as `labkit grade` does [default: $LABKIT_STUDENT, or the same variants
+    /// as `labkit run`].
     #[arg(long, value_name = "ID", conflicts_with = "snapshot")]
     pub student: Option<String>,
-    /// Begin at a snapshot.
+    /// Start from the given snapshot.
     #[arg(long, value_name = "NAME")]
     pub snapshot: Option<String>,
-    /// Continue your last work, even if you stopped the lab.
+    /// Continue where you left off, even if you stopped the lab.
     #[arg(long = "continue", conflicts_with_all = ["snapshot", "fresh"])]
     pub continue_last: bool,
-    /// Begin from the start, even if the lab was not stopped.
+    /// Start from the beginning, even if the lab was not stopped.
     #[arg(long, conflicts_with = "snapshot")]
     pub fresh: bool,
 }
 
 #[derive(Debug, Args)]
 pub struct SnapshotArguments {
-    /// The snapshot's name; an existing snapshot of that name is replaced.
+    /// Name of the snapshot. An existing snapshot with the same name is overwritten.
     #[arg(value_name = "NAME", default_value = "last")]
     pub snapshot: String,
     #[command(flatten)]
@@ -279,10 +284,10 @@ pub struct SnapshotArguments {
 
 #[derive(Debug, Args)]
 pub struct RestoreArguments {
-    /// The snapshot's name.
+    /// Name of the snapshot to restore.
     #[arg(value_name = "NAME", default_value = "last")]
     pub snapshot: String,
-    /// List the running lab's snapshots instead.
+    /// List the running lab's snapshots instead of restoring one.
     #[arg(long)]
     pub list: bool,
     #[command(flatten)]
@@ -291,13 +296,13 @@ pub struct RestoreArguments {
 
 #[derive(Debug, Args)]
 pub struct PackArguments {
-    /// Labs: names or numbers such as 2.4 [default: all].
+    /// Labs to include, by name or number (such as 2.4) [default: all].
     #[arg(value_name = "LAB")]
     pub labs: Vec<String>,
     /// Leave out solutions and wrong submissions. This flag is required.
     #[arg(long, required = true)]
     pub student: bool,
-    /// The folder to write; it must not exist yet.
+    /// Output folder, which must not already exist.
     #[arg(long, value_name = "DIR", default_value = "labkit-student")]
     pub out: PathBuf,
 }
@@ -311,19 +316,19 @@ pub struct LiveArguments {
 /// Selects one of the running labs.
 #[derive(Debug, Clone, Args)]
 pub struct LabSelector {
-    /// The running lab, if there are several [default: LABKIT_LAB, else the only one].
+    /// The lab to use when several are running [default: $LABKIT_LAB, or the only running lab].
     #[arg(long = "lab", value_name = "NAME")]
     pub name: Option<String>,
 }
 
 #[derive(Debug, Args)]
 pub struct AnswerArguments {
-    /// The question's id, as `labkit check` shows it.
+    /// ID of the question, as shown by `labkit check`.
     pub id: Option<String>,
     /// Your answer: a word, a number, or a JSON value.
     #[arg(allow_hyphen_values = true)]
     pub value: Option<String>,
-    /// Further words of an answer without quotes, such as `a, b`.
+    /// Remaining words of an unquoted answer, such as `a, b`.
     #[arg(hide = true)]
     pub more: Vec<String>,
     #[command(flatten)]
@@ -332,7 +337,7 @@ pub struct AnswerArguments {
 
 #[derive(Debug, Args)]
 pub struct ClockArguments {
-    /// How far to fast-forward: +40s, +5m, +1h30m, +366d.
+    /// How far to advance the clock, for example +40s, +5m, +1h30m or +366d.
     pub by: Option<String>,
     #[command(flatten)]
     pub selector: LabSelector,
@@ -340,7 +345,7 @@ pub struct ClockArguments {
 
 #[derive(Debug, Args)]
 pub struct StepArguments {
-    /// The length of the step: 1s, 200ms, 1m30s [default: 1s].
+    /// Length of the step, for example 1s, 200ms or 1m30s [default: 1s].
     pub by: Option<String>,
     #[command(flatten)]
     pub selector: LabSelector,
@@ -348,19 +353,19 @@ pub struct StepArguments {
 
 #[derive(Debug, Args)]
 pub struct TimelineArguments {
-    /// Only messages about an object: pod/web, or key/NAME for a key of etcd.
+    /// Show only messages about this object, such as pod/web. Use key/NAME for an etcd key.
     #[arg(long, value_name = "KIND/NAME")]
     pub object: Option<String>,
-    /// Only messages from or to a component: scheduler, etcd1, worker1.
+    /// Show only messages to or from this component, such as scheduler, etcd1 or worker1.
     #[arg(long, value_name = "NAME")]
     pub component: Option<String>,
-    /// Show the store at this revision, or the object of --object; 0 is the current revision.
+    /// Show the store, or the object given by --object, at this revision. Use 0 for the current revision.
     #[arg(long, value_name = "REV", allow_negative_numbers = true, conflicts_with_all = ["component", "format", "limit"])]
     pub at: Option<i64>,
     /// The output format.
     #[arg(long, value_enum)]
     pub format: Option<TimelineFormat>,
-    /// The number of messages, counted from the latest [default: 60 on a terminal, else all].
+    /// Show only the last N messages [default: 60 in a terminal, otherwise all].
     #[arg(long, value_name = "N")]
     pub limit: Option<usize>,
     /// Show the last run, even while a lab is running.
@@ -384,39 +389,39 @@ pub enum TimelineFormat {
 pub enum NewCommand {
     /// Create a working lab to use as a starting point.
     ///
-    /// Creates a folder with lab.yaml, both READMEs, start/, solution/ and two wrong submissions. `labkit lint` finds
-    /// no problem in it; change it one thing at a time.
+    /// Creates a folder with lab.yaml, both READMEs, start/, solution/ and two wrong submissions. `labkit lint` passes
+    /// on the new lab, so you can change one thing at a time and test as you go.
     Lab(NewLabArguments),
-    /// Create a course with a first lab.
+    /// Create a course that contains one example lab.
     ///
     /// Creates a folder with course.yaml, a working lab, and README.md, the first page of the course's book. The course
-    /// has one language, that of --lang. `labkit lint` tests it, `labkit book build` builds its book.
+    /// uses the language selected by --lang. Run `labkit lint` to test it and `labkit book build` to build its book.
     Course(NewCourseArguments),
 }
 
 #[derive(Debug, Args)]
 pub struct NewLabArguments {
-    /// The lab's name: lowercase letters, digits and dashes.
+    /// Name of the lab. May contain lowercase letters, digits and dashes.
     #[arg(value_name = "NAME")]
     pub new_name: String,
-    /// The folder to create the lab's folder in [default: here].
+    /// Parent folder for the new lab [default: the current folder].
     #[arg(long, value_name = "DIR")]
     pub dir: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]
 pub struct NewCourseArguments {
-    /// The course's name: lowercase letters, digits and dashes.
+    /// Name of the course. May contain lowercase letters, digits and dashes.
     #[arg(value_name = "NAME")]
     pub new_name: String,
-    /// The folder to create the course's folder in [default: here].
+    /// Parent folder for the new course [default: the current folder].
     #[arg(long, value_name = "DIR")]
     pub dir: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]
 pub struct SubmitArguments {
-    /// The folder to write to [default: a folder named after the lab, here].
+    /// Output folder [default: a subfolder of the current folder, named after the lab].
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// Replace an existing submission.
@@ -437,26 +442,26 @@ pub struct StopArguments {
 
 #[derive(Debug, Args)]
 pub struct RunArguments {
-    /// Labs: names, numbers such as 2.4, or paths of their folders.
+    /// Labs to grade, by name, number (such as 2.4) or path.
     #[arg(required = true, value_name = "LAB")]
     pub labs: Vec<String>,
     /// Grade the reference solution.
     #[arg(long, conflicts_with = "submission")]
     pub solution: bool,
-    /// Grade this submission: a folder with submission.yaml.
+    /// Grade the submission in this folder, which must contain submission.yaml.
     #[arg(long, value_name = "DIR")]
     pub submission: Option<PathBuf>,
-    /// The seed of the variants, and of random choices that the submission does not record [default: the seed of the
-    /// student who recorded the submission, else 1]
+    /// Seed for the variants and for any random choices that the submission does not record [default: the seed of the
+    /// student who recorded the submission, or 1]
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
-    /// Grade as for this student, with the same variants and random choices as `labkit grade`.
+    /// Grade the submission as this student, using the same variants and random choices as `labkit grade`.
     #[arg(long, value_name = "ID", conflicts_with = "seed")]
     pub student: Option<String>,
-    /// Write the report to this file, too, as JSON unless --format is given.
+    /// Also write the report to this file, as JSON unless --format is specified.
     #[arg(long, value_name = "FILE")]
     pub report: Option<PathBuf>,
-    /// The report's format.
+    /// Format of the report.
     #[arg(long, value_enum)]
     pub format: Option<Format>,
 }
@@ -471,7 +476,7 @@ pub enum Format {
 
 #[derive(Debug, Args)]
 pub struct LintArguments {
-    /// Labs: names, numbers such as 2.4, or folders of labs or courses [default: the whole course].
+    /// Labs to test, by name, number (such as 2.4), or path to a lab or course folder [default: the whole course].
     #[arg(value_name = "LAB")]
     pub labs: Vec<PathBuf>,
     /// The number of seeds to grade with.
@@ -481,10 +486,10 @@ pub struct LintArguments {
 
 #[derive(Debug, Args)]
 pub struct SchemaArguments {
-    /// Write nothing; exit with 1 if a file is not up to date.
+    /// Do not write any files; exit with status 1 if a schema is out of date.
     #[arg(long)]
     pub check: bool,
-    /// The folder to write to [default: schemas/ beside labs/, or in a course's own folder].
+    /// Output folder [default: schemas/ next to labs/, or inside the course folder].
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
 }
@@ -495,11 +500,11 @@ pub enum BookCommand {
     /// Grade the course and build its book.
     ///
     /// Grades each lab's reference solution and includes the results, diagrams and timelines of that run. The book
-    /// works without a network.
+    /// works offline.
     Build(BookBuildArguments),
     /// Build the book and serve it on a local port.
     ///
-    /// The page of a lab that runs on this machine shows its checks and messages live.
+    /// While a lab is running on this machine, its page shows the checks and messages in real time.
     Serve(BookServeArguments),
     /// Act as an mdBook preprocessor, for `mdbook build book`.
     Preprocess(BookPreprocessArguments),
@@ -508,7 +513,7 @@ pub enum BookCommand {
 #[cfg(feature = "book")]
 #[derive(Debug, Args)]
 pub struct BookBuildArguments {
-    /// The folder to write the book to [default: target/book in a checkout, else labkit-book].
+    /// The folder to write the book to [default: target/book in a source checkout, otherwise labkit-book].
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
 }
@@ -518,7 +523,7 @@ pub struct BookBuildArguments {
 pub struct BookServeArguments {
     #[command(flatten)]
     pub build: BookBuildArguments,
-    /// The port on 127.0.0.1; 0 for any free one.
+    /// Port to listen on at 127.0.0.1. Use 0 to pick a free port.
     #[arg(long, value_name = "PORT", default_value_t = 3000)]
     pub port: u16,
 }
@@ -534,6 +539,6 @@ pub struct BookPreprocessArguments {
 #[cfg(feature = "book")]
 #[derive(Debug, Subcommand)]
 pub enum PreprocessQuestion {
-    /// Report by the exit code whether the preprocessor supports a renderer.
+    /// Check whether a renderer is supported, and report the result in the exit code.
     Supports { renderer: String },
 }

@@ -6,10 +6,10 @@ use super::LabSelector;
 
 #[derive(Debug, Args)]
 pub struct NodeArguments {
-    /// The node's name, as `kubectl get nodes` shows it.
+    /// Name of the node, as shown by `kubectl get nodes`.
     #[arg(value_name = "NODE")]
     pub node: String,
-    /// The command. A single argument is run by the node's shell [default: an interactive shell].
+    /// The command to run. A single argument is passed to the node's shell [default: an interactive shell].
     #[arg(value_name = "COMMAND", last = true)]
     pub node_command: Vec<String>,
     #[command(flatten)]

@@ -15,14 +15,14 @@ pub struct RaftArguments {
 
 #[derive(Debug, Clone, PartialEq, Subcommand)]
 pub enum RaftVerb {
-    /// Hold the messages between the members, and pause the lab's time.
+    /// Hold the messages between the members, and pause the lab's clock.
     Hold,
     /// Deliver the next message, and show what it changed.
     Deliver {
-        /// The number of messages.
+        /// Number of messages to deliver.
         #[arg(default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=1000))]
         count: u32,
     },
-    /// Deliver messages automatically again, and resume the lab's time.
+    /// Resume automatic message delivery and unpause the lab's clock.
     Release,
 }

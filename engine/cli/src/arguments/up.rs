@@ -6,53 +6,55 @@ use clap::Args;
 
 #[derive(Debug, Args)]
 pub struct UpArguments {
-    /// A kubeadm file with a ClusterConfiguration (v1beta3 or v1beta4), which may name an external etcd. Flags override
-    /// it.
+    /// Path to a kubeadm configuration file with a ClusterConfiguration (v1beta3 or v1beta4), which may specify an
+    /// external etcd. Flags take precedence over the file.
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// The number of worker nodes; 0 for none.
+    /// Number of worker nodes. Use 0 for a cluster without workers.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(0..=5000))]
     pub nodes: u16,
-    /// The number of etcd members: 1, 3 or 5 [default: 1].
+    /// Number of etcd members. Must be 1, 3 or 5 [default: 1].
     #[arg(long, value_name = "N")]
     pub etcd: Option<u8>,
-    /// The API server's port on 127.0.0.1; 0 picks a free one.
+    /// Port on which the API server listens at 127.0.0.1. Use 0 to pick a free port.
     #[arg(long, value_name = "PORT", default_value_t = 0)]
     pub secure_port: u16,
-    /// The IP range of services [default: 10.96.0.0/12].
+    /// IP range from which to assign service cluster IPs [default: 10.96.0.0/12].
     #[arg(long, value_name = "CIDR")]
     pub service_cluster_ip_range: Option<String>,
     /// CA certificates (PEM) for client authentication, in addition to the cluster's own CA.
     #[arg(long, value_name = "FILE")]
     pub client_ca_file: Option<PathBuf>,
-    /// Users with static tokens, as lines of token,user,uid,"group1,group2".
+    /// File of static tokens, with one user per line in the format token,user,uid,"group1,group2".
     #[arg(long, value_name = "FILE")]
     pub token_auth_file: Option<PathBuf>,
-    /// Authorization modes: Node, RBAC, ABAC, Webhook, AlwaysAllow, AlwaysDeny, or several of them [default: AlwaysAllow].
+    /// Comma-separated list of authorization modes: Node, RBAC, ABAC, Webhook, AlwaysAllow, AlwaysDeny [default:
+    /// AlwaysAllow].
     #[arg(long, value_name = "MODES")]
     pub authorization_mode: Option<String>,
-    /// Treat requests without credentials as system:anonymous; never in the mode AlwaysAllow [default: true].
+    /// Treat requests without credentials as system:anonymous. Disabled if the authorization mode is AlwaysAllow
+    /// [default: true].
     #[arg(long, value_name = "BOOL")]
     pub anonymous_auth: Option<String>,
-    /// The audit policy: which requests the API server records.
+    /// Path to the audit policy file, which defines which requests the API server records.
     #[arg(long, value_name = "FILE")]
     pub audit_policy_file: Option<PathBuf>,
-    /// The audit log, a file on the node master; - for the log of the API server's pod.
+    /// Path of the audit log file on the master node. Use - to write to the API server's pod log.
     #[arg(long, value_name = "PATH", requires = "control_plane", allow_hyphen_values = true)]
     pub audit_log_path: Option<String>,
-    /// The interval at which the API server compacts etcd; 0 turns it off [default: 5m].
+    /// The interval at which the API server compacts etcd. Use 0 to disable compaction [default: 5m].
     #[arg(long, value_name = "DURATION")]
     pub etcd_compaction_interval: Option<String>,
-    /// Admission plugins to run in addition to the default ones.
+    /// Admission plugins to enable in addition to the default ones.
     #[arg(long, value_name = "PLUGINS")]
     pub enable_admission_plugins: Option<String>,
-    /// Admission plugins not to run.
+    /// Admission plugins to disable.
     #[arg(long, value_name = "PLUGINS")]
     pub disable_admission_plugins: Option<String>,
-    /// Another flag of kube-apiserver, such as oidc-client-id=kubernetes. Repeat it for several.
+    /// Additional flag to pass to kube-apiserver, such as oidc-client-id=kubernetes. Can be specified multiple times.
     #[arg(long = "api-server-flag", value_name = "NAME=VALUE")]
     pub api_server_flags: Vec<String>,
-    /// Controllers to run: * for all, -NAME for all but one [default: *].
+    /// Controllers to enable. * enables all controllers, and -NAME disables the named controller [default: *].
     #[arg(long, value_name = "CONTROLLERS", allow_hyphen_values = true)]
     pub controllers: Option<String>,
     /// Show the control plane as static pods, on a node named master.
@@ -61,10 +63,10 @@ pub struct UpArguments {
     /// Start kube-proxy, CoreDNS and network policies, so that services are reachable.
     #[arg(long)]
     pub network: bool,
-    /// The mode of kube-proxy: iptables, ipvs or nftables.
+    /// Which kube-proxy mode to use: iptables, ipvs or nftables.
     #[arg(long, value_name = "MODE", default_value = "iptables", requires = "network")]
     pub proxy_mode: String,
-    /// Give an external IP to each service of the type LoadBalancer.
+    /// Assign an external IP to each service of type LoadBalancer.
     #[arg(long, requires = "network")]
     pub load_balancers: bool,
     /// Install a default storage class, so that each claim gets a volume.

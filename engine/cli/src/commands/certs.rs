@@ -40,7 +40,7 @@ pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
         screen.print_json(&json!({"nodes": results}));
     } else if is_renewal {
         screen.print(text!(
-            "Restart the components, so that they read their certificates:",
+            "Restart the components so that they load the new certificates:",
             "컴포넌트가 인증서를 읽도록 재시작하세요:"
         ));
         nodes.iter().for_each(|node| screen.print(format!("  labkit node {node} -- '{RESTART}'")));

@@ -70,8 +70,11 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
     }
     for (name, found) in &student.unfinished {
         let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
-        let text =
-            text!("{end}: labkit start {word} continues it.", "{end}. 이어서 하기: labkit start {word}", end);
+        let text = text!(
+            "{end}. To continue, run labkit start {word}.",
+            "{end}. 이어서 하기: labkit start {word}",
+            end
+        );
         screen.print_prose(screen.paint(Style::Yellow, &text));
     }
     let label = screen.localize(text!("Next:", "다음:"));

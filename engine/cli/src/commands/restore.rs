@@ -60,7 +60,7 @@ pub fn find_snapshot(lab: &str, name: &str) -> Result<std::path::PathBuf, Failur
     let names: Vec<String> = own.chain(previous.into_iter().map(|(name, _)| name)).collect();
     let message = text!("{lab} has no snapshot {name}", "{lab}에는 {name} 스냅샷이 없습니다");
     Err(Failure::usage(message).next(if names.is_empty() {
-        text!("labkit snapshot takes one", "labkit snapshot으로 만드세요")
+        text!("run labkit snapshot to create one", "labkit snapshot으로 만드세요")
     } else {
         let names = names.join(", ");
         text!("available snapshots: {names}", "있는 것: {names}")
@@ -78,7 +78,7 @@ fn list(screen: &Screen, lab: &str) -> Outcome {
     }
     if found.is_empty() {
         screen.print_prose(text!(
-            "{lab} has no snapshots yet. labkit snapshot takes one.",
+            "{lab} has no snapshots yet. Run labkit snapshot to create one.",
             "{lab}의 스냅샷이 아직 없습니다. labkit snapshot으로 만드세요."
         ));
     }

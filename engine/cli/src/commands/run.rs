@@ -20,7 +20,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
     if arguments.submission.is_some() && arguments.labs.len() > 1 {
         let count = arguments.labs.len();
         let message = text!(
-            "--submission takes one lab, but {count} are given",
+            "--submission takes one lab, but {count} were given",
             "제출물은 실습 하나에만 쓸 수 있습니다(지금은 {count}개)"
         );
         return Err(Failure::usage(message).next("labkit run LAB --submission DIR"));

@@ -103,7 +103,7 @@ impl Tour<'_> {
             "클라이언트 하나가 1초에 키를 백 개씩 씁니다. {at}에 리더({target})를 죽입니다."
         ));
         self.say(text!(
-            "{elected} later the others have a new leader. {done} writes were acknowledged, and all of them are still there. Writes in flight without an acknowledgement: {unsure}. They may or may not have been stored.",
+            "{elected} later, the remaining members have elected a new leader. {done} writes were acknowledged, and all of them are still there. Writes in flight without an acknowledgement: {unsure}. They may or may not have been stored.",
             "{elected} 뒤에 나머지 멤버가 새 리더를 뽑았습니다. 확인 응답을 받은 쓰기 {done}개는 모두 그대로 있습니다. 처리 중이던 {unsure}개는 응답을 받지 못해서, 저장되었는지 알 수 없습니다."
         ));
     }
@@ -134,7 +134,7 @@ impl Tour<'_> {
             }
         }
         self.say(text!(
-            "This is the actual trace of the run. The book's diagrams of labs are generated from such traces.",
+            "This is the actual trace of the run. The lab diagrams in the book are generated from traces like this one.",
             "지어낸 그림이 아니라 실제 실행의 트레이스입니다. 책의 다이어그램도 이 트레이스로 만듭니다."
         ));
     }

@@ -92,7 +92,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     let mut flags = kubeadm.api_server;
     if !arguments.control_plane && flags.remove("audit-log-path").is_some() {
         screen.warn(text!(
-            "audit-log-path has no effect without --control-plane: the log is a file on the node master",
+            "audit-log-path has no effect without --control-plane: the log is a file on the master node",
             "audit-log-path는 --control-plane과 함께 써야 합니다. 로그는 master 노드의 파일입니다"
         ));
     }
@@ -100,7 +100,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     for flag in &arguments.api_server_flags {
         let (name, value) = flag.trim_start_matches('-').split_once('=').ok_or_else(|| {
             Failure::usage(text!(
-                "--api-server-flag {flag}: write it as NAME=VALUE",
+                "--api-server-flag {flag}: expected NAME=VALUE",
                 "--api-server-flag {flag}: NAME=VALUE 형식으로 쓰세요"
             ))
         })?;
@@ -186,7 +186,7 @@ async fn live(
                 .map_err(|error| Failure::bug(format!("the control plane did not start: {error}")))?,
             Some(external) => {
                 let booted = tokio::time::timeout(EXTERNAL_BOOT_MAX, Cluster::boot(&world, &spec)).await;
-                let why = || format!("it is not ready after {} s", EXTERNAL_BOOT_MAX.as_secs());
+                let why = || format!("it was not ready after {} s", EXTERNAL_BOOT_MAX.as_secs());
                 let booted =
                     booted.map_err(|_| why()).and_then(|booted| booted.map_err(|error| error.to_string()));
                 booted.map_err(|why| {

@@ -245,8 +245,10 @@ impl EarlyOptions {
 
 /// Builds the clap command with its help texts.
 pub fn command(screen: &Screen) -> Command {
-    let help = screen
-        .localize(text!("Print help; --help shows more than -h", "도움말 출력. --help가 -h보다 자세합니다"));
+    let help = screen.localize(text!(
+        "Print help (use --help for more detail than -h)",
+        "도움말 출력. --help가 -h보다 자세합니다"
+    ));
     let help = Arg::new("help").short('h').long("help").action(ArgAction::Help).global(true).help(help);
     let version = screen.localize(text!("Print version", "버전 출력"));
     let version = Arg::new("version").short('V').long("version").action(ArgAction::Version).help(version);

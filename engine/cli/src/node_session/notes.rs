@@ -25,7 +25,7 @@ pub fn after_failure(command: &[String]) -> Option<Text> {
     let words: Vec<&str> = text.split_whitespace().collect();
     Some(match words.as_slice() {
         ["etcdctl" | "./etcdctl", verb, ..] if VERSION_2.contains(verb) => text!(
-            "note: `{verb}` belongs to version 2 of the API. Version 3 has `put`, `endpoint health` and `snapshot save`.",
+            "note: `{verb}` is a v2 API command. The v3 API provides `put`, `endpoint health` and `snapshot save`.",
             "참고: `{verb}` 명령은 API 버전 2의 것입니다. 버전 3에는 `put`, `endpoint health`, `snapshot save`가 있습니다."
         ),
         ["etcdctl" | "./etcdctl", "--version"] => text!(
@@ -33,7 +33,7 @@ pub fn after_failure(command: &[String]) -> Option<Text> {
             "참고: etcdctl 3.4부터는 `etcdctl version`을 씁니다."
         ),
         ["./etcd" | "./etcdctl", ..] | [_, "./etcdctl", ..] => text!(
-            "note: control-plane nodes have `etcdctl`, without `./`. On your computer, `labkit etcd` starts your own etcd.",
+            "note: on control-plane nodes, run `etcdctl` without `./`. On your computer, `labkit etcd` starts your own etcd.",
             "참고: 컨트롤 플레인 노드에는 `./` 없이 쓰는 `etcdctl`이 있습니다. 내 컴퓨터에서는 `labkit etcd`로 etcd를 따로 시작할 수 있습니다."
         ),
         ["curl" | "wget", ..]

@@ -249,7 +249,7 @@ fn a_limit_that_the_system_refuses_is_one_warning() {
     let mut command = Command::new("sh");
     command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
     let ran = CommandOutput::of(command.output().unwrap()).exits_with(0);
-    assert_eq!(ran.err.matches("warning: the system refuses").count(), 1, "{}", ran.err);
+    assert_eq!(ran.err.matches("warning: some resource limits").count(), 1, "{}", ran.err);
     assert!(ran.err.contains("RLIMIT_DATA") && ran.out.contains("alice    10/10"), "{ran:?}");
 }
 
@@ -307,5 +307,5 @@ fn workers_that_die_or_hang_are_replaced() {
     // A stopped process uses no CPU time and never answers.
     let hung = grade_while_disturbed("6", Signal::SIGSTOP);
     assert_eq!(outcomes(&hung), ["graded", "overLimit", "graded"]);
-    assert!(row(&hung, "b")["problems"][0].as_str().unwrap().contains("no answer within 6 s"), "{hung:#}");
+    assert!(row(&hung, "b")["problems"][0].as_str().unwrap().contains("no response within 6 s"), "{hung:#}");
 }

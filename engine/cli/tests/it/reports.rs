@@ -36,7 +36,11 @@ fn a_second_lab_does_not_overwrite_the_reports_of_the_first() {
     let of_first = folder_contents(&home.path().join("grades"));
 
     let second = grade("cellar", "other", &[]);
-    assert!(second.err.contains("grades has the reports of vault; those of cellar are in grades/cellar"));
+    assert!(
+        second
+            .err
+            .contains("grades contains the reports for vault; the reports for cellar are in grades/cellar")
+    );
     assert!(second.out.contains("summary: grades/cellar/summary.csv"), "{}", second.out);
     let both = folder_contents(&home.path().join("grades"));
     assert!(

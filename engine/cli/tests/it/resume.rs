@@ -58,7 +58,8 @@ fn a_lab_continues_after_a_crash() {
     end_process(&ready["pid"], Signal::SIGKILL);
     let output = join_lines(&home.run(&["status"]).exits_with(2).err);
     assert!(
-        output.contains("tiny was interrupted a moment ago") && output.contains("continues it"),
+        output.contains("tiny was interrupted a moment ago")
+            && output.contains("to continue, run labkit start"),
         "{output}"
     );
     let output = home.run(&[]).exits_with(0).out;
@@ -149,7 +150,7 @@ fn a_truncated_journal_falls_back_to_the_previous_version() {
     fs::write(journal(&home, "now.json"), "").unwrap();
     let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
     assert!(
-        output.contains("continues from there") && output.contains("the previous one was used"),
+        output.contains("where you left off") && output.contains("the previous one was used"),
         "{output}"
     );
     assert!(journal(&home, "damaged.json").exists());
@@ -176,7 +177,7 @@ fn an_idle_lab_is_reported() {
     fs::write(journal(&home, "now.json"), kept.replace("\"end\":\"signal\"", "\"end\":\"idle\"")).unwrap();
     for words in [&["status"] as &[&str], &[], &["start", "./tiny"]] {
         let CommandOutput { out, err, .. } = home.run(words);
-        assert!((out.clone() + &err).contains("after 12 hours without use"), "{words:?}: {out}{err}");
+        assert!((out.clone() + &err).contains("after 12 hours of inactivity"), "{words:?}: {out}{err}");
     }
 }
 

@@ -149,7 +149,7 @@ fn the_timeline_can_be_filtered_and_shows_old_revisions() {
     let one = home.run(&["timeline", "--component", "etcd1"]).exits_with(0).out;
     assert!(one.lines().count() < whole.lines().count() && one.contains("etcd1"));
     let none = home.run(&["timeline", "--component", "nobody"]).exits_with(0).out;
-    assert!(none.contains("No message matches"), "{none}");
+    assert!(none.contains("No messages match"), "{none}");
     assert!(home.run(&["timeline", "--object", "pdo/web"]).exits_with(2).err.contains("did you mean `pod`"));
     home.run(&["timeline", "--object", "web"]).exits_with(2);
     let past = home.json(&["timeline", "--at", "5"]);
@@ -376,11 +376,11 @@ fn watch_accepts_keys() {
         tmux(&home, &["send-keys", "-t", "0", key]);
         wait_for(&format!("{key}: {until}"), || shown().contains(until));
     };
-    press("h", "There is no hint");
+    press("h", "There are no hints");
     press("q", "Task 1 Put it");
     press("l", LAB);
     press("x", "Task 1 Put it");
-    press("n", "0 of 2 points. Press n again");
+    press("n", "0 of 2 points for this task");
     press("n", "labkit answer leader");
     // The same key with a Korean keyboard layout.
     press("ㅜ", "this is the last task");

@@ -69,7 +69,7 @@ fn wrong_flags_exit_with_2() {
     home.write("ca.crt", "no certificate\n");
     for (words, part) in [
         (["--authorization-mode", "ABAC"], "authorization policy file not passed"),
-        (["--api-server-flag", "profiling"], "write it as NAME=VALUE"),
+        (["--api-server-flag", "profiling"], "expected NAME=VALUE"),
         (["--api-server-flag", "oidc-ca-file=nowhere"], "cannot read nowhere"),
         (["--authorization-mode", "Nope"], "is not a valid mode"),
         (["--service-cluster-ip-range", "10"], "want an IPv4 range"),

@@ -245,7 +245,7 @@ impl Sandbox {
         }
         (used.kib > mib << 10).then(|| {
             text!(
-                "the script and the lab used more than {mib} MiB of memory together",
+                "the script and the lab used more than {mib} MiB of memory in total",
                 "스크립트와 실습이 합쳐서 메모리를 {mib} MiB 넘게 썼습니다"
             )
         })

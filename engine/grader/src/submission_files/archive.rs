@@ -116,7 +116,7 @@ fn io_error(error: ZipError) -> io::Error {
             io::Error::other("a password-protected ZIP file")
         }
         ZipError::CompressionMethodNotSupported(_) | ZipError::UnsupportedArchive(_) => io::Error::other(
-            "an unsupported kind of ZIP file; create it with the operating system's own tool",
+            "an unsupported ZIP format; create the file with your operating system's built-in tool",
         ),
         error => io::Error::other(format!("a damaged ZIP file: {error}")),
     }

@@ -160,7 +160,7 @@ impl Files for SubmissionFiles {
             return refused("larger than 1 MiB, the limit per file");
         }
         let Some(left) = self.left.get().checked_sub(size) else {
-            return refused("the files together are larger than 8 MiB, the limit per submission");
+            return refused("the total size of the files exceeds 8 MiB, the limit per submission");
         };
         self.left.set(left);
         Ok(bytes)

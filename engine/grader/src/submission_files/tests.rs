@@ -180,7 +180,7 @@ fn links_and_large_submissions_are_refused() {
         }
         assert!(refusal("large.yaml").contains("larger than 1 MiB"));
         (0..8).for_each(|index| drop(files.read(&format!("./inner/{index}.yaml")).unwrap()));
-        assert!(refusal("inner/8.yaml").contains("larger than 8 MiB"));
+        assert!(refusal("inner/8.yaml").contains("exceeds 8 MiB"));
     }
 }
 

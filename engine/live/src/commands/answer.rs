@@ -33,15 +33,15 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
             "{id} = {value}: 맞았고, 과제가 끝났습니다. 다음으로: labkit check"
         ),
         Some(false) if is_right => text!(
-            "{id} is {value}: correct. The task is not done yet: labkit check shows what is missing.",
+            "{id} is {value}: correct. The task is not done yet. Run labkit check to see what is missing.",
             "{id} = {value}: 맞았습니다. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
         ),
         Some(false) => text!(
-            "Recorded: {id} is {value}. The task is not done yet: labkit check shows what is missing.",
+            "Recorded: {id} is {value}. The task is not done yet. Run labkit check to see what is missing.",
             "답을 적었습니다: {id} = {value}. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
         ),
         None => text!(
-            "Recorded: {id} is {value}. labkit check shows whether it is correct.",
+            "Recorded: {id} is {value}. Run labkit check to see whether it is correct.",
             "답을 적었습니다: {id} = {value}. 맞는지는 labkit check로 확인하세요."
         ),
     });

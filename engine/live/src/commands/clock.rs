@@ -61,7 +61,7 @@ pub async fn step(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcom
 
 pub(crate) fn not_paused() -> Failure {
     let message = text!(
-        "the lab's time is running; only paused time can be stepped",
+        "the lab's time is running; pause it before stepping",
         "실습의 시간이 흐르고 있습니다. labkit step은 시간이 멈춰 있을 때만 쓸 수 있습니다"
     );
     let next = text!(
@@ -92,7 +92,7 @@ fn print_clock(screen: &Screen, clock: &Clock) -> Outcome {
     let (now, elapsed) = (&clock.now, format_duration(clock.elapsed_ms));
     let text = if clock.paused {
         text!(
-            "Time is paused at {now}, {elapsed} after the lab began. labkit step advances it by a second, labkit resume resumes it.",
+            "Time is paused at {now}, {elapsed} after the lab began. Run labkit step to advance it by one second, or labkit resume to continue.",
             "실습의 시간이 {now}에 멈춰 있습니다(시작한 지 {elapsed}). 1초 보내기: labkit step. 다시 흐르게 하기: labkit resume."
         )
     } else {

@@ -31,7 +31,7 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
     let more = match (hints.given.is_empty(), left) {
         _ if hints.is_complete => all_done(),
         (true, 0) => text!(
-            "There is no hint for the remaining checks. labkit check shows why they fail.",
+            "There are no hints for the remaining checks. Run labkit check to see why they fail.",
             "지금 남은 검사에는 힌트가 없습니다. 통과하지 못한 이유는 labkit check에 나옵니다."
         ),
         (false, 0) => {

@@ -103,20 +103,20 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
 fn next(view: &RaftView, raft: Option<Raft>) -> Text {
     match (view.held, view.waiting.is_empty()) {
         (false, _) if raft == Some(Raft::Release) => {
-            text!("Messages are delivered automatically again.", "이제 메시지를 보내는 대로 전달합니다.")
+            text!("Automatic message delivery has resumed.", "이제 메시지를 보내는 대로 전달합니다.")
         }
         (false, _) => text!(
             "Messages are delivered automatically. To hold them: labkit raft hold",
             "메시지를 보내는 대로 전달하고 있습니다. 붙잡아 두려면: labkit raft hold"
         ),
         (true, true) => text!(
-            "No message is waiting, and time is paused. Send a request from another terminal (etcdctl --command-timeout=10m put a 1), \
+            "No messages are waiting, and time is paused. Send a request from another terminal (etcdctl --command-timeout=10m put a 1), \
              or let time pass: labkit step 200ms.",
             "기다리는 메시지가 없고 시간은 멈춰 있습니다. 다른 터미널에서 요청을 보내거나(etcdctl --command-timeout=10m put a 1) \
              시간을 앞으로 돌리세요: labkit step 200ms."
         ),
         (true, false) => text!(
-            "labkit raft deliver delivers the next one, labkit raft release all of them.",
+            "Run labkit raft deliver to deliver the next message, or labkit raft release to deliver them all.",
             "다음 메시지 전달: labkit raft deliver. 모두 전달: labkit raft release."
         ),
     }

@@ -46,7 +46,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus)
     }
     if status.paused {
         let text = text!(
-            "time is paused: labkit step advances it, labkit resume resumes it",
+            "time is paused: run labkit step to advance it, or labkit resume to continue",
             "시간이 멈춰 있습니다. 조금 보내기: labkit step. 다시 흐르게 하기: labkit resume"
         );
         screen.print_prose(screen.paint(Style::Cyan, &text));
@@ -89,7 +89,7 @@ fn in_course(lab: &str, best: &BestScores) -> Option<Text> {
     let (all, labs) = (best.values().map(BestScore::counted).sum::<u32>(), best.len());
     let counted = counted(labs, "lab");
     Some(text!(
-        "your best here: {here}; in the course: {all} points in {counted} (run labkit for details)",
+        "your best score in this lab: {here}; in the course: {all} points in {counted} (run labkit for details)",
         "이 실습의 최고 점수 {here}점, 강의 전체에서는 실습 {labs}개에 {all}점 (전체 보기: labkit)"
     ))
 }

@@ -19,7 +19,7 @@ pub fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>,
         screen.print_prose(screen.paint(
             Style::Yellow,
             text!(
-                "Omitted, because this lab does not grade them: {left_out}.",
+                "Omitted because this lab does not grade them: {left_out}.",
                 "이 실습의 채점에 쓰이지 않아 뺀 것: {left_out}."
             ),
         ));
@@ -45,7 +45,7 @@ fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str)
         (
             Style::Yellow,
             text!(
-                "The submission earns {points} of {max} points. labkit check shows what is missing. To resubmit: labkit submit{out_flag} --force.",
+                "The submission earns {points} of {max} points. Run labkit check to see what is missing. To resubmit: labkit submit{out_flag} --force.",
                 "채점해 보니 {max}점 중 {points}점입니다. 남은 검사: labkit check. 다시 제출하기: labkit submit{out_flag} --force."
             ),
         )

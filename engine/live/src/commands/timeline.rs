@@ -56,7 +56,7 @@ pub async fn report(
 fn parse_object(text: &str) -> Result<ObjectOrKey, Failure> {
     ObjectOrKey::parse(text).map_err(|message| {
         let next = text!(
-            "labkit timeline --object pod/web, or key/NAME for a key of etcd",
+            "labkit timeline --object pod/web, or key/NAME for an etcd key",
             "labkit timeline --object pod/web처럼 쓰세요. etcd의 키는 key/NAME입니다"
         );
         Failure::usage(message).next(next)
@@ -76,7 +76,7 @@ enum Line<'a> {
 fn print_text(screen: &Screen, report: &Report, filter: &Filter<'_>, left_out: usize) {
     if report.timeline.is_empty() {
         let text = text!(
-            "No message matches. labkit timeline without a filter shows all of them; labkit status shows the names.",
+            "No messages match. Run labkit timeline without a filter to see all messages, or labkit status to list the component names.",
             "해당하는 메시지가 없습니다. 필터 없이 labkit timeline을 실행하면 모두 보여 줍니다. 이름은 labkit status에 있습니다."
         );
         screen.print_prose(&text);
@@ -86,7 +86,7 @@ fn print_text(screen: &Screen, report: &Report, filter: &Filter<'_>, left_out: u
     screen.print_prose(screen.paint(Style::Bold, format!("{lab} ({submission})")));
     if left_out > 0 {
         let text = text!(
-            "… {left_out} earlier messages: --limit N shows more",
+            "… {left_out} earlier messages (use --limit N to show more)",
             "… 앞의 메시지 {left_out}개: --limit N으로 더 보기"
         );
         screen.print_prose(screen.paint(Style::Dim, &text));
@@ -98,7 +98,7 @@ fn print_text(screen: &Screen, report: &Report, filter: &Filter<'_>, left_out: u
     }
     screen.print("");
     let next = text!(
-        "One object: --object pod/web. One component: --component scheduler. A revision: --at REV.",
+        "Filter with --object pod/web or --component scheduler, or view a revision with --at REV.",
         "오브젝트 하나: --object pod/web. 컴포넌트 하나: --component scheduler. 리비전: --at REV."
     );
     screen.print_prose(screen.paint(Style::Dim, &next));
@@ -218,7 +218,7 @@ fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
     let written = past.written_at.iter().map(i64::to_string).collect::<Vec<_>>().join(", ");
     if past.keys.is_empty() {
         screen.print_prose(text!(
-            "At revision {revision} there was no {name}. The store is at {present} now.",
+            "At revision {revision} there was no {name}. The current revision is {present}.",
             "리비전 {revision}에는 {name}이(가) 없었습니다. 저장소의 현재 리비전은 {present}입니다."
         ));
     }

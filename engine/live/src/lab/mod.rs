@@ -139,12 +139,12 @@ impl LiveLab {
         ));
         Err(failure.next(if self.session.cluster().holds_messages() {
             text!(
-                "Raft messages are being held: labkit raft release delivers them",
+                "Raft messages are being held; run labkit raft release to deliver them",
                 "Raft 메시지를 붙잡고 있습니다. 모두 보내기: labkit raft release"
             )
         } else {
             text!(
-                "labkit step advances it by a second; labkit resume resumes it",
+                "run labkit step to advance the clock by one second, or labkit resume to continue",
                 "1초 보내기: labkit step. 다시 흐르게 하기: labkit resume"
             )
         }))

@@ -14,9 +14,9 @@ pub(super) fn check(cluster: &Cluster, target: &str) -> Result<(), Failure> {
     match cluster.resolve(target) {
         Err(FaultError::UnknownTarget { known, .. }) => Err(unknown(target, &known)),
         Err(FaultError::NoLeader(kind)) => {
-            let message = text!("{kind} has no leader now", "지금은 {kind}에 리더가 없습니다");
+            let message = text!("{kind} currently has no leader", "지금은 {kind}에 리더가 없습니다");
             let next = text!(
-                "name a member (labkit fault lists them), or start over: labkit reset",
+                "specify a member (labkit fault lists them), or start over: labkit reset",
                 "멤버 이름을 쓰세요. 목록: labkit fault. 새로 시작하려면: labkit reset"
             );
             Err(Failure::usage(message).next(next))
@@ -35,7 +35,7 @@ pub(super) fn check_link(fault: &Value) -> Result<(), Failure> {
     match links.find(|link| !link.contains('|')) {
         None => Ok(()),
         Some(link) => {
-            let message = text!("{link} names only one side of the link", "{link}은(는) 한쪽뿐입니다");
+            let message = text!("{link} specifies only one side of the link", "{link}은(는) 한쪽뿐입니다");
             let next = text!(
                 "write both sides in quotes: labkit fault partition \"etcd1 | etcd2, etcd3\"",
                 "양쪽을 따옴표로 묶어 쓰세요: labkit fault partition \"etcd1 | etcd2, etcd3\""

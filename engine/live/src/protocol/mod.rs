@@ -35,7 +35,7 @@ pub fn parse_result<T: DeserializeOwned>(result: Value) -> Result<T, Failure> {
             "the lab was started by another version of labkit: {error}",
             "다른 버전의 labkit으로 시작한 실습입니다: {error}"
         ))
-        .next(text!("labkit stop, then start it again", "labkit stop 다음에 다시 시작하세요"))
+        .next(text!("run labkit stop, then start the lab again", "labkit stop 다음에 다시 시작하세요"))
     })
 }
 

@@ -46,7 +46,11 @@ fn a_pods_node_is_explained_in_tables_and_json() {
         student.check(explain(english, "web"), Passed, &texts).await;
         student.check(explain(korean, "web"), Passed, &["정규화", "무작위로 골랐습니다"]).await;
         student
-            .check(explain(english, "huge"), Passed, &["default/huge has no node. 0/3 nodes are available"])
+            .check(
+                explain(english, "huge"),
+                Passed,
+                &["default/huge is not scheduled. 0/3 nodes are available"],
+            )
             .await;
         student.check(explain(english, "nobody"), Usage, &["no decision about the pod default/nobody"]).await;
     });

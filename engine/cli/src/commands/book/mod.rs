@@ -275,8 +275,9 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     std::io::stdin()
         .read_to_string(&mut input)
         .map_err(|error| Failure::usage(format!("cannot read stdin: {error}")))?;
-    let root = labkit_book::root(&input)
-        .map_err(|error| failure(error).next("mdBook calls this command; try: mdbook build book"))?;
+    let root = labkit_book::root(&input).map_err(|error| {
+        failure(error).next("this command is meant to be run by mdBook; try: mdbook build book")
+    })?;
     let beside =
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
     let global = Global { course: global.course.clone().or(beside), ..global.clone() };

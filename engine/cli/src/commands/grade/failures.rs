@@ -23,7 +23,7 @@ pub fn why_nothing_is_graded(failure: &Failure) -> Text {
     let next = failure.next.as_ref().filter(|_| failure.diagnostics.is_empty());
     let next = next.map(|next| text!("\n{next}", "\n{next}", next)).unwrap_or_default();
     text!(
-        "There are no points, because nothing was graded: {why}{next}",
+        "No points were awarded because nothing was graded: {why}{next}",
         "채점하지 못해 점수가 없습니다: {why}{next}",
         why,
         next
@@ -52,7 +52,7 @@ pub fn not_finished(arguments: &GradeArguments, class: &ClassReport) -> Failure 
     let left = class.not_reached.len();
     let all = left + class.submissions.len();
     let message = text!(
-        "interrupted: {left} of {all} submissions are not graded",
+        "interrupted: {left} of {all} submissions were not graded",
         "중단됨: 제출물 {all}개 중 {left}개를 채점하지 못했습니다"
     );
     Failure::failed(message).next(if arguments.out.is_some() {
@@ -69,7 +69,7 @@ pub fn no_class(path: &Path, error: ClassError) -> Failure {
     let shown = path.display();
     match error {
         ClassError::Unreadable(error) => cannot_read(path, &error).next(text!(
-            "DIR is a folder of submissions, one folder per student, or a ZIP file of it",
+            "DIR must be a folder or ZIP file that contains one folder per student",
             "DIR은 학생마다 폴더가 하나씩 있는 폴더나 그 ZIP 파일입니다"
         )),
         ClassError::SeveralStudents => Failure::usage(text!(
@@ -80,7 +80,7 @@ pub fn no_class(path: &Path, error: ClassError) -> Failure {
         ClassError::NoSubmissions => {
             Failure::usage(text!("there is no submission in {shown}", "{shown}에 제출물이 없습니다")).next(
                 text!(
-                    "one folder per student, named after the student, with a submission.yaml in it",
+                    "create one folder per student, named after the student, with a submission.yaml in it",
                     "학생마다 그 이름의 폴더를 만들고 그 안에 submission.yaml을 두세요"
                 ),
             )

@@ -22,7 +22,7 @@ pub fn write(screen: &Screen, global: &Global, arguments: &GradeArguments, found
     if arguments.lab.contains('/') || arguments.lab == "." {
         let path = &arguments.lab;
         let message = text!(
-            "pods cannot access {path}; name a lab of the course instead",
+            "pods cannot access {path}; specify a lab from the course instead",
             "{path}: Pod에서 볼 수 없는 경로입니다. 강의에 있는 실습의 이름을 쓰세요"
         );
         return Err(Failure::usage(message).next(text!(
@@ -55,9 +55,9 @@ fn comment(global: &Global, arguments: &GradeArguments, lab: &str) -> Text {
     }
     text!(
         "# 1. Copy {dir} to the volume of the claim {claim}, as submissions/{labs}.\n\
-         #    Pods on several nodes write to it: its access mode is ReadWriteMany.\n\
+         #    Pods on several nodes write to it, so its access mode must be ReadWriteMany.\n\
          # 2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
-         # 3. Copy grades/ from the volume, and: labkit grade {lab} {dir} --out grades --resume{same}\n",
+         # 3. Copy grades/ from the volume, then run: labkit grade {lab} {dir} --out grades --resume{same}\n",
         "# 1. {claim} 클레임의 볼륨에 {dir}을(를) submissions/로 복사합니다{labs}.\n\
          #    여러 노드의 Pod가 함께 쓰므로 접근 모드가 ReadWriteMany여야 합니다.\n\
          # 2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\

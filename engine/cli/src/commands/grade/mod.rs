@@ -43,7 +43,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outc
         }
         Err(panic) => {
             report_to_student(text!(
-                "There are no points because of an error in labkit. The submission is not at fault.",
+                "No points were awarded because of an error in labkit. The submission is not at fault.",
                 "labkit에 문제가 생겨 점수가 없습니다. 제출물의 잘못이 아닙니다."
             ));
             resume_unwind(panic)
@@ -121,7 +121,7 @@ fn print_outdated(screen: &Screen, outdated: &Outdated) {
                 "실습이나 labkit, 옵션이 달라짐 {otherwise}개"
             ),
         ),
-        (without, text!("{without} without a grade so far", "아직 점수 없음 {without}개")),
+        (without, text!("{without} not graded yet", "아직 점수 없음 {without}개")),
     ];
     let reasons =
         reasons.into_iter().filter(|(count, _)| *count > 0).map(|(_, reason)| screen.localize(reason));
@@ -138,7 +138,7 @@ fn own_shard(shards: u64) -> Result<u64, Failure> {
     index.filter(|index| *index < shards).ok_or_else(|| {
         let most = shards - 1;
         let message = text!(
-            "--shards {shards} grades one part of the class, but {INDEX} does not say which",
+            "--shards {shards} grades a single shard, but {INDEX} is not set to a valid shard index",
             "--shards {shards}: 학급의 어느 부분을 채점할지 정하는 환경 변수 {INDEX}이(가) 없거나 잘못되었습니다"
         );
         Failure::usage(message).next(text!(
@@ -192,7 +192,7 @@ fn open(
     if let Some(other) = results.other_lab() {
         let (out, own, lab) = (out.display(), results.folder().display(), found.folder.name());
         let note = text!(
-            "{out} has the reports of {other}; those of {lab} are in {own}",
+            "{out} contains the reports for {other}; the reports for {lab} are in {own}",
             "{out}에는 {other}의 보고서가 있어 {lab}의 보고서는 {own}에 씁니다"
         );
         screen.print_error(note);
@@ -257,7 +257,7 @@ fn grade_pending(
         Event::LimitsRefused(limits) => {
             let limits = limits.join("; ");
             screen.warn(text!(
-                "the system refuses some limits for submissions, so grading continues without them: {limits}",
+                "some resource limits cannot be set on this system, so grading continues without them: {limits}",
                 "시스템이 제출물의 한도 일부를 거부해서 그 한도 없이 채점합니다: {limits}"
             ));
         }

@@ -146,7 +146,7 @@ fn how_to_add(course: Option<&Path>, lab: &Path) -> Text {
         ),
     };
     let schemas = text!(
-        "labkit schema writes the schemas for autocompletion in your editor.",
+        "Run labkit schema to generate the schemas for autocompletion in your editor.",
         "labkit schema로 스키마를 만들면 편집기가 파일을 자동 완성합니다."
     );
     text!("{add} {schemas}", "{add} {schemas}", add, schemas)

@@ -51,7 +51,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     let (shown, count, first) = (out.display(), names.len(), names.first().copied().unwrap_or_default());
     let labs = counted(count, "lab");
     screen.print_prose(text!(
-        "Wrote {shown}: {labs}, without solutions. Students run cd {shown}, then labkit start {first}.",
+        "Wrote {shown}: {labs}, without solutions. Students should run cd {shown}, then labkit start {first}.",
         "{shown} 작성: 모범 답안을 뺀 실습 {count}개. 학생은 이 폴더에서 실습합니다: cd {shown} 다음에 labkit start {first}."
     ));
     Ok(Exit::Passed)

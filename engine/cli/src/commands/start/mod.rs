@@ -130,7 +130,7 @@ fn background(
                     format!("labkit start {} --fresh; see the log in {}", lab.name(), log.display())
                 }
             };
-            Err(Failure::bug(format!("the lab ended before it was ready: {why}")).next(next))
+            Err(Failure::bug(format!("the lab exited before it was ready: {why}")).next(next))
         }
     }
 }
@@ -216,11 +216,11 @@ fn say_how_to_use(screen: &Screen, ready: &Ready) {
     let variables = if is_for_kubectl { "KUBECONFIG, ETCDCTL_*" } else { "ETCDCTL_*" };
     let (line, which) = (
         text!(
-            "Run this line in every terminal that you use:",
+            "Run this command in every terminal that you use:",
             "kubectl이나 etcdctl을 쓸 터미널마다 이 줄을 입력하세요:"
         ),
         text!(
-            "It sets {variables}: labkit status shows them.",
+            "It sets {variables}. Run labkit status to see the values.",
             "환경 변수를 설정합니다: {variables}. 값 보기: labkit status"
         ),
     );

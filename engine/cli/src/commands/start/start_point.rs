@@ -167,7 +167,7 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
         return (Origin::Beginning, vec![text!("{end}. {why}", "{end}. {why}", end, why)]);
     }
     let mut messages = vec![text!(
-        "{end}. It continues from there; labkit reset restarts it.",
+        "{end}. Resuming where you left off. To start over, run labkit reset.",
         "{end}. 하던 곳에서 이어집니다. 처음부터 하려면: labkit reset",
         end
     )];
@@ -196,14 +196,14 @@ fn why_not_continue(
     if !found.is_compatible_with(lab) {
         let file = journals.file("previous").display().to_string();
         return Some(text!(
-            "The lab's files have changed since, so it starts from the beginning. Your work is saved in {file}: with the old files, labkit restore previous brings it back.",
+            "The lab's files have changed since, so it starts from the beginning. Your work is saved in {file}. To recover it, put the old files back and run labkit restore previous.",
             "그 뒤로 실습 파일이 바뀌어 처음부터 시작합니다. 한 일은 {file}에 남아 있습니다. 그때의 파일이 있으면 labkit restore previous로 되돌릴 수 있습니다."
         ));
     }
     let is_anothers = student.is_some() && found.header.student.as_deref() != student;
     (is_anothers && !lab.lab.variants.is_empty()).then(|| {
         text!(
-            "It was started for another student, so the lab starts from the beginning. The old one is saved: labkit restore previous.",
+            "It was started for another student, so the lab starts from the beginning. To return to the earlier session, run labkit restore previous.",
             "다른 이름으로 하던 실습이라 처음부터 시작합니다. 그 실습은 남아 있습니다: labkit restore previous"
         )
     })
@@ -214,7 +214,7 @@ fn can_be_restored(lab: &LabFolder, found: &JournalSummary) -> Text {
     let end = describe_end(lab.name(), found);
     if found.is_compatible_with(lab) {
         text!(
-            "{end}. This is a new start; to continue the old one: labkit restore previous",
+            "{end}. Starting from the beginning. To continue the earlier session, run labkit restore previous",
             "{end}. 이번에는 새로 시작했습니다. 하던 곳에서 이어서 하려면: labkit restore previous",
             end
         )

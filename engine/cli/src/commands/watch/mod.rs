@@ -155,7 +155,7 @@ impl Watch<'_> {
         let is_last = task.id == checked.tasks[checked.tasks.len() - 1].id;
         if !self.view.confirms(&task.id) && !is_last {
             let text = text!(
-                "This task has {points} of {points_max} points. Press n again to make this score final and begin the next task.",
+                "You have earned {points} of {points_max} points for this task. Press n again to make this score final and begin the next task.",
                 "이 과제는 {points_max}점 중 {points}점입니다. n을 한 번 더 누르면 점수를 확정하고 다음 과제로 넘어갑니다."
             );
             let id = task.id.clone();
@@ -201,7 +201,7 @@ fn print_summary(screen: &Screen, reason: &ExitReason, last: Option<&CheckResult
             "실습은 계속됩니다. 다시 보기: labkit watch. 끝내기: labkit stop."
         ),
         ExitReason::LabEnded => text!(
-            "The lab has ended. labkit timeline shows what happened.",
+            "The lab has ended. Run labkit timeline to see what happened.",
             "실습이 끝났습니다. 일어난 일 보기: labkit timeline."
         ),
         ExitReason::AllDone => check::all_done(),

@@ -187,7 +187,7 @@ impl Page {
             (overlay.top.min(overlay.rows.len().saturating_sub(room)), overlay.rows.len() <= room);
         let mut rows: Vec<String> = overlay.rows.iter().skip(top).take(room).cloned().collect();
         let way = if is_whole {
-            text!("any key: back", "아무 키: 돌아가기")
+            text!("press any key to go back", "아무 키: 돌아가기")
         } else {
             text!("j k: scroll   q: back", "j k: 넘기기   q: 돌아가기")
         };

@@ -491,7 +491,7 @@ fn flags_and_variables_work_like_in_etcd() {
     assert!(error(&["-election-timeout", "100"], &[]).contains(short));
     assert!(error(&[], &[("ETCD_ELECTION_TIMEOUT", "100")]).contains(short));
     let both = error(&["-name=a"], &[("ETCD_NAME", "b")]);
-    assert!(both.contains("ETCD_NAME is set and --name is given"), "{both}");
+    assert!(both.contains("ETCD_NAME conflicts with --name"), "{both}");
     let unknown = error(&["-election-timeout=100"], &[("ETCD_LOG_LEVEL", "debug")]);
     assert!(unknown.contains("unrecognized environment variable ETCD_LOG_LEVEL"), "{unknown}");
     let odd = error(&["--client-cert-auth=maybe"], &[]);

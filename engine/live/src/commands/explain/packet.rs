@@ -92,7 +92,7 @@ fn outcome(report: &PacketReport) -> Text {
             text!("{address} accepts the connection.", "{address}에서 연결을 받습니다.")
         }
         PacketOutcome::PortClosed => text!(
-            "Connection refused: nothing listens on port {port} of {address}.",
+            "Connection refused: nothing is listening on port {port} of {address}.",
             "연결 거부: {address}의 포트 {port}에서 기다리는 프로세스가 없습니다."
         ),
         PacketOutcome::Rejected => text!(
@@ -104,18 +104,18 @@ fn outcome(report: &PacketReport) -> Text {
             "연결 거부: 주소가 {address}인 서비스에는 포트 {port}이(가) 없습니다."
         ),
         PacketOutcome::DroppedByRule => {
-            text!("No answer: a rule drops the packet.", "응답 없음: 규칙이 패킷을 버립니다.")
+            text!("No response: a rule drops the packet.", "응답 없음: 규칙이 패킷을 버립니다.")
         }
         PacketOutcome::DroppedByPolicy => text!(
-            "No answer: a network policy drops the packet.",
+            "No response: a network policy drops the packet.",
             "응답 없음: 네트워크 정책이 패킷을 버립니다."
         ),
         PacketOutcome::NoRoute => text!(
-            "No route to host: nothing has the address {address}.",
+            "No route to host: the address {address} is not in use.",
             "호스트에 도달할 수 없음: 주소가 {address}인 Pod나 노드가 없습니다."
         ),
         PacketOutcome::Lost => text!(
-            "No answer: no rule routes {address} to a pod, so the packet leaves the cluster.",
+            "No response: no rule routes {address} to a pod, so the packet leaves the cluster.",
             "응답 없음: {address}을(를) Pod로 연결하는 규칙이 없어 패킷이 클러스터 밖으로 나갑니다."
         ),
     }

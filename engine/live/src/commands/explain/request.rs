@@ -30,7 +30,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, audit_id: Option<&str>) -> O
 /// Prints the newest requests, oldest first.
 fn list(screen: &Screen, reports: &[RequestReport]) {
     if reports.is_empty() {
-        screen.print(text!("No request is recorded yet.", "아직 기록된 요청이 없습니다."));
+        screen.print(text!("No requests have been recorded yet.", "아직 기록된 요청이 없습니다."));
         return;
     }
     let header = [
@@ -130,7 +130,7 @@ fn validation(report: &RequestReport) -> Vec<Text> {
         return vec![none()];
     }
     if refusals.is_empty() {
-        vec![text!("valid, and no plugin refused it", "유효함, 거부한 플러그인 없음")]
+        vec![text!("valid, and no plugin rejected it", "유효함, 거부한 플러그인 없음")]
     } else {
         refusals
     }
@@ -139,7 +139,7 @@ fn validation(report: &RequestReport) -> Vec<Text> {
 fn refusals(results: &[PluginResult]) -> impl Iterator<Item = Text> {
     results.iter().filter_map(|result| {
         let (plugin, why) = (&result.plugin, result.refusal.as_ref()?);
-        Some(text!("{plugin} refused the request: {why}", "{plugin}에서 거부: {why}"))
+        Some(text!("{plugin} rejected the request: {why}", "{plugin}에서 거부: {why}"))
     })
 }
 

@@ -29,7 +29,7 @@ fn summary(decision: &Decision) -> Text {
     let pod = &decision.pod;
     let Some(chosen) = &decision.chosen else {
         let message = &decision.message;
-        return text!("{pod} has no node. {message}", "{pod}에는 노드가 없습니다. {message}");
+        return text!("{pod} is not scheduled. {message}", "{pod}에는 노드가 없습니다. {message}");
     };
     let feasible: Vec<&NodeResult> =
         decision.nodes.iter().filter(|node| node.filtered_by.is_none()).collect();
