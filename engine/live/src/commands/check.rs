@@ -200,7 +200,7 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
 /// What to do when every task is complete.
 pub fn all_done() -> Text {
     text!(
-        "All done. The lab's page explains what happened. Next, run labkit submit and then labkit stop.",
+        "All done. The lab page explains the results. Next: labkit submit, labkit stop.",
         "모두 끝났습니다. 무슨 일이 있었는지 실습 페이지에서 확인하세요. 다음: labkit submit, labkit stop."
     )
 }
