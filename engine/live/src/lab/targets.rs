@@ -52,7 +52,7 @@ pub(super) fn of_fault(fault: &Value) -> Option<&str> {
 }
 
 pub(super) fn how_to_list() -> Text {
-    text!("labkit fault lists the targets and the active faults", "대상과 지금의 장애: labkit fault")
+    text!("to list the targets and active faults, run labkit fault", "대상과 지금의 장애: labkit fault")
 }
 
 fn unknown(target: &str, known: &[String]) -> Failure {

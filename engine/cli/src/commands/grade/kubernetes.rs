@@ -54,7 +54,7 @@ fn comment(global: &Global, arguments: &GradeArguments, lab: &str) -> Text {
         same.push_str(" --replay-only");
     }
     text!(
-        "# 1. Copy {dir} to the volume of the claim {claim}, as submissions/{labs}.\n\
+        "# 1. Copy {dir} to submissions/ on the volume that is bound to PVC {claim}{labs}.\n\
          #    Pods on several nodes write to it, so its access mode must be ReadWriteMany.\n\
          # 2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
          # 3. Copy grades/ from the volume, then run: labkit grade {lab} {dir} --out grades --resume{same}\n",

@@ -74,12 +74,12 @@ fn policy(step: &PolicyStep) -> Text {
     let policies = policies.join(", ");
     if *is_allowed {
         text!(
-            "policy {direction} of {pod}: allowed by {policies}",
+            "{direction} policy for {pod}: allowed by {policies}",
             "정책 {direction} {pod}: {policies}에서 허용"
         )
     } else {
         text!(
-            "policy {direction} of {pod}: not allowed by {policies}",
+            "{direction} policy for {pod}: not allowed by {policies}",
             "정책 {direction} {pod}: {policies}에 허용하는 규칙이 없음"
         )
     }
