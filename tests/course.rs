@@ -4,7 +4,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{
-    Files, GradeOptions, LabFolder, LoadedCourse, Report, Submission, grade, load_course, render_plain,
+    Diagnostic, Files, GradeOptions, LabFolder, Report, Submission, grade, load_course, load_lab_by_name,
+    render_plain,
 };
 
 /// The files in `labs/`.
@@ -24,22 +25,20 @@ impl Files for Folder {
     }
 }
 
-/// Loads the course. Panics if it has problems.
-pub fn course() -> LoadedCourse {
-    let labs = Folder(Path::new(env!("CARGO_MANIFEST_DIR")).join("../labs"));
-    load_course(&labs)
+#[track_caller]
+fn load<T>(read: impl FnOnce(&dyn Files) -> Result<T, Vec<Diagnostic>>) -> T {
+    read(&Folder(Path::new(env!("CARGO_MANIFEST_DIR")).join("../labs")))
         .unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, labkit_lab::Language::En)))
 }
 
 /// Returns the names of the labs in the order of their folders.
 pub fn lab_names() -> Vec<String> {
-    course().labs.values().map(|lab| lab.name().to_owned()).collect()
+    load(load_course).labs.values().map(|lab| lab.name().to_owned()).collect()
 }
 
 /// Returns a lab by its name.
 pub fn lab(name: &str) -> LabFolder {
-    let found = course().labs.into_values().find(|lab| lab.name() == name);
-    found.unwrap_or_else(|| panic!("no lab {name}"))
+    load(|files| load_lab_by_name(files, name)).unwrap_or_else(|| panic!("no lab {name}")).1
 }
 
 /// Grades one of the submissions that a lab contains.

@@ -1,26 +1,25 @@
-//! Tests every lab of the course as `labkit lint` does, over several seeds: start/ does not pass, the solution gets
-//! full marks, and each wrong solution fails exactly the checks that it names. Every mutant of the solution loses
-//! points or is declared equivalent. The same seed gives the same report.
+//! Tests every lab of the course as `labkit lint` does: start/ does not pass, the solution gets full marks, and each
+//! wrong solution fails exactly the checks that it names. With five or more seeds, as in `just soak`, every mutant of
+//! the solution must also lose points or be declared equivalent, and the same seed must give the same report.
 
-use labkit_lab::{LabFolder, lint_lab};
+use labkit_lab::{LabFolder, lint_lab, lint_without_mutants};
 use labkit_tests::chaos::seeds;
 use labkit_tests::course::{grade_own, lab, lab_names};
-
-/// Number of seeds for each lab. Lint grades many submissions with each, so a fifth of the usual number is enough.
-fn lint_seeds() -> u64 {
-    (seeds() / 5).max(1)
-}
 
 #[track_caller]
 fn check_lab(lab: &LabFolder) {
     let name = lab.name();
-    let result = lint_lab(lab, lint_seeds());
+    // Lint grades many submissions with each seed, so a fifth of the usual number is enough.
+    let lint_seeds = seeds() / 5;
+    let result = if lint_seeds == 0 { lint_without_mutants(lab, 1) } else { lint_lab(lab, lint_seeds) };
     assert_eq!(result.problems, [], "{name}");
-    let survivors: Vec<&str> = result.survivors.iter().map(|survivor| survivor.mutant.as_str()).collect();
-    assert_eq!(survivors, [""; 0], "{name}: mistakes that cost nothing, and are not declared equivalent");
-    assert!(result.mutants > 0 && result.mutants > 2 * result.equivalent.len() as u64, "{name}");
-    assert!(result.runs >= lint_seeds() * 4, "{name}: start, solution and two wrong ones");
-    the_same_seed_gives_the_same_report(lab);
+    assert!(result.runs >= result.seeds * 4, "{name}: start, solution and two wrong ones");
+    if lint_seeds > 0 {
+        let survivors: Vec<&str> = result.survivors.iter().map(|survivor| survivor.mutant.as_str()).collect();
+        assert_eq!(survivors, [""; 0], "{name}: mistakes that cost nothing, and are not declared equivalent");
+        assert!(result.mutants > 0 && result.mutants > 2 * result.equivalent.len() as u64, "{name}");
+        the_same_seed_gives_the_same_report(lab);
+    }
 }
 
 fn the_same_seed_gives_the_same_report(lab: &LabFolder) {

@@ -2,7 +2,6 @@
 //! plane.
 
 mod architecture;
-mod book;
 mod etcdctl;
 mod fuzz_corpora;
 mod hostile;

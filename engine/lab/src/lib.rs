@@ -64,7 +64,7 @@ pub use document::{decode, did_you_mean};
 pub use files::{Files, MemoryFiles};
 pub use grade::{GradeOptions, grade, grade_with_history};
 pub use lab::{Lab, Task};
-pub use lint::{LintResult, Survivor, lint_lab};
+pub use lint::{LintResult, Survivor, lint_lab, lint_without_mutants};
 pub use load::{
     LabFolder, LoadedCourse, Page, SessionPages, load_course, load_lab, load_lab_by_name, load_pages,
     load_submission,

@@ -61,6 +61,16 @@ pub struct Survivor {
 
 /// Lints a lab on seeds 1 to `seeds`.
 pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
+    let mut result = lint_without_mutants(lab, seeds);
+    // Mutants are only useful if the solution itself is correct.
+    if result.problems.is_empty() {
+        try_mutants(lab, &mut result);
+    }
+    result
+}
+
+/// Lints a lab with its own submissions only, which takes less than half the time.
+pub fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
     let mut result = LintResult { lab: lab.name().to_owned(), seeds, ..LintResult::default() };
     result.warnings = kubeadm::in_lab::warnings(&lab.lab.cluster);
     if lab.is_students_copy {
@@ -95,10 +105,6 @@ pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
     }
     result.problems.extend(idle.as_ref().and_then(too_many_idle_points));
     result.problems.dedup();
-    // Mutants are only useful if the solution itself is correct.
-    if result.problems.is_empty() {
-        try_mutants(lab, &mut result);
-    }
     result
 }
 

@@ -23,19 +23,11 @@ fn serve(home: &Home, flags: &[&str]) -> (Child, String) {
 #[test]
 fn the_book_is_built_and_its_path_printed() {
     let home = Home::new();
-    let built = home.run(&["book", "build", "--out", "site"]);
-    assert!(matches!(built.code, Some(0 | 1)), "{built:?}");
-    assert!(
-        built.out.contains("site/index.html") && built.out.contains("Kill the leader mid-write"),
-        "{}",
-        built.out
-    );
-    let page = home.path().join("site/ko/labs/session-2/kill-the-leader/index.html");
-    assert!(std::fs::read_to_string(&page).is_ok_and(|page| page.contains("리더")), "{}", page.display());
-
-    assert!(std::fs::read_to_string(home.path().join("site/index.html")).unwrap().contains("한국어"));
-
     small_course(&home);
+    let built = home.run(&["book", "build", "--out", "site", "--course", "notes"]).exits_with(0);
+    assert!(built.out.contains("site/index.html") && built.out.contains("two replicas"), "{}", built.out);
+    assert!(home.path().join("site/en/labs/two-replicas/index.html").is_file());
+
     home.write("mine/thesis.txt", "years of work");
     let refused = home.run(&["book", "build", "--out", "mine", "--course", "notes"]).exits_with(2);
     assert!(refused.err.contains("mine") && refused.err.contains("--out"), "{}", refused.err);
@@ -118,6 +110,18 @@ fn the_book_and_the_events_of_a_running_lab_are_served() {
     assert_eq!(interrupt(&mut child), Some(0));
 }
 
+/// Returns a command that loads a page in Chromium and prints its HTML.
+fn chromium(home: &Home, address: &str) -> Command {
+    let mut browser = Command::new("chromium");
+    // Chromium refuses to start as root with its sandbox.
+    browser.args(nix::unistd::geteuid().is_root().then_some("--no-sandbox"));
+    browser.args(["--headless", "--disable-gpu", "--disable-quic", "--no-first-run"]);
+    browser.args(["--disable-background-networking", "--disable-component-update", "--disable-sync"]);
+    browser.arg(format!("--user-data-dir={}", home.path().join("chromium").display()));
+    browser.args(["--dump-dom", address]);
+    browser
+}
+
 /// Loads a page in Chromium and returns its text once `until` is true. The outer page polls the inner one and then
 /// sends a request, for which Chromium waits before it prints the text.
 fn shown_when(home: &Home, address: &str, page: &str, until: &str) -> String {
@@ -151,13 +155,7 @@ fn shown_when(home: &Home, address: &str, page: &str, until: &str) -> String {
             std::thread::sleep(std::time::Duration::from_millis(50));
         }
     };
-    let mut browser = Command::new("chromium");
-    // Chromium refuses to start as root with its sandbox.
-    browser.args(nix::unistd::geteuid().is_root().then_some("--no-sandbox"));
-    browser.args(["--headless", "--disable-gpu", "--disable-quic", "--no-first-run"]);
-    browser.args(["--disable-background-networking", "--disable-component-update", "--disable-sync"]);
-    browser.arg(format!("--user-data-dir={}", home.path().join(&name).display()));
-    browser.args(["--dump-dom", &format!("http://{address}/{name}.html")]);
+    let mut browser = chromium(home, &format!("http://{address}/{name}.html"));
     let dom = std::thread::scope(|scope| {
         scope.spawn(hold);
         browser.output().unwrap()
@@ -172,13 +170,47 @@ fn shown_when(home: &Home, address: &str, page: &str, until: &str) -> String {
         .to_owned()
 }
 
+/// Opens the files of the book, without a server. All diagrams must be drawn, and a chapter must work as slides.
+fn check_diagrams_and_slides(home: &Home, language: &str, passed: &str) {
+    const DIAGRAM: &str = "<pre class=\"mermaid\">";
+    let labs = home.path().join("site").join(language).join("labs");
+    let rendered = |page: &str| {
+        let mut browser = chromium(home, &format!("file://{}/session-2/{page}", labs.display()));
+        String::from_utf8(browser.arg("--virtual-time-budget=60000").output().unwrap().stdout).unwrap()
+    };
+    let read = |folder: &str| std::fs::read_to_string(labs.join(folder).join("index.html")).unwrap();
+    let mut diagrams = Vec::new();
+    for lab in crate::readmes::sessions().into_iter().flat_map(|(_, labs)| labs) {
+        let page = read(&lab);
+        assert!(page.contains(passed), "{language} {lab}: no verdicts");
+        let sources = page.split(DIAGRAM).skip(1).map(|rest| rest.split_once("</pre>").unwrap().0);
+        diagrams.extend(sources.map(|source| format!("{DIAGRAM}{source}</pre>")));
+    }
+    assert!(diagrams.len() > 20, "{language}: most labs have a diagram");
+    // One page with all diagrams, because each start of Chromium takes seconds.
+    let all = read("session-2").replacen("</main>", &format!("{}</main>", diagrams.concat()), 1);
+    std::fs::write(labs.join("session-2/all.html"), &all).unwrap();
+    let dom = rendered("all.html");
+    assert_eq!(dom.matches("class=\"mermaid drawn\"").count(), all.matches(DIAGRAM).count(), "{language}");
+    assert!(!dom.contains("Syntax error in text"), "{language}: Mermaid rejects a diagram");
+
+    let dom = rendered("index.html?slides");
+    assert_eq!(dom.matches("class=\"slide shown\"").count(), 1, "{language}: one slide is shown");
+    assert!(dom.matches("class=\"slide\"").count() > 3, "{language}: the others are hidden");
+}
+
+/// This is the only test that builds the book of the whole course, which means grading all labs.
 #[test]
-fn chromium_shows_a_running_lab_live() {
+fn chromium_shows_diagrams_slides_and_a_running_lab() {
     if !crate::live::has("chromium") {
         return;
     }
     let home = Home::new();
     let (mut child, address) = serve(&home, &[]);
+    assert!(std::fs::read_to_string(home.path().join("site/index.html")).unwrap().contains("한국어"));
+    check_diagrams_and_slides(&home, "en", "passed");
+    check_diagrams_and_slides(&home, "ko", "통과");
+
     home.run(&["start", "kill-the-leader"]).exits_with(0);
     let shown = |page: &str, until: &str| shown_when(&home, &address, page, until);
     // The diagram of the reference run must still be there, beside the live one.

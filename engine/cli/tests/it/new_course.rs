@@ -99,6 +99,8 @@ fn lab_files_refer_to_the_generated_schemas() {
 fn lint_accepts_names_and_numbers() {
     let home = Home::new();
     home.run(&["new", "course", "notes"]).exits_with(0);
+    // Without its wrong submissions the lab fails, so lint skips the mutants.
+    std::fs::remove_dir_all(home.path().join("notes/two-replicas/wrong")).unwrap();
     let linted = |lab: &str| home.json(&["lint", lab, "--course", "notes", "--seeds", "1"])[0]["lab"].clone();
     assert_eq!([linted("two-replicas"), linted("1.1"), linted("notes/two-replicas")], ["two-replicas"; 3]);
     let unknown = home.run(&["lint", "nope", "--course", "notes"]).exits_with(2);

@@ -109,12 +109,11 @@ impl Walkthrough {
     fn submit_and_compare(&self, lab: &str) {
         let live = self.wait_until_solved();
         self.home.run(&["submit", "--out", "handin"]).exits_with(0);
-        // The grades must not depend on the seed.
-        for seed in ["1", "2"] {
-            let graded = self.home.json(&["run", lab, "--submission", "handin", "--seed", seed]);
-            let file = || std::fs::read_to_string(self.home.path().join("handin/submission.yaml")).unwrap();
-            assert_eq!(marks(&graded), marks(&live), "seed {seed}: {}\n{}", graded["tasks"], file());
-        }
+        self.home.run(&["stop"]).exits_with(0);
+        // The grades must not depend on the seed, so this is not the default seed.
+        let graded = self.home.json(&["run", lab, "--submission", "handin", "--seed", "2"]);
+        let file = || std::fs::read_to_string(self.home.path().join("handin/submission.yaml")).unwrap();
+        assert_eq!(marks(&graded), marks(&live), "{}\n{}", graded["tasks"], file());
     }
 }
 
@@ -181,7 +180,7 @@ fn course_folder() -> PathBuf {
 }
 
 /// Returns the id and the labs of each session.
-fn sessions() -> Vec<(String, Vec<String>)> {
+pub fn sessions() -> Vec<(String, Vec<String>)> {
     let course = std::fs::read_to_string(course_folder().join("course.yaml")).unwrap();
     let course: Value = serde_yaml::from_str(&course).unwrap();
     let text = |value: &Value| value.as_str().unwrap().to_owned();

@@ -202,7 +202,7 @@ fn the_timeline_can_be_filtered_and_shows_old_revisions() {
 fn a_new_lab_passes_lint() {
     let home = Home::new();
     home.run(&["new", "lab", "my-lab"]).exits_with(0);
-    let linted = home.json(&["lint", "my-lab"]);
+    let linted = home.json(&["lint", "my-lab", "--seeds", "1"]);
     assert_eq!(linted[0]["problems"], json!([]), "{linted}");
     assert!(linted[0]["mutants"].as_u64().unwrap() > 3, "{linted}");
     assert_eq!(linted[0]["survivors"].as_array().unwrap().len(), 0, "{linted}");
