@@ -187,7 +187,9 @@ fn no_lab_running(state: &State) -> Failure {
                 end
             )
         }
-        None => text!("labkit start LAB (labkit lists the labs)", "labkit start LAB (실습 목록: labkit)"),
+        None => {
+            text!("labkit start LAB (run labkit to list the labs)", "labkit start LAB (실습 목록: labkit)")
+        }
     };
     Failure::usage(message).next(next)
 }

@@ -77,7 +77,7 @@ impl OpenCourse {
             let message =
                 text!("there is no lab {wanted} in this course", "이 강의에는 {wanted} 실습이 없습니다");
             let next = text!(
-                "choose one of: {known}; or pass the path of a lab folder",
+                "pass the path to a lab folder, or choose one of: {known}",
                 "이 중에서 고르거나 실습 폴더의 경로를 쓰세요: {known}"
             );
             Failure::usage(message).next(next)
@@ -195,7 +195,7 @@ fn as_path(word: &str) -> Option<PathBuf> {
 pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
     let whole = path.canonicalize().map_err(|error| {
         cannot_read(path, &error).next(text!(
-            "LAB is a name or number of a lab in the course, or the path to a lab folder",
+            "LAB is a name or number that identifies a lab in the course, or the path to a lab folder",
             "LAB은 강의에 있는 이름이나 번호, 또는 실습 폴더의 경로입니다"
         ))
     })?;
@@ -207,7 +207,7 @@ pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
     if !whole.join("lab.yaml").exists() {
         let message = text!("there is no lab.yaml in {shown}", "{shown}에 lab.yaml이 없습니다");
         return Err(Failure::usage(message)
-            .next(text!("a lab is a folder with a lab.yaml", "실습은 lab.yaml이 있는 폴더입니다")));
+            .next(text!("a lab is a folder that contains lab.yaml", "실습은 lab.yaml이 있는 폴더입니다")));
     }
     let name = name.to_string_lossy();
     let read = load_lab(&FolderFiles::new(root), &name);
@@ -246,7 +246,7 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
 
 fn submission_help() -> Text {
     text!(
-        "a submission is a folder with a submission.yaml; labkit submit --out DIR writes one",
+        "a submission is a folder that contains submission.yaml; to create one, run labkit submit --out DIR",
         "제출물은 submission.yaml이 있는 폴더입니다. labkit submit --out DIR로 만들 수 있습니다"
     )
 }

@@ -201,7 +201,7 @@ impl Folder {
                 submitted.student = names.into_iter().find(|name| !taken.contains(name)).unwrap_or_default();
                 taken.insert(submitted.student.clone());
                 let note = text!(
-                    "{count} submissions are named {student}; each is graded with the variants of {student}",
+                    "{count} submissions are named {student}; each is graded with the variants assigned to {student}",
                     "이름이 {student}인 제출물이 {count}개입니다. 모두 {student}의 것으로 채점했습니다"
                 );
                 submitted.notes.push(note.for_language(language).to_owned());

@@ -23,7 +23,7 @@ impl LabDuration {
         let longest = format_duration(LAB_DURATION_MAX);
         if duration > LAB_DURATION_MAX {
             Err(text!(
-                "{text} is longer than the maximum duration of {longest}",
+                "{text} exceeds the maximum duration of {longest}",
                 "{text}: 실습에 쓸 수 있는 가장 긴 시간인 {longest}보다 깁니다"
             ))
         } else {
@@ -38,7 +38,7 @@ impl LabDuration {
 
 fn not_a_duration(text: &str) -> Text {
     text!(
-        "`{text}` is not a duration; write it as `500ms`, `40s` or `1m30s`",
+        "`{text}` is not a duration; use a value such as `500ms`, `40s` or `1m30s`",
         "`{text}`: 시간 길이가 아닙니다. `500ms`, `40s`, `1m30s`처럼 쓰세요"
     )
 }
@@ -66,7 +66,7 @@ impl SkippedTime {
         let skipped = Duration::from_secs(u64::from(days) * DAY).saturating_add(rest);
         if skipped > SKIPPED_TIME_MAX {
             Err(text!(
-                "{text} is longer than the maximum of 3650d that a lab can skip",
+                "{text} is too long; the clock can advance by at most 3650d at a time",
                 "{text}: 실습에서 건너뛸 수 있는 가장 긴 시간인 3650d보다 깁니다"
             ))
         } else {
@@ -137,7 +137,7 @@ impl Rate {
         match number {
             Some(per_second @ 1..=1000) => Ok(Rate { per_second }),
             _ => Err(text!(
-                "`{text}` is not a rate; write it as `100/s`, from 1/s to 1000/s",
+                "`{text}` is not a rate; use a value from 1/s to 1000/s, such as `100/s`",
                 "`{text}`: 빈도가 아닙니다. 1/s부터 1000/s까지 `100/s`처럼 쓰세요"
             )),
         }
@@ -201,7 +201,7 @@ mod tests {
         assert!(LabDuration::parse("9h").unwrap_err().en.contains("maximum"));
         assert_eq!(
             LabDuration::parse("soon").unwrap_err().en,
-            "`soon` is not a duration; write it as `500ms`, `40s` or `1m30s`"
+            "`soon` is not a duration; use a value such as `500ms`, `40s` or `1m30s`"
         );
         let skipped =
             |text: &str| SkippedTime::parse(text).map(|time| time.to_string()).map_err(|error| error.en);

@@ -132,14 +132,14 @@ fn difference_warnings(lab: &LabFolder, played: &Played, student: Option<&str>) 
     let mut warnings = Vec::new();
     if !played.lab_version.is_empty() && played.lab_version != lab.version() {
         warnings.push(Text::new(
-            "the submission was made with a different version of this lab; the student may have seen different checks",
+            "the submission was created with a different version of this lab; the student may have seen different checks",
             "이 실습의 다른 버전에서 만든 제출물입니다. 학생이 본 검사와 다를 수 있습니다",
         ));
     }
     let (Some(own), Some(student)) = (&played.student, student) else { return warnings };
     if student_seed(name, own) != student_seed(name, student) {
         warnings.push(text!(
-            "the submission was made by `{own}` but is graded for `{student}`",
+            "the submission was created by `{own}` but is being graded for `{student}`",
             "`{own}`이(가) 실습한 제출물을 `{student}`의 것으로 채점합니다"
         ));
     }
@@ -148,7 +148,8 @@ fn difference_warnings(lab: &LabFolder, played: &Played, student: Option<&str>) 
 
 /// A report of a run in which nothing happened: every check has failed.
 pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
-    let not_reached = Text::new("the run ended before this check", "실행이 여기까지 오지 못했습니다");
+    let not_reached =
+        Text::new("the run ended before this check was evaluated", "실행이 여기까지 오지 못했습니다");
     let check = |check: &Check| failed_check(check).with_values(&Text::default(), &not_reached);
     let task = |task: &Task| task_report(task, task.checks.iter().map(check).collect());
     Report {

@@ -237,7 +237,7 @@ fn too_many_idle_points(idle: &Report) -> Option<Text> {
         paying.map(|(task, check)| format!("{task}/{} ({})", check.id, check.points)).collect();
     let paying = paying.join(", ");
     Some(text!(
-        "seed {seed}: a submission that does nothing gets {points} of {points_max} points, from {paying}. This exceeds the limit of 20%. Use `after:` to make these checks depend on a check that requires the student's work",
+        "seed {seed}: a submission that does nothing gets {points} of {points_max} points from {paying}, which exceeds the limit of 20%. Use `after:` to make these checks depend on a check that requires the student's work",
         "시드 {seed}: 아무것도 하지 않은 제출물이 {points_max}점 중 {points}점을 받습니다. 점수를 준 검사: {paying}. 저절로 얻는 점수는 5분의 1을 넘을 수 없습니다. 학생이 무언가를 해야 통과하는 앞의 검사를 `after:`에 적으세요"
     ))
 }

@@ -43,7 +43,7 @@ pub async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failur
 
 fn no_decision(namespace: &str, name: &str) -> Failure {
     let failure = Failure::usage(text!(
-        "the scheduler has made no decision about the pod {namespace}/{name}",
+        "the scheduler has not made a decision about the pod {namespace}/{name}",
         "스케줄러가 Pod {namespace}/{name}에 대해 결정한 적이 없습니다"
     ));
     failure.next(text!(

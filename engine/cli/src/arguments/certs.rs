@@ -20,7 +20,7 @@ pub struct CertsArguments {
 pub enum CertsVerb {
     /// Show when each certificate expires, according to the lab's clock.
     CheckExpiration,
-    /// Renew certificates for a year. A component uses its new certificate after a restart.
+    /// Renew certificates for one year. A component uses its new certificate after a restart.
     Renew {
         /// The certificate to renew, as listed by `check-expiration`, or `all`.
         #[arg(default_value = "all")]

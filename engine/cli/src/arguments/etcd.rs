@@ -80,7 +80,7 @@ pub struct EtcdArguments {
     pub peer_client_cert_auth: bool,
 }
 
-/// What limits the history that etcd keeps when it compacts automatically.
+/// How automatic compaction decides how much history to keep.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum CompactionMode {
     Periodic,

@@ -143,7 +143,7 @@ fn parse_bool(name: &str, value: &OsStr) -> Result<bool, Failure> {
         "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
         "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
         value => Err(Failure::usage(text!(
-            "--{name}: {value:?} is neither true nor false",
+            "--{name}: {value:?} is not a valid boolean; use true or false",
             "--{name}: {value:?}은(는) true도 false도 아닙니다"
         ))),
     }

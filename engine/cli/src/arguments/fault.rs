@@ -13,7 +13,7 @@ pub struct FaultArguments {
     pub selector: LabSelector,
 }
 
-/// The faults have the names of lab files, in kebab case.
+/// The faults have the same names as in lab files, but in kebab case.
 #[derive(Debug, Clone, PartialEq, Subcommand)]
 pub enum FaultVerb {
     /// Kill a process immediately, like SIGKILL. Its disk is preserved.
@@ -87,7 +87,7 @@ pub enum FaultVerb {
         /// The target etcd member, such as etcd/leader or etcd/etcd1.
         target: String,
     },
-    /// Set a component's clock ahead or behind. This affects its timestamps but not its timers.
+    /// Set a component's clock forward or back. This affects its timestamps but not its timers.
     ClockSkew {
         /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
         target: String,

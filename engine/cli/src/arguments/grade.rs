@@ -42,7 +42,7 @@ pub struct GradeArguments {
     /// Run submitted scripts in a sandbox without network access. Requires bubblewrap.
     #[arg(long, conflicts_with = "on")]
     pub allow_scripts: bool,
-    /// Ignore the observations that a submission reports from the student's own run, and use only the replayed run.
+    /// Ignore self-reported observations from the student's own run, and grade only the replayed run.
     #[arg(long)]
     pub replay_only: bool,
     /// CPU time limit per submission, in seconds.
@@ -51,7 +51,7 @@ pub struct GradeArguments {
     /// Memory limit per submission, in MiB.
     #[arg(long, value_name = "MIB", default_value_t = 512, value_parser = clap::value_parser!(u64).range(16..=65_536))]
     pub memory: u64,
-    /// Seconds to wait for a worker's answer [default: four times the time limit, plus 30].
+    /// Number of seconds to wait for a worker to respond [default: four times the time limit, plus 30].
     #[arg(long = "patience", value_name = "SECONDS", hide = true)]
     pub answer_timeout: Option<u64>,
     /// Number of submissions that one worker process grades before a new process replaces it.

@@ -24,8 +24,8 @@ pub use node::NodeArguments;
 pub use raft::{RaftArguments, RaftVerb};
 pub use up::UpArguments;
 
-/// Hands-on labs on Kubernetes internals: use the real kubectl and etcdctl against a control plane that boots in
-/// milliseconds.
+/// Hands-on labs for learning Kubernetes internals. Use the real kubectl and etcdctl against a control plane that boots
+/// in milliseconds.
 #[derive(Debug, Parser)]
 #[command(name = "labkit", version, disable_help_subcommand = false, infer_subcommands = false)]
 pub struct Arguments {
@@ -35,7 +35,7 @@ pub struct Arguments {
     pub command: Option<Command>,
 }
 
-/// Options of every command.
+/// Options shared by all commands.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Global options")]
 pub struct Global {
@@ -70,9 +70,10 @@ pub enum Command {
     Tour(TourArguments),
     /// Start a lab with its own control plane, for use with kubectl and etcdctl.
     ///
-    /// The control plane runs in the background until `labkit stop`, even after this terminal closes. Prints the first
-    /// task and a shell command that points kubectl and etcdctl at the lab. Your ~/.kube/config is not modified. Your
-    /// work is saved: if the lab's process ended without `labkit stop`, the lab resumes where you left off.
+    /// The control plane runs in the background until you run `labkit stop`, even if you close this terminal. The
+    /// command prints the first task and a shell command that points kubectl and etcdctl at the lab. Your
+    /// ~/.kube/config is not modified. Your work is saved automatically. If the lab's process exited without `labkit
+    /// stop`, the lab resumes where you left off.
     Start(StartArguments),
     /// Check the running lab and explain any checks that fail.
     ///
@@ -81,9 +82,10 @@ pub enum Command {
     Check(LiveArguments),
     /// Check continuously while you work.
     ///
-    /// Shows which checks pass and why the others fail, and reruns them whenever the lab changes. Keep it open in a
-    /// second terminal. Keys: n begins the next task, h gives a hint, l lists the labs, c checks now, q quits while the
-    /// lab keeps running. Without a terminal it prints a line for each change; with --json, one JSON document per line.
+    /// Shows which checks pass and why the others fail, and reruns the checks whenever the lab changes. Keep it open in
+    /// a second terminal. Keys: n begins the next task, h gives a hint, l lists the labs, c checks now, and q quits
+    /// without stopping the lab. If the output is not a terminal, the command prints one line per change. With --json,
+    /// it prints one JSON document per line.
     Watch(LiveArguments),
     /// Finish the current task with its current score, and begin the next one.
     ///
@@ -92,7 +94,7 @@ pub enum Command {
     Next(LiveArguments),
     /// Get the next hint for the checks that still fail.
     ///
-    /// Each run reveals one more hint, starting with a gentle nudge and ending close to the answer.
+    /// Each run reveals one more hint. The first hints are general, and later ones are more specific.
     Hint(LiveArguments),
     /// Answer one of the lab's questions.
     ///
@@ -176,8 +178,8 @@ pub enum Command {
     Submit(SubmitArguments),
     /// Stop the running lab.
     ///
-    /// Stops the control plane and removes its files. Your work is saved: `labkit start LAB --continue` resumes it, and
-    /// `labkit start LAB` starts over.
+    /// Stops the control plane and removes its files. Your work is saved. Run `labkit start LAB --continue` to resume
+    /// it, or `labkit start LAB` to start over.
     Stop(StopArguments),
     /// Run a standalone cluster in the foreground, without a lab.
     ///
@@ -188,16 +190,17 @@ pub enum Command {
     /// Grade a submission in virtual time.
     ///
     /// By default, grades start/ (the state that students start from), so that you can see every check fail. The same
-    /// lab, submission and seed give the same report, byte for byte.
+    /// lab, submission and seed always produce an identical report.
     Run(RunArguments),
     /// Grade all submissions in a folder, in parallel.
     ///
-    /// DIR must contain one folder per student, named after the student, with submission.yaml in it (or in a folder
-    /// named after the lab, as `labkit submit` writes it). The student's name determines which variants are used. The
+    /// DIR must contain one folder per student, named after the student, with submission.yaml in it (or in a subfolder
+    /// named after the lab, as created by `labkit submit`). The student's name determines which variants are used. The
     /// grades do not depend on the number of jobs. Submissions are treated as data: each one is read and replayed in an
     /// unprivileged process with limited time and memory. A submission that exceeds its limits does not affect the
-    /// others, and its report says so. With --out, each report is written as soon as it is ready, so finished reports
-    /// are kept if you press Ctrl-C or the disk fills up, and --resume continues from there.
+    /// others, and its report states which limit was exceeded. With --out, each report is written as soon as it is
+    /// ready, so finished reports are kept if you press Ctrl-C or the disk fills up. Use --resume to grade the
+    /// remaining submissions.
     ///
     /// Exit codes: 0 when every submission was graded, regardless of its score; 1 when some were not, because they
     /// exceeded their limits or grading was interrupted; 2 when the command or the lab is invalid; 3 when labkit itself
@@ -206,9 +209,9 @@ pub enum Command {
     /// Validate and test labs.
     ///
     /// Validates every file, then grades the lab: start/ must score below full marks, solution/ must get full marks,
-    /// each submission in wrong/ must fail exactly the checks that it names, and the results must be the same over
-    /// several seeds. No check may pass on an empty cluster. Then it mutates the solution, one mistake at a time, and
-    /// lists the mistakes that cost no points.
+    /// each submission in wrong/ must fail exactly the checks that it lists, and the results must be the same across
+    /// several seeds. No check may pass on an empty cluster. Finally, the command introduces one mistake at a time into
+    /// the solution and lists the mistakes that cost no points.
     Lint(LintArguments),
     /// Write a copy of the course for students, without solutions.
     ///
@@ -227,10 +230,10 @@ pub enum Command {
     /// Run a single etcd member in the foreground, using etcd's flags.
     ///
     /// To form a cluster, run three members in separate terminals or on separate machines. Give each member its own
-    /// --name and URLs, and give all of them the same --initial-cluster. The standard etcdctl works with it. A write is
-    /// acknowledged once a majority of members have written it to disk, so you can kill a member at any time and start
-    /// it again with the same command line. It then reads its log and its last snapshot from the data directory; the
-    /// --initial... flags apply only to the first start. Press Ctrl-C to stop the member.
+    /// --name and URLs, and give all of them the same --initial-cluster. You can connect to the cluster with the
+    /// standard etcdctl. A write is acknowledged once a majority of members have written it to disk, so you can kill a
+    /// member at any time and start it again with the same command line. It then reads its log and its last snapshot
+    /// from the data directory. The --initial-* flags apply only to the first start. Press Ctrl-C to stop the member.
     Etcd(EtcdArguments),
     /// Build or serve the course book.
     #[cfg(feature = "book")]
@@ -268,7 +271,7 @@ pub struct StartArguments {
     /// Continue where you left off, even if you stopped the lab.
     #[arg(long = "continue", conflicts_with_all = ["snapshot", "fresh"])]
     pub continue_last: bool,
-    /// Start from the beginning, even if the lab was not stopped.
+    /// Start from the beginning, even if the previous session was interrupted.
     #[arg(long, conflicts_with = "snapshot")]
     pub fresh: bool,
 }
@@ -499,8 +502,8 @@ pub struct SchemaArguments {
 pub enum BookCommand {
     /// Grade the course and build its book.
     ///
-    /// Grades each lab's reference solution and includes the results, diagrams and timelines of that run. The book
-    /// works offline.
+    /// Grades each lab's reference solution and adds the results, diagrams and timelines from those runs to the book.
+    /// The book works offline.
     Build(BookBuildArguments),
     /// Build the book and serve it on a local port.
     ///
@@ -523,7 +526,7 @@ pub struct BookBuildArguments {
 pub struct BookServeArguments {
     #[command(flatten)]
     pub build: BookBuildArguments,
-    /// Port to listen on at 127.0.0.1. Use 0 to pick a free port.
+    /// Port to listen on (127.0.0.1 only). Use 0 to pick a free port.
     #[arg(long, value_name = "PORT", default_value_t = 3000)]
     pub port: u16,
 }
@@ -535,7 +538,7 @@ pub struct BookPreprocessArguments {
     pub question: Option<PreprocessQuestion>,
 }
 
-/// The question that mdBook asks before it sends the book.
+/// The query that mdBook makes before it sends the book to the preprocessor.
 #[cfg(feature = "book")]
 #[derive(Debug, Subcommand)]
 pub enum PreprocessQuestion {

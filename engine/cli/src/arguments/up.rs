@@ -16,7 +16,7 @@ pub struct UpArguments {
     /// Number of etcd members. Must be 1, 3 or 5 [default: 1].
     #[arg(long, value_name = "N")]
     pub etcd: Option<u8>,
-    /// Port on which the API server listens at 127.0.0.1. Use 0 to pick a free port.
+    /// Port for the API server to listen on (127.0.0.1 only). Use 0 to pick a free port.
     #[arg(long, value_name = "PORT", default_value_t = 0)]
     pub secure_port: u16,
     /// IP range from which to assign service cluster IPs [default: 10.96.0.0/12].
@@ -60,7 +60,7 @@ pub struct UpArguments {
     /// Show the control plane as static pods, on a node named master.
     #[arg(long)]
     pub control_plane: bool,
-    /// Start kube-proxy, CoreDNS and network policies, so that services are reachable.
+    /// Start kube-proxy and CoreDNS so that services are reachable, and enforce network policies.
     #[arg(long)]
     pub network: bool,
     /// Which kube-proxy mode to use: iptables, ipvs or nftables.

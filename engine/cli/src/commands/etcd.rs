@@ -62,7 +62,7 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
         }
         if let Some((file, offset, bytes)) = &process.repaired {
             screen.print(text!(
-                "{file} ended in the middle of a record, at byte {offset}: {bytes} bytes were removed. They were never acknowledged.",
+                "{file} ended in the middle of a record, at byte {offset}: {bytes} bytes were removed. The incomplete record was never acknowledged.",
                 "{file}의 마지막 레코드가 {offset}번째 바이트에서 끊겨 있어 {bytes}바이트를 잘라 냈습니다. 확인 응답을 보낸 적이 없는 내용입니다."
             ));
         }
@@ -110,7 +110,7 @@ fn warn_foreign_peer(screen: &Screen, peer: &ForeignPeer, own: &str) {
         return;
     }
     screen.print(text!(
-        "Cluster ID mismatch: the member at {url} belongs to cluster {cluster}, this one to cluster {own}. They cannot elect a leader together. The members of a new cluster need the same --initial-cluster and --initial-cluster-token; a member that is added to a cluster must start with an empty data directory and --initial-cluster-state existing.",
+        "Cluster ID mismatch: the member at {url} belongs to cluster {cluster}, but this member belongs to cluster {own}. They cannot elect a leader together. The members of a new cluster need the same --initial-cluster and --initial-cluster-token; a member that is added to a cluster must start with an empty data directory and --initial-cluster-state existing.",
         "클러스터 ID 불일치: {url}의 멤버는 클러스터 {cluster}, 이 멤버는 클러스터 {own} 소속이라 함께 리더를 뽑을 수 없습니다. 새 클러스터를 만들 때는 모든 멤버의 --initial-cluster와 --initial-cluster-token이 같아야 합니다. 기존 클러스터에 추가한 멤버는 빈 데이터 디렉터리와 --initial-cluster-state existing으로 시작해야 합니다."
     ));
 }
@@ -140,7 +140,7 @@ fn failure_with_advice(error: ProcessError) -> Failure {
     };
     match &error {
         ProcessError::Wal(WalError::Corrupt { .. } | WalError::NoSnapshot { .. }) => failure.next(text!(
-            "the data on this disk cannot be trusted. While the other members are running, remove this one with `etcdctl member remove`, delete its data directory, add it again with `etcdctl member add`, and start it with --initial-cluster-state existing",
+            "the data on this disk cannot be trusted. With the other members running, remove this member with `etcdctl member remove`, delete its data directory, add it again with `etcdctl member add`, and start it with --initial-cluster-state existing",
             "이 디스크의 데이터는 믿을 수 없습니다. 다른 멤버들이 실행 중일 때 `etcdctl member remove`로 이 멤버를 제거하고, 데이터 디렉터리를 지우고, `etcdctl member add`로 다시 추가한 뒤 --initial-cluster-state existing으로 시작하세요"
         )),
         ProcessError::Wal(WalError::OtherVersion { .. }) => failure.next(text!(
@@ -160,11 +160,11 @@ fn failure_with_advice(error: ProcessError) -> Failure {
             "--name과 --initial-cluster에 같은 이름을 쓰세요: --name etcd1 --initial-cluster etcd1=http://127.0.0.1:2380"
         )),
         ProcessError::AddedToOtherCluster { .. } => failure.next(text!(
-            "start it with --initial-cluster-state existing; to create a new cluster at these URLs, stop the existing members first",
+            "start this member with --initial-cluster-state existing; to create a new cluster at these URLs, stop the existing members first",
             "--initial-cluster-state existing으로 시작하세요. 이 URL에서 다른 클러스터를 새로 만들려면 먼저 그 클러스터의 멤버들을 멈추세요"
         )),
         ProcessError::AlreadyBootstrapped { id } => failure.next(text!(
-            "its data directory is empty or belongs to another member. Pass its original --data-dir; if that is lost, run `etcdctl member remove {id:x}` and `etcdctl member add`, then start it with --initial-cluster-state existing",
+            "this member's data directory is empty or belongs to another member. Pass its original --data-dir; if that directory is lost, run `etcdctl member remove {id:x}` and `etcdctl member add`, then start it with --initial-cluster-state existing",
             "데이터 디렉터리가 비어 있거나 다른 디렉터리입니다. --data-dir로 원래 디렉터리를 지정하세요. 디렉터리를 잃었다면 `etcdctl member remove {id:x}`와 `etcdctl member add`를 차례로 실행한 뒤 --initial-cluster-state existing으로 시작하세요"
         )),
         ProcessError::NoMemberResponded(_) => failure.next(text!(
@@ -172,7 +172,7 @@ fn failure_with_advice(error: ProcessError) -> Failure {
             "기존 멤버들을 먼저 시작하세요. 새 클러스터를 만들려면 --initial-cluster-state existing을 빼세요"
         )),
         ProcessError::Restored(RestoredError::WrittenByEtcd(_)) => failure.next(text!(
-            "start etcd on it, run `etcdctl snapshot save backup.db`, restore the backup with `etcdctl snapshot restore backup.db` into a new directory, and pass that as --data-dir",
+            "start etcd with this data directory, run `etcdctl snapshot save backup.db`, restore the backup with `etcdctl snapshot restore backup.db` into a new directory, and pass the new directory as --data-dir",
             "이 디렉터리로 etcd를 시작해서 `etcdctl snapshot save backup.db`로 백업하고, `etcdctl snapshot restore backup.db`로 새 디렉터리에 복원한 다음 --data-dir로 그 디렉터리를 지정하세요"
         )),
         _ => failure,

@@ -116,7 +116,7 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
     }
     if survivors > 0 {
         let text = text!(
-            "Each survivor is a mistake that costs no points. Make a check stricter, or declare the mutant in solution/submission.yaml under `equivalent:` with the reason.",
+            "Each surviving mutant is a mistake that costs no points. Make a check stricter, or declare the mutant in solution/submission.yaml under `equivalent:` and give a reason.",
             "모두 점수를 잃지 않는 실수입니다. 검사를 더 엄격하게 고치거나, solution/submission.yaml의 `equivalent:`에 이유와 함께 적으세요."
         );
         screen.print_indented("      ", screen.paint(Style::Dim, &text));

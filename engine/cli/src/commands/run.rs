@@ -103,7 +103,7 @@ impl GradedSubmission {
         if arguments.solution && found.folder.is_students_copy {
             let lab = found.folder.name();
             let message = text!(
-                "this copy of {lab} was packed for students: it has no solution",
+                "this copy of {lab} was packed for students, so it has no solution",
                 "{lab}: 학생용 사본이라 모범 답안이 없습니다"
             );
             return Err(Failure::usage(message).next("labkit start LAB"));

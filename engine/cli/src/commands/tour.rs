@@ -81,7 +81,7 @@ impl Tour<'_> {
         });
         let boot_ms = began.elapsed().as_millis();
         self.say(text!(
-            "{components}: ready in {boot_ms} ms, in this process. No container, no root, no network.",
+            "{components}: ready in {boot_ms} ms, in this process. No containers, root privileges or network access are needed.",
             "{components}: 이 프로세스 안에서 {boot_ms} ms 만에 준비되었습니다. 컨테이너, root 권한, 네트워크는 쓰지 않습니다."
         ));
     }
@@ -103,7 +103,7 @@ impl Tour<'_> {
             "클라이언트 하나가 1초에 키를 백 개씩 씁니다. {at}에 리더({target})를 죽입니다."
         ));
         self.say(text!(
-            "{elected} later, the remaining members have elected a new leader. {done} writes were acknowledged, and all of them are still there. Writes in flight without an acknowledgement: {unsure}. They may or may not have been stored.",
+            "{elected} later, the remaining members elect a new leader. {done} writes were acknowledged, and all of them are still there. Unacknowledged writes: {unsure}. These may or may not have been stored.",
             "{elected} 뒤에 나머지 멤버가 새 리더를 뽑았습니다. 확인 응답을 받은 쓰기 {done}개는 모두 그대로 있습니다. 처리 중이던 {unsure}개는 응답을 받지 못해서, 저장되었는지 알 수 없습니다."
         ));
     }

@@ -61,7 +61,7 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
                 "이 실습이 모르는 요청입니다: {error}"
             ))
             .next(text!(
-                "it was started by another version of labkit; run labkit stop, then start it again",
+                "the lab was started by another version of labkit; run labkit stop, then start it again",
                 "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
             ))
         });

@@ -33,7 +33,7 @@ pub fn after_failure(command: &[String]) -> Option<Text> {
             "참고: etcdctl 3.4부터는 `etcdctl version`을 씁니다."
         ),
         ["./etcd" | "./etcdctl", ..] | [_, "./etcdctl", ..] => text!(
-            "note: on control-plane nodes, run `etcdctl` without `./`. On your computer, `labkit etcd` starts your own etcd.",
+            "note: on control-plane nodes, run `etcdctl` without `./`. On your computer, use `labkit etcd` to run your own etcd.",
             "참고: 컨트롤 플레인 노드에는 `./` 없이 쓰는 `etcdctl`이 있습니다. 내 컴퓨터에서는 `labkit etcd`로 etcd를 따로 시작할 수 있습니다."
         ),
         ["curl" | "wget", ..]

@@ -164,7 +164,7 @@ fn an_interrupted_lab_without_steps_restarts() {
     end_process(&home.json(&["start", "./tiny"])["pid"], Signal::SIGKILL);
     assert!(home.run(&["check"]).exits_with(2).err.contains("tiny was interrupted"));
     let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
-    assert!(output.contains("It had no progress to save") && output.contains("Put it."), "{output}");
+    assert!(output.contains("There was no progress to save") && output.contains("Put it."), "{output}");
 }
 
 #[test]

@@ -106,7 +106,7 @@ fn expected_problem(case: usize) -> Option<&'static str> {
     match case {
         14 => Some("CP949"),
         15 => Some("submission.docx"),
-        16 => Some("homework.egg has an archive format"),
+        16 => Some("homework.egg is in an archive format"),
         17 => Some("a tab"),
         _ => None,
     }

@@ -366,7 +366,7 @@ fn not_found(files: &[FoundFile]) -> Text {
     if let Some(packed) = files.iter().find(is_packed) {
         let name = display_path(&packed.path);
         return text!(
-            "{name} has an archive format that labkit does not support; extract it, or use ZIP",
+            "{name} is in an archive format that labkit does not support; extract it, or use ZIP",
             "{name}은(는) labkit이 읽지 않는 압축 형식입니다. 압축을 풀거나 ZIP으로 압축하세요"
         );
     }

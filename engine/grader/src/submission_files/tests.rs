@@ -89,7 +89,7 @@ fn the_best_match_is_used_and_the_other_is_noted() {
 fn a_missing_submission_is_reported_with_the_files_found() {
     check_refusal(&[], "the folder is empty");
     check_refusal(&[("report.docx", b"PK")], "found report.docx");
-    check_refusal(&[("homework.egg", b"EGGA")], "homework.egg has an archive format");
+    check_refusal(&[("homework.egg", b"EGGA")], "homework.egg is in an archive format");
     check_refusal(
         &[("a/submission.yaml", NOTE.as_bytes()), ("b/submission.yaml", b"lab: note")],
         "several submissions",

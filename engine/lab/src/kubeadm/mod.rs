@@ -144,7 +144,7 @@ pub fn parse(text: &str, read: ReadFile<'_>) -> Result<Kubeadm, Vec<Text>> {
                 warnings.push(text!("{other} is not supported", "{other}은(는) 지원하지 않습니다"));
             }
             (other, _) => warnings.push(text!(
-                "{other:?} is not a kubeadm kind: the document is ignored",
+                "{other:?} is not a kubeadm kind, so the document is ignored",
                 "{other:?}은(는) kubeadm의 종류가 아니므로 문서를 무시합니다"
             )),
         }
@@ -234,7 +234,7 @@ impl Reader {
     fn flag_file(&mut self, name: &str, path: &str, read: ReadFile<'_>) -> Option<String> {
         let Some(read) = read else {
             self.warnings.push(text!(
-                "apiServer.extraArgs: {name}: a lab cannot read {path}; put the file's content in cluster.apiServer.flags",
+                "apiServer.extraArgs: {name}: a lab cannot read {path}; put the file's contents in cluster.apiServer.flags",
                 "apiServer.extraArgs: {name}: 실습에는 {path} 파일이 없습니다. 그 내용을 cluster.apiServer.flags에 쓰세요"
             ));
             return None;

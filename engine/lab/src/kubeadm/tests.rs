@@ -141,7 +141,7 @@ fn all_problems_are_reported() {
     assert_eq!(
         english(&warned.unwrap().warnings),
         [
-            "\"Pod\" is not a kubeadm kind: the document is ignored",
+            "\"Pod\" is not a kubeadm kind, so the document is ignored",
             "strict decoding error: unknown field \"apiserver\"; it is ignored",
             "strict decoding error: unknown field \"networking.podsubnet\"; it is ignored",
             "strict decoding error: unknown field \"apiServer.timeoutForControlPlane\"; it is ignored",

@@ -170,7 +170,7 @@ pub fn load_course(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
         if let Err(error) = files.read(&join(path, "lab.yaml")) {
             let message = text!("there is no lab in {path}: {error}", "{path}에 실습이 없습니다: {error}");
             problems.push(loaded.document.problem(&pointer, Part::Value, message).with_help(Text::new(
-                "a lab is a folder with a lab.yaml",
+                "a lab is a folder that contains lab.yaml",
                 "실습은 lab.yaml이 있는 폴더입니다",
             )));
             continue;

@@ -100,7 +100,7 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
                     "`{name}`에는 과제의 id가 필요합니다: {{{{{name} ID}}}}"
                 )),
                 None if name == "solution" && section < 2 => problem(Text::new(
-                    "the solution needs a section of its own: put a heading `## ...` before it",
+                    "the solution must be in its own section; add a `## ...` heading before it",
                     "풀이에는 별도의 절이 필요합니다. 앞에 제목 `## ...`을 넣으세요",
                 )),
                 None if WITHOUT_ARGUMENT.contains(&name) => {}

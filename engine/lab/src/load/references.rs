@@ -310,7 +310,7 @@ impl Validator<'_> {
                         self.report(
                             &pointer,
                             text!(
-                                "`{id}` comes later; `after` can only name earlier checks",
+                                "`{id}` is defined later; `after` can only refer to earlier checks",
                                 "`{id}`은(는) 뒤에 있습니다. `after`에는 앞에 있는 검사만 적을 수 있습니다"
                             ),
                         )

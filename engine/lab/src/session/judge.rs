@@ -258,7 +258,7 @@ impl Session {
             };
             if is_over {
                 return Err(text!(
-                    "the task that asks `{id}` is over; your earlier answer counts",
+                    "the task with the question `{id}` has ended, so your answer can no longer be changed",
                     "`{id}`은(는) 이미 끝난 과제의 질문이라 답을 바꿀 수 없습니다"
                 ));
             }

@@ -123,7 +123,7 @@ impl StepVerb for Delete {
             (Some(_), Some(selector)) => validator.report(at, exclusive_fields("name", selector)),
             (None, None) => {
                 let message = Text::new(
-                    "which one? add `name`, `labelSelector`, `fieldSelector` or `all: true`",
+                    "no object is specified; add `name`, `labelSelector`, `fieldSelector` or `all: true`",
                     "지울 대상이 없습니다. `name`, `labelSelector`, `fieldSelector`, `all: true` 중 하나를 넣으세요",
                 );
                 validator.report(at, message);

@@ -86,7 +86,7 @@ fn a_submission_that_does_nothing_gets_at_most_a_fifth_of_the_points() {
     };
     assert_eq!(lab(1, 4).problems, []);
     let result = lab(2, 6);
-    check(&result, "a submission that does nothing gets 2 of 8 points, from one/ticks (2)");
+    check(&result, "a submission that does nothing gets 2 of 8 points from one/ticks (2)");
     assert!(result.problems[0].ko.contains("8점 중 2점") && result.problems[0].ko.contains("`after:`"));
 }
 

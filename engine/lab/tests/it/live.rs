@@ -151,7 +151,7 @@ fn an_accepted_answer_still_counts_after_later_changes() {
             assert_eq!((session.check().await.points, session.task().id.as_str()), (1, "two"));
             // The correct answer has changed, but the first answer still counts.
             etcdctl.put(PutRequest::new("b", "x")).await.unwrap();
-            assert!(session.answer("revision", json!(99)).await.unwrap_err().en.contains("is over"));
+            assert!(session.answer("revision", json!(99)).await.unwrap_err().en.contains("has ended"));
             session.fast_forward(LabDuration::seconds(20)).await.unwrap();
             // The exported submission must include the time spent on the current task.
             session.cluster().world().clock().fast_forward(Duration::from_secs(20)).await;

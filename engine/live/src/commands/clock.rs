@@ -22,7 +22,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome
     }
     let (now, elapsed) = (clock.now, format_duration(clock.elapsed_ms));
     let text = text!(
-        "It is {now} in the lab, {elapsed} after it began.",
+        "It is {now} in the lab, {elapsed} after it started.",
         "실습의 시각은 {now}이고, 시작한 지 {elapsed} 지났습니다."
     );
     screen.print_prose(&text);
@@ -34,7 +34,7 @@ fn forward(text: &str) -> Result<u64, Failure> {
     let span = SkippedTime::parse(text.strip_prefix('+').unwrap_or(text));
     let span = span.map_err(|message| {
         Failure::usage(message).next(text!(
-            "labkit clock +5m; the clock only moves forward",
+            "specify a positive duration, as in labkit clock +5m; the clock only moves forward",
             "labkit clock +5m처럼 쓰세요. 시간을 되돌릴 수는 없습니다"
         ))
     })?;
@@ -61,11 +61,11 @@ pub async fn step(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcom
 
 pub(crate) fn not_paused() -> Failure {
     let message = text!(
-        "the lab's time is running; pause it before stepping",
+        "the lab's clock is running; pause it before stepping",
         "실습의 시간이 흐르고 있습니다. labkit step은 시간이 멈춰 있을 때만 쓸 수 있습니다"
     );
     let next = text!(
-        "labkit pause, then labkit step; labkit clock +1s works without pausing",
+        "run labkit pause and then labkit step, or run labkit clock +1s to advance the clock without pausing",
         "먼저 labkit pause를 실행하세요. labkit clock +1s는 멈추지 않고도 쓸 수 있습니다"
     );
     Failure::usage(message).next(next)
@@ -92,12 +92,12 @@ fn print_clock(screen: &Screen, clock: &Clock) -> Outcome {
     let (now, elapsed) = (&clock.now, format_duration(clock.elapsed_ms));
     let text = if clock.paused {
         text!(
-            "Time is paused at {now}, {elapsed} after the lab began. Run labkit step to advance it by one second, or labkit resume to continue.",
+            "Time is paused at {now}, {elapsed} after the lab started. Run labkit step to advance it by one second, or labkit resume to continue.",
             "실습의 시간이 {now}에 멈춰 있습니다(시작한 지 {elapsed}). 1초 보내기: labkit step. 다시 흐르게 하기: labkit resume."
         )
     } else {
         text!(
-            "Time is running: it is {now} in the lab, {elapsed} after it began.",
+            "Time is running: it is {now} in the lab, {elapsed} after it started.",
             "시간이 흐릅니다. 실습의 시각은 {now}이고, 시작한 지 {elapsed} 지났습니다."
         )
     };

@@ -87,7 +87,7 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
     }
     let count = view.waiting.len();
     screen.print(text!(
-        "Waiting messages, in order of delivery: {count}",
+        "Pending messages, in order of delivery: {count}",
         "기다리는 메시지(다음에 전달할 것부터): {count}"
     ));
     let kinds = view.waiting.iter().take(LISTED).map(|message| columns(&message.kind)).max().unwrap_or(0);
@@ -110,8 +110,8 @@ fn next(view: &RaftView, raft: Option<Raft>) -> Text {
             "메시지를 보내는 대로 전달하고 있습니다. 붙잡아 두려면: labkit raft hold"
         ),
         (true, true) => text!(
-            "No messages are waiting, and time is paused. Send a request from another terminal (etcdctl --command-timeout=10m put a 1), \
-             or let time pass: labkit step 200ms.",
+            "No messages are pending, and time is paused. Send a request from another terminal (etcdctl --command-timeout=10m put a 1), \
+             or advance the clock: labkit step 200ms.",
             "기다리는 메시지가 없고 시간은 멈춰 있습니다. 다른 터미널에서 요청을 보내거나(etcdctl --command-timeout=10m put a 1) \
              시간을 앞으로 돌리세요: labkit step 200ms."
         ),

@@ -77,7 +77,7 @@ pub fn node_port_line(node_port: &LocalNodePort) -> Text {
             "{service}의 노드 포트: http://127.0.0.1:{port}"
         ),
         Some(error) => text!(
-            "the node port {port} of {service} is not open on this computer: {error}. Stop the program that uses it, or choose another nodePort.",
+            "the node port {port} of {service} could not be opened on this computer: {error}. Stop the program that uses it, or choose another nodePort.",
             "{service}의 노드 포트 {port}을(를) 이 컴퓨터에서 열지 못했습니다: {error}. 그 포트를 쓰는 프로그램을 끝내거나 다른 nodePort를 고르세요."
         ),
     }

@@ -56,7 +56,7 @@ pub async fn report(
 fn parse_object(text: &str) -> Result<ObjectOrKey, Failure> {
     ObjectOrKey::parse(text).map_err(|message| {
         let next = text!(
-            "labkit timeline --object pod/web, or key/NAME for an etcd key",
+            "specify an object as in --object pod/web, or an etcd key as in --object key/NAME",
             "labkit timeline --object pod/web처럼 쓰세요. etcd의 키는 key/NAME입니다"
         );
         Failure::usage(message).next(next)
@@ -196,7 +196,7 @@ pub async fn at(screen: &Screen, lab: &dyn Client, revision: i64, name: Option<&
     if revision < 0 {
         let message = text!("a revision cannot be negative", "리비전은 1부터 시작하는 수입니다");
         let next = text!(
-            "labkit timeline --at 42; 0 is the current revision",
+            "specify a revision, as in labkit timeline --at 42, or use 0 for the current revision",
             "labkit timeline --at 42처럼 쓰세요. 0은 현재 리비전입니다"
         );
         return Err(Failure::usage(message).next(next));
@@ -256,7 +256,7 @@ fn print_store(screen: &Screen, past: &StoreAtRevision) {
     screen.print_table("", &header, rows.collect(), 3);
     let listed = past.keys.len();
     if i64::try_from(listed).is_ok_and(|listed| listed < count) {
-        screen.print(text!("… the first {listed}", "… 앞의 {listed}개"));
+        screen.print(text!("… showing the first {listed}", "… 앞의 {listed}개"));
     }
 }
 

@@ -153,7 +153,7 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         _ if live.session.has_answer(id, &value) => Ok(None),
         Err(timeout) => Err(timeout),
         Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
-            "labkit check shows what the current task still needs; labkit next skips it",
+            "run labkit check to see what is missing from the current task, or labkit next to skip the task",
             "지금 과제에 남은 것: labkit check. 그대로 두고 넘어가기: labkit next"
         ))),
         Ok(Err(error)) => Err(Failure::usage(error)

@@ -112,7 +112,7 @@ impl LiveLab {
                 self.host.write_journal(self.session.snapshot(self.options.lab.digest()), end).await;
             written.map_err(|error| {
                 text!(
-                    "your work is not being saved: {error}. The lab continues; if its process ends, it will start from the last saved state",
+                    "your work is not being saved: {error}. The lab is still running, but if its process exits, it will resume from the last saved state",
                     "한 일을 저장하지 못하고 있습니다: {error}. 실습은 계속되지만, 프로세스가 끝나면 마지막으로 저장한 곳에서 다시 시작합니다",
                     error
                 )
@@ -134,7 +134,7 @@ impl LiveLab {
             () = timeout => {}
         }
         let failure = Failure::failed(text!(
-            "this request cannot complete while the lab's time is paused",
+            "this request cannot complete while the lab's clock is paused",
             "실습의 시간이 멈춰 있습니다. 시간이 흘러야 결과가 나옵니다"
         ));
         Err(failure.next(if self.session.cluster().holds_messages() {

@@ -16,7 +16,7 @@ pub(super) fn check(cluster: &Cluster, target: &str) -> Result<(), Failure> {
         Err(FaultError::NoLeader(kind)) => {
             let message = text!("{kind} currently has no leader", "지금은 {kind}에 리더가 없습니다");
             let next = text!(
-                "specify a member (labkit fault lists them), or start over: labkit reset",
+                "specify a member (labkit fault lists them), or run labkit reset to start over",
                 "멤버 이름을 쓰세요. 목록: labkit fault. 새로 시작하려면: labkit reset"
             );
             Err(Failure::usage(message).next(next))

@@ -52,6 +52,6 @@ fn a_pods_node_is_explained_in_tables_and_json() {
                 &["default/huge is not scheduled. 0/3 nodes are available"],
             )
             .await;
-        student.check(explain(english, "nobody"), Usage, &["no decision about the pod default/nobody"]).await;
+        student.check(explain(english, "nobody"), Usage, &["a decision about the pod default/nobody"]).await;
     });
 }

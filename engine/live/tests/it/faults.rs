@@ -52,6 +52,6 @@ fn holding_raft_twice_is_not_reported_as_a_missing_message() {
     play(LAB, None, async |student| {
         let hold = || raft::run(&student.screen, &student.lab, Some(Raft::Hold));
         student.check(hold(), Passed, &["MEMBER ROLE TERM"]).await;
-        assert!(!student.check(hold(), Usage, &["already"]).await.contains("no messages are waiting"));
+        assert!(!student.check(hold(), Usage, &["already"]).await.contains("no messages are pending"));
     });
 }

@@ -42,7 +42,7 @@ pub fn not_written(folder: &Path, error: &io::Error) -> Failure {
         text!("pass a writable folder with --out", "--out으로 쓸 수 있는 폴더를 지정하세요")
     } else {
         text!(
-            "free up space, then repeat the command with --resume to write the missing reports",
+            "free up space, then rerun the command with --resume to write the missing reports",
             "디스크 공간을 만든 뒤 같은 명령에 --resume을 붙이면 빠진 보고서를 씁니다"
         )
     })
@@ -56,10 +56,10 @@ pub fn not_finished(arguments: &GradeArguments, class: &ClassReport) -> Failure 
         "중단됨: 제출물 {all}개 중 {left}개를 채점하지 못했습니다"
     );
     Failure::failed(message).next(if arguments.out.is_some() {
-        text!("repeat the command with --resume to continue", "같은 명령에 --resume을 붙이면 이어서 합니다")
+        text!("rerun the command with --resume to continue", "같은 명령에 --resume을 붙이면 이어서 합니다")
     } else {
         text!(
-            "use --out DIR to keep the finished reports, so that --resume can continue",
+            "use --out DIR to keep the finished reports, so that you can continue with --resume",
             "--out DIR을 붙이면 끝난 보고서가 남고, --resume으로 이어서 할 수 있습니다"
         )
     })
@@ -90,11 +90,11 @@ pub fn no_class(path: &Path, error: ClassError) -> Failure {
 
 pub fn no_sandbox(why: &str) -> Failure {
     Failure::usage(text!(
-        "scripts cannot be run here: bubblewrap (bwrap) does not work: {why}",
+        "cannot run scripts because bubblewrap (bwrap) does not work: {why}",
         "여기서는 스크립트를 실행할 수 없습니다. bubblewrap(bwrap)이 동작하지 않습니다: {why}"
     ))
     .next(text!(
-        "on Linux, install it (Debian: apt-get install bubblewrap) and allow it to create namespaces; or omit --allow-scripts",
+        "on Linux, install it (Debian: apt-get install bubblewrap) and allow it to create namespaces. Otherwise, omit --allow-scripts",
         "Linux에서 bubblewrap을 설치하고(Debian: apt-get install bubblewrap) 네임스페이스를 만들 권한을 주거나, --allow-scripts를 빼세요"
     ))
 }
@@ -105,7 +105,7 @@ pub fn no_worker(why: &str) -> Failure {
         "채점 프로세스가 시작되지 않았습니다: {why}"
     ))
     .next(text!(
-        "give it more memory: labkit grade ... --memory 512",
+        "increase the memory limit: labkit grade ... --memory 512",
         "메모리를 늘리세요: labkit grade ... --memory 512"
     ))
 }

@@ -55,7 +55,7 @@ fn comment(global: &Global, arguments: &GradeArguments, lab: &str) -> Text {
     }
     text!(
         "# 1. Copy {dir} to submissions/ on the volume that is bound to PVC {claim}{labs}.\n\
-         #    Pods on several nodes write to it, so its access mode must be ReadWriteMany.\n\
+         #    Pods on several nodes write to the volume, so its access mode must be ReadWriteMany.\n\
          # 2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
          # 3. Copy grades/ from the volume, then run: labkit grade {lab} {dir} --out grades --resume{same}\n",
         "# 1. {claim} 클레임의 볼륨에 {dir}을(를) submissions/로 복사합니다{labs}.\n\

@@ -82,7 +82,7 @@ fn summary(screen: &Screen, class: &ClassReport) -> Text {
     let self_reported = class.submissions.iter().filter(|graded| graded.self_reported > 0).count();
     if self_reported > 0 {
         text = text!(
-            "{text}. The points of {self_reported} depend partly on observations that the submissions report themselves; --replay-only ignores these",
+            "{text}. For {self_reported} of the submissions, the score depends partly on self-reported observations; use --replay-only to ignore those observations",
             "{text}. {self_reported}명의 점수 일부는 학생의 실행에서 나온 값으로 계산했습니다. --replay-only를 붙이면 다시 실행한 결과만 인정합니다",
             text
         );

@@ -17,7 +17,7 @@ pub fn say_missing(screen: &Screen, lab: &LabFolder, ready: &Ready) {
         let is_served = *program != "kubectl" || has_api_server;
         if is_served && is_used(lab, program) && !is_installed(program) {
             let text = text!(
-                "This lab needs {program}, which is not installed. To install it: {url}",
+                "This lab requires {program}, which is not installed. Installation instructions: {url}",
                 "이 실습에는 {program}이(가) 필요하지만 설치되어 있지 않습니다. 설치 방법: {url}"
             );
             screen.print_prose(screen.paint(Style::Yellow, &text));

@@ -134,9 +134,13 @@ fn latest(lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failur
         Some(found) if found.is_compatible_with(lab) => return Ok(found),
         Some(found) => {
             let end = describe_end(name, &found);
-            text!("{end}, and its files have changed since", "{end}. 그 뒤로 실습 파일이 바뀌었습니다", end)
+            text!(
+                "{end}, and its files have changed since then",
+                "{end}. 그 뒤로 실습 파일이 바뀌었습니다",
+                end
+            )
         }
-        None => text!("there is no saved work in {name} to continue", "{name}: 이어서 할 기록이 없습니다"),
+        None => text!("there is no saved work to resume for {name}", "{name}: 이어서 할 기록이 없습니다"),
     };
     Err(Failure::usage(message).next(format!("labkit start {name} --fresh")))
 }
@@ -147,7 +151,7 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
         CurrentJournal::Damaged(_) => {
             let file = journals.file("damaged").display().to_string();
             let message = text!(
-                "The saved state of the previous lab cannot be read, so the lab starts from the beginning. The file is now {file}.",
+                "The saved state of the previous lab cannot be read, so the lab starts from the beginning. The file was moved to {file}.",
                 "전에 하던 실습의 기록을 읽을 수 없어 처음부터 시작합니다. 그 파일은 {file}(으)로 옮겼습니다."
             );
             return (Origin::Beginning, vec![message]);
@@ -173,7 +177,7 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
     )];
     if found.is_fallback {
         messages.push(text!(
-            "Its latest saved state cannot be read, so the previous one was used. Check whether your last step is included.",
+            "The lab's latest saved state could not be read, so the previous one was used. Check whether your last step was restored.",
             "마지막 기록을 읽을 수 없어 바로 전 기록에서 이어집니다. 마지막에 한 일이 남아 있는지 확인하세요."
         ));
     }
@@ -189,21 +193,21 @@ fn why_not_continue(
 ) -> Option<Text> {
     if !found.has_progress() {
         return Some(text!(
-            "It had no progress to save, so it starts from the beginning.",
+            "There was no progress to save, so the lab starts from the beginning.",
             "아직 한 일이 없어 처음부터 시작합니다."
         ));
     }
     if !found.is_compatible_with(lab) {
         let file = journals.file("previous").display().to_string();
         return Some(text!(
-            "The lab's files have changed since, so it starts from the beginning. Your work is saved in {file}. To recover it, put the old files back and run labkit restore previous.",
+            "The lab's files have changed since then, so it starts from the beginning. Your work is saved in {file}. To recover it, put the old files back and run labkit restore previous.",
             "그 뒤로 실습 파일이 바뀌어 처음부터 시작합니다. 한 일은 {file}에 남아 있습니다. 그때의 파일이 있으면 labkit restore previous로 되돌릴 수 있습니다."
         ));
     }
     let is_anothers = student.is_some() && found.header.student.as_deref() != student;
     (is_anothers && !lab.lab.variants.is_empty()).then(|| {
         text!(
-            "It was started for another student, so the lab starts from the beginning. To return to the earlier session, run labkit restore previous.",
+            "That session was started for another student, so the lab starts from the beginning. To return to the earlier session, run labkit restore previous.",
             "다른 이름으로 하던 실습이라 처음부터 시작합니다. 그 실습은 남아 있습니다: labkit restore previous"
         )
     })
@@ -220,7 +224,7 @@ fn can_be_restored(lab: &LabFolder, found: &JournalSummary) -> Text {
         )
     } else {
         text!(
-            "{end}. Its files have changed since, so it cannot continue.",
+            "{end}. Its files have changed since then, so it cannot be resumed.",
             "{end}. 그 뒤로 실습 파일이 바뀌어 이어서 할 수 없습니다.",
             end
         )

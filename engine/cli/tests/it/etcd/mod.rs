@@ -495,7 +495,7 @@ fn flags_and_variables_work_like_in_etcd() {
     let unknown = error(&["-election-timeout=100"], &[("ETCD_LOG_LEVEL", "debug")]);
     assert!(unknown.contains("unrecognized environment variable ETCD_LOG_LEVEL"), "{unknown}");
     let odd = error(&["--client-cert-auth=maybe"], &[]);
-    assert!(odd.contains("--client-cert-auth: \"maybe\" is neither true nor false"), "{odd}");
+    assert!(odd.contains("--client-cert-auth: \"maybe\" is not a valid boolean"), "{odd}");
 }
 
 #[test]
