@@ -3,6 +3,7 @@
 //! - [`object`]: [`Object`], any resource, with typed metadata and the rest as JSON. Unknown fields are preserved.
 //! - [`meta`]: [`ObjectMeta`], [`OwnerReference`], [`Time`].
 //! - [`resource`]: [`GroupVersionKind`], [`Resource`] (a kind with its plural name and scope), [`Verb`].
+//! - [`resource_path`]: the parts of the URL of a resource.
 //! - [`status`]: [`Status`], the error type of the API, with upstream's messages.
 //! - [`user`]: [`UserInfo`], the user who makes a request.
 //! - [`selector`]: [`LabelSelector`] and [`FieldSelector`].
@@ -39,6 +40,7 @@ pub mod protobuf;
 pub mod quantity;
 pub mod quota;
 pub mod resource;
+pub mod resource_path;
 pub mod selector;
 pub mod status;
 pub mod user;

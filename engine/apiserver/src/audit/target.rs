@@ -2,11 +2,11 @@
 
 use http::Method;
 use labkit_api::Verb;
+use labkit_api::resource_path::{self, ResourcePath};
 use serde::Serialize;
 
 use crate::auth::authz::required_fields;
 use crate::endpoints::query::Query;
-use crate::endpoints::resource_path::{self, ResourcePath};
 
 /// What a request refers to.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,7 +51,8 @@ impl Target {
         let Some(path) = ResourcePath::parse(&segments) else {
             return Target { verb: method.as_str().to_lowercase(), path: decoded.to_string(), object: None };
         };
-        let verb = path.path_verb.unwrap_or_else(|| path.verb(method, query).map_or("", Verb::as_str));
+        let verb = path.verb(method.as_str(), query.is_true("watch"));
+        let verb = path.path_verb.or(verb.map(Verb::as_str)).unwrap_or_default();
         let name = if path.path_verb.is_none() && matches!(verb, "list" | "watch") {
             let required = required_fields(query.get("fieldSelector"));
             let selected = required.into_iter().find(|(field, _)| field == "metadata.name");

@@ -1,7 +1,7 @@
 //! Request handling, from the URL to the handler of the verb. Counterpart: `k8s.io/apiserver/pkg/endpoints`.
 //!
 //! - `handler_chain`: the steps of every request. `shared`: the parts of the server that handlers use.
-//! - `resource_path`, `query`: parse the URL. `request_info`: finds the kind and the verb.
+//! - `query`: parses the query string. `request_info`: finds the kind and the verb.
 //! - `request_log`: a log line for each request.
 //! - `resource_request`, `verbs`: a request for a resource, and the handlers of the API verbs.
 //! - `reviews`: kinds that are answered and not stored. `streams`: exec, attach and port-forward.
@@ -13,7 +13,6 @@ mod non_resource_paths;
 pub(crate) mod query;
 pub(crate) mod request_info;
 mod request_log;
-pub(crate) mod resource_path;
 pub(crate) mod resource_request;
 mod reviews;
 pub(crate) mod shared;

@@ -1,11 +1,11 @@
 //! Routes a request: finds the kind, subresource and verb that its method and path refer to.
 
 use http::Method;
+use labkit_api::resource_path::{self, ResourcePath};
 use labkit_api::{Status, StatusDetails, Verb};
 use labkit_kinds::kind::{Kind, Subresource};
 
 use super::query::Query;
-use super::resource_path::{self, ResourcePath};
 use crate::extensions::served_kinds::ServedKinds;
 
 /// A request for a resource.
@@ -74,7 +74,7 @@ pub(crate) fn parse(
     }
     let forwarded = is_proxy.then(|| ForwardedRequest {
         method: method.clone(),
-        path: clean_path(path.rest, decoded.ends_with('/')),
+        path: clean_path(&path.rest, decoded.ends_with('/')),
     });
     let (namespace, name) = (namespace.to_owned(), name.to_owned());
     Ok(RequestTarget::Resource(Box::new(RequestInfo { verb, kind, namespace, name, subresource, forwarded })))
@@ -119,7 +119,7 @@ fn verb(
     if path.path_verb.is_some() {
         return supported.contains(&Verb::Watch).then_some(Verb::Watch).ok_or_else(resource_not_found);
     }
-    let verb = match path.verb(method, query) {
+    let verb = match path.verb(method.as_str(), query.is_true("watch")) {
         Some(Verb::Create) if !path.name.is_empty() && subresource.is_none() => None,
         Some(Verb::Update | Verb::Patch) if path.name.is_empty() => None,
         // Authorization uses an empty verb instead.

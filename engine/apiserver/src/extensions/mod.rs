@@ -13,11 +13,11 @@ use std::time::Duration;
 use self::aggregation::{AggregatedApi, Aggregation, availability, registration};
 use self::served_kinds::{ServedCustomKind, ServedKinds, served_versions};
 
+use labkit_api::resource_path;
 use labkit_kinds::groups;
 use labkit_kinds::groups::apiextensions::custom_resource_definitions as definitions;
 use labkit_kinds::groups::apiregistration::api_services;
 
-use crate::endpoints::resource_path;
 use crate::registry::Registry;
 
 /// How long a request waits for the first list of definitions, and for new definitions to be established. After that it is

@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock, OnceLock};
 
 use bytes::Bytes;
 use http::HeaderValue;
-use labkit_api::{Object, Verb};
+use labkit_api::{Object, Verb, resource_path};
 use labkit_kinds::conditions;
 use labkit_kinds::custom::kind;
 use labkit_kinds::groups::{self, KINDS};
@@ -14,7 +14,6 @@ use labkit_kinds::json::{flag, list};
 use labkit_kinds::kind::Kind;
 
 use super::aggregation::AggregatedApi;
-use crate::endpoints::resource_path;
 
 const VERBS: &[Verb] = &[
     Verb::Delete,

@@ -3,7 +3,7 @@
 //! not checked.
 //!
 //! Comma-separated lists select the measurements: `LABKIT_BENCH_MEMBERS` (1,3), `LABKIT_BENCH_CLIENTS` (1,100,1000),
-//! `LABKIT_BENCH_LOADS` (Put,Read,SerializableRead,Watch,Failover) and `LABKIT_BENCH_STORES` (Etcd,Ours).
+//! `LABKIT_BENCH_LOADS` (Put,Read,SerializableRead,Watch,Failover) and `LABKIT_BENCH_STORES` (Etcd,Labkit).
 //! `LABKIT_BENCH_SECONDS` is the duration of each measurement; the default is 3. `LABKIT_BENCH_SNAPSHOT_COUNT` sets the
 //! members' `--snapshot-count`; with a small value, they make snapshots all the time.
 
@@ -54,13 +54,13 @@ async fn compare(world: &World, members: u8) {
     let seconds = std::env::var("LABKIT_BENCH_SECONDS").ok().and_then(|text| text.parse().ok()).unwrap_or(3);
     let lasts = Duration::from_secs(seconds);
     let mut stores = Vec::new();
-    for store in [Store::Etcd, Store::Ours] {
+    for store in [Store::Etcd, Store::Labkit] {
         if is_wanted("STORES", store) {
             stores.push((store, Target::start(store, members).await));
         }
     }
     println!(
-        "\n{members} member(s)\n{:<17}{:>8}  {:<6}{:>9}{:>7}{:>10}{:>10}{:>12}",
+        "\nMembers: {members}\n{:<17}{:>8}  {:<6}{:>9}{:>7}{:>10}{:>10}{:>12}",
         "", "clients", "", "per s", "ratio", "p50 ms", "p99 ms", "cpu us each"
     );
     for load in [Load::Put, Load::Read, Load::SerializableRead, Load::Watch] {

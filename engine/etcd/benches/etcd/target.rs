@@ -26,7 +26,7 @@ const BEGIN_MAX: Duration = Duration::from_secs(30);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Store {
     Etcd,
-    Ours,
+    Labkit,
 }
 
 /// The running members of a store. Dropping it ends them.
@@ -118,7 +118,7 @@ fn program(store: Store) -> Command {
             etcd.arg("--logger=zap");
             etcd
         }
-        Store::Ours => {
+        Store::Labkit => {
             let mut own = Command::new(std::env::current_exe().expect("this program has a path"));
             own.arg(MEMBER);
             own

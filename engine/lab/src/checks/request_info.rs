@@ -1,6 +1,9 @@
 //! Derives the verb and the resource of an API request from its method and path, like `RequestInfo` in the upstream API
 //! server.
 
+use labkit_api::Verb;
+use labkit_api::resource_path::{self, ResourcePath};
+
 use crate::objects::RbacTarget;
 
 /// Kubernetes verbs for resources, as in RBAC rules.
@@ -27,33 +30,19 @@ impl<'a> RequestInfo<'a> {
     /// Parses a request such as `GET`, `/apis/apps/v1/namespaces/default/deployments/web?...`.
     pub fn of(method: &str, target: &'a str) -> RequestInfo<'a> {
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
-        let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
-        let (group, rest) = match segments.as_slice() {
-            ["api", _version, rest @ ..] => ("", rest),
-            ["apis", group, _version, rest @ ..] => (*group, rest),
-            _ => ("", &[][..]),
-        };
-        // A path below a namespace is a resource in it, except for subresources of the namespace itself.
-        let (namespace, rest) = match rest {
-            ["namespaces", _, "status" | "finalize"] => ("", rest),
-            ["namespaces", namespace, rest @ ..] if !rest.is_empty() => (*namespace, rest),
-            rest => ("", rest),
-        };
-        let part = |index: usize| rest.get(index).copied();
-        let (plural, name) = (part(0).unwrap_or_default(), part(1).unwrap_or_default());
-        let is_collection = !plural.is_empty() && name.is_empty();
-        let watches = query.split('&').any(|flag| matches!(flag, "watch=true" | "watch=1"));
-        let verb = match method {
-            "POST" => "create",
-            "PUT" => "update",
-            "PATCH" => "patch",
-            "DELETE" if is_collection => "deletecollection",
-            "DELETE" => "delete",
-            _ if is_collection && watches => "watch",
-            _ if is_collection => "list",
-            _ => "get",
-        };
-        RequestInfo { verb, path, plural, group, subresource: part(2), namespace, name }
+        let segments: Vec<&str> = resource_path::segments(path).collect();
+        let parsed = ResourcePath::parse(&segments);
+        let is_watch = query.split('&').any(|flag| matches!(flag, "watch=true" | "watch=1"));
+        // Other paths have no collections.
+        let verb = parsed
+            .as_ref()
+            .unwrap_or(&ResourcePath { name: path, ..ResourcePath::default() })
+            .verb(method, is_watch);
+        let ResourcePath { path_verb, group, namespace, resource, name, subresource, .. } =
+            parsed.unwrap_or_default();
+        let verb = if path_verb == Some("watch") { Verb::Watch } else { verb.unwrap_or(Verb::Get) }.as_str();
+        let subresource = Some(subresource).filter(|name| !name.is_empty());
+        RequestInfo { verb, path, plural: resource, group, subresource, namespace, name }
     }
 
     /// Whether a permission for `target` covers this request. A permission for `pods` does not cover their
@@ -91,6 +80,7 @@ mod tests {
         let pods = "/api/v1/namespaces/shop/pods";
         check("GET", pods, "list", "pods", ("shop", ""));
         check("GET", &format!("{pods}?watch=true&resourceVersion=1"), "watch", "pods", ("shop", ""));
+        check("GET", "/api/v1/watch/namespaces/shop/pods", "watch", "pods", ("shop", ""));
         check("GET", &format!("{pods}/web"), "get", "pods", ("shop", "web"));
         check("GET", &format!("{pods}/web/log?follow=true"), "get", "pods/log", ("shop", "web"));
         check("POST", &format!("{pods}/web/eviction"), "create", "pods/eviction", ("shop", "web"));

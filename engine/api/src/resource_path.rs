@@ -1,16 +1,13 @@
-//! Splits the path of a request for a resource, without knowing which kinds exist. Routing, audit and the authorization
-//! of aggregated APIs all read paths this way. Counterpart: `k8s.io/apiserver/pkg/endpoints/request/requestinfo.go`.
+//! Splits the path of a request for a resource, without knowing which kinds exist. Routing, audit and the checks of
+//! labs all read paths this way. Counterpart: `k8s.io/apiserver/pkg/endpoints/request/requestinfo.go`.
 
 use std::borrow::Cow;
 
-use http::Method;
-use labkit_api::Verb;
-
-use super::query::Query;
+use crate::Verb;
 
 /// `/apis/GROUP/VERSION/[PATH_VERB/][namespaces/NAMESPACE/]RESOURCE/NAME/SUBRESOURCE/REST`. Missing parts are empty.
-#[derive(Debug)]
-pub(crate) struct ResourcePath<'a> {
+#[derive(Debug, Default)]
+pub struct ResourcePath<'a> {
     pub group: &'a str,
     pub version: &'a str,
     /// `watch` or `proxy`, in deprecated paths such as `/api/v1/watch/pods`.
@@ -20,21 +17,21 @@ pub(crate) struct ResourcePath<'a> {
     pub resource: &'a str,
     pub name: &'a str,
     pub subresource: &'a str,
-    pub rest: &'a [&'a str],
+    pub rest: Vec<&'a str>,
 }
 
 /// Decodes a path before it is split, so that a name cannot contain an encoded slash.
-pub(crate) fn decode(path: &str) -> Cow<'_, str> {
+pub fn decode(path: &str) -> Cow<'_, str> {
     percent_encoding::percent_decode_str(path).decode_utf8_lossy()
 }
 
-pub(crate) fn segments(path: &str) -> impl Iterator<Item = &str> {
+pub fn segments(path: &str) -> impl Iterator<Item = &str> {
     path.split('/').filter(|segment| !segment.is_empty())
 }
 
 impl<'a> ResourcePath<'a> {
     /// Returns `None` for other paths, such as `/healthz` or `/apis/apps/v1`.
-    pub fn parse(segments: &'a [&'a str]) -> Option<ResourcePath<'a>> {
+    pub fn parse(segments: &[&'a str]) -> Option<ResourcePath<'a>> {
         let (group, version, rest) = match segments {
             ["api", version, rest @ ..] => ("", *version, rest),
             ["apis", group, version, rest @ ..] => (*group, *version, rest),
@@ -51,22 +48,22 @@ impl<'a> ResourcePath<'a> {
         };
         let resource = *rest.first()?;
         let [name, subresource] = [1, 2].map(|index| rest.get(index).copied().unwrap_or_default());
-        let rest = rest.get(3..).unwrap_or_default();
+        let rest = rest.get(3..).unwrap_or_default().to_vec();
         Some(ResourcePath { group, version, path_verb, namespace, resource, name, subresource, rest })
     }
 
     /// Returns the verb that an HTTP method stands for on this path.
-    pub fn verb(&self, method: &Method, query: &Query) -> Option<Verb> {
+    pub fn verb(&self, method: &str, is_watch: bool) -> Option<Verb> {
         let is_collection = self.name.is_empty();
-        Some(match *method {
-            Method::GET | Method::HEAD if is_collection && query.is_true("watch") => Verb::Watch,
-            Method::GET | Method::HEAD if is_collection => Verb::List,
-            Method::GET | Method::HEAD => Verb::Get,
-            Method::POST => Verb::Create,
-            Method::PUT => Verb::Update,
-            Method::PATCH => Verb::Patch,
-            Method::DELETE if is_collection => Verb::DeleteCollection,
-            Method::DELETE => Verb::Delete,
+        Some(match method {
+            "GET" | "HEAD" if is_collection && is_watch => Verb::Watch,
+            "GET" | "HEAD" if is_collection => Verb::List,
+            "GET" | "HEAD" => Verb::Get,
+            "POST" => Verb::Create,
+            "PUT" => Verb::Update,
+            "PATCH" => Verb::Patch,
+            "DELETE" if is_collection => Verb::DeleteCollection,
+            "DELETE" => Verb::Delete,
             _ => return None,
         })
     }
