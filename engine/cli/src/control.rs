@@ -202,7 +202,7 @@ fn terminals_lab_not_running(own: &str, running: &[LabState]) -> Failure {
     let (first, env, names) = (&running[0].name, running[0].env(), names(running));
     let env = shell_quoted(&env.display().to_string());
     Failure::usage(message).next(text!(
-        "currently running: {names}. To use this terminal for {first}: . {env}; for one command: --lab {first}",
+        "currently running: {names}. Pass --lab {first} for one command, or run `. {env}` to switch this terminal to that lab",
         "지금 실행 중: {names}. 이 터미널을 {first}에 연결하려면: . {env}; 명령 하나에만 지정하려면: --lab {first}"
     ))
 }
@@ -213,7 +213,7 @@ fn several_running(running: &[LabState]) -> Failure {
     let env = running[0].env();
     let (first, env) = (&running[0].name, env.display());
     let next = text!(
-        "choose one: --lab {first}; for every command in this terminal: . {env}",
+        "select a lab with --lab {first}, or run `. {env}` to use that lab for every command in this terminal",
         "하나를 지정하세요: --lab {first}. 이 터미널의 모든 명령에 지정하려면: . {env}"
     );
     Failure::usage(message).next(next)

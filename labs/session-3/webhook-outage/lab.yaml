@@ -122,7 +122,7 @@ tasks:
     title: {en: Let the doorman in, ko: 문지기 들여보내기}
     hints:
       - afterFailed: tested
-        en: "The doorman must be running before you can send him out again. Check with `kubectl get pods -n club`. If he is not, change the stamps configuration first."
+        en: "The doorman must be running before you can kick him out again. Check with `kubectl get pods -n club`. If he is not, change the stamps configuration first."
         ko: "문지기를 다시 내보내려면 먼저 자리에 있어야 합니다: kubectl get pods -n club. 자리에 없다면 설정 stamps부터 고치세요."
       - afterFailed: tested
         en: "After you apply the patch from the instructions, `kubectl rollout restart deployment doorman -n club` brings him back. Then delete his pod once more: kubectl delete pods --all -n club"
@@ -131,7 +131,7 @@ tasks:
         en: "Two things are required: the doorman must have a pod, and a guest must have come in after him. `kubectl get pods -A --show-labels` shows both. Only new pods get a stamp, and only if the stamps configuration exists, so try `kubectl run dan --image=nginx`. If you deleted stamps, restore your copy or run `labkit reset`."
         ko: "두 가지가 필요합니다. 문지기의 Pod가 있어야 하고, 그 뒤에 들어온 손님이 있어야 합니다. kubectl get pods -A --show-labels에 둘 다 나옵니다. 도장은 설정 stamps가 있을 때 새로 만든 Pod만 받습니다: `kubectl run dan --image=nginx`. stamps를 지웠다면 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요."
       - afterFailed: back
-        en: "Without the stamps configuration, nobody gets a stamp, and the doorman comes back only because no webhook is called. Restore your copy or run `labkit reset`. Then exclude the club namespace, and send him out again."
+        en: "Without the stamps configuration, nobody gets a stamp, and the doorman comes back only because no webhook is called. Restore your copy or run `labkit reset`. Then exclude the club namespace, and kick him out again."
         ko: "설정 stamps가 없으면 아무도 도장을 받지 못하고, 문지기도 아무에게도 묻지 않아서 돌아올 뿐입니다. 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요. 그런 다음 club 네임스페이스를 제외하고 문지기를 다시 내보내세요."
       - afterFailed: rules
         en: "The house-rules configuration has nothing to do with the outage. Without it, ben gets in. Run `labkit reset` to start over."

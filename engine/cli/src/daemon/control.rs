@@ -57,7 +57,7 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
         daemon.shared().requests += 1;
         let request = serde_json::from_str(&line).map_err(|error| {
             Failure::usage(text!(
-                "this lab does not support the request: {error}",
+                "the running lab does not support this request: {error}",
                 "이 실습이 모르는 요청입니다: {error}"
             ))
             .next(text!(
