@@ -237,7 +237,7 @@ fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
         screen.print("");
     }
     if !written.is_empty() {
-        let text = text!("It was written at revisions: {written}", "쓴 리비전: {written}");
+        let text = text!("This key was written at revisions {written}", "쓴 리비전: {written}");
         screen.print_prose(screen.paint(Style::Dim, &text));
     }
 }
