@@ -209,7 +209,7 @@ mod tests {
             ["366d", "1d12h", "40s", "10m"].map(skipped),
             ["366d", "1d12h0m0s", "40s", "10m0s"].map(|text| Ok(text.to_owned()))
         );
-        assert!(skipped("3651d").unwrap_err().contains("longer") && skipped("1day").is_err());
+        assert!(skipped("3651d").unwrap_err().contains("too long") && skipped("1day").is_err());
         let offset = Offset::parse("-1m30s").unwrap();
         assert!(offset.is_back && offset.by == LabDuration::seconds(90));
         assert_eq!(

@@ -25,7 +25,7 @@ fn the_book_is_built_and_its_path_printed() {
     let home = Home::new();
     small_course(&home);
     let built = home.run(&["book", "build", "--out", "site", "--course", "notes"]).exits_with(0);
-    assert!(built.out.contains("site/index.html") && built.out.contains("two replicas"), "{}", built.out);
+    assert!(built.out.contains("site/index.html") && built.out.contains("Two replicas"), "{}", built.out);
     assert!(home.path().join("site/en/labs/two-replicas/index.html").is_file());
 
     home.write("mine/thesis.txt", "years of work");

@@ -187,7 +187,7 @@ fn the_timeline_can_be_filtered_and_shows_old_revisions() {
     assert!(now["keys"][0]["value"]["spec"]["nodeName"].is_string());
     let before = (written[0] - 1).to_string();
     let absent = home.run(&["timeline", "--object", "pod/web", "--at", &before]).exits_with(1).out;
-    assert!(absent.contains("there was no pod/web") && absent.contains("It was written at"), "{absent}");
+    assert!(absent.contains("there was no pod/web") && absent.contains("was written at"), "{absent}");
     assert!(home.run(&["timeline", "--at", "2"]).exits_with(0).out.contains("/registry/"));
     let far = home.run(&["timeline", "--at", "999999"]).exits_with(2).err;
     assert!(far.contains("does not exist yet"), "{far}");

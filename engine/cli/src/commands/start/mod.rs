@@ -41,7 +41,7 @@ fn running_already(place: &LabState) -> Failure {
     let name = &place.name;
     let message = text!("{name} is already running", "{name}은(는) 이미 실행 중입니다");
     let next = text!(
-        "run labkit status to see how to connect, or stop the lab with labkit stop --lab {name}",
+        "run labkit stop --lab {name} to stop it, or labkit status to see how to connect",
         "접속 정보 보기: labkit status. 끝내기: labkit stop --lab {name}"
     );
     Failure::failed(message).next(next)
