@@ -36,6 +36,8 @@ impl Walkthrough {
         let paths = std::iter::once(folder.to_owned()).chain(std::env::split_paths(&path));
         shell.args(["-c", script]).current_dir(self.home.path()).env_clear().stdin(Stdio::null());
         shell.env("HOME", self.home.path()).env("PATH", std::env::join_paths(paths).unwrap());
+        // See tests/run.
+        shell.envs(std::env::vars().filter(|(name, _)| name == "GOGC" || name == "GOMEMLIMIT"));
         let env = self.ready["env"].as_array().unwrap();
         shell.envs(env.iter().map(|pair| (pair[0].as_str().unwrap(), pair[1].as_str().unwrap())));
         shell
