@@ -3,13 +3,12 @@
 mod live;
 
 use std::collections::BTreeMap;
-use std::io::Read;
+use std::io::{self, Cursor, Read};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use include_dir::{Dir, include_dir};
 use labkit_book::{BookError, BuildOptions};
 use labkit_lab::{Files, GradeOptions, LoadedCourse, Page, Report, grade, text};
 use labkit_live::layout::{format_duration, truncate};
@@ -17,6 +16,7 @@ use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
+use zip::ZipArchive;
 
 use crate::arguments::{BookBuildArguments, BookCommand, BookServeArguments, Global, PreprocessQuestion};
 use crate::commands::lint::pages;
@@ -28,13 +28,18 @@ use crate::parallel;
 use crate::progress_bar::Progress;
 
 /// The chapters and the theme, for a binary that runs outside its checkout.
-static BOOK: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../book");
+fn embedded_book() -> ZipArchive<Cursor<&'static [u8]>> {
+    let archive: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/book.zip"));
+    ZipArchive::new(Cursor::new(archive)).expect("build.rs writes a valid archive")
+}
 
 /// Prints a run as a Mermaid diagram, or as a page that includes the script to draw it.
 pub(super) fn print_run(screen: &Screen, report: &Report, as_page: bool) -> Exit {
-    let script = BOOK.get_file("theme/mermaid.min.js").and_then(|file| file.contents_utf8());
     screen.print(if as_page {
-        labkit_book::page_of_run(report, screen.language, script.expect("the theme includes Mermaid"))
+        let mut book = embedded_book();
+        let file = book.by_name("theme/mermaid.min.js").map_err(io::Error::from);
+        let script = file.and_then(io::read_to_string).expect("the theme includes Mermaid");
+        labkit_book::page_of_run(report, screen.language, &script)
     } else {
         labkit_book::diagram_of_run(report, screen.language)
     });
@@ -159,7 +164,7 @@ impl Source {
         let unpacked = tempfile::Builder::new().prefix("labkit-book-").tempdir();
         let unpacked = unpacked.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
         let root = unpacked.path().to_owned();
-        BOOK.extract(&root).map_err(|error| cannot_write(&root, &error))?;
+        embedded_book().extract(&root).map_err(|error| cannot_write(&root, &error.into()))?;
         Ok(Source { root, out: PathBuf::from("labkit-book"), files, own, _unpacked: Some(unpacked) })
     }
 
@@ -272,7 +277,7 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
 /// Completes the book that mdBook sends on stdin.
 fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let mut input = String::new();
-    std::io::stdin()
+    io::stdin()
         .read_to_string(&mut input)
         .map_err(|error| Failure::usage(format!("cannot read stdin: {error}")))?;
     let root = labkit_book::root(&input).map_err(|error| {
