@@ -136,6 +136,12 @@ fn difference_warnings(lab: &LabFolder, played: &Played, student: Option<&str>) 
             "이 실습의 다른 버전에서 만든 제출물입니다. 학생이 본 검사와 다를 수 있습니다",
         ));
     }
+    if let Some(attempt) = played.exam.map(|exam| exam.attempt).filter(|attempt| *attempt > 1) {
+        warnings.push(text!(
+            "this is attempt {attempt} at the exam: the student started it again after the time was up",
+            "{attempt}번째 응시입니다. 제한 시간이 끝난 뒤 시험을 다시 시작했습니다"
+        ));
+    }
     let (Some(own), Some(student)) = (&played.student, student) else { return warnings };
     if student_seed(name, own) != student_seed(name, student) {
         warnings.push(text!(
@@ -245,6 +251,8 @@ async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut
                     report.tasks[index] = unreached_task(task);
                     continue;
                 }
+                // Without verdicts, the student could not know when the checks had passed.
+                Some(task) if played.exam.is_some() => LiveEnd::Left(task.lasted),
                 Some(task) if task.done => LiveEnd::Done(task.lasted),
                 Some(task) if index + 1 < played.tasks.len() => LiveEnd::Left(task.lasted),
                 Some(task) => LiveEnd::HandedIn(task.lasted),

@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 
 use labkit_cluster::ClusterSpec;
-use schemars::JsonSchema;
+use schemars::{JsonSchema, Schema};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 use crate::checks::Check;
 use crate::duration::LabDuration;
+use crate::exam::{Exam, ExamQuestion};
 use crate::faults::FaultSpec;
 use crate::steps::Step;
 use crate::text::{Text, require_one_language};
@@ -16,6 +18,7 @@ use crate::variants::Variant;
 /// A lab defines a small cluster, the tasks to perform on it, and the checks that grade them.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(transform = require_checks_or_exam)]
 pub struct Lab {
     pub api_version: ApiVersion,
     pub kind: LabKind,
@@ -47,6 +50,16 @@ pub struct Lab {
     /// The tasks, in order.
     #[schemars(length(min = 1))]
     pub tasks: Vec<Task>,
+    /// Marks the lab as an exam handout, which has no checks. `labkit pack --exam` writes this field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<Exam>,
+}
+
+/// Makes the schema require checks in every task, except in an exam handout.
+fn require_checks_or_exam(schema: &mut Schema) {
+    let fields = schema.ensure_object();
+    fields.insert("if".to_owned(), json!({"required": ["exam"]}));
+    fields.insert("else".to_owned(), json!({"properties": {"tasks": {"items": {"required": ["checks"]}}}}));
 }
 
 /// The version of the file format.
@@ -109,7 +122,8 @@ pub struct Task {
     /// Hints, in the order in which they are shown.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hints: Vec<Hint>,
-    /// The checks that decide whether the task is done.
+    /// The checks that decide whether the task is done. Only an exam handout has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(min = 1))]
     pub checks: Vec<Check>,
 }
@@ -150,12 +164,25 @@ impl Lab {
     pub(crate) fn answer_ids(&self) -> Vec<&str> {
         let answers =
             self.tasks.iter().flat_map(|task| &task.checks).filter_map(|check| check.answer.as_ref());
-        answers.map(|answer| answer.id.as_str()).collect()
+        let of_exam = self.exam_questions().iter().map(|question| question.id.as_str());
+        answers.map(|answer| answer.id.as_str()).chain(of_exam).collect()
+    }
+
+    /// Whether a task asks the question with this id.
+    pub fn asks(&self, task: &Task, id: &str) -> bool {
+        task.checks.iter().filter_map(|check| check.answer.as_ref()).any(|answer| answer.id == id)
+            || self.exam_questions().iter().any(|asked| asked.task == task.id && asked.id == id)
+    }
+
+    /// The questions of an exam handout. In other labs, the questions belong to checks.
+    pub fn exam_questions(&self) -> &[ExamQuestion] {
+        self.exam.as_ref().map_or(&[], |exam| &exam.questions)
     }
 
     /// Total points of all checks.
     pub fn points_max(&self) -> u32 {
-        self.tasks.iter().flat_map(|task| &task.checks).map(|check| check.points).sum()
+        let points = self.tasks.iter().flat_map(|task| &task.checks).map(|check| check.points);
+        self.exam.as_ref().map_or_else(|| points.sum(), |exam| exam.points)
     }
 }
 

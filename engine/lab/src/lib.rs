@@ -6,6 +6,7 @@
 //! - [`text`], [`duration`], `files`, [`links`], `diagnostic`, `template`, `shell_words`, `clients`: small types.
 //! - `document`: YAML with source positions, and its validation against a schema.
 //! - `objects`, [`cel`], `identity`: references to cluster objects, expressions and users in lab files.
+//! - `exam`: exam handouts and their time limit. [`copies`]: finds submissions that come from the same run.
 //! - [`report`]: results as JSON, text, Markdown and JUnit, and results of a class as CSV and for Gradescope.
 //! - `run`: the state of a running lab: its cluster, faults, loads and answers.
 //! - `verbs`: the interfaces of steps, faults and checks. Its macro generates a struct with common fields and one
@@ -15,7 +16,7 @@
 //! - `variants`, `lab`, `course`, `submission`: the types of the files. [`schema`]: their JSON schemas.
 //! - `load`: the loader, which reports every problem in every file at once, with its position.
 //! - `play`: runs steps and evaluates checks over time. `query`: a filter for the timeline. `store_history`: the
-//!   content of etcd at a revision.
+//!   content of etcd at a revision. `work`: summarizes a submission for the instructor.
 //! - [`grade`]: replays a submission in virtual time. `export`: records a live lab as a submission. [`session`]: a live
 //!   lab, in real time.
 //! - `lint`: tests a lab with its own submissions, and with `mutants` of its solution.
@@ -26,10 +27,12 @@
 pub mod cel;
 pub mod checks;
 mod clients;
+pub mod copies;
 mod course;
 mod diagnostic;
 mod document;
 pub mod duration;
+mod exam;
 mod export;
 pub mod faults;
 mod files;
@@ -57,10 +60,12 @@ mod template;
 pub mod text;
 mod variants;
 mod verbs;
+mod work;
 
 pub use course::{Course, CourseSession};
 pub use diagnostic::{Diagnostic, render_plain};
 pub use document::{decode, did_you_mean};
+pub use exam::ExamAttempt;
 pub use files::{Files, MemoryFiles};
 pub use grade::{GradeOptions, grade, grade_with_history};
 pub use lab::{Lab, Task};
@@ -82,3 +87,4 @@ pub use store_history::{KeyAtRevision, StoreAtRevision, StoreHistory};
 pub use submission::{Equivalent, Expect, Played, PlayedTask, Submission};
 pub use text::{Language, Text};
 pub use variants::student_seed;
+pub use work::summarize_work;

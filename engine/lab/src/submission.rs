@@ -7,7 +7,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::duration::LabDuration;
+use crate::exam::ExamAttempt;
 use crate::lab::ApiVersion;
+use crate::report::Tries;
 use crate::steps::Step;
 use crate::text::Text;
 
@@ -70,6 +72,15 @@ pub struct Played {
     pub winners: BTreeMap<String, String>,
     /// The tasks that the student had started. The others are not graded.
     pub tasks: Vec<PlayedTask>,
+    /// The number of hints that the student asked for, by task.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub hints: BTreeMap<String, u32>,
+    /// The student's tries, by question id.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub tries: BTreeMap<String, Tries>,
+    /// The attempt, if the lab was an exam handout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamAttempt>,
 }
 
 /// A task that the student started.

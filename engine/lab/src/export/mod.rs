@@ -9,16 +9,19 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use jiff::Timestamp;
 use labkit_sim::RecordId;
 use labkit_sim::watch;
 
 use crate::duration::{LabDuration, millis};
+use crate::exam::ExamAttempt;
 use crate::lab::Lab;
 use crate::run::Run;
 use crate::steps::Step;
 use crate::submission::PlayedTask;
 
 pub(crate) use node::record_session;
+pub(crate) use requests::request_checks;
 
 /// Records steps and the start and end of tasks, with their times.
 #[derive(Debug, Clone)]
@@ -38,6 +41,8 @@ pub(crate) struct Recording {
     order: Vec<(Duration, RecordId)>,
     /// Number of actions that cannot be expressed as a step, by description.
     unsupported: BTreeMap<String, usize>,
+    /// The attempt at an exam, and the function that returns the real date.
+    exam: Option<(ExamAttempt, fn() -> Timestamp)>,
 }
 
 /// A task that has started.
@@ -67,6 +72,16 @@ impl Recorder {
         recorder
     }
 
+    /// Stops the recording when the time of an exam is up.
+    pub fn limit_time(&self, attempt: ExamAttempt, now: fn() -> Timestamp) {
+        self.locked().exam = Some((attempt, now));
+    }
+
+    /// The attempt at an exam, and the time that is left.
+    pub fn exam(&self) -> Option<(ExamAttempt, Duration)> {
+        self.locked().exam.map(|(attempt, now)| (attempt, attempt.time_left(now())))
+    }
+
     pub fn begin_task(&self, id: &str, at: Duration) {
         self.locked().tasks.push(TaskRecord { id: id.to_owned(), began: at, end: None });
         self.changed();
@@ -83,6 +98,9 @@ impl Recorder {
     /// Records a step. `after` is the id of the trace record that preceded the step. It decides the order while the
     /// clock is stopped, because requests are recorded only when their response arrives.
     pub fn record_step(&self, at: Duration, after: RecordId, step: Step) {
+        if self.exam().is_some_and(|(_, left)| left.is_zero()) {
+            return;
+        }
         {
             let mut recording = self.locked();
             let place = recording.order.partition_point(|before| *before <= (at, after));

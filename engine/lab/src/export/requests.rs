@@ -85,7 +85,11 @@ impl ApiRequest {
 }
 
 /// Checks of the lab that count requests.
-pub(super) fn request_checks(lab: &Lab) -> Vec<RequestsCheck> {
+pub(crate) fn request_checks(lab: &Lab) -> Vec<RequestsCheck> {
+    if lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests) {
+        // A handout must not reveal which requests count. The empty filter matches all of the student's requests.
+        return vec![RequestsCheck::default()];
+    }
     let checks = lab.tasks.iter().flat_map(|task| &task.checks);
     checks.filter_map(|check| check.requests.clone()).collect()
 }

@@ -1,5 +1,6 @@
 //! Loads a course and its labs. The problems of all files are reported together.
 
+mod handout;
 mod inline;
 mod names;
 mod pages;
@@ -107,6 +108,9 @@ impl LabFolder {
     /// Identifies the lab's behaviour: the cluster, its faults and the checks. Texts, points and correct answers are
     /// left out, so the copy for students has the same version.
     pub fn version(&self) -> String {
+        if let Some(exam) = &self.lab.exam {
+            return exam.lab_version.clone();
+        }
         let mut played = self.document.clone();
         let forget = |part: &mut Value, fields: &[&str]| {
             if let Some(part) = part.as_object_mut() {

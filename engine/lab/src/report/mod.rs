@@ -10,6 +10,7 @@ mod text;
 mod timeline;
 mod types;
 mod words;
+mod work;
 
 pub(crate) use bounds::shortened;
 pub use class::{CheckStatistics, ClassReport, GradedSubmission, Outcome};
@@ -19,3 +20,4 @@ pub use types::{
     CheckReport, ComponentRow, FaultReport, InKorean, Report, StepReport, Tables, TaskReport, TimelineGap,
     Verdict,
 };
+pub use work::{Tries, Work, WorkStep};

@@ -1,7 +1,8 @@
 //! Evaluates the tasks of a live lab. The rules are those of a graded run: a task ends when its faults were injected,
 //! its minimum time has passed, all questions are answered, and all checks pass, including those with a time window.
 //! The checks are evaluated after every change in the cluster, so the result does not depend on when the student asks
-//! for it. Students who cannot finish a task can skip it with [`Session::next`].
+//! for it. Students who cannot finish a task can skip it with [`Session::next`]. In an exam, which has no checks, that is
+//! the only way to end a task.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -102,7 +103,7 @@ impl Session {
         let run = &self.inner.run;
         let index = {
             let state = self.locked();
-            if state.is_restoring || state.done.contains_key(&state.task) {
+            if self.lab().exam.is_some() || state.is_restoring || state.done.contains_key(&state.task) {
                 return false;
             }
             state.task
@@ -161,6 +162,7 @@ impl Session {
         {
             let mut state = self.locked();
             state.answered.extend(answered);
+            state.effort.note_wrong_answers(&self.lab().tasks[index], &checks, &self.inner.run.answers());
             state.done.insert(index, checks);
         }
         self.inner.recorder.end_task(at, done);
@@ -229,6 +231,7 @@ impl Session {
                 let mut state = self.locked();
                 state.failed = with(|verdict| verdict == Verdict::Failed);
                 state.passed = with(Verdict::is_good);
+                state.effort.note_wrong_answers(task, &checks, &run.answers());
             }
             self.report(index, checks)
         })
@@ -237,12 +240,8 @@ impl Session {
     /// Answers a question of the current task. Returns whether the task is done now.
     pub fn answer<'a>(&'a self, id: &'a str, value: Value) -> BoxFuture<'a, Result<bool, Text>> {
         Box::pin(async move {
-            let asks = |task: &Task| {
-                let mut answers = task.checks.iter().filter_map(|check| check.answer.as_ref());
-                answers.any(|answer| answer.id == id)
-            };
             let tasks = &self.lab().tasks;
-            let Some(asking) = tasks.iter().position(asks) else {
+            let Some(asking) = tasks.iter().position(|task| self.lab().asks(task, id)) else {
                 let ids = list_of(self.lab().answer_ids());
                 return Err(text!(
                     "this lab has no question `{id}`; available: {ids}",
@@ -264,6 +263,9 @@ impl Session {
             }
             if asking > present {
                 return Err(self.not_open_yet(id, asking, present));
+            }
+            if !self.has_answer(id, &value) {
+                self.locked().effort.count_try(id);
             }
             self.inner.run.answer(id, value);
             self.inner.recorder.changed();

@@ -1,6 +1,7 @@
 //! A live lab, on a cluster that runs in real time. The session evaluates the tasks in the background: see
 //! [`judge`](self::judge).
 
+mod effort;
 mod judge;
 pub(crate) mod snapshot;
 
@@ -9,6 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use jiff::Timestamp;
 use labkit_cluster::client::Session as ProcessSession;
 use labkit_cluster::{Cluster, RaftView};
 use labkit_sim::{RecordId, Seed};
@@ -16,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::duration::{SkippedTime, millis};
+use crate::exam::ExamAttempt;
 use crate::export::{self, Recorder};
 use crate::faults::FaultSpec;
 use crate::grade::{complete_report, empty, run_setup};
@@ -29,6 +32,7 @@ use crate::steps::{NodeCommand, Raft, Step};
 use crate::store_history::{self, StoreAtRevision, StoreHistory};
 use crate::submission::{Played, Submission};
 use crate::text::Text;
+use effort::Effort;
 
 /// A live lab. Clones share the same session.
 #[derive(Debug, Clone)]
@@ -67,6 +71,7 @@ struct State {
     passed: BTreeSet<String>,
     /// Indexes of the hints given for the current task, in order.
     hints: Vec<usize>,
+    effort: Effort,
     setup_errors: Vec<String>,
     faults: u32,
     /// Accepted answers of finished tasks, by question.
@@ -153,6 +158,17 @@ impl Session {
         &self.lab().tasks[index]
     }
 
+    /// Sets the time limit of an exam. `now` returns the real date, which the lab's own clock does not affect. Later
+    /// steps still run, but they are not recorded, so a snapshot must be restored first.
+    pub fn limit_time(&self, attempt: ExamAttempt, now: fn() -> Timestamp) {
+        self.inner.recorder.limit_time(attempt, now);
+    }
+
+    /// The attempt at an exam, and the time that is left.
+    pub fn exam(&self) -> Option<(ExamAttempt, Duration)> {
+        self.inner.recorder.exam()
+    }
+
     /// Whether the student has checked the current task at least once.
     pub fn was_checked(&self) -> bool {
         let state = self.locked();
@@ -176,7 +192,10 @@ impl Session {
         let next = open.iter().find(has_failed).or(open.first()).copied();
         let left = open.len() - usize::from(next.is_some());
         self.inner.recorder.changed();
-        state.hints.extend(next);
+        if let Some(next) = next {
+            state.hints.push(next);
+            state.effort.count_hint(&task.id);
+        }
         let given = state
             .hints
             .iter()
@@ -287,12 +306,16 @@ impl Session {
             };
             let (steps, tasks) = self.inner.recorder.steps_and_tasks(&lab.submission.allow, run.now());
             submission.steps = steps;
+            let Effort { hints, tries } = self.locked().effort.clone();
             submission.played = Some(Played {
                 student: None,
                 lab_version: self.inner.version.clone(),
                 chance: self.cluster().world().seed().0,
                 winners: self.cluster().world().winners(),
                 tasks,
+                hints,
+                tries,
+                exam: self.exam().map(|(attempt, _)| attempt),
             });
             submission.answers = run.answers();
             for (index, task) in lab.tasks.iter().enumerate() {

@@ -8,8 +8,9 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{AcceptedAnswer, Session};
+use super::{AcceptedAnswer, Effort, Session};
 use crate::duration::millis;
+use crate::exam::ExamAttempt;
 use crate::export::Recording;
 use crate::play::{StepProgress, perform};
 use crate::report::CheckReport;
@@ -47,6 +48,11 @@ pub struct Snapshot {
     faults: u32,
     #[serde(default)]
     answered: BTreeMap<String, AcceptedAnswer>,
+    #[serde(default)]
+    effort: Effort,
+    /// The attempt, if the lab is an exam.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamAttempt>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
@@ -104,6 +110,8 @@ impl Session {
             hints: state.hints.clone(),
             faults: state.faults,
             answered: state.answered.clone(),
+            effort: state.effort.clone(),
+            exam: self.exam().map(|(attempt, _)| attempt),
         }
     }
 
@@ -125,6 +133,7 @@ impl Session {
         state.hints = snapshot.hints.clone();
         state.faults = snapshot.faults;
         state.answered = snapshot.answered.clone();
+        state.effort = snapshot.effort.clone();
         state.is_restoring = false;
         drop(state);
         self.inner.run.notify();

@@ -2,6 +2,7 @@
 
 mod access;
 mod bad_input;
+mod copies;
 mod course;
 mod digests;
 mod lint;
