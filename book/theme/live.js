@@ -68,7 +68,8 @@
     show();
     const done = checked.currentTask === null;
     const state = done ? word("All done.", "모두 끝났습니다.") : paused ? word("Time is paused.", "시간이 멈춰 있습니다.") : word("This lab is running.", "이 실습이 실행 중입니다.");
-    const points = word(`${checked.points} of ${checked.pointsMax} points`, `${checked.pointsMax}점 중 ${checked.points}점`);
+    const left = Math.ceil(checked.exam?.secondsLeft / 60);
+    const points = checked.exam ? word(`${left} min left`, `${left}분 남음`) : word(`${checked.points} of ${checked.pointsMax} points`, `${checked.pointsMax}점 중 ${checked.points}점`);
     summary.replaceChildren(element("span", "dot"), `${state} `, element("span", `badge ${done ? "passed" : ""}`, points));
     checked.tasks.forEach((task, index) => {
       const section = document.getElementById(`task-${task.id}`);

@@ -220,6 +220,22 @@ pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
     })
 }
 
+/// Fails for an exam handout, in which every submission would earn 0 points.
+pub fn require_checks(lab: &LabFolder) -> Result<(), Failure> {
+    if lab.lab.exam.is_none() {
+        return Ok(());
+    }
+    let name = lab.name();
+    let message = text!(
+        "this copy of {name} is an exam handout, which has no checks",
+        "{name}: 시험용 사본이라 검사가 없습니다"
+    );
+    Err(Failure::usage(message).next(text!(
+        "to take the exam, run labkit start {name}; to grade it, pass the original course with --course",
+        "응시하려면 labkit start {name} 명령을 실행하고, 채점하려면 --course로 원본 강의를 지정하세요"
+    )))
+}
+
 /// Loads a student's submission from a folder, a ZIP file, or a submission.yaml.
 pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<Submission, Failure> {
     let shown = path.display();

@@ -28,6 +28,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
     let found = course::find_all(global, &arguments.labs)?;
     let mut jobs = Vec::new();
     for found in &found {
+        course::require_checks(&found.folder)?;
         jobs.push((found, GradedSubmission::choose(screen, arguments, found)?));
     }
     let work = Progress::of_steps(screen, jobs.len() as u64);

@@ -2,6 +2,7 @@
 //! ends the simulated world and starts another one with the same seed, ports and files; the control socket stays open.
 
 mod control;
+mod exam;
 mod host;
 mod idle;
 mod journal_writer;
@@ -17,7 +18,7 @@ use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
 use labkit_lab::{LabFolder, Query, Session, Snapshot, Text};
 use labkit_live::journal::{EndReason, parse_snapshot};
 use labkit_live::layout::millis;
-use labkit_live::protocol::replies::HostStatus;
+use labkit_live::protocol::replies::{ExamView, HostStatus};
 use labkit_live::protocol::{ErrorReply, Reply};
 use labkit_live::{Exit, Failure, LiveLab, LiveOptions, Outcome, Screen};
 use labkit_sim::{ComponentState, Pace, World};
@@ -66,6 +67,8 @@ pub struct Ready {
     /// Set if the lab continues an earlier one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resumed: Option<Resumed>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamView>,
 }
 
 /// The point at which an earlier lab continues.
@@ -144,7 +147,8 @@ pub fn run(
     // Private keys are derived from the secret, not from the seed: submissions contain the seed, because grading needs
     // it.
     let secret = RandomState::new().hash_one(std::process::id());
-    let seed = RandomState::new().hash_one(std::process::id()) >> 32;
+    // Two students never draw the same 52 bits, and every JSON parser reads the number exactly.
+    let seed = RandomState::new().hash_one(std::process::id()) >> 12;
     let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
     let outcome = loop {
         let caller = before.as_ref().and_then(|before: &ResetState| before.caller.as_ref()?.try_clone().ok());
@@ -216,6 +220,7 @@ async fn live(
         () = shutdown.wait() => return Ok(WorldEnd::Exited(Exit::Passed)),
         booted = booted => booted?,
     };
+    exam::limit_time(&session, &options);
     let ready = Ready {
         lab: options.place.name.clone(),
         title: lab.lab.title.clone(),
@@ -227,6 +232,7 @@ async fn live(
         env_file: options.place.env().display().to_string(),
         trouble,
         resumed: None,
+        exam: ExamView::of(&session),
     };
     let status = HostStatus {
         course: options.course.title.clone(),

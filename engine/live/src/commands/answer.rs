@@ -22,12 +22,18 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
     let value = typed(&value);
     let request = Request::Answer { id: id.to_owned(), value: value.clone() };
     let is_task_done: Option<bool> = lab.ask(request).await?;
+    // The lab notes a wrong answer when it is checked, so this is needed for JSON output, too.
+    let checked = if is_task_done == Some(false) { results(lab).await } else { None };
     if screen.json {
         screen.print_json(&json!({ "id": id, "value": value }));
         return Ok(Exit::Passed);
     }
-    let is_right = is_task_done == Some(false) && is_right(lab, id).await;
+    let is_right =
+        checked.iter().flat_map(|checked| &checked.questions).any(|asked| asked.id == id && asked.is_right);
     screen.print(match is_task_done {
+        _ if checked.is_some_and(|checked| checked.exam.is_some()) => {
+            text!("Recorded: {id} is {value}.", "답을 적었습니다: {id} = {value}.")
+        }
         Some(true) => text!(
             "{id} is {value}: correct, and the task is done. Next: labkit check",
             "{id} = {value}: 맞았고, 과제가 끝났습니다. 다음으로: labkit check"
@@ -48,13 +54,11 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
     Ok(Exit::Passed)
 }
 
-/// Whether the answer to a question is known to be right.
-async fn is_right(lab: &dyn Client, id: &str) -> bool {
+/// Returns the current results, if the lab can be checked now.
+async fn results(lab: &dyn Client) -> Option<CheckResults> {
     // `Request::Check` would count as if the student had seen the current task.
     let update: Result<CheckUpdate, Failure> = lab.ask(Request::CheckOnChange { after: None }).await;
-    update.is_ok_and(|update| {
-        update.checked.questions.iter().any(|question| question.id == id && question.is_right)
-    })
+    update.ok().map(|update| update.checked)
 }
 
 /// Returns the question's id and the answer. Accepts `ID=VALUE` and answers of several words, such as `ID a, b`.

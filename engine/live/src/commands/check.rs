@@ -2,6 +2,7 @@
 
 use labkit_lab::{Text, Verdict, text};
 
+use super::exam;
 use crate::failure::Outcome;
 use crate::layout::{NO_BREAK, pad};
 use crate::protocol::replies::{CheckResults, CheckView, Question};
@@ -51,6 +52,9 @@ pub(super) fn page(screen: &Screen, checked: &CheckResults, detail: Detail) -> V
 /// Returns the tasks with their checks.
 pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<String> {
     let language = screen.language;
+    if checked.exam.is_some() {
+        return exam::tasks(screen, checked);
+    }
     let (mut page, mut has_explained) = (Vec::new(), false);
     for (index, task) in checked.tasks.iter().enumerate() {
         let title = task.title(language);
@@ -98,8 +102,11 @@ fn hanging(screen: &Screen, head: &str, indent: &str, text: impl Localize) -> Ve
     format!("{head}{}", text.trim_start()).lines().map(str::to_owned).collect()
 }
 
-/// `7/15 points`
+/// `7/15 points`, or the time that is left in an exam.
 pub fn points(screen: &Screen, checked: &CheckResults) -> String {
+    if let Some(exam) = &checked.exam {
+        return exam::time_left(screen, exam);
+    }
     let points = format!("{}/{}", checked.points, checked.points_max);
     let style = if checked.points == checked.points_max { Style::Green } else { Style::Yellow };
     format!("{} {}", screen.paint(style, &points), screen.localize(text!("points", "점")))
@@ -206,6 +213,9 @@ pub fn all_done() -> Text {
 }
 
 fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
+    if checked.exam.is_some() {
+        return exam::next(screen, checked);
+    }
     let count = checked.tasks.len();
     let text = match checked.current_task.map(|index| (index + 1, &checked.tasks[index])) {
         None => all_done(),

@@ -3,6 +3,7 @@
 pub mod answer;
 pub mod check;
 pub mod clock;
+pub mod exam;
 pub mod explain;
 pub mod fault;
 pub mod hint;

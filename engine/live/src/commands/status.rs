@@ -32,11 +32,12 @@ pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus)
         "시작한 지 {elapsed}(실습 시간), 실습의 시각 {now}, 프로세스 {pid}"
     ));
     let (points_max, points) = (status.points_max, status.points);
-    screen.print(match points {
-        Some(points) => {
+    screen.print(match (&status.exam, points) {
+        (Some(exam), _) => Text::plain(super::exam::time_left(screen, exam)),
+        (None, Some(points)) => {
             text!("{points} of {points_max} points", "{points_max}점 중 {points}점")
         }
-        None => text!(
+        (None, None) => text!(
             "not checked yet; the maximum is {points_max} points",
             "아직 판정하지 않았습니다. 만점은 {points_max}점입니다"
         ),

@@ -24,6 +24,9 @@ pub fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>,
             ),
         ));
     }
+    if let Some(exam) = &submitted.exam {
+        return super::exam::print_submitted(screen, exam, submitted.tasks_left);
+    }
     for lost in &submitted.lost {
         print_lost(screen, lost);
     }

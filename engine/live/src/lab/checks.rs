@@ -6,7 +6,7 @@ use labkit_lab::checks::Check;
 use labkit_lab::{CheckReport, Language, Report, Task, Text, Verdict, text};
 use serde_json::Value;
 
-use super::LiveLab;
+use super::{LiveLab, exam};
 use crate::failure::Failure;
 use crate::host::BestScore;
 use crate::layout::millis;
@@ -22,11 +22,11 @@ const POINTS_TIMEOUT: Duration = Duration::from_millis(500);
 /// Checks the lab. `marks_task_shown` is set for requests that show the text of a new task to the student.
 pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
     let report = live.session.check().await;
-    if live.state().points != Some(report.points) {
+    if live.exam().is_none() && live.state().points != Some(report.points) {
         live.host.record_score(BestScore { points: report.points, points_max: report.points_max });
     }
     let lab = live.session.lab();
-    let complete = report.passed();
+    let complete = report.passed() && lab.exam.is_none();
     let current = lab.tasks.iter().position(|task| task.id == live.session.task().id).unwrap_or(0);
     let is_new_task = {
         let mut state = live.state();
@@ -45,7 +45,7 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
         .collect();
     CheckResults {
-        questions: questions(&lab.tasks, current, &report),
+        questions: [questions(&lab.tasks, current, &report), exam::questions(lab, current, &report)].concat(),
         lab: report.lab,
         title: report.title,
         points: report.points,
@@ -54,6 +54,7 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         current_task: (!complete).then_some(current),
         is_new_task,
         bugs: report.bugs,
+        exam: live.exam(),
     }
 }
 
@@ -163,12 +164,8 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
 
 /// Whether the question belongs to a task that has not begun.
 fn is_of_a_later_task(live: &LiveLab, id: &str) -> bool {
-    let present = &live.session.task().id;
-    let later = live.session.lab().tasks.iter().skip_while(|task| task.id != *present).skip(1);
-    later
-        .flat_map(|task| &task.checks)
-        .filter_map(|check| check.answer.as_ref())
-        .any(|answer| answer.id == id)
+    let (lab, present) = (live.session.lab(), &live.session.task().id);
+    lab.tasks.iter().skip_while(|task| task.id != *present).skip(1).any(|task| lab.asks(task, id))
 }
 
 /// Ends the current task, even if not all checks pass.

@@ -34,11 +34,13 @@ pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure
         files: vec![("submission.yaml".to_owned(), text)],
         steps: submission.steps.len(),
         answers: submission.answers.len(),
-        points: Some(own.points),
+        points: Some(own.points).filter(|_| live.exam().is_none()),
         points_max: own.points_max,
         lost: lost_points(&shown, &own),
         points_of_others: others.map(|others| others.points).filter(|points| *points < own.points),
         left_out: live.session.left_out(),
+        exam: live.exam(),
+        tasks_left: lab.lab.tasks.iter().rev().take_while(|task| task.id != live.session.task().id).count(),
     })
 }
 

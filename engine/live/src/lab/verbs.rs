@@ -7,7 +7,7 @@ use labkit_lab::steps::Raft;
 use labkit_lab::text;
 use serde_json::{Value, json};
 
-use super::{Events, LiveLab, checks, faults, submit};
+use super::{Events, LiveLab, checks, exam, faults, submit};
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
 use crate::inspection;
@@ -20,6 +20,7 @@ const PROGRESS_MESSAGES: u32 = 50;
 
 pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>) -> Result<Value, Failure> {
     let session = &live.session;
+    exam::permit(live, &request)?;
     Ok(match request {
         Request::Status {} => json!(status(live).await),
         Request::Check {} => json!(live.with_host_timeout(checks::check(live, true)).await?),
@@ -85,9 +86,10 @@ async fn status(live: &LiveLab) -> Status {
         paused,
         components: faults::components(live),
         faults: faults::faults(live),
-        points,
+        points: points.filter(|_| live.exam().is_none()),
         points_max: live.session.lab().points_max(),
         bugs: live.session.cluster().world().bugs(),
+        exam: live.exam(),
     }
 }
 

@@ -30,6 +30,18 @@ pub struct Status {
     pub points_max: u32,
     /// Panics of components. Each is a bug in labkit.
     pub bugs: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamView>,
+}
+
+/// The time limit of an exam. A reply that includes it has no points and no checks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ExamView {
+    pub attempt: u32,
+    pub minutes: u32,
+    /// 0 if the time is up.
+    pub seconds_left: u64,
 }
 
 /// The part of [`Status`] that only the lab's host knows.
@@ -110,6 +122,8 @@ pub struct CheckResults {
     /// Whether the current task has changed since the last `check`.
     pub is_new_task: bool,
     pub bugs: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamView>,
 }
 
 impl CheckResults {
@@ -117,7 +131,7 @@ impl CheckResults {
     pub fn exit(&self) -> Exit {
         if !self.bugs.is_empty() {
             Exit::Bug
-        } else if self.points == self.points_max {
+        } else if self.points == self.points_max || self.exam.is_some() {
             Exit::Passed
         } else {
             Exit::Failed
@@ -287,6 +301,11 @@ pub struct ExportedSubmission {
     /// Steps that the lab's submissions may not contain: how often each verb was left out.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub left_out: BTreeMap<String, usize>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamView>,
+    /// Number of tasks that the student has not started.
+    #[serde(default)]
+    pub tasks_left: usize,
 }
 
 /// A check that gets fewer points in grading than in the running lab.

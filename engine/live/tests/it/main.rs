@@ -1,5 +1,6 @@
 //! Tests of a running lab through the library alone, in virtual time.
 
+mod exam;
 mod explain;
 mod faults;
 mod no_io;

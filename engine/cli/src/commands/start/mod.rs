@@ -9,6 +9,7 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::process::{Command, Stdio};
 
 use labkit_lab::{LabFolder, Text, shell_quoted, text};
+use labkit_live::commands::exam;
 use labkit_live::protocol::ErrorReply;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style, readme};
 
@@ -227,6 +228,9 @@ fn say_how_to_use(screen: &Screen, ready: &Ready) {
     screen.print_prose(&line);
     screen.print(screen.paint(Style::Cyan, format!("  . {}", shell_quoted(&ready.env_file))));
     screen.print_prose(screen.paint(Style::Dim, &which));
+    if let Some(limit) = &ready.exam {
+        return exam::print_rules(screen, limit);
+    }
     screen.print_prose(text!(
         "Then run labkit watch in a separate terminal. Other commands: `labkit check`, `labkit hint`, `labkit status`, `labkit stop`.",
         "그다음 다른 터미널에서 labkit watch를 실행하세요. 또는 하나씩: labkit check, labkit hint, labkit status, labkit stop."

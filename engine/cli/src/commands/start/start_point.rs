@@ -45,6 +45,14 @@ impl StartPoint {
                 }
             }
         };
+        let needs_student = lab.lab.exam.is_some() && !lab.lab.variants.is_empty();
+        if needs_student && student.is_none() && !matches!(from, Origin::Journal(_)) {
+            let message = text!(
+                "this exam has different values for each student, so it needs your student ID",
+                "학생마다 값이 다른 시험이므로 학생 ID가 필요합니다"
+            );
+            return Err(Failure::usage(message).next(format!("labkit start {} --student ID", lab.name())));
+        }
         Ok(StartPoint { student, from, messages })
     }
 

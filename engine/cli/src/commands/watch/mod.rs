@@ -154,10 +154,16 @@ impl Watch<'_> {
         // For the last task, the lab replies that there is no next one.
         let is_last = task.id == checked.tasks[checked.tasks.len() - 1].id;
         if !self.view.confirms(&task.id) && !is_last {
-            let text = text!(
-                "You have earned {points} of {points_max} points for this task. Press n again to make this score final and begin the next task.",
-                "이 과제는 {points_max}점 중 {points}점입니다. n을 한 번 더 누르면 점수를 확정하고 다음 과제로 넘어갑니다."
-            );
+            let text = match checked.exam {
+                Some(_) => text!(
+                    "Press n again to begin the next task. You cannot return to this one.",
+                    "n을 한 번 더 누르면 다음 과제로 넘어갑니다. 이 과제로는 돌아올 수 없습니다."
+                ),
+                None => text!(
+                    "You have earned {points} of {points_max} points for this task. Press n again to make this score final and begin the next task.",
+                    "이 과제는 {points_max}점 중 {points}점입니다. n을 한 번 더 누르면 점수를 확정하고 다음 과제로 넘어갑니다."
+                ),
+            };
             let id = task.id.clone();
             return self.view.ask_to_confirm(id, text);
         }

@@ -278,7 +278,8 @@ fn page(screen: &Screen, update: &CheckUpdate, with_text: bool, detail: Detail) 
     let (language, checked) = (screen.language, &update.checked);
     let title = screen.paint(Style::Bold, checked.title.for_language(language));
     let mut rows = screen.wrap("", &title);
-    rows.push(format!("{} {}", bar(screen, checked), check::points(screen, checked)));
+    let points = check::points(screen, checked);
+    rows.push(if checked.exam.is_some() { points } else { format!("{} {points}", bar(screen, checked)) });
     if update.paused {
         let text = text!(
             "Time is paused: labkit step, labkit resume",
@@ -398,6 +399,7 @@ mod tests {
             current_task: Some(1),
             is_new_task: false,
             bugs: Vec::new(),
+            exam: None,
         };
         CheckUpdate { change_count: 1, took_ms: 1, paused: false, checked }
     }

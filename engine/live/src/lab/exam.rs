@@ -1,0 +1,55 @@
+//! The requests of an exam, which has questions and a time limit, but no checks and no hints.
+
+use labkit_lab::{Lab, Report, Session, text};
+
+use super::LiveLab;
+use crate::failure::Failure;
+use crate::protocol::Request;
+use crate::protocol::replies::{ExamView, Question};
+
+impl ExamView {
+    /// Returns `None` if the lab is not an exam.
+    pub fn of(session: &Session) -> Option<ExamView> {
+        let (attempt, left) = session.exam()?;
+        let seconds_left = left.as_secs() + u64::from(left.subsec_nanos() > 0);
+        Some(ExamView { attempt: attempt.attempt, minutes: attempt.minutes, seconds_left })
+    }
+}
+
+impl LiveLab {
+    pub(super) fn exam(&self) -> Option<ExamView> {
+        ExamView::of(&self.session)
+    }
+}
+
+/// Rejects the requests that an exam does not allow.
+pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
+    let Some(exam) = live.exam() else { return Ok(()) };
+    match request {
+        Request::Hint {} => Err(Failure::usage(text!("an exam has no hints", "시험에는 힌트가 없습니다"))
+            .next(text!("labkit check shows the current task", "지금 과제 보기: labkit check"))),
+        Request::Answer { .. } | Request::Next {} if exam.seconds_left == 0 => {
+            Err(Failure::failed(text!("the time for this exam is up", "시험 시간이 끝났습니다")).next(text!(
+                "to submit the work that you did in time, run labkit submit",
+                "제한 시간 안에 한 일을 제출하세요: labkit submit"
+            )))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Returns the questions of an exam up to the current task, with their answers.
+pub(super) fn questions(lab: &Lab, current: usize, report: &Report) -> Vec<Question> {
+    let begun = lab.exam_questions().iter().filter_map(|question| {
+        let index = lab.tasks[..=current].iter().position(|task| task.id == question.task)?;
+        Some(Question {
+            id: question.id.clone(),
+            title: question.title.clone(),
+            answer: report.tables.answers.get(&question.id).cloned(),
+            is_right: false,
+            is_wrong: false,
+            is_over: index < current,
+        })
+    });
+    begun.collect()
+}

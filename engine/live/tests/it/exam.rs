@@ -1,0 +1,99 @@
+//! Tests the time limit of an exam, and the record of hints and tries.
+
+use std::cell::Cell;
+
+use jiff::Timestamp;
+use labkit_cluster::etcd::PutRequest;
+use labkit_lab::ExamAttempt;
+use labkit_live::Exit::{Failed, Passed, Usage};
+use labkit_live::commands::{check, clock, hint, next};
+use labkit_live::protocol::Request;
+use serde_json::json;
+
+use crate::student::{Student, play};
+
+const HANDOUT: &str = "\
+cluster: {etcd: {members: 1}}
+submission: {allow: [etcdctl]}
+exam: {labVersion: original, points: 5, questions: [{task: ask, id: members, title: {en: Members}}]}
+tasks:
+  - id: put
+  - id: ask
+";
+
+thread_local! {
+    static MINUTE: Cell<i64> = const { Cell::new(0) };
+}
+
+fn now() -> Timestamp {
+    Timestamp::from_second(MINUTE.get() * 60).unwrap()
+}
+
+async fn put(student: &Student, key: &str) {
+    let etcdctl = student.lab.session().cluster().etcd_client("etcdctl");
+    etcdctl.put(PutRequest::new(key.to_owned(), "v".to_owned())).await.unwrap();
+    student.send(Request::Clock { forward_ms: 100 }).await;
+}
+
+#[test]
+fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
+    play(HANDOUT, None, async |student| {
+        let (screen, lab) = (&student.screen, &student.lab);
+        let attempt = ExamAttempt::current(None, 30, now());
+        lab.session().limit_time(attempt, now);
+        put(student, "early").await;
+        student.check(clock::run(screen, lab, Some("+1m")), Passed, &[]).await;
+        let page =
+            student.check(check::run(screen, lab), Passed, &["30m00s left", "Do put.", "labkit next"]).await;
+        assert!(!page.contains("points"), "{page}");
+        student.check(hint::run(screen, lab), Usage, &["no hints"]).await;
+        student.check(student.answer("members", "1"), Usage, &["labkit next"]).await;
+        assert_eq!(student.send(Request::Submit {}).await["tasksLeft"], 1);
+
+        MINUTE.set(29);
+        student
+            .check(next::run(screen, lab), Passed, &["put (ended)", "1m00s left", "answer members VALUE"])
+            .await;
+        assert_eq!(
+            student.check(student.answer("members", "1"), Passed, &[]).await,
+            "Recorded: members is 1."
+        );
+
+        MINUTE.set(30);
+        put(student, "late").await;
+        student.check(student.answer("members", "2"), Failed, &["is up", "labkit submit"]).await;
+        student.check(check::run(screen, lab), Passed, &["the time is up", "no longer recorded"]).await;
+        let submission = lab.session().export().await;
+        let steps = json!(submission.steps).to_string();
+        assert!(steps.contains("early") && !steps.contains("late"), "{steps}");
+        let played = submission.played.unwrap();
+        assert_eq!((played.exam, played.lab_version.as_str()), (Some(attempt), "original"));
+        let memory = student.memory.lock().unwrap();
+        assert_eq!((memory.score, memory.journal.as_ref().unwrap().exam), (None, Some(attempt)));
+    });
+}
+
+#[test]
+fn hints_and_tries_are_recorded_and_survive_a_restart() {
+    let journal = play(crate::tasks::LAB, None, async |student| {
+        for (id, answer) in
+            [("members", "5"), ("members", "5"), ("members", "7"), ("members", "3"), ("quorum", "2")]
+        {
+            student.check(student.answer(id, answer), Passed, &[]).await;
+        }
+        // The task has four hints.
+        for _ in 0..6 {
+            student.send(Request::Hint {}).await;
+        }
+        student.memory.lock().unwrap().journal.take()
+    });
+    let played = play(crate::tasks::LAB, journal.as_ref(), async |student| {
+        student.lab.session().export().await.played
+    });
+    let played = json!(played);
+    assert_eq!(
+        played["tries"],
+        json!({"members": {"count": 3, "wrong": ["5", "7"]}, "quorum": {"count": 1}})
+    );
+    assert_eq!(played["hints"], json!({"put": 4}));
+}
