@@ -215,8 +215,8 @@ pub enum Command {
     Lint(LintArguments),
     /// Write a copy of the course for students, without solutions.
     ///
-    /// The copy contains the specified labs (all labs by default) with their instructions and starter files, but
-    /// without solution/ and wrong/. Students run `labkit start LAB` in it.
+    /// The copy contains the specified labs (all labs by default) with their instructions, start/, and the files that
+    /// they refer to. Students run `labkit start LAB` in it.
     Pack(PackArguments),
     /// Create a lab or a course.
     #[command(subcommand)]
@@ -302,9 +302,15 @@ pub struct PackArguments {
     /// Labs to include, by name or number (such as 2.4) [default: all].
     #[arg(value_name = "LAB")]
     pub labs: Vec<String>,
-    /// Leave out solutions and wrong submissions. This flag is required.
-    #[arg(long, required = true)]
+    /// Write a copy for practice, in which students can check their work.
+    #[arg(long, required_unless_present = "exam")]
     pub student: bool,
+    /// Write a copy for an exam: without checks and hints, and with a time limit.
+    #[arg(long)]
+    pub exam: bool,
+    /// Time limit for each lab of the exam [default: the lab's expected working time].
+    #[arg(long, value_name = "N", requires = "exam", value_parser = clap::value_parser!(u32).range(1..=240))]
+    pub minutes: Option<u32>,
     /// Output folder, which must not already exist.
     #[arg(long, value_name = "DIR", default_value = "labkit-student")]
     pub out: PathBuf,

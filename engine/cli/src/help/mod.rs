@@ -157,7 +157,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
         ],
     ),
     ("lint", &["labkit lint", "labkit lint kill-the-leader", "labkit lint labs/my-lab --seeds 20"]),
-    ("pack", &["labkit pack --student --out handout/", "labkit pack kill-the-leader --student"]),
+    ("pack", &["labkit pack --student --out handout/", "labkit pack midterm --exam --minutes 60"]),
     ("new lab", &["labkit new lab lease-expires", "labkit new lab lease-expires --dir labs/session-2"]),
     ("new course", &["labkit new course storage-class", "labkit new course storage-class --lang ko"]),
     ("schema", &["labkit schema", "labkit schema --check"]),

@@ -102,3 +102,100 @@ fn a_packed_lab_checks_answers_without_revealing_them() {
     words(&["stop"]).exits_with(0);
     assert_eq!(home.json(&["run", "./labs/ports", "--submission", "handed"])["points"], 1);
 }
+
+/// Writes a course with the lab `final`, whose second task depends on a variant and on a fault of the student.
+fn course_with_exam(home: &Home) {
+    home.write_lab(
+        "final",
+        "cluster: {etcd: {members: 3}}
+variants: {code: {choice: [7]}}
+submission: {allow: [fault]}
+setup: [{etcdctl: 'put code ${code}'}]
+tasks:
+  - id: read
+    hints: [{en: A secret hint}]
+    checks:
+      - {id: code, title: {en: The code}, points: 1, answer: {id: code, equals: 'int(${code})'}}
+  - id: elect
+    checks:
+      - {id: term, title: {en: A secret goal}, points: 2, eventually: 10s, etcd: {termGrew: true}}
+",
+    );
+    let page = "# Final\n\n{{task read}}\n\nApply `web.yaml`. See [the plan](plan%201.svg) and [this](solution/submission.yaml).\n\n\
+        {{hints read}}\n\n{{task elect}}\n\nReplace the leader.\n\n## What happened\n\nA secret explanation.\n";
+    home.write("final/README.md", page);
+    home.write("final/plan 1.svg", "<svg/>");
+    let course = "apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: {en: One}\nsessions: [{id: one, title: {en: One}, labs: [final]}]\n";
+    home.write("course.yaml", course);
+}
+
+#[test]
+fn a_handout_has_only_the_files_that_its_lab_needs() {
+    let home = Home::new();
+    course_with_exam(&home);
+    let (needed, others) = (
+        ["web.yaml", "plan 1.svg", "start/notes.txt"],
+        ["handed-in/kim/a.yaml", "lab.yaml~", "solution-old/submission.yaml", "start/notes.txt.bak"],
+    );
+    needed.iter().chain(&others).for_each(|file| drop(home.write(&format!("final/{file}"), "text")));
+    let packed = home.json(&["pack", "--student", "--out", "handout"]);
+    let left_out =
+        ["final/handed-in/", "final/lab.yaml~", "final/solution-old/", "final/start/notes.txt.bak"];
+    assert_eq!(packed["leftOut"], serde_json::json!(left_out));
+    let is_packed = |file: &str| home.path().join("handout/labs/final").join(file).exists();
+    assert!(needed.into_iter().all(is_packed) && !others.into_iter().chain(["solution"]).any(is_packed));
+    // The link to the solution must not keep the lab from loading.
+    home.run(&["--course", "handout"]).exits_with(0);
+}
+
+#[test]
+fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
+    let home = Home::new();
+    course_with_exam(&home);
+    let packed = home.run(&["pack", "--exam", "--minutes", "45", "--out", "exam"]).exits_with(0);
+    assert_eq!(packed.err, "");
+    for (path, bytes) in crate::class::folder_contents(&home.path().join("exam/labs")) {
+        let text = String::from_utf8(bytes).unwrap();
+        assert!(
+            !["secret", "termGrew", "equals", "hints"].iter().any(|word| text.contains(word)),
+            "{path}:\n{text}"
+        );
+    }
+    let in_exam = |words: &[&str]| {
+        let output = home.command(words).current_dir(home.path().join("exam")).output();
+        crate::home::CommandOutput::of(output.unwrap())
+    };
+    assert!(in_exam(&["run", "final"]).exits_with(2).err.contains("exam handout"));
+    assert!(in_exam(&["start", "final"]).exits_with(2).err.contains("--student"));
+    assert!(in_exam(&["start", "final", "--student", "kim"]).exits_with(0).out.contains("Exam: 4"));
+    home.run(&["answer", "code", "7"]).exits_with(0);
+    home.run(&["next"]).exits_with(0);
+    home.run(&["fault", "kill", "etcd/leader"]).exits_with(0);
+    let submitted = home.json(&["submit", "--out", "class/kim"]);
+    assert_eq!((submitted.get("points"), &submitted["exam"]["minutes"]), (None, &45.into()));
+
+    // A reset continues the attempt.
+    home.run(&["reset"]).exits_with(0);
+    home.run(&["submit", "--out", "again"]).exits_with(0);
+    let attempt = |folder: &str| {
+        let text = std::fs::read_to_string(home.path().join(folder).join("submission.yaml")).unwrap();
+        text.split_once("  exam:").unwrap().1.to_owned()
+    };
+    assert_eq!(attempt("again"), attempt("class/kim"));
+
+    let graded = home.json(&["grade", "final", "class"]);
+    let kim = crate::class::row(&graded, "kim");
+    assert_eq!((&kim["points"], kim.get("warnings")), (&3.into(), None), "{kim:#}");
+}
+
+#[test]
+fn built_in_labs_are_packed_as_exams_with_a_warning() {
+    let home = Home::new();
+    assert!(
+        home.run(&["pack", "2.4", "black-friday", "--exam", "--out", "exam"])
+            .exits_with(0)
+            .err
+            .contains("is a built-in lab")
+    );
+    home.run(&["--course", "exam"]).exits_with(0);
+}

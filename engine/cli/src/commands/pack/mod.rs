@@ -1,11 +1,14 @@
-//! `labkit pack --student`: writes a copy of the course for students.
+//! `labkit pack`: writes a copy of the course for students, for practice or for an exam.
 
 mod answers;
+mod contents;
+mod exam;
 
-use std::path::{Path, PathBuf};
+use std::collections::BTreeMap;
+use std::path::Path;
 
 use labkit_lab::solution::without_solution;
-use labkit_lab::{Files, LabFolder, schema_text, schemas, text};
+use labkit_lab::{Files, LabFolder, Text, decode, schema_text, schemas, text};
 use labkit_live::layout::counted;
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
@@ -13,9 +16,7 @@ use serde_json::json;
 use crate::arguments::{Global, PackArguments};
 use crate::course::{self, OpenCourse};
 use crate::files::{cannot_read, write_file};
-
-/// Folders of a lab that students do not get.
-const EXCLUDED: [&str; 2] = ["solution", "wrong"];
+use contents::Contents;
 
 pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
     let open_course = course::open(global)?;
@@ -27,44 +28,95 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         let next = text!("choose another folder with --out", "--out으로 다른 폴더를 지정하세요");
         return Err(Failure::usage(message).next(next));
     }
-    let files = course::files(course::folder(global)?.as_deref());
-    let mut texts = vec![(PathBuf::from("labs/course.yaml"), course_of(&open_course, &chosen))];
-    for lab in &chosen {
-        collect(files.as_ref(), &lab.dir, 0, &mut texts)?;
+    let source = course::files(course::folder(global)?.as_deref());
+    let Contents { files, left_out } = handout(source.as_ref(), &open_course, &chosen, arguments)?;
+    for (path, bytes) in &files {
+        write_file(&out.join("labs").join(path), bytes)?;
     }
-    texts.extend(
-        schemas()
-            .into_iter()
-            .map(|(name, schema)| (Path::new("schemas").join(name), schema_text(&schema).into_bytes())),
-    );
-    for (path, bytes) in &mut texts {
-        if let Some(text) = for_students(path, bytes) {
-            *bytes = text.into_bytes();
-        }
-        write_file(&out.join(path), bytes)?;
+    let schemas = schemas();
+    for (name, schema) in &schemas {
+        write_file(&out.join("schemas").join(name), schema_text(schema))?;
     }
-    let names: Vec<&str> = chosen.iter().map(|lab| lab.name()).collect();
+    if arguments.exam {
+        chosen.iter().flat_map(|lab| exam::warnings(lab)).for_each(|warning| screen.warn(warning));
+    }
     if screen.json {
-        screen.print_json(&json!({"out": out, "labs": names, "files": texts.len()}));
+        let (names, count): (Vec<&str>, _) =
+            (chosen.iter().map(|lab| lab.name()).collect(), files.len() + schemas.len());
+        screen.print_json(&json!({"out": out, "labs": names, "files": count, "leftOut": left_out}));
         return Ok(Exit::Passed);
     }
-    let (shown, count, first) = (out.display(), names.len(), names.first().copied().unwrap_or_default());
-    let labs = counted(count, "lab");
-    screen.print_prose(text!(
-        "Wrote {shown}: {labs}, without solutions. Students should run cd {shown}, then labkit start {first}.",
-        "{shown} 작성: 모범 답안을 뺀 실습 {count}개. 학생은 이 폴더에서 실습합니다: cd {shown} 다음에 labkit start {first}."
-    ));
+    screen.print_prose(summary(arguments, &chosen));
+    if !left_out.is_empty() {
+        screen.print_prose(text!(
+            "These files were left out. To include one, mention it in the lab's README or move it to start/.",
+            "다음 파일은 뺐습니다. 넣으려면 실습의 README에서 언급하거나 start/로 옮기세요."
+        ));
+        screen.print_lines(left_out.iter().map(|path| format!("  {path}")).collect());
+    }
     Ok(Exit::Passed)
 }
 
-/// Returns the text that students get instead of a file, if it differs.
-fn for_students(path: &Path, bytes: &[u8]) -> Option<String> {
-    let text = std::str::from_utf8(bytes).ok()?;
-    match path.file_name()?.to_str()? {
-        "lab.yaml" => answers::obfuscate(text),
-        "README.md" | "README.ko.md" => Some(without_solution(text)),
-        _ => None,
+/// Returns the content of the handout's `labs/`.
+fn handout(
+    source: &dyn Files,
+    open_course: &OpenCourse,
+    chosen: &[&LabFolder],
+    arguments: &PackArguments,
+) -> Result<Contents, Failure> {
+    let mut all = Contents::default();
+    all.files.insert("course.yaml".to_owned(), course_of(open_course, chosen));
+    for lab in chosen {
+        let Contents { files, left_out } =
+            contents::collect(source, lab, own_files(source, lab, arguments)?)?;
+        all.files.extend(files);
+        all.left_out.extend(left_out);
     }
+    let folders: Vec<&Path> = open_course.labs().map(|(_, lab)| lab.dir.as_path()).collect();
+    for lab in chosen {
+        contents::resolve_links(source, lab, &folders, &mut all.files);
+    }
+    Ok(all)
+}
+
+/// Returns `lab.yaml` and the pages of a lab as students get them, by file name.
+fn own_files(
+    source: &dyn Files,
+    lab: &LabFolder,
+    arguments: &PackArguments,
+) -> Result<BTreeMap<String, String>, Failure> {
+    let definition = if arguments.exam {
+        course::require_checks(lab)?;
+        lab.exam_handout(arguments.minutes.unwrap_or(lab.lab.minutes))
+    } else {
+        let path = lab.dir.join("lab.yaml");
+        let name = path.to_string_lossy();
+        let bytes = source.read(&name).map_err(|error| cannot_read(&path, &error))?;
+        let text = decode(&name, &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))?;
+        answers::obfuscate(&text).unwrap_or(text)
+    };
+    let pages = lab.languages().iter().map(|language| {
+        let page = without_solution(&lab.readme[language]);
+        (language.markdown_file("README"), if arguments.exam { exam::page(&page) } else { page })
+    });
+    Ok(pages.chain([("lab.yaml".to_owned(), definition)]).collect())
+}
+
+fn summary(arguments: &PackArguments, chosen: &[&LabFolder]) -> Text {
+    let (out, count, first) =
+        (arguments.out.display(), chosen.len(), chosen.first().map_or("", |lab| lab.name()));
+    let labs = counted(count, "lab");
+    if !arguments.exam {
+        return text!(
+            "Wrote {out}: {labs}, without solutions. Students should run cd {out}, then labkit start {first}.",
+            "{out} 작성: 모범 답안을 뺀 실습 {count}개. 학생은 이 폴더에서 실습합니다: cd {out} 다음에 labkit start {first}."
+        );
+    }
+    let minutes: u32 = chosen.iter().map(|lab| arguments.minutes.unwrap_or(lab.lab.minutes)).sum();
+    text!(
+        "Wrote {out}: an exam of {labs} and {minutes} minutes, without checks and hints. Each page ends with its last task. Students should run cd {out}, then labkit start {first} --student ID.",
+        "{out} 작성: 검사와 힌트를 뺀 {minutes}분짜리 시험, 실습 {count}개. 본문은 마지막 과제까지만 들어갑니다. 학생은 이 폴더에서 응시합니다: cd {out} 다음에 labkit start {first} --student ID."
+    )
 }
 
 /// Returns the named labs in the order of the course, or all if none is named.
@@ -87,26 +139,4 @@ fn course_of(open_course: &OpenCourse, chosen: &[&LabFolder]) -> Vec<u8> {
     course.sessions.retain(|session| !session.labs.is_empty());
     let text = serde_yaml::to_string(&course).expect("a course is plain data");
     format!("# yaml-language-server: $schema=../schemas/course.schema.json\n{text}").into_bytes()
-}
-
-/// Reads the files of a lab's folder, except [`EXCLUDED`].
-fn collect(
-    files: &dyn Files,
-    folder: &Path,
-    depth: usize,
-    texts: &mut Vec<(PathBuf, Vec<u8>)>,
-) -> Result<(), Failure> {
-    for name in files.list(&folder.to_string_lossy()) {
-        let path = folder.join(&name);
-        if depth == 0 && EXCLUDED.contains(&name.as_str()) {
-            continue;
-        }
-        let inner = path.to_string_lossy();
-        match files.read(&inner) {
-            Ok(bytes) => texts.push((Path::new("labs").join(&path), bytes)),
-            Err(_) if !files.list(&inner).is_empty() => collect(files, &path, depth + 1, texts)?,
-            Err(error) => return Err(cannot_read(&path, &error)),
-        }
-    }
-    Ok(())
 }

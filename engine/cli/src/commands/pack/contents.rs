@@ -1,0 +1,161 @@
+//! Chooses the files of a lab that students need: its pages, `start/`, and the files that these or the setup refer to.
+//! Any other file is left out, because it may be an old solution or a student's submission.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use labkit_lab::links::{self, Link};
+use labkit_lab::{Files, LabFolder, Language};
+use labkit_live::Failure;
+
+use crate::files::cannot_read;
+
+/// Folders that are left out even if a page refers to them.
+const SOLUTIONS: [&str; 3] = ["solution", "right", "wrong"];
+
+/// Endings of the files that editors and `patch` leave behind.
+const BACKUP_ENDINGS: [&str; 6] = ["~", "#", ".bak", ".old", ".orig", ".swp"];
+
+/// The files of one lab in a handout. Paths are relative to the course's folder.
+#[derive(Debug, Default)]
+pub struct Contents {
+    pub files: BTreeMap<String, Vec<u8>>,
+    /// Files and folders that are left out, apart from the solutions.
+    pub left_out: Vec<String>,
+}
+
+/// Collects the files that a lab needs in addition to `own`, which are its `lab.yaml` and its pages by file name.
+pub fn collect(
+    source: &dyn Files,
+    lab: &LabFolder,
+    own: BTreeMap<String, String>,
+) -> Result<Contents, Failure> {
+    let folder = lab.dir.to_string_lossy();
+    let path_of = |name: &str| format!("{folder}/{name}");
+    let mut unused = Vec::new();
+    for name in source.list(&folder) {
+        if !SOLUTIONS.contains(&name.as_str()) && !own.contains_key(&name) {
+            list_files(source, &folder, name, &mut unused);
+        }
+    }
+    // Comments in lab.yaml are not for students, so only its steps count as references.
+    let mut texts = vec![serde_json::to_string(&lab.lab.setup).expect("steps are plain data")];
+    texts.extend(own.iter().filter(|(name, _)| name.ends_with(".md")).map(|(_, page)| page.clone()));
+    let mut files: BTreeMap<String, Vec<u8>> =
+        own.into_iter().map(|(name, text)| (path_of(&name), text.into_bytes())).collect();
+    while let Some(text) = texts.pop() {
+        let linked: Vec<String> = links::links(&text).iter().filter_map(|link| target("", link)).collect();
+        let is_needed = |name: &mut String| {
+            let is_used = name.starts_with("start/") || linked.contains(name) || mentions(&text, name);
+            is_used && !is_leftover(name)
+        };
+        for name in unused.extract_if(.., is_needed).collect::<Vec<_>>() {
+            let path = path_of(&name);
+            let bytes = source.read(&path).map_err(|error| cannot_read(Path::new(&path), &error))?;
+            texts.extend(String::from_utf8(bytes.clone()).ok());
+            files.insert(path, bytes);
+        }
+    }
+    let mut left_out: Vec<String> =
+        unused.iter().map(|name| outermost_unused(&files, &folder, name)).collect();
+    left_out.dedup();
+    Ok(Contents { files, left_out })
+}
+
+/// Resolves the links of a lab's pages that lead to files outside the handout. A file outside the labs, such as a shared
+/// picture, is added. Any other link loses its target, because a lab with a broken link does not load.
+pub fn resolve_links(
+    source: &dyn Files,
+    lab: &LabFolder,
+    labs: &[&Path],
+    files: &mut BTreeMap<String, Vec<u8>>,
+) {
+    let folder = lab.dir.to_string_lossy();
+    for language in Language::ALL {
+        let path = format!("{folder}/{}", language.markdown_file("README"));
+        let Some(mut page) = files.get(&path).map(|page| String::from_utf8_lossy(page).into_owned()) else {
+            continue;
+        };
+        for link in links::links(&page).into_iter().rev() {
+            let Some(file) = target(&folder, &link).filter(|file| !files.contains_key(file)) else {
+                continue;
+            };
+            let is_shared =
+                !file.ends_with(".md") && !labs.iter().any(|lab| Path::new(&file).starts_with(lab));
+            match source.read(&file) {
+                Ok(bytes) if is_shared => drop(files.insert(file, bytes)),
+                _ => page.replace_range(link.span, "#"),
+            }
+        }
+        files.insert(path, page.into_bytes());
+    }
+}
+
+fn target(folder: &str, link: &Link) -> Option<String> {
+    links::within(folder, &link.file()?)
+}
+
+/// Adds the file `name` to `found`, or all files below it if it is a folder.
+fn list_files(source: &dyn Files, folder: &str, name: String, found: &mut Vec<String>) {
+    let path = format!("{folder}/{name}");
+    let entries = source.list(&path);
+    let is_special =
+        || source.read(&path).is_err_and(|error| error.kind() == std::io::ErrorKind::InvalidInput);
+    if entries.is_empty() && !is_special() {
+        return found.push(name);
+    }
+    for entry in entries {
+        list_files(source, folder, format!("{name}/{entry}"), found);
+    }
+}
+
+fn is_leftover(name: &str) -> bool {
+    let is_submission = name.rsplit('/').next() == Some("submission.yaml") && name != "start/submission.yaml";
+    is_submission || BACKUP_ENDINGS.iter().any(|ending| name.ends_with(ending))
+}
+
+/// Whether a text contains the path of a file or of one of its folders, as in `kubectl apply -f manifests`.
+fn mentions(text: &str, file: &str) -> bool {
+    let is_in_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
+    let contains = |path: &str| {
+        text.match_indices(path).any(|(at, _)| {
+            let after = text[at + path.len()..].trim_start_matches('.');
+            !text[..at].ends_with(is_in_name) && !after.starts_with(is_in_name)
+        })
+    };
+    let mut folders = file.match_indices('/').map(|(end, _)| &file[..end]);
+    let names_folder = |folder: &str| {
+        let as_argument = ["-f", "-k", "cd"].iter().any(|word| {
+            let argument = format!("{word} {folder}");
+            contains(&argument) && !text.contains(&format!("{argument}/"))
+        });
+        as_argument || contains(&format!("{folder}/"))
+    };
+    contains(file) || folders.any(names_folder)
+}
+
+/// Returns the outermost folder of a file that has nothing in the handout, or else the file.
+fn outermost_unused(files: &BTreeMap<String, Vec<u8>>, lab_folder: &str, name: &str) -> String {
+    let mut folders = name.match_indices('/').map(|(end, _)| format!("{lab_folder}/{}", &name[..=end]));
+    let unused = folders.find(|folder| !files.keys().any(|path| path.starts_with(folder)));
+    unused.unwrap_or_else(|| format!("{lab_folder}/{name}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_is_mentioned_by_its_path_or_its_folder() {
+        for text in
+            ["Apply `app/web.yaml`.", "-f ./app/web.yaml", "app/web.yaml을", "see app/", "apply -k app\n"]
+        {
+            assert!(mentions(text, "app/web.yaml"), "{text}");
+        }
+        for text in
+            ["the app", "web.yaml", "my-app/web.yaml", "-f app/db.yaml", "app/web.yaml.old", "-f apps"]
+        {
+            assert!(!mentions(text, "app/web.yaml"), "{text}");
+        }
+    }
+}
