@@ -13,7 +13,7 @@
 //!   optional field per verb.
 //! - [`faults`], [`steps`], [`checks`]: the verbs, with a file for each.
 //! - [`kubeadm`]: kubeadm's configuration files.
-//! - `variants`, `lab`, `course`, `submission`: the types of the files. [`schema`]: their JSON schemas.
+//! - `variants`, `lab`, `course`, `submission`, [`policy`]: the types of the files. [`schema`]: their JSON schemas.
 //! - `load`: the loader, which reports every problem in every file at once, with its position.
 //! - `play`: runs steps and evaluates checks over time. `query`: a filter for the timeline. `store_history`: the
 //!   content of etcd at a revision. `work`: summarizes a submission for the instructor.
@@ -46,6 +46,7 @@ mod load;
 mod mutants;
 mod objects;
 mod play;
+pub mod policy;
 mod query;
 pub mod report;
 mod run;
@@ -71,8 +72,8 @@ pub use grade::{GradeOptions, grade, grade_with_history};
 pub use lab::{Lab, Task};
 pub use lint::{LintResult, Survivor, lint_lab, lint_without_mutants};
 pub use load::{
-    LabFolder, LoadedCourse, Page, SessionPages, load_course, load_lab, load_lab_by_name, load_pages,
-    load_submission,
+    LabFolder, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab, load_lab_by_name,
+    load_pages, load_submission,
 };
 pub use query::{ObjectOrKey, Query};
 pub use report::{

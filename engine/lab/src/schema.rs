@@ -7,6 +7,7 @@ use serde_json::{Map, Value};
 
 use crate::course::Course;
 use crate::lab::Lab;
+use crate::policy::GradingPolicy;
 use crate::submission::Submission;
 
 pub use crate::document::korean;
@@ -15,6 +16,7 @@ pub use crate::document::korean;
 pub fn schemas() -> BTreeMap<&'static str, Value> {
     BTreeMap::from([
         ("course.schema.json", course()),
+        ("grading.schema.json", policy()),
         ("lab.schema.json", lab()),
         ("submission.schema.json", submission()),
     ])
@@ -33,6 +35,10 @@ pub(crate) fn course() -> Value {
 
 pub(crate) fn lab() -> Value {
     of::<Lab>("lab")
+}
+
+pub(crate) fn policy() -> Value {
+    of::<GradingPolicy>("grading")
 }
 
 pub(crate) fn submission() -> Value {

@@ -4,6 +4,7 @@ mod handout;
 mod inline;
 mod names;
 mod pages;
+mod policy;
 mod reader;
 mod readme;
 mod references;
@@ -26,6 +27,7 @@ use crate::text::{Language, Text, text};
 use crate::variants::{self, Variant};
 
 pub use pages::{Page, load_pages};
+pub use policy::PolicyFile;
 use reader::{FileKind, LoadedFile};
 pub(crate) use readme::commands_by_task;
 pub use submissions::load_submission;

@@ -18,6 +18,7 @@ use crate::template;
 pub(super) enum FileKind {
     Course,
     Lab,
+    Policy,
     Submission,
 }
 
@@ -31,6 +32,7 @@ pub(super) struct LoadedFile<T> {
 
 static COURSE: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::course()));
 static LAB: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::lab()));
+static POLICY: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::policy()));
 static SUBMISSION: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::submission()));
 
 /// Reads a file and fills in the given variant values.
@@ -73,6 +75,7 @@ fn read_text<T: DeserializeOwned>(
     let checker: &SchemaValidator = match kind {
         FileKind::Course => &COURSE,
         FileKind::Lab => &LAB,
+        FileKind::Policy => &POLICY,
         FileKind::Submission => &SUBMISSION,
     };
     let problems = checker.check(&document, &drawn);
