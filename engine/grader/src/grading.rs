@@ -81,15 +81,7 @@ impl<'a> Grading<'a> {
         let collected = Mutex::new((&mut self.grades, &mut write_error));
         let refused = |limits: &[String]| warning.call_once(|| notify(Event::LimitsRefused(limits)));
         pool.grade(&pending, interrupted, &refused, &|index, result| {
-            let submitted = pending[index];
-            let (report, outcome, problems) = match result {
-                GradeResult::Report(report, problems) => (*report, Outcome::Graded, problems),
-                GradeResult::Failed(outcome, problems) => {
-                    (empty(&lab.lab, submitted.seed, &submitted.student), outcome, problems)
-                }
-            };
-            let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
-            let error = results.and_then(|results| results.write_reports(submitted, &graded, &report).err());
+            let (graded, error) = store(lab, results, pending[index], result);
             let (grades, write_error) = &mut *collected.lock().expect("no panic happens under this lock");
             notify(Event::Graded(&graded));
             grades[indexes[index]] = Some(graded);
@@ -108,4 +100,29 @@ impl<'a> Grading<'a> {
             submissions: self.grades.into_iter().flatten().collect(),
         }
     }
+}
+
+/// Summarizes a result and writes its reports. Returns the error if they cannot be written.
+fn store(
+    lab: &LabFolder,
+    results: Option<&Results>,
+    submitted: &StudentSubmission,
+    result: GradeResult,
+) -> (GradedSubmission, Option<io::Error>) {
+    let (report, outcome, problems, points_as_played) = match result {
+        GradeResult::Report(replay) => {
+            (replay.report, Outcome::Graded, replay.notes, replay.points_as_played)
+        }
+        // No report is written, so that a grade from an earlier run is kept.
+        GradeResult::Failed(Outcome::Absent, problems) => {
+            return (GradedSubmission::absent(&submitted.student, lab.lab.points_max(), problems), None);
+        }
+        GradeResult::Failed(outcome, problems) => {
+            (empty(&lab.lab, submitted.seed, &submitted.student), outcome, problems, None)
+        }
+    };
+    let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
+    let graded = GradedSubmission { source: submitted.source.clone(), points_as_played, ..graded };
+    let error = results.and_then(|results| results.write_reports(submitted, &graded, &report).err());
+    (graded, error)
 }

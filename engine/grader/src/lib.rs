@@ -1,8 +1,11 @@
 //! Grades a class. Submissions are not trusted, so each is read and replayed in a process with limited rights and
 //! resources.
 //!
-//! - [`SubmissionFiles`]: finds a submission in a folder or an archive. [`Class`]: finds all submissions and their students.
+//! - [`SubmissionFiles`]: finds a submission in a folder or an archive. [`Download`]: lists those of a class.
+//!   [`CourseDownloads`]: sorts many downloads by lab.
+//! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
 //! - [`Grading`]: grades them and collects the results. [`Results`]: stores the reports, and finds those of an earlier run.
+//! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy.
 //! - [`Pool`]: runs the worker processes. [`Sandbox`]: runs the scripts of submissions.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; [`Limits`]: its resource limits.
 //!
@@ -11,19 +14,31 @@
 //! process. This crate prints nothing for the user.
 
 mod class;
+mod course_downloads;
+mod download;
+mod gradebook;
+mod gradescope_export;
 mod grading;
 mod limits;
 mod pool;
 mod protocol;
 mod results;
+mod roster;
 mod sandbox;
 mod submission_files;
 pub mod worker;
 
-pub use class::{Class, ClassError, StudentSubmission};
+pub use class::{Class, StudentSubmission};
+pub use course_downloads::CourseDownloads;
+pub use download::{ClassError, Download};
+pub use gradebook::{
+    Change, Grade, Gradebook, GradedLab, KnownLab, Mark, Marks, Row, Rules, Status, StoredGradebook,
+};
 pub use grading::{Event, Grading, Outdated};
 pub use limits::Limits;
 pub use pool::{Pool, StartError};
-pub use results::{Results, ResultsOptions};
+pub use results::{Merge, Results, ResultsOptions};
+pub use roster::{Enrollment, Roster, Student};
 pub use sandbox::Sandbox;
 pub use submission_files::SubmissionFiles;
+pub use submission_files::names::readable;

@@ -11,12 +11,12 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use labkit_lab::{Language, Outcome, Report, Text, text};
+use labkit_lab::{Language, Outcome, Text, text};
 use nix::sys::signal::Signal;
 
 use crate::class::StudentSubmission;
 use crate::limits::Limits;
-use crate::protocol::{ANSWER_MAX, Answer, GradeRequest};
+use crate::protocol::{ANSWER_MAX, Answer, GradeRequest, Replay};
 use crate::sandbox::{Sandbox, ScriptResult};
 
 /// How often to check for an interruption while waiting.
@@ -29,8 +29,8 @@ const STDERR_MAX: usize = 4096;
 /// The result for one submission.
 #[derive(Debug)]
 pub enum GradeResult {
-    /// A report, and notes such as the error of the submission's script.
-    Report(Box<Report>, Vec<String>),
+    /// A report. Its notes include the error of the submission's script.
+    Report(Box<Replay>),
     /// No report, with the outcome and its reasons.
     Failed(Outcome, Vec<String>),
 }
@@ -56,6 +56,8 @@ pub struct Pool {
     pub renewed_after: usize,
     /// Whether to ignore the observations that a submission reports from the student's own run.
     pub replay_only: bool,
+    /// Whether reports keep their timelines and all evidence.
+    pub full_reports: bool,
     /// Without a sandbox, submissions with a script are refused.
     pub sandbox: Option<Sandbox>,
 }
@@ -75,7 +77,10 @@ impl Pool {
             let mut worker = None;
             loop {
                 let index = next.fetch_add(1, Ordering::Relaxed);
-                let Some(submitted) = class.get(index) else { return Ok(()) };
+                let Some(submitted) = class.get(index).filter(|_| !interrupted.load(Ordering::Relaxed))
+                else {
+                    return Ok(());
+                };
                 match self.grade_one(&mut worker, submitted, interrupted, refused) {
                     Ok(Some(result)) => done(index, result),
                     ended => {
@@ -96,7 +101,6 @@ impl Pool {
     /// Grades one submission. Returns `None` when interrupted.
     fn grade_one(
         &self,
-
         worker: &mut Option<Worker>,
         submitted: &StudentSubmission,
         interrupted: &AtomicBool,
@@ -113,7 +117,10 @@ impl Pool {
             };
             let request = GradeRequest {
                 folder: submitted.folder.as_os_str().as_bytes().to_vec(),
+                beside: submitted.beside.clone(),
                 student: submitted.student.clone(),
+                aliases: submitted.aliases.clone(),
+                full_report: self.full_reports,
                 seed: submitted.seed,
                 replay_only: self.replay_only,
                 played: played.clone(),
@@ -173,7 +180,7 @@ impl Pool {
             );
             return Some(Err((Outcome::Refused, problem)));
         };
-        sandbox.run(script, &submitted.student, interrupted)
+        sandbox.run(script, &submitted.aliases[0], interrupted)
     }
 
     fn failed(&self, outcome: Outcome, problem: &Text) -> GradeResult {
@@ -215,9 +222,11 @@ impl Pool {
 
     fn to_result(&self, answer: Answer, problems: Vec<String>) -> GradeResult {
         match answer {
-            Answer::Report(report, notes) => {
-                GradeResult::Report(report, notes.into_iter().chain(problems).collect())
+            Answer::Report(mut replay) => {
+                replay.notes.extend(problems);
+                GradeResult::Report(replay)
             }
+            Answer::Absent(why) => GradeResult::Failed(Outcome::Absent, vec![why]),
             Answer::Refused(of_it) => {
                 GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(of_it).collect())
             }

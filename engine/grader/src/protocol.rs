@@ -1,6 +1,8 @@
 //! The protocol between the grader and its worker processes: one JSON document per line, requests on the worker's
 //! stdin, answers on its stdout.
 
+use std::ffi::OsString;
+
 use labkit_lab::Report;
 use serde::{Deserialize, Serialize};
 
@@ -12,8 +14,14 @@ pub const ANSWER_MAX: u64 = 64 << 20;
 pub struct GradeRequest {
     /// Path of the folder or file, as bytes because it need not be valid UTF-8. It may lead into a ZIP file.
     pub folder: Vec<u8>,
+    /// Names of the student's other files beside `folder`.
+    pub beside: Vec<OsString>,
     pub student: String,
+    /// The ids that the student may have passed to `labkit start`, and the seed of the first one.
+    pub aliases: Vec<String>,
     pub seed: u64,
+    /// Whether the report keeps its timeline and all evidence.
+    pub full_report: bool,
     /// Whether to ignore the observations that the submission reports from the student's own run.
     pub replay_only: bool,
     /// The submission that the script has produced. It is graded instead of the script.
@@ -21,12 +29,23 @@ pub struct GradeRequest {
     pub played: Option<String>,
 }
 
+/// The result of replaying a submission.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Replay {
+    pub report: Report,
+    /// Notes for the student about the submitted files.
+    pub notes: Vec<String>,
+    /// The points with the variants that the student worked on, if those are not the student's own and earn more.
+    pub points_as_played: Option<u32>,
+}
+
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Answer {
     /// The worker has read the lab and accepts requests. It lists the limits that the system has refused.
     Ready(Vec<String>),
-    /// A report with notes for the student about the submitted files.
-    Report(Box<Report>, Vec<String>),
+    Report(Box<Replay>),
+    /// The student has submitted only other labs, with an explanation.
+    Absent(String),
     /// The submission is this script. It must be run first.
     Script(String),
     /// The submission is invalid, with the problems and their positions.

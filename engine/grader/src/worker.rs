@@ -1,5 +1,6 @@
 //! The code in a worker process: reads the lab, then grades one submission per request.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::{self, BufRead, Write};
 use std::os::unix::ffi::OsStringExt;
@@ -7,15 +8,21 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 
 use labkit_lab::{
-    Diagnostic, GradeOptions, LabFolder, Language, MemoryFiles, Submission, grade, load_submission, text,
+    Diagnostic, GradeOptions, LabFolder, Language, MemoryFiles, Report, Submission, Text, grade,
+    load_submission, student_seed, text,
 };
 
 use crate::limits::{self, Limits};
-use crate::protocol::{Answer, GradeRequest};
+use crate::protocol::{Answer, GradeRequest, Replay};
+use crate::roster::is_same_alias;
 use crate::submission_files::SubmissionFiles;
+use crate::submission_files::names::readable;
+use crate::submission_files::survey::{Outline, survey};
 
 /// A memory limit that is not tried out first, because usual labs need far less.
 const SUFFICIENT_MEMORY_MIB: u64 = 256;
+/// The seed of the variants in a lab that was started without `--student`.
+const DEFAULT_SEED: u64 = 1;
 /// Maximum number of problems in a report.
 const PROBLEMS_MAX: usize = 20;
 /// Maximum length of a problem, in bytes.
@@ -45,7 +52,7 @@ impl Worker {
             let request = serde_json::from_str(&line?)?;
             // A refusal was reported at the start. The pool's timeout still applies.
             let _ = limits::allow_cpu_seconds(self.limits.cpu_seconds);
-            let answer = catch_unwind(AssertUnwindSafe(|| answer(lab, request, language)));
+            let answer = catch_unwind(AssertUnwindSafe(|| answer(lab, request, self.limits, language)));
             send(&answer.unwrap_or_else(|_| {
                 Answer::Panicked("labkit panicked while reading the submission".to_owned())
             }))?;
@@ -54,18 +61,23 @@ impl Worker {
     }
 }
 
-fn answer(lab: &LabFolder, request: GradeRequest, language: Language) -> Answer {
-    let folder = PathBuf::from(OsString::from_vec(request.folder));
-    let files = match SubmissionFiles::find(&folder, lab.name()) {
+fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: Language) -> Answer {
+    let folder = PathBuf::from(OsString::from_vec(std::mem::take(&mut request.folder)));
+    let refused = |problems: Vec<String>| match only_other_labs(&survey(&folder, &request.beside), lab.name())
+    {
+        Some(why) => Answer::Absent(why.for_language(language).to_owned()),
+        None => Answer::Refused(problems),
+    };
+    let files = match SubmissionFiles::find_with(&folder, &request.beside, lab.name()) {
         Ok(files) => files,
-        Err(message) => return Answer::Refused(vec![message.for_language(language).to_owned()]),
+        Err(message) => return refused(vec![message.for_language(language).to_owned()]),
     };
     let mut submission = match load_submission(&files, "", &lab.lab) {
         Ok(submission) => submission,
-        Err(problems) => return Answer::Refused(list_problems(&files.with_found_paths(problems), language)),
+        Err(problems) => return refused(list_problems(&files.with_found_paths(problems), language)),
     };
     if let Some(script) = submission.script.take() {
-        let Some(played) = request.played else { return Answer::Script(script) };
+        let Some(played) = request.played.take() else { return Answer::Script(script) };
         let played = MemoryFiles([("submission.yaml".to_owned(), played.into_bytes())].into());
         submission = match load_submission(&played, "", &lab.lab) {
             // Answers in the submission itself are kept, and the script's answers take precedence.
@@ -80,14 +92,70 @@ fn answer(lab: &LabFolder, request: GradeRequest, language: Language) -> Answer 
     if request.replay_only {
         submission.observed.clear();
     }
-    let options = GradeOptions {
-        seed: request.seed,
+    let notes = files.notes.iter().map(|note| note.for_language(language).to_owned()).collect();
+    let mut report = grade(lab, &submission, &options(lab, &submission, &request));
+    let points_as_played = points_as_played(lab, &submission, &mut report, limits);
+    if !request.full_report {
+        report.abridge();
+    }
+    Answer::Report(Box::new(Replay { report, notes, points_as_played }))
+}
+
+/// Chooses the variants: those of the id that the student worked with, if it is one of the student's own.
+fn options(lab: &LabFolder, submission: &Submission, request: &GradeRequest) -> GradeOptions {
+    let played = submission.played.as_ref().and_then(|played| played.student.as_ref());
+    let own = played.filter(|played| request.aliases.iter().any(|alias| is_same_alias(alias, played)));
+    GradeOptions {
+        seed: own.map_or(request.seed, |own| student_seed(lab.name(), own)),
         submission: request.student.clone(),
-        student: Some(request.student),
+        student: own.or(request.aliases.first()).cloned(),
         ..GradeOptions::default()
-    };
-    let notes = files.notes.iter().map(|note| note.for_language(language).to_owned());
-    Answer::Report(Box::new(grade(lab, &submission, &options)), notes.collect())
+    }
+}
+
+/// Replays a submission with the variants that the student worked on, if they differ. If that earns more points, adds a
+/// warning to the report and returns them.
+fn points_as_played(
+    lab: &LabFolder,
+    submission: &Submission,
+    report: &mut Report,
+    limits: Limits,
+) -> Option<u32> {
+    let student = submission.played.as_ref()?.student.as_deref();
+    let seed = student.map_or(DEFAULT_SEED, |student| student_seed(lab.name(), student));
+    if lab.lab.variants.is_empty() || seed == report.seed || report.points == report.points_max {
+        return None;
+    }
+    let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
+    let (points, most) =
+        (grade(lab, submission, &GradeOptions { seed, ..GradeOptions::default() }).points, report.points_max);
+    if points <= report.points {
+        return None;
+    }
+    report.warnings.push(match student {
+        Some(_) => text!(
+            "with the variants of the id that it was made with, the submission earns {points}/{most}",
+            "실습할 때 쓴 id의 변형 값으로 채점하면 {points}/{most}점입니다"
+        ),
+        None => text!(
+            "the lab was started without --student; with the default variants, the submission earns {points}/{most}",
+            "--student 없이 시작한 실습입니다. 기본 변형 값으로 채점하면 {points}/{most}점입니다"
+        ),
+    });
+    Some(points)
+}
+
+/// Explains that a student has submitted other labs but not this one. A single file for another lab is more likely the
+/// wrong upload, unless it is in that lab's folder.
+fn only_other_labs(outlines: &[Outline], lab: &str) -> Option<Text> {
+    let other = |outline: &Outline| outline.lab.clone().filter(|own| own != lab && outline.folder != lab);
+    let labs: BTreeSet<String> = outlines.iter().map(other).collect::<Option<_>>()?;
+    let is_filed = outlines.iter().any(|outline| outline.lab.as_ref() == Some(&outline.folder));
+    (labs.len() > 1 || is_filed).then(|| {
+        let mut labs = readable(Vec::from_iter(labs).join(", ").as_ref());
+        labs.truncate(labs.floor_char_boundary(PROBLEM_LENGTH_MAX));
+        text!("there are only submissions for other labs: {labs}", "다른 실습의 제출물만 있습니다: {labs}")
+    })
 }
 
 fn list_problems(problems: &[Diagnostic], language: Language) -> Vec<String> {

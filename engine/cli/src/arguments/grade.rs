@@ -1,21 +1,40 @@
 //! The command line of `labkit grade`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use labkit_lab::report::Visibility;
 
 #[derive(Debug, Args)]
 pub struct GradeArguments {
     /// The lab's name, its number (such as 2.4), or the path to its folder.
-    pub lab: String,
+    #[arg(required_unless_present = "all")]
+    pub lab: Option<String>,
     /// A folder or ZIP file that contains one folder per student, or a single submission.
-    pub dir: PathBuf,
+    #[arg(required_unless_present = "all")]
+    dir: Option<PathBuf>,
+    /// Grade every lab of the course into one gradebook. The folder contains the download of each assignment.
+    #[arg(long, value_name = "DOWNLOADS", conflicts_with_all = ["lab", "dir", "student"])]
+    pub all: Option<PathBuf>,
+    /// The list of students: a CSV file from Canvas, Moodle, Gradescope, GitHub Classroom or a spreadsheet. Can be
+    /// repeated.
+    #[arg(long, value_name = "FILE")]
+    pub roster: Vec<PathBuf>,
+    /// A YAML file with weights, deadlines, late penalties and overrides.
+    #[arg(long, value_name = "FILE")]
+    pub policy: Option<PathBuf>,
     /// Number of submissions to grade in parallel [default: one per core].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=512))]
     pub jobs: Option<u64>,
     /// The output format.
     #[arg(long, value_enum)]
     pub format: Option<GradeFormat>,
+    /// When Gradescope shows the results to the student [default: visible].
+    #[arg(long, value_enum, requires = "format")]
+    visibility: Option<GradeVisibility>,
+    /// Keep the timeline and all evidence in the JSON reports, which makes them much larger.
+    #[arg(long)]
+    pub full_reports: bool,
     /// Write a summary and one report per student to this folder.
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
@@ -27,7 +46,7 @@ pub struct GradeArguments {
     #[arg(long, value_name = "ID")]
     pub student: Option<String>,
     /// Print a Kubernetes Job manifest that grades the submissions across multiple pods.
-    #[arg(long, value_enum, requires = "image", conflicts_with_all = ["out", "resume", "student", "format"])]
+    #[arg(long, value_enum, requires = "image", conflicts_with_all = ["resume", "student", "format"])]
     pub on: Option<GradeOn>,
     /// Container image for the Job, with labkit as its entrypoint. Requires --on.
     #[arg(long, value_name = "IMAGE", requires = "on")]
@@ -57,6 +76,37 @@ pub struct GradeArguments {
     /// Number of submissions that one worker process grades before a new process replaces it.
     #[arg(long, value_name = "N", hide = true, default_value_t = 200)]
     pub renewed_after: usize,
+}
+
+impl GradeArguments {
+    /// The folder or file with the submissions.
+    pub fn submissions(&self) -> &Path {
+        self.all.as_deref().or(self.dir.as_deref()).expect("clap requires one of them")
+    }
+
+    /// The output format. `json` is the global flag.
+    pub fn format(&self, json: bool) -> GradeFormat {
+        self.format.unwrap_or(if json { GradeFormat::Json } else { GradeFormat::Text })
+    }
+
+    pub fn visibility(&self) -> Visibility {
+        match self.visibility {
+            Some(GradeVisibility::Visible) | None => Visibility::Visible,
+            Some(GradeVisibility::AfterDueDate) => Visibility::AfterDueDate,
+            Some(GradeVisibility::AfterPublished) => Visibility::AfterPublished,
+            Some(GradeVisibility::Hidden) => Visibility::Hidden,
+        }
+    }
+}
+
+/// The values of `visibility` in Gradescope's results.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+#[value(rename_all = "snake_case")]
+enum GradeVisibility {
+    Visible,
+    AfterDueDate,
+    AfterPublished,
+    Hidden,
 }
 
 /// Where the class is graded.

@@ -195,7 +195,8 @@ pub enum Command {
     /// Grade all submissions in a folder, in parallel.
     ///
     /// DIR must contain one folder per student, named after the student, with submission.yaml in it (or in a subfolder
-    /// named after the lab, as created by `labkit submit`). The student's name determines which variants are used. The
+    /// named after the lab, as created by `labkit submit`). The student's ID determines which variants are used, and
+    /// --roster maps the names in a download to IDs. With --all, every lab of the course is graded into one gradebook. The
     /// grades do not depend on the number of jobs. Submissions are treated as data: each one is read and replayed in an
     /// unprivileged process with limited time and memory. A submission that exceeds its limits does not affect the
     /// others, and its report states which limit was exceeded. With --out, each report is written as soon as it is

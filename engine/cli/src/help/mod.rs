@@ -151,6 +151,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
             "labkit grade kill-the-leader submissions/",
             "labkit grade kill-the-leader submissions/ --out grades/",
             "labkit grade kill-the-leader submissions/ --out grades/ --resume",
+            "labkit grade --all downloads/ --roster roster.csv --policy grading.yaml --out grades/",
             "labkit grade kill-the-leader submissions/ --format csv > grades.csv",
             "labkit grade kill-the-leader submissions/ --on kubernetes --image registry.example/labkit --shards 8 > job.yaml",
             "labkit grade kill-the-leader submission/ --student kim --format gradescope > results.json",

@@ -2,6 +2,7 @@
 //! archive.
 
 use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::os::unix::ffi::OsStrExt;
@@ -19,13 +20,19 @@ const FILE_MAX: u64 = 1 << 20;
 /// Files that operating systems create when a folder is opened.
 const SYSTEM_FILES: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
 
-/// Returns the digests of all readable submissions. Submissions in the same archive share its digest.
-pub fn digests<'a>(submissions: impl Iterator<Item = &'a Path>) -> BTreeMap<PathBuf, String> {
+/// Returns the digests of all readable submissions, each given by its path and the student's files beside it.
+/// Submissions in the same archive share its digest.
+pub fn digests<'a>(
+    submissions: impl Iterator<Item = (&'a Path, &'a [OsString])>,
+) -> BTreeMap<PathBuf, String> {
     let mut known = BTreeMap::new();
-    let digests = submissions.filter_map(|path| {
+    let digests = submissions.filter_map(|(path, beside)| {
         let there = path_on_disk(path).ok()?;
-        let digest = known.entry(there).or_insert_with(|| digest(there)).clone()?;
-        Some((path.to_owned(), digest))
+        let mut all = known.entry(there).or_insert_with(|| digest(there)).clone()?;
+        for name in beside.iter().filter(|_| there == path) {
+            all.push_str(&digest(&path.with_file_name(name))?);
+        }
+        Some((path.to_owned(), all))
     });
     digests.collect()
 }
@@ -133,7 +140,7 @@ mod tests {
         assert_ne!(digest(&folder).unwrap(), second, "a file of another name");
         fs::rename(&folder, home.path().join("lee")).unwrap();
         assert_eq!(digest(&folder), None, "nothing is there");
-        assert!(digests([folder.as_path()].into_iter()).is_empty());
+        assert!(digests([(folder.as_path(), &[][..])].into_iter()).is_empty());
     }
 
     #[test]
@@ -141,7 +148,7 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let (archive, gone) = (home.path().join("class.zip"), home.path().join("gone/lee"));
         let kim = archive.join("kim");
-        let paths = [kim.as_path(), archive.as_path(), gone.as_path()];
+        let paths = [kim.as_path(), archive.as_path(), gone.as_path()].map(|path| (path, &[][..]));
         fs::write(&archive, vec![0; 3 << 20]).unwrap();
         let before = digests(paths.into_iter());
         assert_eq!((before.len(), &before[&kim]), (2, &before[&archive]));
@@ -150,6 +157,18 @@ mod tests {
         bytes[2 << 20] = 1;
         fs::write(&archive, bytes).unwrap();
         assert_ne!(digests(paths.into_iter())[&kim], before[&kim]);
+    }
+
+    #[test]
+    fn a_digest_covers_the_files_beside_a_submission() {
+        let home = tempfile::tempdir().unwrap();
+        let (first, beside) = (home.path().join("a.yaml"), ["b.yaml".into()]);
+        fs::write(&first, "").unwrap();
+        let [before, after] = ["1", "2"].map(|text| {
+            fs::write(home.path().join("b.yaml"), text).unwrap();
+            digests([(first.as_path(), &beside[..])].into_iter())
+        });
+        assert_ne!(before, after);
     }
 
     #[test]

@@ -2,11 +2,13 @@
 //! (`DIR/summary.csv`). Other labs use a subfolder (`DIR/LAB/summary.csv`), so that they do not overwrite each other's
 //! results.
 
-use std::fs::{self, File};
-use std::io::{self, BufReader, Write};
+use std::fs;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
+
+use super::read_json;
 
 /// File with the name of the lab that uses the folder. It exists until grading ends.
 const CLAIM: &str = ".labkit-lab";
@@ -22,8 +24,8 @@ pub struct ResultsFolder {
 }
 
 impl ResultsFolder {
-    /// Finds or creates the lab's folder.
-    pub fn find(out: &Path, lab: &str) -> io::Result<ResultsFolder> {
+    /// Finds or creates the lab's folder. In a course's folder, every new lab gets a subfolder.
+    pub fn find(out: &Path, lab: &str, is_of_course: bool) -> io::Result<ResultsFolder> {
         fs::create_dir_all(out)?;
         let own = |claim| ResultsFolder { folder: out.to_owned(), other_lab: None, claim };
         let inner = out.join(folder_name(lab));
@@ -31,6 +33,7 @@ impl ResultsFolder {
             |other: Option<String>| ResultsFolder { folder: inner.clone(), other_lab: other, claim: None };
         match lab_of(out) {
             Some(there) if there == lab => return Ok(own(None)),
+            _ if is_of_course => return Ok(below(None)),
             Some(other) => return Ok(below(Some(other))),
             None if lab_of(&inner).as_deref() == Some(lab) => return Ok(below(None)),
             None => {}
@@ -60,7 +63,7 @@ impl Drop for ResultsFolder {
 }
 
 /// Returns the name of the subfolder. A lab named `reports` gets `reports_`, which cannot be a lab's name.
-fn folder_name(lab: &str) -> &str {
+pub(super) fn folder_name(lab: &str) -> &str {
     if lab == "reports" { "reports_" } else { lab }
 }
 
@@ -76,16 +79,13 @@ fn lab_of(folder: &Path) -> Option<String> {
     struct StoredReport {
         made_with: Named,
     }
-    fn read<T: serde::de::DeserializeOwned>(path: &Path) -> Option<T> {
-        serde_json::from_reader(BufReader::new(File::open(path).ok()?)).ok()
-    }
-    let of_summary = || read(&folder.join("summary.json")).map(|Named { lab }| lab);
+    let of_summary = || read_json(&folder.join("summary.json")).map(|Named { lab }| lab);
     let of_reports = || {
         let names = fs::read_dir(folder.join("reports")).ok()?.flatten().map(|entry| entry.path());
         let mut reports: Vec<PathBuf> =
             names.filter(|path| path.extension().is_some_and(|e| e == "json")).collect();
         reports.sort();
-        reports.iter().find_map(|path| read(path)).map(|StoredReport { made_with }| made_with.lab)
+        reports.iter().find_map(|path| read_json(path)).map(|StoredReport { made_with }| made_with.lab)
     };
     let of_claim = || fs::read_to_string(folder.join(CLAIM)).ok();
     of_summary().or_else(of_reports).or_else(of_claim)
@@ -98,7 +98,7 @@ mod tests {
     #[test]
     fn the_first_lab_uses_the_folder_and_others_use_subfolders() {
         let out = tempfile::tempdir().unwrap();
-        let place = |lab: &str| ResultsFolder::find(out.path(), lab).unwrap();
+        let place = |lab: &str| ResultsFolder::find(out.path(), lab, false).unwrap();
         let first = place("first");
         assert_eq!((&*first.folder, first.other_lab.as_deref()), (out.path(), None));
         // The first lab has no report yet.
@@ -128,7 +128,7 @@ mod tests {
         let out = tempfile::tempdir().unwrap();
         fs::create_dir(out.path().join("second")).unwrap();
         fs::write(out.path().join("second/summary.json"), r#"{"lab": "second"}"#).unwrap();
-        let place = ResultsFolder::find(out.path(), "second").unwrap();
+        let place = ResultsFolder::find(out.path(), "second", false).unwrap();
         assert_eq!((&*place.folder, &place.other_lab), (&*out.path().join("second"), &None));
     }
 }

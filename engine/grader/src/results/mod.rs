@@ -3,21 +3,26 @@
 //!
 //! - [`lab_folder`]: gives each lab its own folder.
 //! - [`content`]: detects whether a submission has changed since it was graded.
+//! - [`earlier`]: keeps the grades of students who are not part of this run.
 
 mod content;
+mod earlier;
 mod lab_folder;
 
 use std::collections::BTreeMap;
-use std::fs;
+use std::fs::{self, Permissions};
 use std::io::{self, Write};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use labkit_lab::report::Visibility;
 use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Language, Outcome, Report};
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::class::StudentSubmission;
+pub use earlier::Merge;
 use lab_folder::ResultsFolder;
 
 /// Maximum length of a file name that is derived from a student's name, in bytes.
@@ -27,11 +32,16 @@ const NAME_MAX: usize = 120;
 #[derive(Debug, Clone, Copy)]
 pub struct ResultsOptions {
     pub language: Language,
-    /// Whether to write a `results.json` for Gradescope beside each report.
-    pub gradescope: bool,
+    /// If set, a `results.json` for Gradescope is written beside each report.
+    pub gradescope: Option<Visibility>,
     /// Whether the scripts of submissions are run.
     pub scripts: bool,
     pub replay_only: bool,
+    pub full_reports: bool,
+    /// Whether the folder has a gradebook, so that each lab gets a subfolder.
+    pub is_of_course: bool,
+    /// Whether other users may read the reports. A pod runs as a user that the instructor is not.
+    pub is_shared: bool,
 }
 
 /// The output folder of one lab.
@@ -55,6 +65,8 @@ struct MadeWith {
     scripts: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     replay_only: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    full_reports: bool,
 }
 
 /// A student's JSON report, for writing.
@@ -64,6 +76,9 @@ struct ReportToWrite<'a> {
     made_with: &'a MadeWith,
     #[serde(skip_serializing_if = "Option::is_none")]
     submission_digest: Option<&'a String>,
+    aliases: &'a [String],
+    /// JavaScript and jq round integers above 2^53.
+    seed_text: String,
     graded: &'a GradedSubmission,
     report: &'a Report,
 }
@@ -76,6 +91,9 @@ struct StoredReport {
     /// Missing in reports of older versions.
     #[serde(default)]
     submission_digest: Option<String>,
+    /// Missing in reports of older versions.
+    #[serde(default)]
+    aliases: Option<Vec<String>>,
     graded: GradedSubmission,
 }
 
@@ -99,10 +117,10 @@ impl Results {
     pub fn open(
         out: &Path,
         lab: &LabFolder,
-        submissions: &[StudentSubmission],
+        submissions: &mut [StudentSubmission],
         options: ResultsOptions,
     ) -> io::Result<Results> {
-        let lab_folder = ResultsFolder::find(out, lab.name())?;
+        let lab_folder = ResultsFolder::find(out, lab.name(), options.is_of_course)?;
         fs::create_dir_all(lab_folder.folder.join("reports"))?;
         let made_with = MadeWith {
             labkit: env!("CARGO_PKG_VERSION").to_owned(),
@@ -110,9 +128,13 @@ impl Results {
             lab_digest: format!("{:016x}", lab.digest()),
             scripts: options.scripts,
             replay_only: options.replay_only,
+            full_reports: options.full_reports,
         };
-        let digests = content::digests(submissions.iter().map(|submitted| submitted.folder.as_path()));
-        Ok(Results { lab_folder, options, made_with, digests })
+        let digests =
+            content::digests(submissions.iter().map(|own| (own.folder.as_path(), own.beside.as_slice())));
+        let results = Results { lab_folder, options, made_with, digests };
+        results.separate_namesakes(submissions);
+        Ok(results)
     }
 
     /// The folder with the lab's summary and its `reports/`.
@@ -132,12 +154,16 @@ impl Results {
         graded: &GradedSubmission,
         report: &Report,
     ) -> io::Result<()> {
-        let submission_digest = self.digests.get(&submitted.folder);
-        let written = ReportToWrite { made_with: &self.made_with, submission_digest, graded, report };
-        let json = serde_json::to_string_pretty(&written).expect("a report is plain data");
-        if self.options.gradescope {
-            self.write_gradescope(graded)?;
-        }
+        let written = ReportToWrite {
+            made_with: &self.made_with,
+            submission_digest: self.digests.get(&submitted.folder),
+            aliases: &submitted.aliases,
+            seed_text: graded.seed.to_string(),
+            graded,
+            report,
+        };
+        let json = serde_json::to_string(&written).expect("a report is plain data") + "\n";
+        self.write_gradescope(graded)?;
         let language = self.options.language;
         self.write(&self.report(&graded.student, "md"), &graded.to_markdown(report, language))?;
         // Written last, because `--resume` takes this file as proof that all reports exist.
@@ -147,8 +173,7 @@ impl Results {
     /// Looks up the grade of an earlier run.
     pub(crate) fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
         let path = self.report(&submitted.student, "json");
-        let kept = fs::read(&path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
-        let Some(StoredReport { made_with, submission_digest, graded }) = kept else {
+        let Some(StoredReport { made_with, submission_digest, aliases, graded }) = read_json(&path) else {
             return EarlierGrade::Missing;
         };
         if graded.student != submitted.student || made_with.lab != self.made_with.lab {
@@ -161,16 +186,19 @@ impl Results {
         if !is_unchanged {
             return EarlierGrade::SubmissionChanged;
         }
-        if made_with != self.made_with || graded.seed != submitted.seed {
+        let is_same_student = match aliases {
+            Some(aliases) => aliases == submitted.aliases && graded.source == submitted.source,
+            None => graded.seed == submitted.seed && submitted.aliases.len() == 1,
+        };
+        if made_with != self.made_with || !is_same_student {
             return EarlierGrade::InputsChanged;
         }
         if !matches!(graded.outcome, Outcome::Graded | Outcome::Refused) {
             return EarlierGrade::NotGraded;
         }
         // The earlier run may have been without the Gradescope format.
-        let is_complete = !self.options.gradescope || self.report(&graded.student, "results.json").exists();
-        if is_complete || self.write_gradescope(&graded).is_ok() {
-            EarlierGrade::Valid(Box::new(graded))
+        if self.write_gradescope(&graded).is_ok() {
+            EarlierGrade::Valid(Box::new(GradedSubmission { source: submitted.source.clone(), ..graded }))
         } else {
             EarlierGrade::Missing
         }
@@ -183,8 +211,8 @@ impl Results {
         self.write(&folder.join("summary.json"), &class.to_json())?;
         self.write(&folder.join("summary.md"), &class.to_markdown(self.options.language))?;
         self.write(&folder.join("junit.xml"), &class.to_junit())?;
-        if self.options.gradescope {
-            let results = class.gradescope_by_student(self.options.language);
+        if let Some(visibility) = self.options.gradescope {
+            let results = class.gradescope_by_student(self.options.language, visibility);
             for student in &class.not_reached {
                 self.write_results(student, &results[student])?;
             }
@@ -193,7 +221,8 @@ impl Results {
     }
 
     fn write_gradescope(&self, graded: &GradedSubmission) -> io::Result<()> {
-        self.write_results(&graded.student, &graded.to_gradescope(self.options.language))
+        let Some(visibility) = self.options.gradescope else { return Ok(()) };
+        self.write_results(&graded.student, &graded.to_gradescope(self.options.language, visibility))
     }
 
     fn write_results(&self, student: &str, results: &Value) -> io::Result<()> {
@@ -205,13 +234,27 @@ impl Results {
         self.folder().join("reports").join(format!("{}.{extension}", file_name(student)))
     }
 
-    /// Writes a file atomically. Temporary files are private to their owner, and so the reports are, too.
     fn write(&self, path: &Path, text: &str) -> io::Result<()> {
-        let mut file = tempfile::NamedTempFile::new_in(path.parent().unwrap_or(Path::new(".")))?;
-        file.write_all(text.as_bytes())?;
-        file.persist(path)?;
-        Ok(())
+        if self.options.is_shared { write_atomically(path, text, 0o644) } else { write_private(path, text) }
     }
+}
+
+/// Writes a file that only its owner can read.
+pub(crate) fn write_private(path: &Path, text: &str) -> io::Result<()> {
+    write_atomically(path, text, 0o600)
+}
+
+fn write_atomically(path: &Path, text: &str, mode: u32) -> io::Result<()> {
+    let folder = path.parent().unwrap_or(Path::new("."));
+    let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
+    file.write_all(text.as_bytes())?;
+    file.persist(path)?;
+    Ok(())
+}
+
+/// Returns `None` if the file is missing or has another format.
+fn read_json<T: DeserializeOwned>(path: &Path) -> Option<T> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
 }
 
 /// Whether the submission is older than its report. Used for reports without a digest.

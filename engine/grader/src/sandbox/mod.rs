@@ -122,7 +122,14 @@ impl Sandbox {
         let tried = Command::new("bwrap").args(ISOLATION).args(system_mounts()).args(["--", "true"]).output();
         let tried = tried.map_err(|error| error.to_string())?;
         if !tried.status.success() {
-            return Err(String::from_utf8_lossy(&tried.stderr).trim().to_owned());
+            let why = String::from_utf8_lossy(&tried.stderr).trim().to_owned();
+            // Without `--disable-userns` and `--size`, a script could evade the limits.
+            let version = if why.contains("Unknown option") {
+                " (labkit requires bubblewrap 0.8 or later)"
+            } else {
+                ""
+            };
+            return Err(format!("{why}{version}"));
         }
         let mut folders = Vec::new();
         let course = course.and_then(|folder| folder.canonicalize().ok());

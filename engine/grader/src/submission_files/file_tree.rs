@@ -1,11 +1,14 @@
 //! A folder of submissions, on disk or in a ZIP file. The content is not trusted: links are not followed, paths must
 //! stay inside, and only regular files are read.
 
+use std::cell::RefCell;
 use std::ffi::OsString;
 use std::fs::{self, File, FileType};
 use std::io::{self, Cursor, Read};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Component, Path, PathBuf};
+use std::rc::Rc;
+use std::time::SystemTime;
 
 use nix::fcntl::OFlag;
 
@@ -21,7 +24,7 @@ const ENTRIES_MAX: usize = 100_000;
 #[derive(Debug)]
 pub enum FileTree {
     Folder(PathBuf),
-    Archive(Box<Archive>),
+    Archive(Rc<Archive>),
 }
 
 /// An entry of a folder.
@@ -60,10 +63,10 @@ impl FileTree {
             Err(error) => error,
         };
         let Some(file) = path.ancestors().find(|ancestor| ancestor.is_file()) else { return Err(error) };
-        let archive = Archive::open(Box::new(File::open(file)?))?;
+        let archive = open_class_archive(file)?;
         let inside = path.strip_prefix(file).unwrap_or(path).to_owned();
         let kind = archive.kind(&archive_path(&inside)?).ok_or(error)?;
-        Ok((FileTree::Archive(Box::new(archive)), inside, kind))
+        Ok((FileTree::Archive(archive), inside, kind))
     }
 
     /// Lists a folder in the order of names, without files of the operating system.
@@ -109,8 +112,24 @@ impl FileTree {
                 Box::new(Cursor::new(bytes))
             }
         };
-        Ok(FileTree::Archive(Box::new(Archive::open(source)?)))
+        Ok(FileTree::Archive(Rc::new(Archive::open(source)?)))
     }
+}
+
+/// Opens the ZIP file of a class, or reuses the last one. Reading its directory for each student would take quadratic
+/// time.
+fn open_class_archive(path: &Path) -> io::Result<Rc<Archive>> {
+    type Version = (PathBuf, u64, SystemTime);
+    thread_local!(static LAST: RefCell<Option<(Version, Rc<Archive>)>> = const { RefCell::new(None) });
+    let file = File::open(path)?;
+    let metadata = file.metadata()?;
+    let version = (path.to_owned(), metadata.len(), metadata.modified()?);
+    let archive = match LAST.take() {
+        Some((last, archive)) if last == version => archive,
+        _ => Rc::new(Archive::open(Box::new(file))?),
+    };
+    LAST.set(Some((version, archive.clone())));
+    Ok(archive)
 }
 
 /// Opens a file on disk. Refuses every link, even one that stays inside `root`.

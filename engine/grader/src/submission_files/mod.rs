@@ -3,22 +3,25 @@
 //!
 //! - [`names`]: matches file names that programs have changed, and finds the student in them.
 //! - [`file_tree`]: a folder on disk or in an archive; [`archive`]: a ZIP file.
+//! - [`survey`]: lists the labs that a student's files are for.
 //!
 //! Invariants: an error names the files that were found instead. Nothing is unpacked to the disk.
 
 mod archive;
 pub mod file_tree;
 pub mod names;
+pub mod survey;
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, VecDeque};
+use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{Diagnostic, Files, Text, text};
 
 use file_tree::{Entry, EntryKind, FileTree};
-use names::{match_name, readable, to_nfc};
+use names::{PlatformName, match_name, readable, to_nfc};
 
 const SUBMISSION: &str = "submission.yaml";
 /// Maximum size of a file, in bytes.
@@ -78,18 +81,12 @@ impl FoundFile {
 impl SubmissionFiles {
     /// Finds a lab's submission at a path, which may lead into a ZIP file.
     pub fn find(path: &Path, lab: &str) -> Result<SubmissionFiles, Text> {
-        let (tree, inside, kind) = FileTree::of(path).map_err(|error| unreadable(&error))?;
-        let files = match kind {
-            EntryKind::Link => {
-                return Err(text!(
-                    "the submission is a link, not a folder",
-                    "제출물이 폴더가 아니라 링크입니다"
-                ));
-            }
-            EntryKind::Folder => walk(&tree, &inside),
-            EntryKind::File | EntryKind::Other => files_of_same_student(&tree, &inside),
-        };
-        let files = files.map_err(|error| unreadable(&error))?;
+        SubmissionFiles::find_with(path, &[], lab)
+    }
+
+    /// `beside` names the student's other files, if a platform saves the files of all students in one folder.
+    pub(crate) fn find_with(path: &Path, beside: &[OsString], lab: &str) -> Result<SubmissionFiles, Text> {
+        let (tree, files, kind) = list_files(path, beside)?;
         let found = find_among(tree, files, lab, ARCHIVE_DEPTH_MAX)?;
         Ok(SubmissionFiles { owns_folder: found.owns_folder || kind == EntryKind::Folder, ..found })
     }
@@ -233,51 +230,66 @@ fn walk(tree: &FileTree, root: &Path) -> io::Result<Vec<FoundFile>> {
     Ok(files)
 }
 
-/// Returns a file in a class's folder together with the other files that the platform saved there for the same student.
-fn files_of_same_student(tree: &FileTree, file: &Path) -> io::Result<Vec<FoundFile>> {
-    let name = file.file_name().unwrap_or_default().to_string_lossy();
-    let Some((owner, _)) = names::owner_of_file(&name) else {
-        return Ok(vec![FoundFile { path: to_nfc(name.as_ref().as_ref()), at: file.to_owned() }]);
+/// Lists the files of a student, under the names that the student gave them.
+fn list_files(path: &Path, beside: &[OsString]) -> Result<(FileTree, Vec<FoundFile>, EntryKind), Text> {
+    let (tree, inside, kind) = FileTree::of(path).map_err(|error| unreadable(&error))?;
+    let found = |at: PathBuf| {
+        let name = to_nfc(at.file_name().unwrap_or_default());
+        let path = PlatformName::of_file(&name).map_or(name.as_str(), |parts| parts.file).to_owned();
+        FoundFile { path, at }
     };
-    let folder = file.parent().unwrap_or(Path::new(""));
-    let beside = tree.entries(folder)?.into_iter().filter(|entry| entry.kind != EntryKind::Folder);
-    let own = beside.filter_map(|entry| {
-        let name = entry.name.to_string_lossy();
-        if !name.trim_start().starts_with(&owner.student) {
-            return None;
+    let files = match kind {
+        EntryKind::Link => {
+            return Err(text!("the submission is a link, not a folder", "제출물이 폴더가 아니라 링크입니다"));
         }
-        let (whose, rest) = names::owner_of_file(&name)?;
-        (whose == owner).then(|| FoundFile { path: to_nfc(rest.as_ref()), at: folder.join(&entry.name) })
-    });
-    Ok(own.collect())
+        EntryKind::Folder => walk(&tree, &inside).map_err(|error| unreadable(&error))?,
+        EntryKind::File | EntryKind::Other => {
+            let others = beside.iter().map(|name| inside.with_file_name(name));
+            [inside.clone()].into_iter().chain(others).map(found).collect()
+        }
+    };
+    Ok((tree, files, kind))
 }
 
-/// Finds the submission in a list of files, or in an archive in that list.
+fn is_archive(file: &FoundFile) -> bool {
+    file.name().to_lowercase().ends_with(".zip")
+}
+
+/// Finds the submission in a list of files, or in an archive in that list. A submission for another lab is returned only
+/// if there is no other.
 fn find_among(
     tree: FileTree,
     files: Vec<FoundFile>,
     lab: &str,
     archive_depth: usize,
 ) -> Result<SubmissionFiles, Text> {
-    if let Some((submission, notes)) = choose_submission(&tree, &files, lab)? {
-        return Ok(SubmissionFiles::new(tree, files, submission, notes));
+    let is_for_lab =
+        |tree: &FileTree, file: &FoundFile| survey::outline(tree, file).lab.is_none_or(|own| own == lab);
+    let chosen = choose_submission(&tree, &files, lab);
+    let mut archives: Vec<&FoundFile> =
+        files.iter().filter(|file| archive_depth > 0 && is_archive(file)).collect();
+    if !archives.is_empty() && matches!(&chosen, Ok(Some((file, _))) if is_for_lab(&tree, file)) {
+        archives.clear();
     }
-    let is_archive = |file: &&FoundFile| file.name().to_lowercase().ends_with(".zip");
-    let mut refusal = None;
-    for file in files.iter().filter(is_archive).take(if archive_depth > 0 { ARCHIVES_MAX } else { 0 }) {
+    archives.sort_by_key(|file| !file.path.contains(lab));
+    let mut fallback = None;
+    for file in archives.into_iter().take(ARCHIVES_MAX) {
         let opened = tree.archive(&file.at).and_then(|archive| Ok((walk(&archive, Path::new(""))?, archive)));
+        let name = display_path(&file.path);
         let found = opened
             .map_err(|error| unreadable(&error))
-            .and_then(|(files, archive)| find_among(archive, files, lab, archive_depth - 1));
-        match found {
-            Ok(found) => return Ok(SubmissionFiles { owns_folder: true, ..found }),
-            Err(problem) => {
-                let name = display_path(&file.path);
-                refusal.get_or_insert(text!("{name}: {problem}", "{name}: {problem}", problem));
-            }
+            .and_then(|(files, archive)| find_among(archive, files, lab, archive_depth - 1))
+            .map(|found| SubmissionFiles { owns_folder: true, ..found })
+            .map_err(|problem| text!("{name}: {problem}", "{name}: {problem}", problem));
+        if found.as_ref().is_ok_and(|found| is_for_lab(&found.tree, &found.submission)) {
+            return found;
         }
+        fallback.get_or_insert(found);
     }
-    Err(refusal.unwrap_or_else(|| not_found(&files)))
+    match chosen? {
+        Some((submission, notes)) => Ok(SubmissionFiles::new(tree, files, submission, notes)),
+        None => fallback.unwrap_or_else(|| Err(not_found(&files))),
+    }
 }
 
 /// Chooses the submission in a list of files, and returns notes about the other candidates.

@@ -6,24 +6,37 @@ use std::fmt::Write as _;
 use std::os::unix::ffi::OsStrExt;
 use std::sync::LazyLock;
 
+use labkit_lab::report::{Platform, Source};
 use regex::{Captures, Regex};
 use unicode_normalization::UnicodeNormalization;
 
-/// The student who submitted a file or folder.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Owner {
-    pub student: String,
-    /// The platform's number for the student or the submission. It distinguishes students with the same name.
-    pub number: Option<String>,
-}
-
 /// Moodle: `Kim Minsu_60417_assignsubmission_file_`, followed by the file's name if the download has no folders.
-static MOODLE: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"^(.+)_(\d+)_assignsubmission_[a-z]+_?(.*)$").expect("a constant"));
+static MOODLE: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^(?<name>.+)_(?<number>\d+)_assignsubmission_[a-z]+_?(?<file>.*)$").expect("a constant")
+});
 
-/// Canvas: `kimminsu_LATE_12345_67890_submission.yaml`.
-static CANVAS: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"^([^_]+)_(?:LATE_)?(\d+)_\d+_(.+)$").expect("a constant"));
+/// Canvas: `kimminsu_LATE_12345_67890_submission.yaml`. The name of a group may contain `_`, as in `team_blue_2`.
+static CANVAS: LazyLock<Regex> = LazyLock::new(|| {
+    let name = r"(?<name>[^_]+(?:_[^\d_][^_]*)*?(?:_\d{1,2})?)";
+    let pattern = format!(r"^{name}_(?<late>LATE_)?(?<number>\d+)_(?<upload>\d+)_(?<file>.+)$");
+    Regex::new(&pattern).expect("a constant")
+});
+
+/// Canvas with anonymous grading: `LATE_anon_Qx7Tb_67890_submission.yaml`.
+static CANVAS_ANONYMOUS: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^(?<late>LATE_)?(?<name>anon_[A-Za-z0-9]{5})_(?<upload>\d+)_(?<file>.+)$")
+        .expect("a constant")
+});
+
+/// The parts of a name that a platform has given to a file or folder.
+#[derive(Debug, PartialEq, Eq)]
+pub struct PlatformName<'a> {
+    pub source: Source,
+    /// Canvas's id of the file. It grows with every upload.
+    pub upload: u64,
+    /// The name that the student gave the file.
+    pub file: &'a str,
+}
 
 /// `submission (1)`, `submission copy 2`, `submission - Copy (2)`, `submission-1`, `Copy of submission`.
 static COPY: LazyLock<Regex> = LazyLock::new(|| {
@@ -35,24 +48,43 @@ static COPY: LazyLock<Regex> = LazyLock::new(|| {
 
 /// Whether a file was created by the operating system and not by the student.
 pub fn is_system_file(name: &OsStr) -> bool {
-    let litter = ["__macosx", "thumbs.db", "ehthumbs.db", "desktop.ini", "$recycle.bin", "@eadir"];
+    let litter = [
+        "__macosx",
+        "thumbs.db",
+        "ehthumbs.db",
+        "desktop.ini",
+        "$recycle.bin",
+        "@eadir",
+        "lost+found",
+        "system volume information",
+    ];
     let name = name.to_string_lossy().to_lowercase();
     name.starts_with('.') || name.starts_with("~$") || litter.contains(&name.as_str())
 }
 
-/// Returns the student in a file name of a learning platform, and the original file name.
-pub fn owner_of_file(name: &str) -> Option<(Owner, &str)> {
-    owner_from(MOODLE.captures(name).or_else(|| CANVAS.captures(name))?)
-}
+impl<'a> PlatformName<'a> {
+    pub fn of_file(name: &'a str) -> Option<PlatformName<'a>> {
+        let of_canvas = || CANVAS_ANONYMOUS.captures(name).or_else(|| CANVAS.captures(name));
+        PlatformName::of_folder(name).or_else(|| Some(PlatformName::new(Platform::Canvas, &of_canvas()?)))
+    }
 
-/// Returns the student in a folder name of Moodle.
-pub fn owner_of_folder(name: &str) -> Option<Owner> {
-    owner_from(MOODLE.captures(name)?).map(|(owner, _)| owner)
-}
+    /// Only Moodle creates folders.
+    pub fn of_folder(name: &'a str) -> Option<PlatformName<'a>> {
+        Some(PlatformName::new(Platform::Moodle, &MOODLE.captures(name)?))
+    }
 
-fn owner_from(parts: Captures<'_>) -> Option<(Owner, &str)> {
-    let (_, [student, number, file]) = parts.extract();
-    Some((Owner { student: student.trim().to_owned(), number: Some(number.to_owned()) }, file))
+    fn new(platform: Platform, parts: &Captures<'a>) -> PlatformName<'a> {
+        let part = |name: &str| parts.name(name).map(|part| part.as_str());
+        let source = Source {
+            name: parts["name"].trim().to_owned(),
+            platform: Some(platform),
+            number: part("number").map(str::to_owned),
+            late: part("late").is_some(),
+            submitted: None,
+        };
+        let upload = part("upload").and_then(|upload| upload.parse().ok()).unwrap_or(0);
+        PlatformName { source, upload, file: part("file").unwrap_or_default() }
+    }
 }
 
 /// Returns the student's name from a file such as `kim.yaml`, or `kim (1).zip` after a second download.
@@ -157,7 +189,9 @@ mod tests {
     #[test]
     fn platform_file_names_contain_the_student() {
         let parse = |name: &'static str| {
-            owner_of_file(name).map(|(owner, file)| (owner.student, owner.number.unwrap_or_default(), file))
+            let PlatformName { source, file, .. } = PlatformName::of_file(name)?;
+            assert_eq!(source.late, name.contains("LATE_"), "{name}");
+            Some((source.name, source.number.unwrap_or_default(), file))
         };
         let is = |student: &str, number: &str, file| Some((student.to_owned(), number.to_owned(), file));
         assert_eq!(parse("Kim Minsu_17_assignsubmission_file_"), is("Kim Minsu", "17", ""));
@@ -165,10 +199,14 @@ mod tests {
         assert_eq!(parse("김민수_17_assignsubmission_file_a b.yaml"), is("김민수", "17", "a b.yaml"));
         assert_eq!(parse("kimminsu_12_345_submission-1.yaml"), is("kimminsu", "12", "submission-1.yaml"));
         assert_eq!(parse("kimminsu_LATE_12_345_a_b.zip"), is("kimminsu", "12", "a_b.zip"));
+        assert_eq!(parse("kimminsu_703_812_01_web.yaml"), is("kimminsu", "703", "01_web.yaml"));
+        assert_eq!(parse("team_blue_2_LATE_703_812_a.yaml"), is("team_blue_2", "703", "a.yaml"));
+        assert_eq!(parse("team_1_703_812_a.yaml"), is("team_1", "703", "a.yaml"));
+        assert_eq!(parse("LATE_anon_Qx7Tb_812_a.yaml"), is("anon_Qx7Tb", "", "a.yaml"));
         for name in ["kim", "kim_12", "kim_minsu_a.yaml", "2024_1"] {
             assert_eq!(parse(name), None, "{name}");
         }
-        assert_eq!(owner_of_folder("kim_12_345_a"), None, "Canvas has no folders");
+        assert_eq!(PlatformName::of_folder("kim_12_345_a"), None, "Canvas has no folders");
     }
 
     #[test]

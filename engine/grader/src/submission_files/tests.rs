@@ -67,6 +67,11 @@ fn a_submission_is_found_in_folders_and_archives() {
     check(&[("__MACOSX/._submission.yaml", b"\0"), ("homework.yaml", note)], "homework.yaml");
     let inner = zipped(&[("note/submission.yaml", note), ("__MACOSX/note/._submission.yaml", b"\0")]);
     check(&[("homework.zip", &inner)], "note/submission.yaml");
+    let other = zipped(&[("submission.yaml", OTHER.as_bytes())]);
+    check(
+        &[("1.zip", &other), ("2.zip", &inner), ("submission.yaml", OTHER.as_bytes())],
+        "note/submission.yaml",
+    );
     check(&[("all.zip", &zipped(&[("homework.ZIP", &inner)]))], "note/submission.yaml");
 }
 
@@ -138,7 +143,12 @@ fn a_submission_can_read_other_files_of_the_same_student() {
         ("kimm_13_3_web.yaml", b"another's"),
         ("lee_14_4_submission.yaml", OTHER.as_bytes()),
     ]);
-    let found = SubmissionFiles::find(&dir.path().join("kim_12_1_submission.yaml"), "note").unwrap();
+    let found = SubmissionFiles::find_with(
+        &dir.path().join("kim_12_1_submission.yaml"),
+        &["kim_12_2_web.yaml".into()],
+        "note",
+    )
+    .unwrap();
     assert_eq!(found.read("web.yaml").unwrap(), b"kim's");
     assert!(
         found.read("lee_14_4_submission.yaml").is_err(),

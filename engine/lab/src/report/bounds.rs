@@ -1,13 +1,16 @@
 //! Limits the size of a report, because it includes texts and objects from the submission.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use super::types::Report;
+use super::types::{Report, TimelineGap};
 
 /// Maximum length of a text in the report, in bytes.
 const TEXT_MAX: usize = 2048;
 /// Maximum number of items in a list of the evidence.
 const ITEMS_MAX: usize = 200;
+/// Maximum size of a check's evidence, and of a step's output, in an abridged report, in bytes.
+const ABRIDGED_EVIDENCE_MAX: usize = 1024;
+const ABRIDGED_OUTPUT_MAX: usize = 256;
 
 impl Report {
     /// Shortens the long texts of a report. Each shortened text ends with the number of omitted bytes.
@@ -42,6 +45,22 @@ impl Report {
             cut_all(&mut entry.fields);
         }
         self
+    }
+
+    /// Removes the bulk of a report: the timeline becomes a single gap, and large evidence is replaced by its size.
+    pub fn abridge(&mut self) {
+        for check in self.tasks.iter_mut().flat_map(|task| &mut task.checks) {
+            let size = check.evidence.to_string().len();
+            if size > ABRIDGED_EVIDENCE_MAX {
+                let is_self_reported = check.evidence["selfReported"] == true;
+                check.evidence = json!({"omittedBytes": size, "selfReported": is_self_reported});
+            }
+        }
+        self.steps.iter_mut().for_each(|step| cut_to(&mut step.output, ABRIDGED_OUTPUT_MAX));
+        let kept = std::mem::take(&mut self.timeline).len();
+        let count = kept + self.left_out.iter().map(|gap| gap.count).sum::<usize>();
+        let gap = TimelineGap { after: 0, count, from_ms: 0, to_ms: self.virtual_ms };
+        self.left_out = if count > 0 { vec![gap] } else { Vec::new() };
     }
 }
 
@@ -90,7 +109,6 @@ fn cut_all(value: &mut Value) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     #[test]
     fn long_texts_are_cut_at_a_character_boundary() {

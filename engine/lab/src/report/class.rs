@@ -6,12 +6,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::markdown::{code, escaped};
+use super::source::Source;
 use super::types::{CheckReport, Report, TaskReport, Verdict};
 use super::words::words;
 use crate::text::{Language, Text};
 
 /// Results of a class. The same lab and submissions give the same bytes.
-#[derive(Debug, Clone, PartialEq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClassReport {
     pub lab: String,
@@ -28,9 +29,15 @@ pub struct ClassReport {
 #[serde(rename_all = "camelCase")]
 pub struct GradedSubmission {
     pub student: String,
+    /// `None` if the download has nothing but a folder or file named after `student`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<Source>,
     pub outcome: Outcome,
     pub points: u32,
     pub points_max: u32,
+    /// The points with the variants that the student worked on, if those are not the student's own and earn more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub points_as_played: Option<u32>,
     /// Seed for variants and random events, derived from the student's id.
     pub seed: u64,
     /// Points for answers that were compared with values reported by the student's own run.
@@ -55,6 +62,8 @@ pub enum Outcome {
     OverLimit,
     /// The grader itself failed. The instructor must review the error.
     EngineBug,
+    /// The student has submitted nothing for this lab.
+    Absent,
 }
 
 /// Results of one check for a class.
@@ -82,15 +91,28 @@ impl GradedSubmission {
         let self_reported = report.checks().filter(|(_, check)| check.evidence["selfReported"] == true);
         GradedSubmission {
             student: report.submission.clone(),
+            source: None,
             outcome,
             points: report.points,
             points_max: report.points_max,
+            points_as_played: None,
             seed: report.seed,
             self_reported: self_reported.map(|(_, check)| check.points).sum(),
             problems: problems.into_iter().chain(report.bugs.iter().cloned()).collect(),
             warnings: report.warnings.clone(),
             tasks: report.tasks.iter().map(task).collect(),
         }
+    }
+
+    /// The row of a student who has submitted nothing.
+    pub fn absent(student: &str, points_max: u32, problems: Vec<String>) -> GradedSubmission {
+        let report = Report { submission: student.to_owned(), points_max, ..Report::default() };
+        GradedSubmission::of(&report, Outcome::Absent, problems)
+    }
+
+    /// Whether the platform has marked the submission as late.
+    pub fn is_marked_late(&self) -> bool {
+        self.source.as_ref().is_some_and(|source| source.late)
     }
 
     /// All checks, each with the id of its task.
@@ -129,6 +151,7 @@ impl Outcome {
             Outcome::Refused => language.pick("refused", "거부됨"),
             Outcome::OverLimit => language.pick("over its limits", "한도 초과"),
             Outcome::EngineBug => language.pick("engine bug", "엔진 버그"),
+            Outcome::Absent => language.pick("not submitted", "미제출"),
         }
     }
 }
@@ -137,36 +160,41 @@ impl ClassReport {
     /// Formats the results of the class as JSON.
     pub fn to_json(&self) -> String {
         let mut value = serde_json::to_value(self).expect("a report is plain data");
+        // JavaScript and jq round integers above 2^53.
+        for (index, graded) in self.submissions.iter().enumerate() {
+            value["submissions"][index]["seedText"] = graded.seed.to_string().into();
+        }
         value["statistics"] = serde_json::to_value(self.statistics()).expect("counts are plain data");
         let mut text = serde_json::to_string_pretty(&value).expect("a report is plain data");
         text.push('\n');
         text
     }
 
-    /// Statistics of each check, in the order of the lab.
+    /// Statistics of each check, in the order of the lab. Grades from another version of the lab may add checks.
     pub fn statistics(&self) -> Vec<CheckStatistics> {
-        let first = self.submissions.first();
-        let ids = first.into_iter().flat_map(GradedSubmission::checks);
-        let of = |(index, (task, check)): (usize, (&str, &CheckReport))| {
-            let count = |wanted: Verdict| {
-                let verdicts = self.submissions.iter().filter_map(|graded| graded.checks().nth(index));
-                verdicts.filter(|(_, check)| check.verdict == wanted).count()
-            };
-            CheckStatistics {
-                check: format!("{task}/{}", check.id),
-                title: check.title.clone(),
-                passed: count(Verdict::Passed),
-                failed: count(Verdict::Failed),
-                skipped: count(Verdict::Skipped),
+        let mut rows: Vec<CheckStatistics> = Vec::new();
+        for (task, check) in self.submissions.iter().flat_map(GradedSubmission::checks) {
+            let id = format!("{task}/{}", check.id);
+            let index = rows.iter().position(|row| row.check == id).unwrap_or_else(|| {
+                let title = check.title.clone();
+                rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
+                rows.len() - 1
+            });
+            match check.verdict {
+                Verdict::Passed => rows[index].passed += 1,
+                Verdict::Failed => rows[index].failed += 1,
+                Verdict::Skipped => rows[index].skipped += 1,
+                Verdict::NotYet | Verdict::SoFar => {}
             }
-        };
-        ids.enumerate().map(of).collect()
+        }
+        rows
     }
 
-    /// Mean of the points. `None` if there are no submissions.
+    /// Mean of the points of those who have submitted. `None` if nobody has.
     pub fn mean(&self) -> Option<f64> {
-        let sum: u32 = self.submissions.iter().map(|graded| graded.points).sum();
-        (!self.submissions.is_empty()).then(|| f64::from(sum) / self.submissions.len() as f64)
+        let submitted = self.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
+        let points: Vec<f64> = submitted.map(|graded| f64::from(graded.points)).collect();
+        (!points.is_empty()).then(|| points.iter().sum::<f64>() / points.len() as f64)
     }
 
     /// Formats the results as Markdown, with a table of students and a table of checks.
@@ -226,6 +254,7 @@ fn first_problem(graded: &GradedSubmission) -> Option<&str> {
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
+    use crate::report::Visibility;
 
     /// Results of three students: one with full marks, one with a failed and a skipped check, and one whose submission
     /// was refused.
@@ -249,9 +278,11 @@ pub(super) mod tests {
             let checks = vec![check("key", points[0], verdicts[0]), check("name", points[1], verdicts[1])];
             GradedSubmission {
                 student: student.to_owned(),
+                source: None,
                 outcome,
                 points: points.iter().sum(),
                 points_max: 4,
+                points_as_played: None,
                 seed: 7,
                 self_reported: 0,
                 problems: problems.iter().map(|text| (*text).to_owned()).collect(),
@@ -288,7 +319,7 @@ pub(super) mod tests {
             ["its script failed", "<a|b>로 실습함"]
         );
         class.submissions[0].problems.clear();
-        let gradescope = class.submissions[0].to_gradescope(Language::En);
+        let gradescope = class.submissions[0].to_gradescope(Language::En, Visibility::Visible);
         assert_eq!(gradescope["output"], "warning: played as <a|b>");
         let json: Value = serde_json::from_str(&class.to_json()).unwrap();
         assert_eq!(json["submissions"][0]["warnings"][0]["ko"], "<a|b>로 실습함");
@@ -308,6 +339,7 @@ pub(super) mod tests {
         let json: Value = serde_json::from_str(&class.to_json()).unwrap();
         assert_eq!(json["submissions"][1]["tasks"][0]["checks"][1]["verdict"], "skipped");
         assert_eq!(json["statistics"][0]["passed"], 1);
+        assert_eq!(json["submissions"][0]["seedText"], "7");
         let markdown = class.to_markdown(Language::En);
         assert!(markdown.contains("| x | 0/4 | refused | `submission.yaml:1:1: no` |"), "{markdown}");
         assert!(markdown.contains(r"| =cmd\|' /C calc'!A0 | 4/4 | graded |"), "{markdown}");

@@ -1,5 +1,6 @@
 //! Results for Gradescope. Its autograder reads them from /autograder/results/results.json.
 
+use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use super::class::{ClassReport, GradedSubmission, Outcome};
@@ -7,13 +8,24 @@ use super::types::{CheckReport, Verdict};
 use super::words::words;
 use crate::text::Language;
 
+/// When Gradescope shows the results to the student.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Visibility {
+    Visible,
+    AfterDueDate,
+    AfterPublished,
+    Hidden,
+}
+
 impl GradedSubmission {
-    /// Formats the result with one test per check. Failed tests include the expected and the actual value.
-    pub fn to_gradescope(&self, language: Language) -> Value {
+    /// Formats the result with one test per check. Failed tests include the expected and the actual value. The
+    /// reason why a submission has no grade is always visible, so that the student can submit again.
+    pub fn to_gradescope(&self, language: Language, visibility: Visibility) -> Value {
         let tests: Vec<Value> = self
             .checks()
             .enumerate()
-            .map(|(index, (task, check))| test(index, task, check, language))
+            .map(|(index, (task, check))| test(index, task, check, language, visibility))
             .collect();
         let mut output: Vec<String> = self.problems.clone();
         if self.outcome != Outcome::Graded {
@@ -22,22 +34,29 @@ impl GradedSubmission {
         let word = words(language).warning;
         let warnings = self.warnings.iter().map(|warning| warning.for_language(language));
         output.extend(warnings.map(|warning| format!("{word}: {warning}")));
-        let about = json!({"student": self.student, "seed": self.seed, "selfReported": self.self_reported});
-        results(self.points, &output.join("\n"), &tests, &about)
+        let about = json!({
+            "student": self.student,
+            "seed": self.seed,
+            "seedText": self.seed.to_string(),
+            "selfReported": self.self_reported,
+        });
+        let visibility = if self.outcome == Outcome::Graded { visibility } else { Visibility::Visible };
+        results(self.points, &output.join("\n"), &tests, &about, visibility)
     }
 }
 
 /// Results for a submission without a grade: no points, and the reason.
 pub fn gradescope_without_points(student: Option<&str>, why: &str) -> Value {
-    results(0, why, &[], &student.map_or_else(|| json!({}), |student| json!({"student": student})))
+    let about = student.map_or_else(|| json!({}), |student| json!({"student": student}));
+    results(0, why, &[], &about, Visibility::Visible)
 }
 
-fn results(points: u32, output: &str, tests: &[Value], about: &Value) -> Value {
+fn results(points: u32, output: &str, tests: &[Value], about: &Value, visibility: Visibility) -> Value {
     json!({
         "score": points,
         "output": output,
         "output_format": "text",
-        "visibility": "visible",
+        "visibility": visibility,
         "stdout_visibility": "hidden",
         "tests": tests,
         "extra_data": about,
@@ -46,8 +65,8 @@ fn results(points: u32, output: &str, tests: &[Value], about: &Value) -> Value {
 
 impl ClassReport {
     /// Formats the results: directly for a single submission, otherwise as a map by student id.
-    pub fn to_gradescope(&self, language: Language) -> String {
-        let all = self.gradescope_by_student(language);
+    pub fn to_gradescope(&self, language: Language, visibility: Visibility) -> String {
+        let all = self.gradescope_by_student(language, visibility);
         let value = match (all.len(), all.values().next()) {
             (1, Some(one)) => one.clone(),
             _ => Value::Object(all),
@@ -58,9 +77,11 @@ impl ClassReport {
     }
 
     /// Results by student id, including students whose submission was not graded because of an interruption.
-    pub fn gradescope_by_student(&self, language: Language) -> Map<String, Value> {
-        let graded =
-            self.submissions.iter().map(|graded| (graded.student.clone(), graded.to_gradescope(language)));
+    pub fn gradescope_by_student(&self, language: Language, visibility: Visibility) -> Map<String, Value> {
+        let graded = self
+            .submissions
+            .iter()
+            .map(|graded| (graded.student.clone(), graded.to_gradescope(language, visibility)));
         let why = words(language).not_reached;
         let others = self.not_reached.iter();
         let others = others.map(|student| (student.clone(), gradescope_without_points(Some(student), why)));
@@ -68,7 +89,7 @@ impl ClassReport {
     }
 }
 
-fn test(index: usize, task: &str, check: &CheckReport, language: Language) -> Value {
+fn test(index: usize, task: &str, check: &CheckReport, language: Language, visibility: Visibility) -> Value {
     let passed = check.verdict == Verdict::Passed;
     let mut output = vec![check.verdict.word(language).to_owned()];
     if !passed {
@@ -88,7 +109,7 @@ fn test(index: usize, task: &str, check: &CheckReport, language: Language) -> Va
         "status": if passed { "passed" } else { "failed" },
         "output": output.join("\n"),
         "output_format": "text",
-        "visibility": "visible",
+        "visibility": visibility,
     })
 }
 
@@ -100,10 +121,12 @@ mod tests {
     #[test]
     fn several_submissions_are_grouped_by_student() {
         let mut class = class();
-        let all: Value = serde_json::from_str(&class.to_gradescope(Language::En)).unwrap();
+        let all: Value =
+            serde_json::from_str(&class.to_gradescope(Language::En, Visibility::Visible)).unwrap();
         assert_eq!(all["x"]["output"], "refused\nsubmission.yaml:1:1: no\n1 | x");
         class.submissions.truncate(1);
-        let one: Value = serde_json::from_str(&class.to_gradescope(Language::Ko)).unwrap();
+        let one: Value =
+            serde_json::from_str(&class.to_gradescope(Language::Ko, Visibility::Visible)).unwrap();
         assert_eq!((&one["score"], &one["tests"][0]["status"]), (&json!(4), &json!("passed")));
         let sum: u64 =
             one["tests"].as_array().unwrap().iter().map(|test| test["score"].as_u64().unwrap()).sum();
@@ -111,13 +134,23 @@ mod tests {
     }
 
     #[test]
+    fn hidden_results_still_show_why_a_submission_is_refused() {
+        let results = class().gradescope_by_student(Language::En, Visibility::AfterDueDate);
+        let graded = &results["김민수, \"민수\""];
+        assert_eq!([&graded["visibility"], &graded["tests"][0]["visibility"]], ["after_due_date"; 2]);
+        assert_eq!(results["x"]["visibility"], "visible");
+    }
+
+    #[test]
     fn students_who_were_not_graded_get_an_explanation() {
         let mut class = class();
         class.not_reached = vec!["lee".to_owned()];
-        let all: Value = serde_json::from_str(&class.to_gradescope(Language::En)).unwrap();
+        let all: Value =
+            serde_json::from_str(&class.to_gradescope(Language::En, Visibility::Visible)).unwrap();
         assert_eq!((all.as_object().unwrap().len(), &all["lee"]["score"]), (4, &json!(0)));
         class.submissions.clear();
-        let one: Value = serde_json::from_str(&class.to_gradescope(Language::Ko)).unwrap();
+        let one: Value =
+            serde_json::from_str(&class.to_gradescope(Language::Ko, Visibility::Visible)).unwrap();
         assert!(one["output"].as_str().unwrap().contains("중단되어"), "{one:#}");
         assert_eq!(one["extra_data"], json!({"student": "lee"}));
     }

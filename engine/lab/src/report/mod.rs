@@ -2,10 +2,11 @@
 
 mod bounds;
 mod class;
-mod csv;
+pub mod csv;
 mod gradescope;
 mod junit;
 mod markdown;
+mod source;
 mod text;
 mod timeline;
 mod types;
@@ -14,7 +15,8 @@ mod work;
 
 pub(crate) use bounds::shortened;
 pub use class::{CheckStatistics, ClassReport, GradedSubmission, Outcome};
-pub use gradescope::gradescope_without_points;
+pub use gradescope::{Visibility, gradescope_without_points};
+pub use source::{Platform, Source};
 pub(crate) use timeline::{relevant_messages, timeline_excerpt};
 pub use types::{
     CheckReport, ComponentRow, FaultReport, InKorean, Report, StepReport, Tables, TaskReport, TimelineGap,

@@ -3,12 +3,74 @@
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
-use labkit_grader::ClassError;
-use labkit_lab::{ClassReport, Text, text};
+use labkit_grader::{ClassError, StoredGradebook};
+use labkit_lab::{Text, text};
 use labkit_live::Failure;
 
-use crate::arguments::GradeArguments;
+use crate::arguments::{GradeArguments, GradeFormat};
 use crate::files::cannot_read;
+
+/// Refuses combinations of arguments that clap cannot express.
+pub fn check_arguments(arguments: &GradeArguments) -> Result<(), Failure> {
+    let is_for_lab = |format| !matches!(format, GradeFormat::Text | GradeFormat::Json | GradeFormat::Csv);
+    if arguments.all.is_some() && arguments.format.is_some_and(is_for_lab) {
+        return Err(Failure::usage(text!(
+            "--all supports only the formats text, json and csv",
+            "--all에는 text, json, csv 형식만 쓸 수 있습니다"
+        )));
+    }
+    let Some(out) = &arguments.out else {
+        if arguments.on.is_some() || (arguments.all.is_none() && arguments.policy.is_none()) {
+            return Ok(());
+        }
+        let message = text!(
+            "--all and --policy require a folder for the gradebook",
+            "--all과 --policy에는 채점표를 쓸 폴더가 필요합니다"
+        );
+        return Err(Failure::usage(message).next(text!("add --out grades/", "--out grades/를 붙이세요")));
+    };
+    let is_inside = || {
+        let (dir, there) = (arguments.submissions().canonicalize().ok()?, std::path::absolute(out).ok()?);
+        let there = there.ancestors().find_map(|folder| folder.canonicalize().ok())?;
+        Some(there.starts_with(dir))
+    };
+    if is_inside() != Some(true) {
+        return Ok(());
+    }
+    let out = out.display();
+    let message = text!(
+        "{out} is inside the class folder, where it would be treated as a submission",
+        "{out}: 학급 폴더 안에 있으면 제출물로 처리됩니다"
+    );
+    Err(Failure::usage(message)
+        .next(text!("choose a folder outside the class folder", "학급 폴더 밖의 폴더를 지정하세요")))
+}
+
+/// The gradebook in `out` was made with a flag that this run lacks.
+pub fn missing_input(out: &Path, flag: &str) -> Failure {
+    let gradebook = StoredGradebook::path(out);
+    let gradebook = gradebook.display();
+    Failure::usage(text!(
+        "{gradebook} was made with {flag}, and grades would change without it",
+        "{gradebook}: {flag} 옵션으로 만든 채점표입니다. 이 옵션 없이 채점하면 점수가 달라집니다"
+    ))
+    .next(text!(
+        "add {flag} FILE, or choose another folder with --out",
+        "{flag} FILE을 붙이거나 --out으로 다른 폴더를 지정하세요"
+    ))
+}
+
+pub fn no_downloads(path: &Path) -> Failure {
+    let path = path.display();
+    Failure::usage(text!(
+        "there is no submission for a lab of this course in {path}",
+        "{path}에 이 강의의 실습 제출물이 없습니다"
+    ))
+    .next(text!(
+        "put the download of each assignment into that folder; for your own course, pass --course",
+        "과제마다 내려받은 파일을 이 폴더에 넣으세요. 직접 만든 강의라면 --course를 붙이세요"
+    ))
+}
 
 /// Explains to a student why nothing was graded. Problems in the lab's files are not quoted, because they could reveal
 /// answers.
@@ -48,9 +110,7 @@ pub fn not_written(folder: &Path, error: &io::Error) -> Failure {
     })
 }
 
-pub fn not_finished(arguments: &GradeArguments, class: &ClassReport) -> Failure {
-    let left = class.not_reached.len();
-    let all = left + class.submissions.len();
+pub fn not_finished(arguments: &GradeArguments, left: usize, all: usize) -> Failure {
     let message = text!(
         "interrupted: {left} of {all} submissions were not graded",
         "중단됨: 제출물 {all}개 중 {left}개를 채점하지 못했습니다"

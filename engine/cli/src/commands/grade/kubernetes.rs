@@ -2,15 +2,20 @@
 //! grade` for one shard and writes the reports to a shared volume. `--resume` then creates the summary from the reports
 //! without grading again.
 
-use labkit_lab::{Text, text};
+use std::path::Path;
+
+use labkit_lab::{LabFolder, Text, shell_quoted, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::{Value, json};
 
 use crate::arguments::{Global, GradeArguments};
-use crate::course::SelectedLab;
+use crate::course;
 
 /// Default number of pods.
 const SHARDS: u64 = 4;
+
+/// Stands for the lab in the name and the labels of a Job that grades a whole course.
+const ALL: &str = "all";
 
 /// Maximum length of a pod's hostname: the Job's name, a hyphen and the completion index.
 const HOST_MAX: usize = 63;
@@ -18,9 +23,39 @@ const HOST_MAX: usize = 63;
 /// Memory that a pod needs in addition to that of the submissions, in MiB.
 const POD_MEMORY_MIB: u64 = 256;
 
-pub fn write(screen: &Screen, global: &Global, arguments: &GradeArguments, found: &SelectedLab) -> Outcome {
-    if arguments.lab.contains('/') || arguments.lab == "." {
-        let path = &arguments.lab;
+/// A file or folder that the pods need.
+struct Input<'a> {
+    /// The flag that precedes it. Empty for the submissions of one lab.
+    flag: &'static str,
+    local: &'a Path,
+    /// Its name on the volume.
+    name: String,
+}
+
+/// Prints the Job for a lab, or for the whole course.
+pub fn write(
+    screen: &Screen,
+    global: &Global,
+    arguments: &GradeArguments,
+    lab: Option<&LabFolder>,
+) -> Outcome {
+    check_names(arguments)?;
+    let (course, lab) = (course::folder(global)?, lab.map(LabFolder::name));
+    let inputs = inputs(arguments, course.as_deref());
+    let job = job(arguments, lab, &inputs);
+    if screen.json {
+        screen.print_json(&job);
+        return Ok(Exit::Passed);
+    }
+    let yaml = serde_yaml::to_string(&job).expect("a Job is plain data");
+    let comment = screen.localize(comment(arguments, lab, &inputs));
+    screen.print(comment.lines().map(|line| format!("# {line}\n")).chain([yaml]).collect::<String>());
+    Ok(Exit::Passed)
+}
+
+/// Refuses values with which the Job could be created, but its pods could never start or find the lab.
+fn check_names(arguments: &GradeArguments) -> Result<(), Failure> {
+    if let Some(path) = arguments.lab.as_ref().filter(|lab| lab.contains('/') || *lab == ".") {
         let message = text!(
             "pods cannot access {path}; specify a lab from the course instead",
             "{path}: Pod에서 볼 수 없는 경로입니다. 강의에 있는 실습의 이름을 쓰세요"
@@ -30,39 +65,86 @@ pub fn write(screen: &Screen, global: &Global, arguments: &GradeArguments, found
             "직접 만든 강의라면 labs/를 볼륨에 복사하고 --course를 붙이세요"
         )));
     }
-    let job = job(global, arguments, found.folder.name());
-    if screen.json {
-        screen.print_json(&job);
-        return Ok(Exit::Passed);
+    let (image, claim) = (arguments.image.as_deref().unwrap_or_default(), &arguments.claim);
+    if !is_image(image) {
+        return Err(Failure::usage(text!(
+            "--image {image:?} is not an image reference such as registry.example/labkit:1",
+            "--image {image:?}: registry.example/labkit:1 같은 이미지 이름이 아닙니다"
+        )));
     }
-    let yaml = serde_yaml::to_string(&job).expect("a Job is plain data");
-    screen.print(format!("{}{yaml}", screen.localize(comment(global, arguments, found.folder.name()))));
-    Ok(Exit::Passed)
+    if claim.len() > 253 || !claim.split('.').all(|label| is_name(label, "-")) {
+        return Err(Failure::usage(text!(
+            "--claim {claim:?} is not a valid name; use lowercase letters, digits, `-` and `.`",
+            "--claim {claim:?}: 올바른 이름이 아닙니다. 소문자, 숫자, `-`, `.`만 쓰세요"
+        )));
+    }
+    Ok(())
 }
 
-/// Returns instructions as a YAML comment above the Job.
-fn comment(global: &Global, arguments: &GradeArguments, lab: &str) -> Text {
-    let (claim, job, dir) = (&arguments.claim, job_name(lab, shards(arguments)), arguments.dir.display());
-    let labs = match global.course {
-        Some(_) => text!(", and your course's labs/", ", 그리고 강의의 labs/"),
-        None => Text::default(),
-    };
-    // The instructions must repeat these options. With other options, `--resume` would grade the class again.
-    let mut same =
-        global.course.as_ref().map(|course| format!(" --course {}", course.display())).unwrap_or_default();
-    if arguments.replay_only {
-        same.push_str(" --replay-only");
-    }
+/// Whether a text consists of lowercase letters and digits, with `separators` only between them.
+fn is_name(text: &str, separators: &str) -> bool {
+    let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
+    text.starts_with(is_plain)
+        && text.ends_with(is_plain)
+        && text.chars().all(|c| is_plain(c) || separators.contains(c))
+}
+
+/// Whether a text has the form `HOST:PORT/PATH/NAME:TAG@DIGEST`, of which only the name is required.
+fn is_image(image: &str) -> bool {
+    let (folders, last) = image.rsplit_once('/').unwrap_or(("library", image));
+    let (name, version) = last.split_once([':', '@']).unwrap_or((last, "latest"));
+    is_name(name, "._-")
+        && is_name(&version.to_lowercase(), "._-:@")
+        && folders.split('/').all(|folder| is_name(&folder.to_lowercase(), "._-:"))
+}
+
+fn inputs<'a>(arguments: &'a GradeArguments, course: Option<&'a Path>) -> Vec<Input<'a>> {
+    let input =
+        |flag: &'static str, local: &'a Path, name: &str| Input { flag, local, name: name.to_owned() };
+    let submissions = arguments.submissions();
+    let is_archive = submissions.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("zip"));
+    let flag = if arguments.all.is_some() { "--all" } else { "" };
+    let mut inputs =
+        vec![input(flag, submissions, if is_archive { "submissions.zip" } else { "submissions" })];
+    let rosters = arguments.roster.iter().zip(1..);
+    inputs.extend(
+        rosters.map(|(path, number): (_, u32)| input("--roster", path, &format!("roster-{number}.csv"))),
+    );
+    inputs.extend(arguments.policy.as_deref().map(|path| input("--policy", path, "grading.yaml")));
+    inputs.extend(course.map(|path| input("--course", path, "labs")));
+    inputs
+}
+
+/// Returns the arguments that the pods and the final run share. With other options, `--resume` would grade the class
+/// again.
+fn shared_words(
+    arguments: &GradeArguments,
+    lab: Option<&str>,
+    inputs: &[Input<'_>],
+    path: fn(&Input<'_>) -> String,
+) -> Vec<String> {
+    let inputs = inputs.iter().flat_map(|input| [input.flag.to_owned(), path(input)]);
+    let flags = [(arguments.replay_only, "--replay-only"), (arguments.full_reports, "--full-reports")];
+    let flags = flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.to_owned());
+    let words = ["grade"].into_iter().chain(lab).map(str::to_owned).chain(inputs).chain(flags);
+    words.filter(|word| !word.is_empty()).collect()
+}
+
+/// Returns the instructions that precede the Job.
+fn comment(arguments: &GradeArguments, lab: Option<&str>, inputs: &[Input<'_>]) -> Text {
+    let (claim, job) = (&arguments.claim, job_name(lab.unwrap_or(ALL), shards(arguments)));
+    let copies: String =
+        inputs.iter().map(|input| format!("     {} -> {}\n", input.local.display(), input.name)).collect();
+    let out = shell_quoted(&arguments.out.as_deref().unwrap_or(Path::new("grades")).to_string_lossy());
+    let words =
+        shared_words(arguments, lab, inputs, |input| shell_quoted(&input.local.to_string_lossy())).join(" ");
     text!(
-        "# 1. Copy {dir} to submissions/ on the volume that is bound to PVC {claim}{labs}.\n\
-         #    Pods on several nodes write to the volume, so its access mode must be ReadWriteMany.\n\
-         # 2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
-         # 3. Copy grades/ from the volume, then run: labkit grade {lab} {dir} --out grades --resume{same}\n",
-        "# 1. {claim} 클레임의 볼륨에 {dir}을(를) submissions/로 복사합니다{labs}.\n\
-         #    여러 노드의 Pod가 함께 쓰므로 접근 모드가 ReadWriteMany여야 합니다.\n\
-         # 2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
-         # 3. 볼륨의 grades/를 가져와서: labkit grade {lab} {dir} --out grades --resume{same}\n",
-        labs
+        "1. Copy these files to the volume of the PersistentVolumeClaim {claim}, which must be ReadWriteMany:\n{copies}\
+         2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
+         3. Copy the content of grades/ from the volume to {out}, then run:\n     labkit {words} --out {out} --resume",
+        "1. {claim} 클레임의 볼륨에 다음을 복사합니다. 접근 모드는 ReadWriteMany여야 합니다.\n{copies}\
+         2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
+         3. 볼륨의 grades/에 든 것을 {out}에 복사한 뒤 실행합니다.\n     labkit {words} --out {out} --resume"
     )
 }
 
@@ -82,21 +164,18 @@ fn job_name(lab: &str, shards: u64) -> String {
     format!("{}{number}", name[..room - number.len()].trim_end_matches('-'))
 }
 
-fn job(global: &Global, arguments: &GradeArguments, lab: &str) -> Value {
+fn job(arguments: &GradeArguments, lab: Option<&str>, inputs: &[Input<'_>]) -> Value {
     let shards = shards(arguments);
     let jobs = arguments.jobs.unwrap_or(1);
     let number = |number: u64| number.to_string();
-    let mut words = vec!["grade".to_owned(), lab.to_owned(), "/class/submissions".to_owned()];
+    let mut words = shared_words(arguments, lab, inputs, |input| format!("/class/{}", input.name));
+    let lab = lab.unwrap_or(ALL);
     let mut flag = |name: &str, value: String| words.extend([name.to_owned(), value]);
     flag("--out", "/class/grades".to_owned());
     flag("--shards", number(shards));
     flag("--jobs", number(jobs));
     flag("--memory", number(arguments.memory));
     flag("--time-limit", number(arguments.time_limit));
-    if global.course.is_some() {
-        flag("--course", "/class/labs".to_owned());
-    }
-    words.extend(arguments.replay_only.then(|| "--replay-only".to_owned()));
     // A restarted pod continues with the remaining submissions.
     words.push("--resume".to_owned());
     let memory = format!("{}Mi", POD_MEMORY_MIB + jobs * arguments.memory);
@@ -155,6 +234,16 @@ fn job(global: &Global, arguments: &GradeArguments, lab: &str) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_image_references_are_accepted() {
+        for image in ["labkit", "localhost:5000/a/lab_kit:V1.2", "registry.example/labkit:1@sha256:0a1b"] {
+            assert!(is_image(image), "{image}");
+        }
+        for image in ["", "Labkit", "labkit:", "my labkit", "https://registry.example/labkit", "labkit/"] {
+            assert!(!is_image(image), "{image}");
+        }
+    }
 
     #[test]
     fn a_job_name_leaves_room_for_the_completion_index() {

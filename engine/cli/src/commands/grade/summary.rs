@@ -6,27 +6,42 @@ use labkit_lab::{ClassReport, GradedSubmission, Outcome as GradeOutcome, Text, V
 use labkit_live::layout::{columns, pad, truncate};
 use labkit_live::{Screen, Style};
 
-/// Files that were written.
-#[derive(Debug)]
-pub struct WrittenFiles<'a> {
-    /// The folder that contains `reports/`.
-    pub reports: Option<&'a Path>,
-    /// Whether the summary was written.
-    pub summary: bool,
+use crate::arguments::{GradeArguments, GradeFormat};
+
+/// Prints a class in the requested format. `folder` contains its `reports/`.
+pub fn print(
+    screen: &Screen,
+    arguments: &GradeArguments,
+    class: &ClassReport,
+    folder: Option<&Path>,
+    has_summary: bool,
+) {
+    match arguments.format(screen.json) {
+        GradeFormat::Text => {
+            print_text(screen, class);
+            folder.iter().for_each(|folder| print_files(screen, folder, has_summary));
+        }
+        GradeFormat::Json => screen.print(class.to_json()),
+        GradeFormat::Junit => screen.print(class.to_junit()),
+        GradeFormat::Csv => screen.print(class.to_csv()),
+        GradeFormat::Markdown => screen.print(class.to_markdown(screen.language)),
+        GradeFormat::Gradescope => screen.print(class.to_gradescope(screen.language, arguments.visibility())),
+    }
 }
 
 /// Prints a line per student, a line per check, and a summary.
-pub fn print(screen: &Screen, class: &ClassReport, written: &WrittenFiles) {
+fn print_text(screen: &Screen, class: &ClassReport) {
     let title = format!("{} ({})", class.title.for_language(screen.language), class.lab);
     screen.print(screen.paint(Style::Bold, &title));
     screen.print("");
     let most = (screen.width / 3).max(10);
-    let names = class.submissions.iter().map(|graded| truncate(&graded.student, most));
+    let names = class.submissions.iter().map(|graded| truncate(&label(graded), most));
     let column = names.clone().map(|name| columns(&name)).max();
     for (graded, name) in class.submissions.iter().zip(names) {
         let points = format!("{:>3}/{}", graded.points, graded.points_max);
         let (style, note) = note(screen, graded);
-        let head = format!("  {}  {points}  ", pad(&name, column.unwrap_or(0)));
+        let late = if graded.is_marked_late() { screen.language.pick("late  ", "지각  ") } else { "" };
+        let head = format!("  {}  {points}  {late}", pad(&name, column.unwrap_or(0)));
         let room = screen.width.saturating_sub(columns(&head));
         screen.print(format!("{head}{}", screen.paint(style, truncate(&note, room.max(8)))).trim_end());
         for warning in graded.notes(screen.language) {
@@ -44,22 +59,32 @@ pub fn print(screen: &Screen, class: &ClassReport, written: &WrittenFiles) {
     screen.print_table("  ", &header, rows.collect(), 4);
     screen.print("");
     screen.print_prose(summary(screen, class));
-    if let Some(folder) = written.reports {
-        let folder = folder.display();
-        let mut text = text!("Reports: {folder}/reports", "보고서: {folder}/reports");
-        if written.summary {
-            let summary = text!(", summary: {folder}/summary.csv", ", 요약: {folder}/summary.csv");
-            text = text!("{text}{summary}", "{text}{summary}", text, summary);
-        }
-        screen.print_prose(&text);
+}
+
+fn print_files(screen: &Screen, folder: &Path, has_summary: bool) {
+    let folder = folder.display();
+    let mut text = text!("Reports: {folder}/reports", "보고서: {folder}/reports");
+    if has_summary {
+        let summary = text!(", summary: {folder}/summary.csv", ", 요약: {folder}/summary.csv");
+        text = text!("{text}{summary}", "{text}{summary}", text, summary);
+    }
+    screen.print_prose(&text);
+}
+
+/// Returns the student's id, followed by the name in the download if that differs.
+fn label(graded: &GradedSubmission) -> String {
+    match graded.source.as_ref().filter(|source| !graded.student.contains(&source.name)) {
+        Some(source) => format!("{} {}", graded.student, source.name),
+        None => graded.student.clone(),
     }
 }
 
 /// Returns the failed checks of a submission, or why it has no grade.
 fn note(screen: &Screen, graded: &GradedSubmission) -> (Style, String) {
     if graded.outcome != GradeOutcome::Graded {
-        let why = graded.problems.first().and_then(|problem| problem.lines().next()).unwrap_or_default();
-        return (Style::Red, format!("{}: {why}", graded.outcome.word(screen.language)));
+        let why = graded.problems.first().and_then(|problem| problem.lines().next());
+        let words: Vec<&str> = [graded.outcome.word(screen.language)].into_iter().chain(why).collect();
+        return (Style::Red, words.join(": "));
     }
     let failed = graded.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
     let failed: Vec<String> = failed.map(|(task, check)| format!("{task}/{}", check.id)).collect();
@@ -68,8 +93,13 @@ fn note(screen: &Screen, graded: &GradedSubmission) -> (Style, String) {
 
 /// Summarizes the class: the mean, and the number of submissions by outcome.
 fn summary(screen: &Screen, class: &ClassReport) -> Text {
-    let outcomes =
-        [GradeOutcome::Graded, GradeOutcome::Refused, GradeOutcome::OverLimit, GradeOutcome::EngineBug];
+    let outcomes = [
+        GradeOutcome::Graded,
+        GradeOutcome::Refused,
+        GradeOutcome::OverLimit,
+        GradeOutcome::EngineBug,
+        GradeOutcome::Absent,
+    ];
     let counts = outcomes.map(|outcome| {
         let count = class.submissions.iter().filter(|graded| graded.outcome == outcome).count();
         let word = outcome.word(screen.language);

@@ -1,0 +1,168 @@
+//! Combines the labs of a run with those of earlier runs into a gradebook, and prints the results.
+
+use std::path::PathBuf;
+
+use labkit_grader::{Change, Grade, Gradebook, GradedLab, Marks, Status};
+use labkit_lab::{ClassReport, Text, text};
+use labkit_live::layout::truncate;
+use labkit_live::{Failure, Screen};
+
+use super::failures::not_written;
+use super::lab::{LabRun, Run};
+use super::summary;
+use crate::arguments::GradeFormat;
+use crate::files::cannot_read;
+
+/// Maximum width of an id or a name in a table.
+const NAME_WIDTH_MAX: usize = 28;
+
+/// The results of a whole run.
+pub struct CourseRun {
+    gradebook: Gradebook,
+    changes: Vec<Change>,
+    /// Each lab of this run, with its folder and whether its summary was written.
+    classes: Vec<(ClassReport, Option<PathBuf>, bool)>,
+    /// The gradebook's CSV file and the files to import. Empty if there is no gradebook.
+    pub written: Result<Vec<PathBuf>, Failure>,
+}
+
+impl CourseRun {
+    /// Builds the gradebook, compares it with `marks`, and writes it if the run has a folder for it.
+    pub fn finish(run: &Run<'_>, labs: Vec<LabRun>, marks: &Marks) -> Result<CourseRun, Failure> {
+        let inputs = run.inputs;
+        let split = |lab: LabRun| ((lab.class, lab.merged.folder.clone(), lab.has_summary), lab.merged);
+        let (classes, mut labs): (Vec<_>, Vec<GradedLab>) = labs.into_iter().map(split).unzip();
+        if let Some(out) = &inputs.gradebook_folder {
+            let graded: Vec<&str> = inputs.classes.iter().map(|(lab, _)| lab.name()).collect();
+            labs.extend(GradedLab::read_all(out, &graded).map_err(|error| cannot_read(out, &error))?);
+        }
+        let position = |name: &str| inputs.known_labs.iter().position(|known| known.name == name);
+        labs.sort_by_cached_key(|lab| {
+            (position(&lab.class.lab).unwrap_or(usize::MAX), lab.class.lab.clone())
+        });
+        let gradebook = Gradebook::build(labs, &inputs.roster, &inputs.rules);
+        let changes = marks.changes(&gradebook);
+        let written = inputs.gradebook_folder.as_ref().map_or(Ok(Vec::new()), |out| {
+            let written = gradebook.write(out, &inputs.roster, &inputs.rules, &changes, run.screen.language);
+            written.map_err(|error| not_written(out, &error))
+        });
+        Ok(CourseRun { gradebook, changes, classes, written })
+    }
+
+    /// Prints the results on stdout, followed by the changes and the warnings on stderr.
+    pub fn print(&self, run: &Run<'_>) {
+        let Run { screen, arguments, inputs, .. } = *run;
+        let format = arguments.format(screen.json);
+        match (&arguments.all, format) {
+            (None, _) => self.classes.iter().for_each(|(class, folder, has_summary)| {
+                summary::print(screen, arguments, class, folder.as_deref(), *has_summary);
+            }),
+            (Some(_), GradeFormat::Json) => {
+                screen.print(self.gradebook.to_json(&inputs.rules, &self.changes))
+            }
+            (Some(_), GradeFormat::Csv) => screen.print(self.gradebook.to_csv(screen.language)),
+            (Some(_), _) => print_tables(screen, &self.gradebook),
+        }
+        if let (GradeFormat::Text, Ok([gradebook, imports @ ..])) = (format, self.written.as_deref()) {
+            let gradebook = gradebook.display();
+            screen.print(text!("Gradebook: {gradebook}", "채점표: {gradebook}"));
+            for path in imports.iter().map(|path| path.display()) {
+                screen.print(text!("To import: {path}", "플랫폼에 올릴 파일: {path}"));
+            }
+        }
+        print_changes(screen, &self.changes);
+        let variants = self.variants_warning(!inputs.roster.students().is_empty());
+        inputs
+            .warnings
+            .iter()
+            .chain(&self.gradebook.warnings)
+            .chain(&variants)
+            .for_each(|warning| screen.warn(warning));
+    }
+
+    /// Explains how to restore the points that students lose because they worked under another id.
+    fn variants_warning(&self, has_roster: bool) -> Option<Text> {
+        let is_affected = |(lab, grade): &(&GradedLab, &Grade)| {
+            let graded = grade.submission.filter(|_| grade.status == Status::Graded);
+            graded.is_some_and(|index| lab.class.submissions[index].points_as_played.is_some())
+        };
+        let Gradebook { labs, rows, .. } = &self.gradebook;
+        let count = rows.iter().flat_map(|row| labs.iter().zip(&row.grades)).filter(is_affected).count();
+        let advice = if has_roster {
+            text!(
+                "the roster does not give these ids to these students; to award the points anyway, add overrides to the policy",
+                "명단에 따르면 그 학생의 id가 아닙니다. 그래도 점수를 인정하려면 채점 정책에 조정을 추가하세요"
+            )
+        } else {
+            text!(
+                "to map the names in the download to ids, pass --roster FILE with the columns id and name",
+                "내려받은 파일의 이름을 id로 바꾸려면 학번과 이름 열이 있는 명단을 --roster FILE로 지정하세요"
+            )
+        };
+        (count > 0).then(|| {
+            text!(
+                "some submissions ({count}) lose points because they were made with the variants of another id; {advice}",
+                "다른 id의 변형 값으로 실습해 점수를 잃은 제출물이 {count}개 있습니다. {advice}",
+                advice
+            )
+        })
+    }
+}
+
+/// Prints a line per student and a line per lab.
+fn print_tables(screen: &Screen, gradebook: &Gradebook) {
+    let header = [text!("student", "학생"), text!("name", "이름"), text!("total", "총점"), Text::default()];
+    let students = gradebook.rows.iter().map(|row| {
+        let total = row.total_percent.map_or_else(|| "-".to_owned(), |total| format!("{total:.1}%"));
+        let name = if row.student.name == row.student.id { "" } else { &row.student.name };
+        let notes = truncate(
+            &gradebook.notes(row, screen.language).join("; "),
+            screen.width.saturating_sub(40).max(30),
+        );
+        vec![
+            truncate(&row.student.id, NAME_WIDTH_MAX),
+            truncate(name, NAME_WIDTH_MAX),
+            format!("{total:>6}"),
+            notes,
+        ]
+    });
+    screen.print_table("", &header, students.collect(), 4);
+    screen.print("");
+    let header = [
+        text!("lab", "실습"),
+        text!("weight", "가중치"),
+        text!("submitted", "제출"),
+        text!("late", "지각"),
+        text!("not submitted", "미제출"),
+        text!("mean", "평균"),
+    ];
+    let labs = gradebook.labs.iter().enumerate().map(|(index, lab)| {
+        let grades = gradebook.rows.iter().map(|row| &row.grades[index]);
+        let count =
+            |wanted: fn(&Grade) -> bool| grades.clone().filter(|grade| wanted(grade)).count().to_string();
+        let scores: Vec<f64> = grades.clone().filter_map(|grade| grade.score).collect();
+        let mean = scores.iter().fold(0.0, |sum, score| sum + score) / scores.len().max(1) as f64;
+        vec![
+            lab.class.lab.clone(),
+            lab.weight.to_string(),
+            count(|grade| grade.submission.is_some()),
+            count(|grade| grade.days_late > 0),
+            count(|grade| grade.status == Status::Absent),
+            format!("{mean:.1}/{}", lab.class.points_max),
+        ]
+    });
+    screen.print_table("", &header, labs.collect(), 1);
+    screen.print("");
+}
+
+fn print_changes(screen: &Screen, changes: &[Change]) {
+    if changes.is_empty() {
+        return;
+    }
+    screen.print_error(text!("Changed since the previous run:", "이전 채점과 달라진 점수:"));
+    for Change { lab, student, before, after } in changes {
+        let after = after.map(|after| after.describe(screen.language));
+        let after = after.unwrap_or_else(|| screen.localize(text!("removed", "삭제됨")));
+        screen.print_error(format!("  {lab}  {student}  {} → {after}", before.describe(screen.language)));
+    }
+}

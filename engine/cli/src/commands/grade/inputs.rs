@@ -1,0 +1,164 @@
+//! Reads everything that `labkit grade` needs before it grades: the labs, the downloads, the roster, the policy and the
+//! previous gradebook.
+
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+
+use labkit_grader::{Class, CourseDownloads, Download, KnownLab, Roster, Rules, StoredGradebook, readable};
+use labkit_lab::{LabFolder, MemoryFiles, PolicyFile, Text, text};
+use labkit_live::{Failure, Screen};
+
+use super::failures::{missing_input, no_class, no_downloads};
+use crate::arguments::{Global, GradeArguments};
+use crate::course;
+use crate::files::cannot_read;
+
+/// Maximum size of a roster or a policy, in bytes.
+const FILE_MAX: u64 = 32 << 20;
+
+pub struct Inputs {
+    pub classes: Vec<(LabFolder, Class)>,
+    /// The labs in the order of the course. Empty if there is no gradebook.
+    pub known_labs: Vec<KnownLab>,
+    pub roster: Roster,
+    pub rules: Rules,
+    /// The folder of `--out`, if it has or gets a gradebook.
+    pub gradebook_folder: Option<PathBuf>,
+    pub previous: Option<StoredGradebook>,
+    /// Problems to report after the results.
+    pub warnings: Vec<Text>,
+}
+
+impl Inputs {
+    /// `lab` is the lab on the command line. `None` means `--all`.
+    pub fn read(
+        screen: &Screen,
+        global: &Global,
+        arguments: &GradeArguments,
+        lab: Option<LabFolder>,
+    ) -> Result<Inputs, Failure> {
+        let mut inputs = Inputs::without_submissions(arguments)?;
+        let course = inputs.gradebook_folder.is_some().then(|| course::open(global)).transpose()?;
+        let known = |(number, lab): (&str, &LabFolder)| KnownLab {
+            name: lab.name().to_owned(),
+            number: number.to_owned(),
+            points_max: lab.lab.points_max(),
+        };
+        inputs.known_labs = course.iter().flat_map(|course| course.labs()).map(known).collect();
+        let path = arguments.submissions();
+        let downloads = match lab {
+            Some(lab) => {
+                let download = Download::open(path, lab.name(), arguments.student.as_deref());
+                let download = download.map_err(|error| no_class(path, error))?;
+                inputs.skip(&download.ignored);
+                inputs.know(known(("", &lab)));
+                vec![(lab, vec![download])]
+            }
+            None => inputs
+                .course_downloads(path, course.iter().flat_map(|course| course.labs()).map(|(_, lab)| lab))?,
+        };
+        inputs.continue_gradebook(arguments)?;
+        if let Some(path) = &arguments.policy {
+            let name = path.display().to_string();
+            let file = PolicyFile::load(&MemoryFiles([(name.clone(), read(path)?)].into()), &name);
+            let rules = file.and_then(|file| Rules::resolve(&file, &inputs.known_labs, &inputs.roster));
+            inputs.rules = rules.map_err(Failure::diagnostics)?;
+        }
+        for (lab, downloads) in downloads {
+            let mut class =
+                Class::new(lab.name(), downloads, &inputs.roster, &inputs.rules.owners, screen.language);
+            inputs.warnings.append(&mut class.warnings);
+            inputs.classes.push((lab, class));
+        }
+        Ok(inputs)
+    }
+
+    fn without_submissions(arguments: &GradeArguments) -> Result<Inputs, Failure> {
+        let mut roster = Roster::default();
+        for path in &arguments.roster {
+            roster.add(&path.display().to_string(), &read(path)?).map_err(Failure::diagnostics)?;
+        }
+        let previous = match &arguments.out {
+            Some(out) => StoredGradebook::read(out)
+                .map_err(|error| cannot_read(&StoredGradebook::path(out), &error))?,
+            None => None,
+        };
+        let is_wanted = arguments.all.is_some() || !arguments.roster.is_empty() || arguments.policy.is_some();
+        Ok(Inputs {
+            classes: Vec::new(),
+            known_labs: Vec::new(),
+            roster,
+            rules: Rules::default(),
+            gradebook_folder: arguments.out.clone().filter(|_| is_wanted || previous.is_some()),
+            previous,
+            warnings: Vec::new(),
+        })
+    }
+
+    /// Returns the labs that have submissions, in the order of the course.
+    fn course_downloads<'a>(
+        &mut self,
+        path: &Path,
+        labs: impl Iterator<Item = &'a LabFolder>,
+    ) -> Result<Vec<(LabFolder, Vec<Download>)>, Failure> {
+        let found = CourseDownloads::open(path, &self.known_labs, &self.roster);
+        let mut found = found.map_err(|error| cannot_read(path, &error))?;
+        if found.by_lab.is_empty() {
+            return Err(no_downloads(path));
+        }
+        found.read_receipts(&mut self.roster).map_err(Failure::diagnostics)?;
+        self.skip(&found.ignored);
+        self.warnings.append(&mut found.warnings);
+        Ok(labs.filter_map(|lab| found.by_lab.remove(lab.name()).map(|own| (lab.clone(), own))).collect())
+    }
+
+    /// Takes over the labs and students of the previous gradebook. Its roster and policy must not be forgotten, because
+    /// that would change grades.
+    fn continue_gradebook(&mut self, arguments: &GradeArguments) -> Result<(), Failure> {
+        let (Some(previous), Some(out)) = (&self.previous, &self.gradebook_folder) else { return Ok(()) };
+        if previous.listed_students().next().is_some() && self.roster.students().is_empty() {
+            return Err(missing_input(out, "--roster"));
+        }
+        if previous.has_policy && arguments.policy.is_none() {
+            return Err(missing_input(out, "--policy"));
+        }
+        let count = self.roster.keep_earlier(previous.listed_students());
+        if count > 0 {
+            self.warnings.push(text!(
+                "students who are only on an earlier roster ({count}) stay in the gradebook, but are not in the files to import",
+                "이전 명단에만 있는 학생 {count}명은 채점표에 남지만 플랫폼에 올릴 파일에서는 빠집니다"
+            ));
+        }
+        let labs = previous.labs().filter(|lab| self.known_labs.iter().all(|known| known.name != lab.name));
+        let labs: Vec<KnownLab> = labs.collect();
+        self.known_labs.extend(labs);
+        Ok(())
+    }
+
+    /// Adds a lab that was selected by its path, or replaces the course's lab of that name.
+    fn know(&mut self, lab: KnownLab) {
+        match self.known_labs.iter_mut().find(|known| known.name == lab.name) {
+            Some(known) => known.points_max = lab.points_max,
+            None => self.known_labs.push(lab),
+        }
+    }
+
+    fn skip(&mut self, files: &[PathBuf]) {
+        for name in files.iter().map(|path| readable(path.file_name().unwrap_or_default())) {
+            self.warnings.push(text!(
+                "{name} is not a submission and was skipped; to grade it, move it into a folder named after the student",
+                "{name}: 제출물이 아니어서 채점하지 않습니다. 학생의 제출물이라면 그 학생 이름의 폴더에 넣으세요"
+            ));
+        }
+    }
+}
+
+fn read(path: &Path) -> Result<Vec<u8>, Failure> {
+    let mut bytes = Vec::new();
+    let read = File::open(path).and_then(|file| file.take(FILE_MAX + 1).read_to_end(&mut bytes));
+    if read.map_err(|error| cannot_read(path, &error))? as u64 > FILE_MAX {
+        return Err(cannot_read(path, &io::Error::other("larger than 32 MiB")));
+    }
+    Ok(bytes)
+}

@@ -1,0 +1,219 @@
+//! Decides whose submission each upload is, and which upload counts if a student has several.
+//!
+//! - [`owner`]: finds the student of an upload on the roster.
+//!
+//! Invariant: an upload without a certain owner is graded under its own name, with a warning.
+
+mod owner;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use labkit_lab::report::Source;
+use labkit_lab::{Language, Text, student_seed, text};
+
+use crate::download::{Download, Upload};
+use crate::roster::{Roster, Student};
+use crate::submission_files::names::readable;
+use owner::{Evidence, Owner};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StudentSubmission {
+    /// The student's id on the roster, else the name in the download. It is printable, and unique in the class.
+    pub student: String,
+    pub(crate) is_on_roster: bool,
+    pub(crate) source: Option<Source>,
+    /// A folder or a file, possibly within a ZIP file: `class.zip/kim`.
+    pub(crate) folder: PathBuf,
+    /// The student's other files beside `folder`.
+    pub(crate) beside: Vec<OsString>,
+    /// The ids that the student may have passed to `labkit start`. The first one is the default for the variants.
+    pub(crate) aliases: Vec<String>,
+    /// The seed of the first alias.
+    pub(crate) seed: u64,
+    /// Notes for the report.
+    pub(crate) notes: Vec<String>,
+}
+
+/// The submissions for one lab.
+#[derive(Debug)]
+pub struct Class {
+    /// Sorted by student.
+    pub submissions: Vec<StudentSubmission>,
+    /// Uploads that cannot be matched to the roster, and the reasons.
+    pub warnings: Vec<Text>,
+}
+
+/// An upload on its way to a student.
+#[derive(Debug)]
+struct Candidate {
+    upload: Upload,
+    /// Index of its download.
+    download: usize,
+    owner: Owner,
+    notes: Vec<Text>,
+}
+
+impl Class {
+    /// Merges downloads, which are ordered from the oldest to the newest. `owners` maps the names of uploads to ids.
+    pub fn new(
+        lab: &str,
+        downloads: Vec<Download>,
+        roster: &Roster,
+        owners: &BTreeMap<String, String>,
+        language: Language,
+    ) -> Class {
+        let mut candidates = Vec::new();
+        for (download, Download { uploads, .. }) in downloads.into_iter().enumerate() {
+            for mut upload in uploads {
+                let receipt = owner::receipt(&upload, roster);
+                let submitted = receipt.and_then(|receipt| receipt.submitted.clone());
+                upload.source.submitted = upload.source.submitted.or(submitted);
+                let owner = owner::find(&upload, roster, owners);
+                candidates.push(Candidate { upload, download, owner, notes: Vec::new() });
+            }
+        }
+        let candidates = by_student(candidates).flat_map(|group| without_conflicts(group, roster));
+        let candidates: Vec<Candidate> =
+            by_student(candidates.collect()).flat_map(|group| latest(group, lab)).collect();
+        let mut class = Class { submissions: Vec::new(), warnings: Vec::new() };
+        let names = unique_names(&candidates, roster);
+        for (candidate, student) in candidates.into_iter().zip(names) {
+            class.add(lab, candidate, student, roster, language);
+        }
+        class.submissions.sort_by(|a, b| a.student.cmp(&b.student));
+        class
+    }
+
+    fn add(&mut self, lab: &str, candidate: Candidate, student: String, roster: &Roster, language: Language) {
+        let Candidate { upload, owner, mut notes, .. } = candidate;
+        let listed = owner.index().map(|index| &roster.students()[index]);
+        match &owner {
+            Owner::Unknown(why) if !roster.students().is_empty() => {
+                let label = owner::label(&upload);
+                self.warnings.push(text!(
+                    "{lab}: {label} {why}, so the submission is graded as {student}; to assign it, add `owners: {{\"{label}\": ID}}` to the policy",
+                    "{lab}: {label}: {why}. 이 제출물은 {student}(으)로 채점합니다. 주인을 지정하려면 채점 정책에 `owners: {{\"{label}\": ID}}`를 추가하세요",
+                    why
+                ));
+            }
+            Owner::Known(_, Evidence::Claim) => notes.push(text!(
+                "the download does not identify the student, so the id in the submission was used",
+                "내려받은 파일로는 학생을 알 수 없어 제출물에 적힌 id를 사용했습니다"
+            )),
+            Owner::Unknown(_) | Owner::Known(..) => {}
+        }
+        let name = &upload.source.name;
+        if listed.is_none() && student != *name {
+            notes.push(text!(
+                "several students are named {name}; each is graded with the variants assigned to that name",
+                "이름이 {name}인 학생이 여럿입니다. 모두 이 이름의 변형 값으로 채점했습니다"
+            ));
+        }
+        let mut aliases: Vec<String> =
+            listed.into_iter().chain(&upload.submitters).flat_map(Student::aliases).collect();
+        aliases.extend(aliases.is_empty().then(|| name.clone()));
+        let is_plain = upload.source == Source { name: student.clone(), ..Source::default() };
+        self.submissions.push(StudentSubmission {
+            student,
+            is_on_roster: listed.is_some(),
+            source: (!is_plain).then_some(upload.source),
+            folder: upload.path,
+            beside: upload.beside,
+            seed: student_seed(lab, &aliases[0]),
+            aliases,
+            notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
+        });
+    }
+}
+
+/// Groups uploads by their student on the roster, else by their name and number.
+fn by_student(candidates: Vec<Candidate>) -> impl Iterator<Item = Vec<Candidate>> {
+    let mut groups: BTreeMap<_, Vec<Candidate>> = BTreeMap::new();
+    for candidate in candidates {
+        let student = candidate.owner.index().ok_or_else(|| owner::label(&candidate.upload));
+        groups.entry(student).or_default().push(candidate);
+    }
+    groups.into_values()
+}
+
+/// Takes the student away from uploads that cannot all be that student's. The strongest evidence wins.
+fn without_conflicts(mut group: Vec<Candidate>, roster: &Roster) -> Vec<Candidate> {
+    let rival = |(index, own): (usize, &Candidate)| {
+        let Owner::Known(student, evidence) = own.owner else { return None };
+        let is_rival = |other: &Candidate| {
+            let is_other_person = owner::label(&other.upload) != owner::label(&own.upload);
+            let competes = other.download == own.download || (evidence == Evidence::Claim && is_other_person);
+            competes && matches!(other.owner, Owner::Known(_, other) if other >= evidence)
+        };
+        let (_, other) = group.iter().enumerate().find(|(at, other)| *at != index && is_rival(other))?;
+        let (id, other) = (&roster.students()[student].id, other.upload.file_name());
+        Some(text!("matches {id}, but so does {other}", "{id}에 해당하지만 {other}도 마찬가지입니다"))
+    };
+    let conflicts: Vec<Option<Text>> = group.iter().enumerate().map(rival).collect();
+    for (candidate, conflict) in group.iter_mut().zip(conflicts) {
+        if let Some(conflict) = conflict {
+            candidate.owner = Owner::Unknown(conflict);
+        }
+    }
+    group
+}
+
+/// Keeps a student's latest upload. A file that did not come through a platform is the latest.
+fn latest(group: Vec<Candidate>, lab: &str) -> Vec<Candidate> {
+    let age = |own: &Candidate| (own.upload.source.platform.is_none(), own.upload.sequence, own.download);
+    let newest = group.iter().map(age).max().map(|(_, _, download)| download);
+    let (mut kept, older): (Vec<_>, Vec<_>) = group.into_iter().partition(|own| Some(own.download) == newest);
+    let digests = |own: &Candidate| -> Vec<u64> {
+        let outlines = own.upload.survey().into_iter();
+        outlines
+            .filter(|outline| outline.lab.as_deref().is_none_or(|own| own == lab))
+            .map(|outline| outline.digest)
+            .collect()
+    };
+    let location = |own: &Candidate| {
+        let folder = own.upload.path.parent().and_then(|folder| folder.file_name()).unwrap_or_default();
+        format!("{}/{}", readable(folder), own.upload.file_name())
+    };
+    for own in &mut kept {
+        let replaced: Vec<String> =
+            older.iter().filter(|old| digests(old) != digests(own)).map(location).collect();
+        let new = location(own);
+        own.notes.extend(replaced.iter().map(|old| {
+            text!(
+                "{new} was graded instead of the earlier submission {old}",
+                "이전 제출물 {old} 대신 {new}을(를) 채점했습니다"
+            )
+        }));
+    }
+    kept
+}
+
+/// Returns the name under which each upload is graded. If students have the same name, a number or the file name is
+/// added.
+fn unique_names(candidates: &[Candidate], roster: &Roster) -> Vec<String> {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for candidate in candidates.iter().filter(|candidate| candidate.owner.index().is_none()) {
+        *counts.entry(&candidate.upload.source.name).or_default() += 1;
+    }
+    let is_unique = |name: &str| counts[name] == 1 && roster.by_id(name).is_none();
+    let mut taken: BTreeSet<String> =
+        counts.keys().filter(|name| is_unique(name)).map(|name| (*name).to_owned()).collect();
+    let names =
+        candidates.iter().map(|Candidate { upload, owner, .. }| match (owner.index(), &upload.source.name) {
+            (Some(index), _) => roster.students()[index].id.clone(),
+            (None, name) if is_unique(name) => name.clone(),
+            (None, name) => {
+                let number = upload.source.number.clone().unwrap_or_else(|| upload.file_name());
+                let mut names = (1..).map(|nth| match nth {
+                    1 => format!("{name} ({number})"),
+                    _ => format!("{name} ({number}, {nth})"),
+                });
+                names.find(|name| taken.insert(name.clone())).unwrap_or_default()
+            }
+        });
+    names.collect()
+}

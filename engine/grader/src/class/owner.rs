@@ -1,0 +1,101 @@
+//! Finds the student of an upload on the roster.
+
+use std::collections::BTreeMap;
+
+use labkit_lab::report::Platform;
+use labkit_lab::{Text, text};
+
+use crate::download::Upload;
+use crate::roster::{Match, Receipt, Roster, Student};
+
+#[derive(Debug)]
+pub(super) enum Owner {
+    /// The student's index on the roster.
+    Known(usize, Evidence),
+    /// The reason, which continues a sentence that starts with the upload's name.
+    Unknown(Text),
+}
+
+/// How a student was identified, from the weakest to the strongest evidence.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Evidence {
+    /// The id in the submission. It only chooses among namesakes, or identifies an anonymous upload.
+    Claim,
+    Name,
+    Id,
+    /// The policy's `owners`.
+    Instructor,
+}
+
+impl Owner {
+    pub fn index(&self) -> Option<usize> {
+        match self {
+            Owner::Known(index, _) => Some(*index),
+            Owner::Unknown(_) => None,
+        }
+    }
+}
+
+/// Returns the name that identifies an upload in messages and in the policy: `Sora Han (70311)`.
+pub(super) fn label(upload: &Upload) -> String {
+    let name = &upload.source.name;
+    upload.source.number.as_ref().map_or_else(|| name.clone(), |number| format!("{name} ({number})"))
+}
+
+/// Returns the upload's row in a Moodle worksheet or in the grades of GitHub Classroom.
+pub(super) fn receipt<'a>(upload: &Upload, roster: &'a Roster) -> Option<&'a Receipt> {
+    let name = &upload.source.name;
+    match upload.source.platform {
+        Some(Platform::Moodle) => roster.receipt(upload.source.number.as_ref()?),
+        // A folder that is named after a student number is not a participant.
+        None if name.parse::<u64>().is_err() => roster.receipt(name),
+        _ => None,
+    }
+}
+
+pub(super) fn find(upload: &Upload, roster: &Roster, owners: &BTreeMap<String, String>) -> Owner {
+    let assigned = [upload.file_name(), label(upload)].into_iter().find_map(|name| owners.get(&name));
+    if let Some(index) = assigned.and_then(|id| roster.by_id(id)) {
+        return Owner::Known(index, Evidence::Instructor);
+    }
+    let source = &upload.source;
+    let found = match (receipt(upload, roster).and_then(|receipt| receipt.student), source.platform) {
+        (Some(index), _) => Match::Id(index),
+        (None, Some(Platform::Gradescope)) => roster.find(&upload.submitters[0]),
+        (None, Some(Platform::Canvas)) => {
+            let canvas_id = source.number.clone().unwrap_or_default();
+            roster.find(&Student { name: source.name.clone(), canvas_id, ..Student::default() })
+        }
+        (None, Some(Platform::Moodle) | None) => roster.find_label(&source.name),
+    };
+    match found {
+        Match::Id(index) => Owner::Known(index, Evidence::Id),
+        Match::Name(index) => Owner::Known(index, Evidence::Name),
+        Match::Unclear(namesakes) => by_claim(upload, roster, &namesakes),
+    }
+}
+
+fn by_claim(upload: &Upload, roster: &Roster, namesakes: &[usize]) -> Owner {
+    let is_anonymous = match upload.source.platform {
+        Some(Platform::Canvas) => upload.source.number.is_none(),
+        Some(Platform::Moodle) => upload.source.name == "Participant",
+        Some(Platform::Gradescope) | None => false,
+    };
+    if roster.students().is_empty() || (namesakes.is_empty() && !is_anonymous) {
+        return Owner::Unknown(text!("is not on the roster", "명단에 없습니다"));
+    }
+    let claimed = upload.survey().into_iter().find_map(|outline| roster.by_id(&outline.student?));
+    match claimed.filter(|index| is_anonymous || namesakes.contains(index)) {
+        Some(index) => Owner::Known(index, Evidence::Claim),
+        None if is_anonymous => Owner::Unknown(text!(
+            "is anonymous and contains no id from the roster",
+            "익명 제출물이고 명단에 있는 id도 적혀 있지 않습니다"
+        )),
+        None => {
+            let ids: Vec<&str> =
+                namesakes.iter().map(|index| roster.students()[*index].id.as_str()).collect();
+            let ids = ids.join(", ");
+            Owner::Unknown(text!("matches several students ({ids})", "이름이 같은 학생이 여럿입니다({ids})"))
+        }
+    }
+}

@@ -1,0 +1,270 @@
+//! Sorts the downloads of a whole course by lab. Platforms name them arbitrarily, so the submissions inside decide:
+//!
+//! ```text
+//! downloads/submissions (1).zip      a download: the submissions of a class for one lab
+//! downloads/kill-the-leader/         the submissions or the downloads for this lab
+//! downloads/kim/kill-the-leader/     the folder of a student, with any number of labs
+//! downloads/Grades-Lab 1.csv         a worksheet
+//! ```
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use labkit_lab::{Diagnostic, Text, text};
+
+use crate::download::{Download, Upload};
+use crate::gradebook::KnownLab;
+use crate::roster::Roster;
+
+/// The downloads of a course.
+#[derive(Debug, Default)]
+pub struct CourseDownloads {
+    /// The downloads of each lab, from the oldest to the newest.
+    pub by_lab: BTreeMap<String, Vec<Download>>,
+    /// Files that are neither submissions nor worksheets.
+    pub ignored: Vec<PathBuf>,
+    /// Folders and archives that cannot be graded.
+    pub warnings: Vec<Text>,
+}
+
+/// An entry of the folder that is not named after a lab.
+enum Content {
+    Class(Download),
+    OneStudent,
+    /// `stragglers/kim/submission.yaml` cannot be told from `kim/homework/submission.yaml`.
+    Either(Download),
+}
+
+impl CourseDownloads {
+    pub fn open(path: &Path, labs: &[KnownLab], roster: &Roster) -> io::Result<CourseDownloads> {
+        let Download { uploads, ignored } = Download::of_entries(path)?;
+        let mut course = CourseDownloads { ignored, ..CourseDownloads::default() };
+        let mut others = Vec::new();
+        for entry in oldest_first(uploads) {
+            let lab = labs.iter().find(|lab| lab.is_called(&entry.source.name));
+            match lab.map(|lab| (lab, Download::of_any_lab(&entry.path))) {
+                Some((lab, Ok(download))) => course.add_lab_folder(&lab.name, download, roster),
+                _ => others.push((content(&entry, labs, roster), entry)),
+            }
+        }
+        let count =
+            |wanted: fn(&Content) -> bool| others.iter().filter(|(content, _)| wanted(content)).count();
+        let has_only_students = course.by_lab.is_empty()
+            && count(|content| matches!(content, Content::Class(_))) == 0
+            && count(|content| matches!(content, Content::OneStudent)) * 2 > others.len();
+        let (mut students, mut extras) = (Vec::new(), Vec::new());
+        for (content, entry) in others {
+            match content {
+                Content::OneStudent => students.push(entry),
+                Content::Either(_) if has_only_students => students.push(entry),
+                Content::Class(download) | Content::Either(download) => {
+                    extras.extend(course.add_class(&entry, download, labs))
+                }
+            }
+        }
+        // Students also upload their earlier labs. Those must not replace what they submitted for these labs.
+        extras.retain(|(lab, _)| !course.by_lab.contains_key(lab));
+        extras.into_iter().for_each(|(lab, download)| course.add(&lab, download));
+        course.add_students(students, labs);
+        Ok(course)
+    }
+
+    /// Reads the Moodle worksheets and GitHub Classroom grades among the ignored files. Without another roster, they are
+    /// the roster.
+    pub fn read_receipts(&mut self, roster: &mut Roster) -> Result<(), Vec<Diagnostic>> {
+        let enrolls = roster.students().is_empty();
+        for path in std::mem::take(&mut self.ignored) {
+            let is_csv =
+                path.is_file() && path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("csv"));
+            let bytes = if is_csv { fs::read(&path).unwrap_or_default() } else { Vec::new() };
+            if !roster.add_receipts(&path.to_string_lossy(), &bytes, enrolls)? {
+                self.ignored.push(path);
+            }
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, lab: &str, mut download: Download) {
+        self.ignored.append(&mut download.ignored);
+        if !download.uploads.is_empty() {
+            self.by_lab.entry(lab.to_owned()).or_default().push(download);
+        }
+    }
+
+    /// Adds a folder that is named after a lab. It may contain a platform's downloads beside single submissions.
+    fn add_lab_folder(&mut self, lab: &str, folder: Download, roster: &Roster) {
+        let mut uploads = Vec::new();
+        for entry in oldest_first(folder.uploads) {
+            let inner = (!is_students(&entry, roster)).then(|| Download::of_any_lab(&entry.path));
+            match inner.and_then(Result::ok).filter(is_from_platform) {
+                Some(download) => self.add(lab, download),
+                None => uploads.push(entry),
+            }
+        }
+        self.add(lab, Download { uploads, ignored: folder.ignored });
+    }
+
+    /// Adds a download to the lab that most of its submissions are for. Returns the submissions for other labs, of
+    /// students who have uploaded several.
+    fn add_class(
+        &mut self,
+        entry: &Upload,
+        download: Download,
+        labs: &[KnownLab],
+    ) -> BTreeMap<String, Download> {
+        let contents: Vec<BTreeSet<&str>> =
+            download.uploads.iter().map(|upload| labs_in(upload, labs)).collect();
+        let votes = labs
+            .iter()
+            .map(|lab| (&lab.name, contents.iter().filter(|own| own.contains(&*lab.name)).count()));
+        let mut extras: BTreeMap<String, Download> = BTreeMap::new();
+        let Some((main, _)) = votes.max_by_key(|(_, count)| *count).filter(|(_, count)| *count > 0) else {
+            self.skip(entry);
+            return extras;
+        };
+        for (upload, own) in download.uploads.iter().zip(&contents) {
+            let is_deliberate = own.len() > 1 || upload.source.platform.is_none();
+            for lab in own.iter().filter(|lab| is_deliberate && **lab != main.as_str()) {
+                extras.entry((*lab).to_owned()).or_default().uploads.push(upload.clone());
+            }
+        }
+        self.add(main, download);
+        extras
+    }
+
+    /// Adds the students' own folders as the newest download of each lab that they contain.
+    fn add_students(&mut self, students: Vec<Upload>, labs: &[KnownLab]) {
+        let mut by_lab: BTreeMap<&str, Download> = BTreeMap::new();
+        for upload in students {
+            let own = labs_in(&upload, labs);
+            own.iter().for_each(|lab| by_lab.entry(*lab).or_default().uploads.push(upload.clone()));
+            if own.is_empty() {
+                self.skip(&upload);
+            }
+        }
+        by_lab.into_iter().for_each(|(lab, download)| self.add(lab, download));
+    }
+
+    fn skip(&mut self, entry: &Upload) {
+        let name = entry.file_name();
+        self.warnings.push(text!(
+            "{name} was skipped because no submission for a lab of this course was found in it; to see why, move it into a folder named after its lab",
+            "{name}: 이 강의의 실습 제출물을 찾지 못해 건너뜁니다. 이유를 보려면 실습 이름의 폴더에 넣으세요"
+        ));
+    }
+}
+
+/// Sorts `submissions.zip` before `submissions (2).zip`, and that before `submissions (10).zip`.
+fn oldest_first(mut entries: Vec<Upload>) -> Vec<Upload> {
+    entries.sort_by_cached_key(|entry| (entry.source.name.clone(), entry.file_name().len()));
+    entries
+}
+
+fn is_students(entry: &Upload, roster: &Roster) -> bool {
+    entry.source.platform.is_some() || roster.by_id(&entry.source.name).is_some()
+}
+
+fn is_from_platform(download: &Download) -> bool {
+    download.uploads.iter().any(|upload| upload.source.platform.is_some())
+}
+
+fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
+    let download = (!is_students(entry, roster)).then(|| Download::of_any_lab(&entry.path));
+    let Some(Ok(download)) = download else { return Content::OneStudent };
+    // `labkit submit` writes `submission.yaml`, by default in a folder named after the lab.
+    let is_own_work = |upload: &Upload| {
+        let name = &upload.source.name;
+        name.eq_ignore_ascii_case("submission") || labs.iter().any(|lab| lab.name == *name)
+    };
+    let with_submissions = download.uploads.iter().filter(|upload| !upload.survey().is_empty());
+    if is_from_platform(&download) {
+        Content::Class(download)
+    } else if download.uploads.iter().any(is_own_work)
+        || roster.find_label(&entry.source.name).index().is_some()
+    {
+        Content::OneStudent
+    } else if with_submissions.take(3).count() == 3 {
+        Content::Class(download)
+    } else {
+        Content::Either(download)
+    }
+}
+
+/// Returns the labs that a student's submissions name. For a damaged file, the name of its folder decides.
+fn labs_in<'a>(upload: &Upload, labs: &'a [KnownLab]) -> BTreeSet<&'a str> {
+    let find = |name: &str| labs.iter().find(|lab| lab.name == name).map(|lab| lab.name.as_str());
+    let outlines = upload.survey().into_iter();
+    outlines
+        .filter_map(|outline| outline.lab.as_deref().and_then(find).or_else(|| find(&outline.folder)))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Checks where the files go. `PATH=LAB` is a submission for that lab; the result lists `LAB:STUDENT`.
+    #[track_caller]
+    fn check(files: &[&str], expected: &[&str]) -> CourseDownloads {
+        let dir = tempfile::tempdir().unwrap();
+        for (name, lab) in files.iter().map(|file| file.split_once('=').unwrap()) {
+            fs::create_dir_all(dir.path().join(name).parent().unwrap()).unwrap();
+            fs::write(dir.path().join(name), format!("kind: Submission\nlab: {lab}\n")).unwrap();
+        }
+        let lab = |(name, number): (&str, &str)| KnownLab {
+            name: name.to_owned(),
+            number: number.to_owned(),
+            points_max: 1,
+        };
+        let labs = [("dns", "1.1"), ("web", "1.2")].map(lab);
+        let course = CourseDownloads::open(dir.path(), &labs, &Roster::default()).unwrap();
+        let found = course.by_lab.iter().flat_map(|(lab, downloads)| {
+            let uploads = downloads.iter().flat_map(|download| &download.uploads);
+            uploads.map(move |upload| format!("{lab}:{}", upload.source.name))
+        });
+        assert_eq!(found.collect::<Vec<_>>(), expected);
+        course
+    }
+
+    #[test]
+    fn a_download_belongs_to_the_lab_of_its_name_or_of_most_submissions() {
+        check(
+            &["1.1/kim/submission.yaml=web", "web/x/lee_703_1_a.yaml=web", "web/kim.yaml=web"],
+            &["dns:kim", "web:lee", "web:kim"],
+        );
+        let canvas = [
+            "a/kim_701_1_a.yaml=web",
+            "a/lee_702_2_a.yaml=web",
+            "a/ko_703_3_a.yaml=dns",
+            "late/han/submission.yaml=web",
+        ];
+        check(&canvas, &["web:kim", "web:ko", "web:lee", "web:han"]);
+    }
+
+    #[test]
+    fn a_students_folder_belongs_to_every_lab_in_it() {
+        let files = [
+            "kim/dns/submission.yaml=dns",
+            "kim/web/submission.yaml=",
+            "ko/homework/submission.yaml=web",
+            "lee/submission.yaml=dns",
+            "park/submission.yaml=other",
+        ];
+        let course = check(&files, &["dns:kim", "dns:lee", "web:kim", "web:ko"]);
+        assert!(course.warnings[0].en.starts_with("park was skipped"), "{course:?}");
+    }
+
+    #[test]
+    fn earlier_labs_in_an_upload_count_only_if_they_have_no_download() {
+        let both = [
+            "b/Kim_1_assignsubmission_file/dns/submission.yaml=dns",
+            "b/Kim_1_assignsubmission_file/web/submission.yaml=web",
+        ];
+        check(&both, &["dns:Kim", "web:Kim"]);
+        check(
+            &[both[0], both[1], "a/Lee_2_assignsubmission_file/submission.yaml=dns"],
+            &["dns:Lee", "web:Kim"],
+        );
+    }
+}

@@ -1,0 +1,256 @@
+//! Lists the submissions in a folder or ZIP file that was downloaded from a learning platform.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use labkit_lab::report::{Platform, Source};
+
+use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
+use crate::roster::Student;
+use crate::submission_files::file_tree::{Entry, EntryKind, FileTree};
+use crate::submission_files::names::{PlatformName, readable, student_of_file};
+use crate::submission_files::survey::{Outline, survey};
+use crate::submission_files::{UNSUPPORTED_ARCHIVES, has_submissions, is_submission, is_submission_file};
+
+/// Endings of files that count as submissions without a folder. The archive formats in `UNSUPPORTED_ARCHIVES` count,
+/// too; their reports name the problem.
+const SUBMISSION_ENDINGS: [&str; 5] = [".yaml", ".yml", ".yaml.txt", ".yml.txt", ".zip"];
+
+/// The content of a download.
+#[derive(Debug, Default)]
+pub struct Download {
+    pub(crate) uploads: Vec<Upload>,
+    /// Files that are not submissions.
+    pub ignored: Vec<PathBuf>,
+}
+
+/// The files of one student in a download.
+#[derive(Debug, Clone)]
+pub(crate) struct Upload {
+    pub source: Source,
+    /// A folder or a file, possibly within a ZIP file: `class.zip/kim`.
+    pub path: PathBuf,
+    /// The student's other files, if the platform saves the files of all students in one folder.
+    pub beside: Vec<OsString>,
+    /// The student as Gradescope describes them, followed by the other members of the group.
+    pub submitters: Vec<Student>,
+    /// A number of the platform that grows with every upload, or 0.
+    pub sequence: u64,
+}
+
+/// A folder that contains submissions, on disk or in a ZIP file.
+struct Folder {
+    /// Path on disk, which may lead into a ZIP file.
+    path: PathBuf,
+    tree: FileTree,
+    /// Path within `tree`.
+    at: PathBuf,
+    entries: Vec<Entry>,
+}
+
+/// Why a folder cannot be graded.
+#[derive(Debug)]
+pub enum ClassError {
+    Unreadable(io::Error),
+    /// A student was named, but the folder has the submissions of several.
+    SeveralStudents,
+    NoSubmissions,
+}
+
+impl From<io::Error> for ClassError {
+    fn from(error: io::Error) -> ClassError {
+        ClassError::Unreadable(error)
+    }
+}
+
+impl Download {
+    /// Finds the submissions in a folder or ZIP file: those of a class, or a single one. `student` names its student.
+    pub fn open(path: &Path, lab: &str, student: Option<&str>) -> Result<Download, ClassError> {
+        let folder = Folder::open(path)?;
+        if folder.is_single_submission(lab, student.is_some())? {
+            let source =
+                student.map_or_else(|| folder.source(), |student| named(&readable(student.as_ref())));
+            return Ok(Download { uploads: vec![Upload::new(source, folder.path)], ignored: Vec::new() });
+        }
+        if student.is_some() {
+            return Err(ClassError::SeveralStudents);
+        }
+        let download = folder.skip_outer_folders(lab)?.list()?;
+        if download.uploads.is_empty() { Err(ClassError::NoSubmissions) } else { Ok(download) }
+    }
+
+    /// Lists a folder or ZIP file, whatever labs it is for. Outer folders are skipped if they contain a whole class.
+    pub(crate) fn of_any_lab(path: &Path) -> io::Result<Download> {
+        Folder::open(path)?.skip_outer_folders("")?.list()
+    }
+
+    /// Lists a folder or ZIP file as it is.
+    pub(crate) fn of_entries(path: &Path) -> io::Result<Download> {
+        Folder::open(path)?.list()
+    }
+}
+
+impl Upload {
+    fn new(source: Source, path: PathBuf) -> Upload {
+        Upload { source, path, beside: Vec::new(), submitters: Vec::new(), sequence: 0 }
+    }
+
+    pub fn file_name(&self) -> String {
+        readable(self.path.file_name().unwrap_or_default())
+    }
+
+    pub fn survey(&self) -> Vec<Outline> {
+        survey(&self.path, &self.beside)
+    }
+}
+
+fn named(name: &str) -> Source {
+    Source { name: name.to_owned(), ..Source::default() }
+}
+
+impl Folder {
+    fn open(path: &Path) -> io::Result<Folder> {
+        let is_in_archive = path.ancestors().skip(1).any(Path::is_file);
+        let path = if is_in_archive { std::path::absolute(path)? } else { path.canonicalize()? };
+        let (mut tree, mut at, kind) = FileTree::of(&path)?;
+        if kind != EntryKind::Folder {
+            if !at.to_string_lossy().to_lowercase().ends_with(".zip") {
+                return Err(io::ErrorKind::NotADirectory.into());
+            }
+            tree = tree.archive(&at)?;
+            at = PathBuf::new();
+        }
+        let entries = tree.entries(&at)?;
+        Ok(Folder { path, tree, at, entries })
+    }
+
+    /// Whether the folder is a single submission. If the student is named, every folder without submissions counts as
+    /// one.
+    fn is_single_submission(&self, lab: &str, is_named: bool) -> io::Result<bool> {
+        Ok(is_submission(&self.tree, &self.at, lab)? || (is_named && !has_submissions(&self.tree, &self.at)?))
+    }
+
+    /// Returns the student in the name of a single submission.
+    fn source(&self) -> Source {
+        let name = self.path.file_name().map(readable).unwrap_or_else(|| "submission".to_owned());
+        match (PlatformName::of_folder(&name), &self.tree) {
+            (Some(parts), _) => parts.source,
+            (None, FileTree::Archive(_)) => named(student_of_file(&name)),
+            (None, FileTree::Folder(_)) => named(&name),
+        }
+    }
+
+    /// Skips outer folders that unpacking an archive has created.
+    fn skip_outer_folders(self, lab: &str) -> io::Result<Folder> {
+        let (mut path, mut at, mut entries) = (self.path.clone(), self.at.clone(), self.entries.clone());
+        while let [Entry { name, kind: EntryKind::Folder }] = entries.as_slice() {
+            path.push(name);
+            at.push(name);
+            entries = self.tree.entries(&at)?;
+            // Without a lab, a student's folder is recognized by any lab in it.
+            let mut folders = entries.iter().filter(|entry| entry.kind == EntryKind::Folder);
+            let second = folders.nth(1).filter(|_| lab.is_empty());
+            let lab = second.and_then(|entry| entry.name.to_str()).unwrap_or(lab);
+            let is_students =
+                PlatformName::of_folder(&readable(at.file_name().unwrap_or_default())).is_some();
+            if is_students || is_submission(&self.tree, &at, lab)? {
+                break;
+            }
+            if self.is_class(&at, &entries)? {
+                return Ok(Folder { path, tree: self.tree, at, entries });
+            }
+        }
+        Ok(self)
+    }
+
+    /// Whether a folder contains submissions of several students.
+    fn is_class(&self, at: &Path, entries: &[Entry]) -> io::Result<bool> {
+        let has_owner =
+            |entry: &Entry| entry.name == METADATA || PlatformName::of_file(&readable(&entry.name)).is_some();
+        let is_own = |entry: &&Entry| {
+            let is_archive = entry.name.to_string_lossy().to_lowercase().ends_with(".zip");
+            entry.kind == EntryKind::File
+                && (is_archive || is_submission_file(&self.tree, &at.join(&entry.name)))
+        };
+        Ok(entries.iter().any(has_owner)
+            || has_submissions(&self.tree, at)?
+            || entries.iter().filter(is_own).take(2).count() > 1)
+    }
+
+    /// Returns every submission with its student. A link counts as a submission, so that its student gets a report. The
+    /// worker refuses to read it.
+    fn list(&self) -> io::Result<Download> {
+        let gradescope = self.gradescope_metadata()?;
+        let (mut uploads, mut ignored) = (Vec::new(), Vec::new());
+        // A platform may save several files of one student beside each other. They are one submission.
+        let mut by_student: BTreeMap<(String, Option<String>), Upload> = BTreeMap::new();
+        for entry in self.entries.iter().filter(|entry| entry.name != METADATA) {
+            let (name, path) = (readable(&entry.name), self.path.join(&entry.name));
+            let is_folder = matches!(entry.kind, EntryKind::Folder | EntryKind::Link);
+            let of_gradescope =
+                gradescope.get(&name).map(|metadata| gradescope_uploads(metadata, &name, &path));
+            if let Some(group) = of_gradescope.filter(|group| !group.is_empty()) {
+                uploads.extend(group);
+            } else if is_folder {
+                let source =
+                    PlatformName::of_folder(&name).map_or_else(|| named(&name), |parts| parts.source);
+                uploads.push(Upload::new(source, path));
+            } else if let Some(PlatformName { source, upload: sequence, .. }) = PlatformName::of_file(&name) {
+                let upload = by_student.entry((source.name.clone(), source.number.clone()));
+                let upload = upload.and_modify(|upload| upload.beside.push(entry.name.clone()));
+                let upload = upload.or_insert_with(|| Upload::new(source, path));
+                upload.sequence = upload.sequence.max(sequence);
+            } else if entry.kind == EntryKind::File && has_submission_ending(&name) {
+                uploads.push(Upload::new(named(student_of_file(&name)), path));
+            } else {
+                ignored.push(path);
+            }
+        }
+        let mut uploads = without_text_fields(uploads);
+        uploads.extend(by_student.into_values());
+        Ok(Download { uploads, ignored })
+    }
+
+    fn gradescope_metadata(&self) -> io::Result<BTreeMap<String, Metadata>> {
+        let is_export =
+            |entry: &Entry| entry.name.to_string_lossy().starts_with("submission_") && entry.name != METADATA;
+        if !self.entries.iter().any(|entry| entry.name == METADATA) || !self.entries.iter().any(is_export) {
+            return Ok(BTreeMap::new());
+        }
+        Metadata::parse(&self.tree.read(&self.at.join(METADATA), METADATA_MAX)?)
+    }
+}
+
+/// Returns the upload of each member of the group that has submitted a folder such as `submission_9001`.
+fn gradescope_uploads(metadata: &Metadata, folder: &str, path: &Path) -> Vec<Upload> {
+    let students = metadata.students();
+    let sequence = folder.rsplit('_').next().and_then(|number| number.parse().ok()).unwrap_or(0);
+    let upload = |(index, student): (usize, &Student)| {
+        let source = Source {
+            name: if student.name.is_empty() { student.id.clone() } else { student.name.clone() },
+            platform: Some(Platform::Gradescope),
+            number: Some(student.id.clone()),
+            late: false,
+            submitted: metadata.created_at.clone(),
+        };
+        let submitters = [&students[index..], &students[..index]].concat();
+        Upload { submitters, sequence, ..Upload::new(source, path.to_owned()) }
+    };
+    students.iter().enumerate().map(upload).collect()
+}
+
+/// Removes the folders that Moodle creates for its online text field, for students who have submitted files, too.
+fn without_text_fields(mut uploads: Vec<Upload>) -> Vec<Upload> {
+    let is_typed = |upload: &Upload| upload.file_name().contains("_assignsubmission_onlinetext");
+    let student = |upload: &Upload| (upload.source.name.clone(), upload.source.number.clone());
+    let with_files: BTreeSet<_> = uploads.iter().filter(|upload| !is_typed(upload)).map(student).collect();
+    uploads.retain(|upload| !is_typed(upload) || !with_files.contains(&student(upload)));
+    uploads
+}
+
+fn has_submission_ending(name: &str) -> bool {
+    let name = name.to_lowercase();
+    SUBMISSION_ENDINGS.iter().chain(&UNSUPPORTED_ARCHIVES).any(|ending| name.ends_with(ending))
+}

@@ -1,0 +1,175 @@
+//! `gradebook.csv` for spreadsheets, and `gradebook.json` for programs and for the next run.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use jiff::Timestamp;
+use labkit_lab::report::csv::{id_cell, line};
+use labkit_lab::{Language, Text, text};
+use serde::{Deserialize, Serialize};
+
+use super::{Change, Grade, Gradebook, KnownLab, Marks, Row, Rules, Status};
+use crate::results::write_private;
+use crate::roster::{Enrollment, Roster, Student};
+
+const JSON: &str = "gradebook.json";
+
+/// The content of `gradebook.json`.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct StoredGradebook {
+    pub has_policy: bool,
+    labs: Vec<StoredLab>,
+    students: Vec<Row>,
+    #[serde(skip_deserializing)]
+    changes: Vec<Change>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct StoredLab {
+    name: String,
+    title: Text,
+    points_max: u32,
+    weight: f64,
+    due: Option<Timestamp>,
+}
+
+impl StoredGradebook {
+    pub fn path(out: &Path) -> PathBuf {
+        out.join(JSON)
+    }
+
+    /// Reads the gradebook of an earlier run, if there is one.
+    pub fn read(out: &Path) -> io::Result<Option<StoredGradebook>> {
+        let path = StoredGradebook::path(out);
+        if path.is_file() { Ok(Some(serde_json::from_slice(&fs::read(path)?)?)) } else { Ok(None) }
+    }
+
+    pub fn labs(&self) -> impl Iterator<Item = KnownLab> {
+        self.labs.iter().map(|lab| KnownLab {
+            name: lab.name.clone(),
+            number: String::new(),
+            points_max: lab.points_max,
+        })
+    }
+
+    pub fn marks(&self) -> Marks {
+        Marks::of_rows(self.labs.iter().map(|lab| lab.name.as_str()), &self.students)
+    }
+
+    /// Returns the students who were on a roster.
+    pub fn listed_students(&self) -> impl Iterator<Item = &Student> {
+        self.students
+            .iter()
+            .map(|row| &row.student)
+            .filter(|student| student.enrollment != Enrollment::Unlisted)
+    }
+}
+
+impl Gradebook {
+    /// Writes the gradebook, and returns its CSV file followed by the files for the learning platforms.
+    pub fn write(
+        &self,
+        out: &Path,
+        roster: &Roster,
+        rules: &Rules,
+        changes: &[Change],
+        language: Language,
+    ) -> io::Result<Vec<PathBuf>> {
+        let mut files =
+            vec![(out.join("gradebook.csv"), format!("\u{feff}{}", self.table(id_cell, language)))];
+        let exports = self.exports(roster, rules, language).into_iter();
+        files.extend(exports.map(|(name, text)| (out.join("import").join(name), text)));
+        for (path, text) in &files {
+            fs::create_dir_all(path.parent().unwrap_or(out))?;
+            write_private(path, text)?;
+        }
+        // Written last, so that a run that fails here reports the same changes again.
+        write_private(&StoredGradebook::path(out), &self.to_json(rules, changes))?;
+        Ok(files.into_iter().map(|(path, _)| path).collect())
+    }
+
+    pub fn to_json(&self, rules: &Rules, changes: &[Change]) -> String {
+        let labs = self.labs.iter().map(|lab| StoredLab {
+            name: lab.class.lab.clone(),
+            title: lab.class.title.clone(),
+            points_max: lab.class.points_max,
+            weight: lab.weight,
+            due: lab.due,
+        });
+        let (has_policy, students) = (rules.is_from_file, self.rows.clone());
+        let stored =
+            StoredGradebook { has_policy, labs: labs.collect(), students, changes: changes.to_vec() };
+        serde_json::to_string_pretty(&stored).expect("a gradebook is plain data") + "\n"
+    }
+
+    /// Formats the gradebook as CSV with one row per student and one column per lab.
+    pub fn to_csv(&self, language: Language) -> String {
+        self.table(str::to_owned, language)
+    }
+
+    fn table(&self, id: fn(&str) -> String, language: Language) -> String {
+        let labs = self.labs.iter().map(|lab| lab.class.lab.as_str());
+        let head =
+            ["student", "name", "email", "section"].into_iter().chain(labs).chain(["total_percent", "notes"]);
+        let mut out = line(&head.map(str::to_owned).collect::<Vec<_>>());
+        for row in &self.rows {
+            let Student { id: own, name, email, section, .. } = &row.student;
+            let mut cells = vec![id(own), name.clone(), email.clone(), id(section)];
+            cells.extend(row.grades.iter().map(|grade| grade.cell(1.0, "EX")));
+            cells.push(row.total_percent.map(|total| total.to_string()).unwrap_or_default());
+            cells.push(self.notes(row, language).join("; "));
+            out.push_str(&line(&cells));
+        }
+        out
+    }
+
+    /// Whether any student is on a roster.
+    pub(super) fn has_roster(&self) -> bool {
+        self.rows.iter().any(|row| row.student.enrollment != Enrollment::Unlisted)
+    }
+
+    /// Explains everything in a row that is not simply the points of a replay.
+    pub fn notes(&self, row: &Row, language: Language) -> Vec<String> {
+        let is_stranger = row.student.enrollment == Enrollment::Unlisted && self.has_roster();
+        let enrollment = is_stranger.then(|| language.pick("not on the roster", "명단에 없음").to_owned());
+        let grades = self.labs.iter().zip(&row.grades).filter_map(|(lab, grade)| {
+            let as_played = grade.submission.and_then(|index| lab.class.submissions[index].points_as_played);
+            let remarks = grade.remarks(as_played, language);
+            (!remarks.is_empty()).then(|| format!("{}: {}", lab.class.lab, remarks.join(", ")))
+        });
+        enrollment.into_iter().chain(grades).collect()
+    }
+}
+
+impl Grade {
+    /// Formats the score on another scale. The cell is empty if there is no score.
+    pub(super) fn cell(&self, scale: f64, excused: &str) -> String {
+        match self.score {
+            Some(score) => super::rounded(score * scale).to_string(),
+            None if self.status == Status::Excused => excused.to_owned(),
+            None => String::new(),
+        }
+    }
+
+    fn remarks(&self, as_played: Option<u32>, language: Language) -> Vec<String> {
+        let (days, percent) = (self.days_late, self.penalty_percent);
+        let unit = if days == 1 { "day" } else { "days" };
+        let late = if percent > 0.0 {
+            text!("{days} {unit} late (-{percent}%)", "{days}일 지각(-{percent}%)")
+        } else {
+            text!("late", "지각")
+        };
+        let as_played = as_played.filter(|_| self.status == Status::Graded).map(|points| {
+            text!("{points} points with the variants of another id", "다른 id의 변형 값으로는 {points}점")
+        });
+        let status = (self.status != Status::Graded).then(|| self.status.word(language).to_owned());
+        let texts = (days > 0).then_some(late).into_iter().chain(as_played);
+        status
+            .into_iter()
+            .chain(texts.map(|text| text.for_language(language).to_owned()))
+            .chain(self.reason.clone())
+            .collect()
+    }
+}

@@ -1,0 +1,129 @@
+//! Parses times as instructors and platforms write them: `2026-10-05T23:59+09:00`, `2026-10-05 14:03:11.5 Z`,
+//! `Monday, 5 October 2026, 11:59 PM`, `2026년 10월 5일 오후 11:59`.
+
+use std::sync::LazyLock;
+
+use jiff::Zoned;
+use jiff::civil::{Date, DateTime, Time};
+use jiff::tz::{Offset, TimeZone};
+use regex::{Captures, Regex};
+
+/// The beginnings of each month's name in the languages of western Europe.
+const MONTHS: [&str; 12] = [
+    "jan jän ene gen",
+    "feb fév fev",
+    "mar mär maa",
+    "apr avr abr",
+    "may mai mag mei",
+    "jun juin giu",
+    "jul juil lug",
+    "aug aoû ago",
+    "sep set",
+    "oct okt ott out",
+    "nov",
+    "dec déc dez dic",
+];
+
+static CLOCK: LazyLock<Regex> = LazyLock::new(|| {
+    let clock = r"(?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(?::(?<second>[0-9]{2})(?:\.[0-9]+)?)?";
+    let zone = r"(?<utc>z|utc|gmt)?\s*(?:(?<sign>[+-])(?<hours>[0-9]{1,2}):?(?<minutes>[0-9]{2})?)?";
+    let pattern = format!(r"^(?<date>[^:]*?){clock}\s*(?<half>am|pm|오전|오후|uhr)?\s*{zone}$");
+    Regex::new(&pattern).expect("a constant")
+});
+
+/// A time that may lack its zone.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct WrittenTime {
+    civil: DateTime,
+    offset: Option<Offset>,
+}
+
+impl WrittenTime {
+    /// A date alone means its last minute. `10/5/2026` is refused, because it is ambiguous.
+    pub fn parse(text: &str) -> Option<WrittenTime> {
+        let text = text.trim().to_lowercase();
+        if !text.contains(':') {
+            return Some(WrittenTime { civil: date(&text)?.at(23, 59, 0, 0), offset: None });
+        }
+        let parts = CLOCK.captures(&text)?;
+        let number =
+            |name: &str| parts.name(name).and_then(|part| part.as_str().parse::<i8>().ok()).unwrap_or(0);
+        let half = parts.name("half").map_or(&parts["date"], |half| half.as_str());
+        let hour = match number("hour") {
+            hour @ 1..=11 if half == "pm" || half.contains("오후") => hour + 12,
+            12 if half == "am" || half.contains("오전") => 0,
+            hour => hour,
+        };
+        let day = date(&parts["date"])?;
+        let (day, hour) =
+            if (hour, number("minute")) == (24, 0) { (day.tomorrow().ok()?, 0) } else { (day, hour) };
+        let time = Time::new(hour, number("minute"), number("second"), 0).ok()?;
+        let seconds = i32::from(number("hours")) * 3600 + i32::from(number("minutes")) * 60;
+        Some(WrittenTime { civil: day.to_datetime(time), offset: offset(&parts, seconds).ok()? })
+    }
+
+    /// Returns `None` if neither the text nor the caller supplies a zone.
+    pub fn in_zone(self, default: Option<&TimeZone>) -> Option<Zoned> {
+        self.civil.to_zoned(self.offset.map(TimeZone::fixed).or_else(|| default.cloned())?).ok()
+    }
+}
+
+fn offset(parts: &Captures<'_>, seconds: i32) -> Result<Option<Offset>, jiff::Error> {
+    match parts.name("sign") {
+        Some(sign) => Offset::from_seconds(if sign.as_str() == "-" { -seconds } else { seconds }).map(Some),
+        None => Ok(parts.name("utc").map(|_| Offset::UTC)),
+    }
+}
+
+fn date(text: &str) -> Option<Date> {
+    let numbers = text.split(|c: char| !c.is_ascii_digit()).filter(|number| !number.is_empty());
+    let numbers: Vec<i16> = numbers.map(|number| number.parse().ok()).collect::<Option<_>>()?;
+    // The day of the week comes first, and may look like a month: `martes`.
+    let mut words = text.rsplit(|c: char| !c.is_alphabetic());
+    let month = words.find_map(|word| {
+        (1..).zip(MONTHS).find(|(_, names)| names.split(' ').any(|name| word.starts_with(name)))
+    });
+    let (year, month, day) = match (numbers.as_slice(), month) {
+        (&[year @ 1000..=9999, month, day], _) => (year, month, day),
+        (&[day, month, year @ 1000..=9999], _) if !text.contains(['/', '-']) => (year, month, day),
+        (&[day, year @ 1000..=9999] | &[year @ 1000..=9999, day], Some((month, _))) => (year, month, day),
+        _ => return None,
+    };
+    Date::new(year, month.try_into().ok()?, day.try_into().ok()?).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_spelling_of_a_time_gives_the_same_instant() {
+        let seoul = TimeZone::fixed(jiff::tz::offset(9));
+        let instant = |text| Some(WrittenTime::parse(text)?.in_zone(Some(&seoul))?.timestamp().to_string());
+        for text in [
+            "2026-10-06",
+            "2026-10-06 23:59",
+            "2026-10-06T14:59:00Z",
+            "2026-10-06T23:59+09:00",
+            "2026-10-06 14:59:00.861687000 Z",
+            "2026-10-06 14:59:00 UTC",
+            "2026-10-06 07:59:00 -0700",
+            "Tuesday, 6 October 2026, 11:59 PM",
+            "Oct 6, 2026 11:59pm",
+            "Dienstag, 6. Oktober 2026, 23:59",
+            "martes, 6 de octubre de 2026, 23:59",
+            "6.10.2026 23:59",
+            "2026년 10월 6일 화요일 오후 11:59",
+            "화요일, 6 10월 2026, 11:59 오후",
+        ] {
+            assert_eq!(instant(text).as_deref(), Some("2026-10-06T14:59:00Z"), "{text}");
+        }
+        assert_eq!(instant("6 October 2026, 12:00 AM"), instant("2026-10-05 24:00"));
+        for text in
+            ["10/6/2026 23:59", "2026-10-06 23:59 KST", "2026-02-30", "2026-10-06 25:00", "Friday", ""]
+        {
+            assert_eq!(instant(text), None, "{text}");
+        }
+        assert!(WrittenTime::parse("2026-10-06 23:59").unwrap().in_zone(None).is_none());
+    }
+}

@@ -1,0 +1,164 @@
+//! Reads the students of one roster file, and reports the rows that are invalid.
+
+use std::collections::BTreeMap;
+
+use labkit_lab::{Diagnostic, Text, text};
+
+use super::columns::{Columns, canvas_assignment, parse_points};
+use super::student::{Student, id_key};
+use super::table::{Record, SEPARATORS, Table};
+use super::worksheet::{Worksheet, participant};
+
+/// Maximum number of problems that are reported for a file.
+pub(super) const PROBLEMS_MAX: usize = 20;
+
+/// The content of a roster file.
+pub(super) struct RosterFile<'a> {
+    pub table: Table<'a>,
+    pub entries: Vec<RosterEntry>,
+    pub worksheet: Option<Worksheet>,
+    pub assignments: Vec<CanvasAssignment>,
+}
+
+/// The row of a student.
+pub(super) struct RosterEntry {
+    pub record: Record,
+    pub student: Student,
+    /// The participant number or repository that names the student's submission in a download.
+    pub submission: Option<String>,
+    pub submitted: Option<String>,
+}
+
+/// A column of Canvas's gradebook.
+#[derive(Debug, Clone)]
+pub(crate) struct CanvasAssignment {
+    /// The title and the id: `Lab 1 (4711)`.
+    pub header: String,
+    pub points_max: Option<f64>,
+}
+
+impl<'a> RosterFile<'a> {
+    pub fn read(file: &'a str, bytes: &[u8]) -> Result<RosterFile<'a>, Vec<Diagnostic>> {
+        let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
+        let (records, worksheet) = from_header(file, &table).ok_or_else(|| vec![no_header(file)])?;
+        let (header, rows) = (&records[0], &records[1..]);
+        let mut columns = Columns::of(header, rows);
+        if let Some(worksheet) = &worksheet {
+            // The participant number changes from assignment to assignment.
+            columns.number = columns.number.filter(|column| *column > 0);
+            columns.submitted = Some(worksheet.submitted_column());
+        }
+        let entries = rows.iter().filter(|row| columns.is_student(row)).map(|row| {
+            let filled = |column| Some(row.cell(column)).filter(|cell| !matches!(*cell, "" | "-"));
+            let submission = if worksheet.is_some() { participant(row) } else { filled(columns.repository) };
+            RosterEntry {
+                record: row.clone(),
+                student: columns.student(row),
+                submission: submission.map(str::to_owned),
+                submitted: filled(columns.submitted).map(str::to_owned),
+            }
+        });
+        let entries: Vec<RosterEntry> = entries.collect();
+        let problems = problems(&table, header, &columns, &entries);
+        if !problems.is_empty() {
+            return Err(problems);
+        }
+        let assignments = if columns.canvas_id.is_some() { assignments(header, rows) } else { Vec::new() };
+        Ok(RosterFile { table, entries, worksheet, assignments })
+    }
+}
+
+/// Returns the header and the rows below it, with the separator that yields the most known headers.
+fn from_header(file: &str, table: &Table<'_>) -> Option<(Vec<Record>, Option<Worksheet>)> {
+    let mut best = None;
+    for separator in SEPARATORS {
+        let mut records = table.records(separator);
+        if let Some(worksheet) = Worksheet::recognize(file, &records) {
+            return Some((records, Some(worksheet)));
+        }
+        let Some((header, known)) = Columns::find_header(&records) else { continue };
+        let quality = (known, records[header].cells.len());
+        if best.as_ref().is_none_or(|(other, _)| quality > *other) {
+            best = Some((quality, records.split_off(header)));
+        }
+    }
+    best.map(|(_, records)| (records, None))
+}
+
+fn no_header(file: &str) -> Diagnostic {
+    let message =
+        text!("the roster has no header that labkit recognizes", "명단에서 머리글을 찾지 못했습니다");
+    Diagnostic::of_file(file, message).with_help(text!(
+        "name the columns id, name and email; one of them is enough",
+        "열 이름을 학번, 이름, 이메일로 쓰세요. 셋 중 하나만 있어도 됩니다"
+    ))
+}
+
+fn assignments(header: &Record, rows: &[Record]) -> Vec<CanvasAssignment> {
+    let points = rows.iter().find(|row| row.cell(Some(0)) == "Points Possible");
+    let columns = header.cells.iter().enumerate().filter(|(_, header)| canvas_assignment(header).is_some());
+    let assignment = |(column, header): (usize, &String)| CanvasAssignment {
+        header: header.clone(),
+        points_max: points.and_then(|row| parse_points(row.cell(Some(column)))),
+    };
+    columns.map(assignment).collect()
+}
+
+fn problems(
+    table: &Table<'_>,
+    header: &Record,
+    columns: &Columns,
+    entries: &[RosterEntry],
+) -> Vec<Diagnostic> {
+    if entries.is_empty() {
+        return vec![table.problem(header, text!("the roster has no students", "명단에 학생이 없습니다"))];
+    }
+    let mut owners: BTreeMap<String, &RosterEntry> = BTreeMap::new();
+    let problems = entries.iter().filter_map(|entry| {
+        let student = &entry.student;
+        let ids = student.identifiers().chain([&student.id]).filter(|id| !id.is_empty());
+        let taken: Vec<_> = ids.map(|id| (id, *owners.entry(id_key(id)).or_insert(entry))).collect();
+        // A student who is in two sections has two rows.
+        let is_same = |other: &RosterEntry| {
+            let is_repeated = columns.has_ids() && other.student.name == student.name;
+            std::ptr::eq(other, entry) || (is_repeated && !other.student.contradicts(student))
+        };
+        let duplicate = || {
+            let (id, other) = taken.iter().find(|(_, other)| !is_same(other))?;
+            let line = table.problem(&other.record, Text::default()).line;
+            Some(text!(
+                "{id} also identifies the student in line {line}; give each student a unique id",
+                "{id}: {line}번째 줄의 학생과 겹칩니다. 학생마다 고유한 id가 필요합니다"
+            ))
+        };
+        Some(table.problem(&entry.record, row_problem(header, columns, entry).or_else(duplicate)?))
+    });
+    problems.take(PROBLEMS_MAX).collect()
+}
+
+fn row_problem(header: &Record, columns: &Columns, entry: &RosterEntry) -> Option<Text> {
+    let (student, number) = (&entry.student, &entry.student.number);
+    let is_rounded = number.split_once("E+").is_some_and(|(digits, _)| parse_points(digits).is_some());
+    let has_id = student.identifiers().next().is_some() || !student.canvas_id.is_empty();
+    // `readable` has escaped the line break.
+    if student.identifiers().chain([&student.name]).any(|cell| cell.contains("\\x0a")) {
+        Some(text!(
+            "a name or an id spans several lines; a closing quote may be missing",
+            "이름이나 id가 여러 줄에 걸쳐 있습니다. 닫는 따옴표가 빠졌는지 확인하세요"
+        ))
+    } else if entry.record.cells.iter().skip(header.cells.len()).any(|cell| !cell.is_empty()) {
+        Some(text!(
+            "the row has more cells than the header; put quotes around a name that contains a comma",
+            "머리글보다 칸이 많습니다. 쉼표가 든 이름은 따옴표로 감싸세요"
+        ))
+    } else if is_rounded {
+        Some(text!(
+            "a spreadsheet has rounded the id to {number}; export the roster again, or format the column as text",
+            "스프레드시트가 id를 {number}(으)로 반올림했습니다. 명단을 다시 내려받거나 열 서식을 텍스트로 바꾸세요"
+        ))
+    } else if entry.submission.is_none() && (student.id.is_empty() || (columns.has_ids() && !has_id)) {
+        Some(text!("the student has no id", "학생의 id가 없습니다"))
+    } else {
+        None
+    }
+}

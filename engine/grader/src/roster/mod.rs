@@ -1,0 +1,200 @@
+//! The students of a course, from the exports of Canvas, Moodle, Gradescope and GitHub Classroom, or from plain CSV
+//! files. Several files may describe the same student.
+//!
+//! - [`table`]: encodings and separators. [`columns`]: headers. [`worksheet`]: Moodle's grading worksheet.
+//! - [`mod@file`]: the students of one file. [`student`]: their identifiers.
+//!
+//! Invariant: a name never matches a student who has a different identifier of the same kind.
+
+mod columns;
+mod file;
+mod student;
+mod table;
+#[cfg(test)]
+mod tests;
+mod worksheet;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_lab::{Diagnostic, text};
+
+pub(crate) use columns::canvas_assignment;
+use file::{CanvasAssignment, PROBLEMS_MAX, RosterEntry, RosterFile};
+use student::name_keys;
+pub use student::{Enrollment, Student};
+pub(crate) use student::{id_key, is_same_alias};
+use worksheet::Worksheet;
+
+#[derive(Debug, Default)]
+pub struct Roster {
+    students: Vec<Student>,
+    by_id: BTreeMap<String, usize>,
+    by_canvas_id: BTreeMap<String, usize>,
+    by_name: BTreeMap<String, BTreeSet<usize>>,
+    /// By Moodle's participant number, or by the name of the repository in GitHub Classroom.
+    receipts: BTreeMap<String, Receipt>,
+    pub(crate) worksheets: Vec<Worksheet>,
+    pub(crate) canvas_assignments: Vec<CanvasAssignment>,
+}
+
+/// A platform's record of one submission.
+#[derive(Debug)]
+pub(crate) struct Receipt {
+    pub student: Option<usize>,
+    pub submitted: Option<String>,
+}
+
+/// The students who fit a description, as indexes.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Match {
+    Id(usize),
+    Name(usize),
+    /// Nobody, or several students with that name.
+    Unclear(Vec<usize>),
+}
+
+impl Roster {
+    /// Adds the students of a file.
+    pub fn add(&mut self, file: &str, bytes: &[u8]) -> Result<(), Vec<Diagnostic>> {
+        self.merge(RosterFile::read(file, bytes)?, true)
+    }
+
+    /// Reads a CSV file that was downloaded with the submissions. Returns `false` unless it is a Moodle worksheet or the
+    /// grades of GitHub Classroom. Its students are added only if `enrolls` is set.
+    pub fn add_receipts(&mut self, file: &str, bytes: &[u8], enrolls: bool) -> Result<bool, Vec<Diagnostic>> {
+        match RosterFile::read(file, bytes) {
+            Ok(read) if read.entries.iter().any(|entry| entry.submission.is_some()) => {
+                self.merge(read, enrolls).map(|()| true)
+            }
+            _ => Ok(false),
+        }
+    }
+
+    /// Adds the students of an earlier run whom no file lists. Returns their number.
+    pub fn keep_earlier<'a>(&mut self, students: impl Iterator<Item = &'a Student>) -> usize {
+        let is_missing =
+            |student: &&Student| self.by_id(&student.id).is_none() && self.find(student).index().is_none();
+        let missing: Vec<Student> = students.filter(is_missing).cloned().collect();
+        let count = missing.len();
+        for student in missing {
+            self.insert(Student { enrollment: Enrollment::ListedEarlier, ..student });
+        }
+        count
+    }
+
+    pub fn students(&self) -> &[Student] {
+        &self.students
+    }
+
+    fn merge(&mut self, file: RosterFile<'_>, enrolls: bool) -> Result<(), Vec<Diagnostic>> {
+        let (known_before, mut problems) = (self.students.len(), Vec::new());
+        for RosterEntry { record, student, submission, submitted } in file.entries {
+            let index = match self.find(&student) {
+                Match::Id(index) if are_different_people(&self.students[index], &student) => {
+                    let (id, name) = (&student.id, &self.students[index].name);
+                    let message = text!(
+                        "another roster gives the id {id} to {name}",
+                        "{id}: 다른 명단에서는 {name}의 id입니다"
+                    );
+                    problems.extend(
+                        (problems.len() < PROBLEMS_MAX).then(|| file.table.problem(&record, message)),
+                    );
+                    None
+                }
+                Match::Id(index) => Some(self.complete(index, student)),
+                // Within one file, equal names belong to different students.
+                Match::Name(index) if index < known_before => Some(self.complete(index, student)),
+                Match::Unclear(namesakes)
+                    if submission.is_some() && namesakes.iter().any(|i| *i < known_before) =>
+                {
+                    None
+                }
+                _ => (enrolls && !student.id.is_empty()).then(|| self.insert(student)),
+            };
+            self.receipts.extend(submission.map(|key| (key, Receipt { student: index, submitted })));
+        }
+        self.worksheets.extend(file.worksheet);
+        self.canvas_assignments.extend(file.assignments);
+        if problems.is_empty() { Ok(()) } else { Err(problems) }
+    }
+
+    fn insert(&mut self, student: Student) -> usize {
+        self.students.push(student);
+        self.complete(self.students.len() - 1, Student::default())
+    }
+
+    /// Adds the fields of another description to a student, and indexes them.
+    fn complete(&mut self, index: usize, other: Student) -> usize {
+        let student = &mut self.students[index];
+        // The identifier in GitHub Classroom is often a name.
+        let names = [student.name.as_str(), other.name.as_str(), student.mailbox()].map(name_keys);
+        let identifier = Some(&student.id).filter(|id| !id.contains(|c: char| c.is_ascii_digit()));
+        for key in names.into_iter().chain(identifier.map(|id| name_keys(id))).flatten() {
+            self.by_name.entry(key).or_default().insert(index);
+        }
+        for id in student.identifiers().chain(other.identifiers()).chain([&student.id]) {
+            self.by_id.entry(id_key(id)).or_insert(index);
+        }
+        student.complete(other);
+        if !student.canvas_id.is_empty() {
+            self.by_canvas_id.insert(student.canvas_id.clone(), index);
+        }
+        index
+    }
+
+    pub(crate) fn by_id(&self, id: &str) -> Option<usize> {
+        self.by_id.get(&id_key(id)).copied()
+    }
+
+    pub(crate) fn receipt(&self, submission: &str) -> Option<&Receipt> {
+        self.receipts.get(submission)
+    }
+
+    /// Finds a person by any identifier, else by name.
+    pub(crate) fn find(&self, person: &Student) -> Match {
+        let by_canvas_id = self.by_canvas_id.get(&person.canvas_id).copied();
+        if let Some(index) = by_canvas_id.or_else(|| person.identifiers().find_map(|id| self.by_id(id))) {
+            return Match::Id(index);
+        }
+        let keys = name_keys(&person.name);
+        let namesakes: BTreeSet<usize> =
+            keys.iter().filter_map(|key| self.by_name.get(key)).flatten().copied().collect();
+        let namesakes: Vec<usize> =
+            namesakes.into_iter().filter(|index| !self.students[*index].contradicts(person)).collect();
+        if let [index] = namesakes[..] { Match::Name(index) } else { Match::Unclear(namesakes) }
+    }
+
+    /// Finds the student in the name of a folder or file: `203177`, `Sora Han`, `203177_Sora Han`, or a repository such
+    /// as `lab-1-sorahan`.
+    pub(crate) fn find_label(&self, label: &str) -> Match {
+        if let Some(index) = self.by_id(label) {
+            return Match::Id(index);
+        }
+        let by_name = self.find(&Student { name: label.to_owned(), ..Student::default() });
+        if by_name != Match::Unclear(Vec::new()) {
+            return by_name;
+        }
+        let endings = label.match_indices('-').map(|(at, _)| &label[at + 1..]);
+        // Short parts are more likely the number of a lab or a copy.
+        let mut parts = endings.chain(label.split(['_', ' ', '-', '(', ')'])).filter(|part| part.len() > 2);
+        parts.find_map(|part| self.by_id(part)).map_or(by_name, Match::Name)
+    }
+}
+
+impl Match {
+    pub fn index(&self) -> Option<usize> {
+        match self {
+            Match::Id(index) | Match::Name(index) => Some(*index),
+            Match::Unclear(_) => None,
+        }
+    }
+}
+
+/// Whether two rows have only the number in common, as in two groups that are both numbered from 1. The name on a GitHub
+/// profile proves nothing.
+fn are_different_people(a: &Student, b: &Student) -> bool {
+    let is_named = |student: &Student| !student.name.is_empty() && student.github.is_empty();
+    let shared = a.identifiers().filter(|id| b.identifiers().any(|other| id_key(id) == id_key(other)));
+    let is_only_number = shared.map(String::as_str).eq([a.number.as_str()]);
+    is_only_number && is_named(a) && is_named(b) && name_keys(&a.name).is_disjoint(&name_keys(&b.name))
+}

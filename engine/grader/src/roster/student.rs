@@ -1,0 +1,147 @@
+//! A student's identifiers, and their comparison regardless of letter case, Unicode form and the order of names.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::char::is_combining_mark;
+
+/// Maximum number of words in a name whose order may vary.
+const WORDS_MAX: usize = 8;
+
+/// A person as a roster or a platform describes them. Unknown fields are empty.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Student {
+    /// Unique in the course: the first of the number, login, email address, GitHub user name, Canvas id and name.
+    pub id: String,
+    pub name: String,
+    /// The number or identifier that the school has assigned.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub number: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub login: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub email: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub github: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub canvas_id: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub section: String,
+    pub enrollment: Enrollment,
+}
+
+/// Whether a student is on the roster.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Enrollment {
+    Listed,
+    /// Only on the roster of an earlier run: a member of another group, or a student who has left the course.
+    ListedEarlier,
+    /// Known only from a submission.
+    #[default]
+    Unlisted,
+}
+
+impl Student {
+    /// Sets `id` from the other fields.
+    pub(crate) fn with_id(self) -> Student {
+        let id = self.identifiers().chain([&self.canvas_id, &self.name]).find(|id| !id.is_empty());
+        Student { id: id.cloned().unwrap_or_default(), ..self }
+    }
+
+    /// The identifiers that no other student can have.
+    pub(crate) fn identifiers(&self) -> impl Iterator<Item = &String> {
+        [&self.number, &self.login, &self.email, &self.github].into_iter().filter(|id| !id.is_empty())
+    }
+
+    /// The part of the email address before the `@`, which is often the login.
+    pub(super) fn mailbox(&self) -> &str {
+        self.email.split('@').next().unwrap_or_default()
+    }
+
+    /// Everything that the student may have passed to `labkit start --student`, with `id` first.
+    pub(crate) fn aliases(&self) -> Vec<String> {
+        let others = self.identifiers().map(String::as_str).chain([self.mailbox(), &self.name]);
+        let others = others.filter(|alias| !alias.is_empty() && *alias != self.id);
+        [self.id.as_str()].into_iter().chain(others).map(str::to_owned).collect()
+    }
+
+    /// Whether both have an identifier of the same kind, and it differs.
+    pub(super) fn contradicts(&self, other: &Student) -> bool {
+        let differ = |a: &str, b: &str| !a.is_empty() && !b.is_empty() && id_key(a) != id_key(b);
+        differ(&self.number, &other.number)
+            || differ(&self.login, &other.login)
+            || differ(&self.email, &other.email)
+            || differ(&self.github, &other.github)
+            || differ(&self.canvas_id, &other.canvas_id)
+    }
+
+    /// Fills the empty fields from another description of the same person.
+    pub(super) fn complete(&mut self, other: Student) {
+        let fields = [
+            (&mut self.name, other.name),
+            (&mut self.number, other.number),
+            (&mut self.login, other.login),
+            (&mut self.email, other.email),
+            (&mut self.github, other.github),
+            (&mut self.canvas_id, other.canvas_id),
+            (&mut self.section, other.section),
+        ];
+        fields.into_iter().filter(|(own, _)| own.is_empty()).for_each(|(own, value)| *own = value);
+    }
+}
+
+/// Normalizes an identifier. Leading zeros are ignored, because spreadsheets remove them.
+pub(crate) fn id_key(id: &str) -> String {
+    let id = id.trim().nfkc().collect::<String>().to_lowercase();
+    let is_number = id.bytes().all(|byte| byte.is_ascii_digit());
+    if is_number && !id.is_empty() { format!("0{}", id.trim_start_matches('0')) } else { id }
+}
+
+/// Returns a name without accents, blanks and punctuation, starting at each of its words. `Han, Sora`, `Sora Han` and
+/// Canvas's `hansora` have a key in common.
+pub(super) fn name_keys(name: &str) -> BTreeSet<String> {
+    let plain = name.nfkd().filter(|c| !is_combining_mark(*c)).collect::<String>().to_lowercase();
+    let words: Vec<&str> =
+        plain.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    let firsts = 0..words.len().min(WORDS_MAX);
+    firsts.map(|first| [&words[first..], &words[..first]].concat().concat()).collect()
+}
+
+/// Whether two texts are spellings of the same identifier or name.
+pub(crate) fn is_same_alias(a: &str, b: &str) -> bool {
+    // `2021-12` and `12-2021` are different students.
+    let is_name = |text: &str| !text.contains(|c: char| c.is_ascii_digit());
+    let without_hyphens = |text: &str| id_key(&text.replace('-', ""));
+    without_hyphens(a) == without_hyphens(b)
+        || (is_name(a) && is_name(b) && !name_keys(a).is_disjoint(&name_keys(b)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn spellings_of_an_id_or_a_name_are_the_same_alias() {
+        let decomposed: String = "한소라".nfd().collect();
+        for (a, b) in [
+            ("0012", "12"),
+            ("2021-12345", "202112345"),
+            ("Kim@School.example", " kim@school.example"),
+            ("２０３", "203"),
+            ("Han, Sora", "Sora Han"),
+            ("hansora", "Sora Han"),
+            ("José Núñez", "NUNEZ Jose"),
+            ("소라 한", &decomposed),
+        ] {
+            assert!(is_same_alias(a, b), "{a} and {b}");
+        }
+        for (a, b) in
+            [("120", "12"), ("2021-12", "12-2021"), ("Sora Han", "Sora Ha"), ("한소라", "한소리"), ("", "0")]
+        {
+            assert!(!is_same_alias(a, b), "{a} and {b}");
+        }
+    }
+}

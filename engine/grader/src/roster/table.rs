@@ -1,0 +1,83 @@
+//! Reads a CSV file as Excel saves it in any locale: in any encoding, and with commas, semicolons or tabs.
+
+use std::sync::Arc;
+
+use chardetng::EncodingDetector;
+use encoding_rs::{EUC_KR, Encoding};
+use labkit_lab::{Diagnostic, Text, decode, text};
+
+/// Separators of cells. Excel uses `;` where the comma is the decimal separator, and a tab for "Unicode Text".
+pub(super) const SEPARATORS: [u8; 3] = [b';', b'\t', b','];
+
+/// The text of a CSV file.
+pub(super) struct Table<'a> {
+    file: &'a str,
+    text: Arc<str>,
+}
+
+/// A row with its trimmed cells.
+#[derive(Debug, Clone)]
+pub(super) struct Record {
+    /// Position in the text, in bytes.
+    start: usize,
+    pub cells: Vec<String>,
+}
+
+impl Record {
+    /// Returns the empty text for a column that the table or the row lacks.
+    pub fn cell(&self, column: Option<usize>) -> &str {
+        column.and_then(|column| self.cells.get(column)).map_or("", String::as_str)
+    }
+}
+
+impl<'a> Table<'a> {
+    pub fn decode(file: &'a str, bytes: &[u8]) -> Result<Table<'a>, Diagnostic> {
+        if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
+            let message =
+                text!("this is a workbook, not a CSV file", "CSV 파일이 아니라 엑셀 통합 문서입니다");
+            let help = text!("save it as \"CSV UTF-8\"", "\"CSV UTF-8\" 형식으로 저장하세요");
+            return Err(Diagnostic::of_file(file, message).with_help(help));
+        }
+        let is_unicode = Encoding::for_bom(bytes).is_some() || std::str::from_utf8(bytes).is_ok();
+        let text =
+            if is_unicode { decode(file, bytes) } else { decode(file, from_code_page(bytes).as_bytes()) };
+        Ok(Table { file, text: text?.into() })
+    }
+
+    /// Returns the rows that are not empty.
+    pub fn records(&self, separator: u8) -> Vec<Record> {
+        let mut builder = csv::ReaderBuilder::new();
+        builder.has_headers(false).flexible(true).delimiter(separator);
+        // Reading cannot fail: the text is UTF-8 in memory, and rows may differ in length.
+        let records = builder.from_reader(self.text.as_bytes()).into_records().flatten().map(|record| {
+            let start = record.position().and_then(|position| usize::try_from(position.byte()).ok());
+            Record {
+                start: start.unwrap_or(0),
+                cells: record.iter().map(|cell| cell.trim().to_owned()).collect(),
+            }
+        });
+        records.filter(|record| record.cells.iter().any(|cell| !cell.is_empty())).collect()
+    }
+
+    /// Creates a diagnostic that shows a row.
+    pub fn problem(&self, record: &Record, message: Text) -> Diagnostic {
+        // The position of a row includes the empty lines before it.
+        let rest = self.text[record.start..].trim_start_matches('\n');
+        let start = self.text.len() - rest.len();
+        Diagnostic::new(self.file, &self.text, start..start + rest.find('\n').unwrap_or(rest.len()), message)
+    }
+}
+
+/// Decodes text in the code page of the computer that saved it. Korean is tried first, because a few names are too
+/// short for a reliable guess.
+fn from_code_page(bytes: &[u8]) -> String {
+    let is_paired = bytes.split(u8::is_ascii).all(|run| run.len().is_multiple_of(2));
+    let is_hangul = |text: &str| text.chars().all(|c| c.is_ascii() || matches!(c, '가'..='힣'));
+    let korean = EUC_KR.decode_without_bom_handling_and_without_replacement(bytes);
+    if let Some(text) = korean.filter(|text| is_paired && is_hangul(text)) {
+        return text.into_owned();
+    }
+    let mut detector = EncodingDetector::new();
+    detector.feed(bytes, true);
+    detector.guess(None, false).decode_without_bom_handling(bytes).0.into_owned()
+}

@@ -1,0 +1,71 @@
+//! Looks into a student's files without parsing them, to learn which labs they are for and who made them. The results
+//! only decide where a submission is sent; a worker process validates it.
+
+use std::ffi::OsString;
+use std::path::Path;
+
+use labkit_lab::decode;
+use labkit_sim::seed::fnv1a;
+
+use super::file_tree::FileTree;
+use super::{ARCHIVE_DEPTH_MAX, FILE_MAX, FoundFile, candidates, is_archive, list_files, walk};
+
+/// Maximum number of submissions, and of archives, that are read for one student.
+const READ_MAX: usize = 64;
+
+/// The main facts of a `submission.yaml`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Outline {
+    /// The name of the folder that contains the file.
+    pub folder: String,
+    pub lab: Option<String>,
+    /// The id that the student passed to `labkit start`.
+    pub student: Option<String>,
+    pub digest: u64,
+}
+
+/// Returns the submissions at a path. Files that cannot be read are skipped.
+pub fn survey(path: &Path, beside: &[OsString]) -> Vec<Outline> {
+    let (mut outlines, mut archives_left) = (Vec::new(), READ_MAX);
+    if let Ok((tree, files, _)) = list_files(path, beside) {
+        collect(&tree, &files, ARCHIVE_DEPTH_MAX, &mut archives_left, &mut outlines);
+    }
+    outlines
+}
+
+fn collect(
+    tree: &FileTree,
+    files: &[FoundFile],
+    depth: usize,
+    archives_left: &mut usize,
+    found: &mut Vec<Outline>,
+) {
+    let room = READ_MAX.saturating_sub(found.len());
+    found.extend(candidates(tree, files).into_iter().take(room).map(|file| outline(tree, file)));
+    for file in files.iter().filter(|file| depth > 0 && is_archive(file)) {
+        let Some(left) = archives_left.checked_sub(1) else { return };
+        *archives_left = left;
+        if let Ok(archive) = tree.archive(&file.at) {
+            let files = walk(&archive, Path::new("")).unwrap_or_default();
+            collect(&archive, &files, depth - 1, archives_left, found);
+        }
+    }
+}
+
+pub(super) fn outline(tree: &FileTree, file: &FoundFile) -> Outline {
+    let bytes = tree.read(&file.at, FILE_MAX).unwrap_or_default();
+    let text = decode("", &bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned());
+    let played = text.split_once("\nplayed:").map(|(_, played)| played);
+    Outline {
+        folder: file.folder().rsplit('/').next().unwrap_or_default().to_owned(),
+        lab: text.lines().find_map(|line| value(line.strip_prefix("lab:")?)),
+        student: played.and_then(|played| value(played.split_once("student:")?.1)),
+        digest: fnv1a(&bytes),
+    }
+}
+
+/// Returns the YAML scalar at the start of a text.
+fn value(text: &str) -> Option<String> {
+    let value = text.split(['\n', '#', ',', '}']).next()?.trim().trim_matches(['"', '\'']);
+    (!value.is_empty()).then(|| value.to_owned())
+}
