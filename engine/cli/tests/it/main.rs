@@ -29,6 +29,7 @@ mod reports;
 mod resume;
 mod running_lab;
 mod scripts;
+mod semester;
 mod submission_forms;
 mod up;
 mod usage;

@@ -54,7 +54,7 @@ fn right_submission(lab: &LabFolder, student: &str) -> String {
     format!("{HEAD}# 답\nanswers: {{number: \"{thousands},{rest}\"}}\n")
 }
 
-fn zipped(files: &[(&str, &[u8])]) -> Vec<u8> {
+pub fn zipped(files: &[(&str, &[u8])]) -> Vec<u8> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, bytes) in files {
         zip.start_file(*name, SimpleFileOptions::default()).unwrap();
