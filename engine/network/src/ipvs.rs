@@ -65,7 +65,11 @@ impl Ipvs {
         let persistent = balancer.server.persistent_seconds;
         let known = persistent
             .and_then(|seconds| real_servers.iter().find(|real| passage.is_recent(&list(real), seconds)));
-        let next = real_servers.iter().find(|real| Some(**real) > balancer.last).or(real_servers.first());
+        let next = match passage.endpoint {
+            Some(number) => real_servers.get(number),
+            None => real_servers.iter().find(|real| Some(**real) > balancer.last),
+        };
+        let next = next.or(real_servers.first());
         let Some(&real) = known.or(next) else {
             passage.add_step(TABLE, &title, String::new());
             return Some(Outcome::Refused);

@@ -41,6 +41,8 @@ struct State {
     /// Address of the node.
     address: Ipv4Addr,
     rng: Rng,
+    /// See [`Kernel::copy_selecting`].
+    endpoint: Option<usize>,
     /// Notified when the node ports change.
     observer: Option<Arc<Notify>>,
     volatile: Volatile,
@@ -66,7 +68,7 @@ impl Kernel {
     /// Creates the state of a node without rules. `address` is the node's own address.
     pub fn new(seed: Seed, node: &str, address: Ipv4Addr) -> Kernel {
         let rng = seed.stream(&format!("netfilter/{node}"));
-        let state = State { address, rng, observer: None, volatile: Volatile::default() };
+        let state = State { address, rng, endpoint: None, observer: None, volatile: Volatile::default() };
         Kernel { state: Arc::new(Mutex::new(state)) }
     }
 
@@ -153,7 +155,7 @@ impl Kernel {
 
     /// Passes the first packet of a connection through the rules.
     pub fn pass(&self, packet: Packet, origin: Origin, now: Timestamp) -> Walk {
-        let State { address, rng, volatile, .. } = &mut *self.locked();
+        let State { address, rng, endpoint, volatile, .. } = &mut *self.locked();
         let Volatile { proxy, with_host_ports, ipvs, recent, .. } = volatile;
         let mut passage = Passage {
             packet,
@@ -165,6 +167,7 @@ impl Kernel {
             bound: &proxy.bound,
             recent,
             rng,
+            endpoint: *endpoint,
         };
         let iptables = with_host_ports.as_deref().unwrap_or(&proxy.iptables);
         let hooks = Hooks { iptables, nftables: proxy.nftables.as_ref() };
@@ -181,6 +184,14 @@ impl Kernel {
     /// Returns a copy that predicts what this kernel will do with its next packets.
     pub fn copy(&self) -> Kernel {
         let state = self.locked().clone();
+        Kernel { state: Arc::new(Mutex::new(state)) }
+    }
+
+    /// Returns a copy whose services select the endpoint with this number, regardless of earlier packets. A number
+    /// past the last endpoint selects one of the others again.
+    pub fn copy_selecting(&self, endpoint: usize) -> Kernel {
+        let mut state = State { endpoint: Some(endpoint), ..self.locked().clone() };
+        state.volatile.recent.clear();
         Kernel { state: Arc::new(Mutex::new(state)) }
     }
 

@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 
 use jiff::Timestamp;
 use labkit_sim::seed::Rng;
+use rand::Rng as _;
 use serde::{Deserialize, Serialize};
 
 use crate::packet::Packet;
@@ -73,6 +74,8 @@ pub(crate) struct Passage<'a> {
     pub bound: &'a BTreeSet<Ipv4Addr>,
     pub recent: &'a mut RecentSources,
     pub rng: &'a mut Rng,
+    /// The number of the endpoint that a service selects, instead of a random one or the next one.
+    pub endpoint: Option<usize>,
 }
 
 impl Hook {
@@ -92,6 +95,20 @@ impl Passage<'_> {
     /// Whether the address belongs to the node itself.
     pub fn is_local(&self, address: Ipv4Addr) -> bool {
         address == self.node || address.is_loopback() || self.bound.contains(&address)
+    }
+
+    /// Selects one of a service's endpoints.
+    pub fn select<'e, T>(&mut self, endpoints: &'e [T]) -> &'e T {
+        let count = endpoints.len();
+        &endpoints[self.endpoint.map_or_else(|| self.rng.gen_range(0..count), |number| number % count)]
+    }
+
+    /// Whether a rule selects its endpoint, which is the first of the `remaining` ones.
+    pub fn selects_one_of(&mut self, remaining: u32) -> bool {
+        match self.endpoint {
+            Some(number) => remaining as usize == number + 1,
+            None => self.rng.gen_range(0..remaining) == 0,
+        }
     }
 
     pub fn add_step(&mut self, table: &str, chain: &str, rule: String) {

@@ -33,6 +33,11 @@ pub trait DnsContainer: Sync {
     fn print(&self, line: &str);
 
     fn send(&self, to: SocketAddrV4, message: Message) -> BoxFuture<'static, Result<Reply, ConnectError>>;
+
+    /// Whether the question must not affect the cache, the log or the order of later answers.
+    fn is_preview(&self) -> bool {
+        false
+    }
 }
 
 /// Answers by port and question, with the time at which they expire.
@@ -75,6 +80,9 @@ impl Plugins {
 
     pub async fn answer(&self, query: Query<'_>) -> Answer {
         let Some(server) = self.server(&query) else { return Answer::error(ResponseCode::Refused) };
+        if query.container.is_preview() {
+            return self.resolve(server, query, true).await;
+        }
         let (start, name) = (Instant::now(), &query.question.name);
         let mut answer = self.cached(server, query).await;
         let first = answer.records.iter().position(|record| matches!(record.data, RecordData::A(_)));

@@ -1,7 +1,5 @@
 //! Passes a packet through the chains of iptables.
 
-use rand::Rng as _;
-
 use super::{Match, TableName, Tables, Target};
 use crate::passage::{Outcome, Passage};
 
@@ -64,7 +62,7 @@ fn matches(one: &Match, passage: &mut Passage<'_>) -> bool {
         Match::ExternalSource { pods } => !pods.contains(&packet.source) && !passage.is_local(packet.source),
         Match::Marked(wanted) => passage.is_marked == *wanted,
         Match::State(state) => *state == "NEW",
-        Match::Random { of } => passage.rng.gen_range(0..*of) == 0,
+        Match::Random { of } => passage.selects_one_of(*of),
         Match::Recent { list, seconds } => passage.is_recent(list, *seconds),
         Match::RecordRecent { list } => {
             passage.record_source(list);

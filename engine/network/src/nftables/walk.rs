@@ -3,7 +3,6 @@
 use std::net::SocketAddrV4;
 
 use ipnet::Ipv4Net;
-use rand::Rng as _;
 
 use super::table::{Chain, Element, Rule, Statement, Table, Verdict};
 use crate::passage::{Hook, Outcome, Passage};
@@ -76,11 +75,11 @@ impl Table {
                 }
                 Statement::Dnat(to) => next = redirect(passage, to),
                 Statement::RandomDnat(all) => {
-                    let to = &all[passage.rng.gen_range(0..all.len())];
+                    let to = passage.select(all);
                     next = redirect(passage, to);
                 }
                 Statement::RandomGoto(all) => {
-                    next = Next::Verdict(Verdict::Goto(all[passage.rng.gen_range(0..all.len())].clone()));
+                    next = Next::Verdict(Verdict::Goto(passage.select(all).clone()));
                 }
                 Statement::Reject => next = Next::End(Outcome::Refused),
                 Statement::Verdict(verdict) => next = Next::Verdict(verdict.clone()),
