@@ -26,6 +26,9 @@ pub use config::NodeConfig;
 pub use kubelet::run_kubelet;
 pub use kubelet_call::KUBELET_PORT;
 pub use labkit_images::{Catalogue, Image};
-pub use machine::{LogError, LogOptions, Machine, SessionError, SessionOptions, streaming_reply};
+pub use machine::{
+    LogError, LogOptions, Machine, PodContainer, PreviewSockets, SessionError, SessionOptions,
+    streaming_reply,
+};
 pub use system_files::SystemFiles;
 pub use usage::{ContainerUsage, ResourceMetrics, Usage};

@@ -29,6 +29,9 @@ pub struct ProcessContext {
     pub ids: (i64, i64),
     /// Whether the process runs on a terminal.
     pub is_terminal: bool,
+    /// Whether the process works on a copy of its container, for a check. It must not wait for time to pass, and a
+    /// server must not change its own state.
+    pub is_preview: bool,
     /// Signals each Ctrl-C.
     pub interrupts: watch::Receiver<()>,
     /// The container's processes.
@@ -84,6 +87,7 @@ impl ProcessContext {
             working_directory: "/".to_owned(),
             ids: (0, 0),
             is_terminal: false,
+            is_preview: false,
             interrupts: watch::channel(()).1,
             processes: Processes::default(),
             main_output: Sink::Null,
@@ -95,6 +99,11 @@ impl ProcessContext {
 
     pub fn now(&self) -> Timestamp {
         self.component.world().clock().now()
+    }
+
+    /// Lets time pass. A preview only lets other tasks run.
+    pub(crate) async fn sleep(&self, duration: Duration) {
+        if self.is_preview { tokio::task::yield_now().await } else { tokio::time::sleep(duration).await }
     }
 
     /// Returns the absolute path of a file.

@@ -98,6 +98,11 @@ pub(crate) fn make_missing_directories(
 }
 
 impl Mount {
+    /// Returns the mount of a copy of the volume.
+    pub fn copy(&self) -> Mount {
+        Mount { volume: self.volume.copy(), ..self.clone() }
+    }
+
     /// Converts a path of the container to the volume's path, if the path is in this mount.
     fn inner(&self, path: &str) -> Option<String> {
         let rest = path.strip_prefix(&self.path)?;
@@ -149,6 +154,12 @@ impl Files {
             Arc::make_mut(&mut self.mounts).push(mount);
         }
         Files { is_read_only, ..self }
+    }
+
+    /// Returns a copy of the root and of all volumes.
+    pub fn copy(&self) -> Files {
+        let mounts = Arc::new(self.mounts.iter().map(Mount::copy).collect());
+        Files { root: self.root.copy(), is_read_only: self.is_read_only, mounts }
     }
 
     /// Returns the files that are in no volume.

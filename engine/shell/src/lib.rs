@@ -43,7 +43,9 @@ pub use options::{OptionError, OptionSpec, Options, Word, flag_value};
 pub use processes::{Disposition, Process, Processes};
 pub use program::{Connection, Port, PortKind, Program, ProgramFn, ServeResult, program_fn};
 pub use signals::Signal;
-pub use sockets::{CLIENT_PORTS, ConnectError, Message, Reply, Sockets, page, query_value, response};
+pub use sockets::{
+    CLIENT_PORTS, ConnectError, Message, Reply, Sockets, page, preview_refusal, query_value, response,
+};
 pub use streams::{Io, Sink, Stdin, StreamError, for_terminal};
 pub use terminal::forward_input;
 pub use volume::{FileError, FileView, Volume, VolumeFiles};

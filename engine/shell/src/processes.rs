@@ -79,6 +79,18 @@ impl Processes {
         Some(Arc::new(Process { id, signals, processes: self.clone() }))
     }
 
+    /// Returns a table with the same entries. Signals to them do not reach the real processes.
+    pub fn copy(&self) -> Processes {
+        let table = self.locked();
+        let entry = |entry: &Entry| Entry {
+            info: entry.info.clone(),
+            signals: watch::Sender::new(Signals::default()),
+            task: None,
+        };
+        let running = table.running.iter().map(|(id, own)| (*id, entry(own))).collect();
+        Processes(Arc::new(Mutex::new(Table { last_id: table.last_id, running })))
+    }
+
     /// Sends a signal. Returns whether the process exists.
     pub fn signal(&self, id: u32, signal: Signal) -> bool {
         let signals = self.locked().running.get(&id).map(|entry| entry.signals.clone());

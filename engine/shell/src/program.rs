@@ -33,7 +33,7 @@ pub trait Program: Send + Sync {
         Vec::new()
     }
 
-    /// Answers a message to one of its ports.
+    /// Answers a message to one of its ports. If [`ProcessContext::is_preview`] is set, this must have no other effect.
     fn serve<'a>(&'a self, _message: Message, _connection: Connection<'a>) -> BoxFuture<'a, ServeResult> {
         Box::pin(async { Err(ConnectError::Refused) })
     }

@@ -67,7 +67,7 @@ impl ProcessContext {
     }
 
     /// Returns the addresses of a host. There are none if the name does not exist or no name server answers.
-    pub(crate) async fn addresses_of(&self, host: &str) -> Vec<Ipv4Addr> {
+    pub async fn addresses_of(&self, host: &str) -> Vec<Ipv4Addr> {
         match host.parse() {
             Ok(address) => vec![address],
             Err(_) => self.resolve(host).await.into_iter().map(|(address, _)| address).collect(),

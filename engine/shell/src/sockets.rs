@@ -55,6 +55,11 @@ pub fn page(code: u16, body: impl Into<String>) -> Reply {
     Reply::Http(response(code, content_type, body))
 }
 
+/// Returns the response of a server that cannot answer a request of a preview without side effects.
+pub fn preview_refusal() -> Reply {
+    page(501, "labkit: a check can connect to this server, but cannot send it requests\n")
+}
+
 /// Returns the first value of a query parameter; empty if it is missing.
 pub fn query_value(uri: &http::Uri, name: &str) -> String {
     let mut pairs = uri.query().unwrap_or_default().split('&').filter_map(|pair| pair.split_once('='));

@@ -200,6 +200,11 @@ impl Volume {
         copy
     }
 
+    /// Returns a copy with the same limit and views. Nobody is notified of its changes.
+    pub fn copy(&self) -> Volume {
+        Volume(Arc::new(Mutex::new(Tree { changed: None, ..self.locked().clone() })))
+    }
+
     pub fn node(&self, path: &str) -> Option<Node> {
         self.locked().node(path)
     }

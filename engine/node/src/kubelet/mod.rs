@@ -125,6 +125,7 @@ pub fn run_kubelet(client: Client, machine: Machine) -> BoxFuture<'static, ()> {
         labkit_sim::spawn(answer_calls(kubelet.clone(), pods.store(), evict.clone()));
         let mut workers = PodWorkers::new(kubelet.clone());
         workers.run_until_synced(&pods, &mut runtime).await;
+        kubelet.machine.set_pod_objects(pods.store());
         for (uid, pod) in kubelet.machine.pods() {
             let is_in_api = pods.store().list().iter().any(|known| known.metadata.uid.as_ref() == Some(&uid));
             if !is_in_api && !workers.has(&uid) {

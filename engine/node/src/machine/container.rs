@@ -44,7 +44,8 @@ impl ContainerHandle {
     pub fn files(&self) -> Option<Files> {
         let now = self.now();
         self.with(|container| {
-            let files = container.files.get_or_init(|| initial_files(container, now));
+            let files =
+                container.files.get_or_init(|| initial_files(container, container.mounts.clone(), now));
             files.root().signal_to(&self.machine.inner.usage_changed);
             files.clone()
         })
@@ -74,6 +75,7 @@ impl ContainerHandle {
             working_directory: container.settings.working_directory.clone(),
             ids: container.settings.ids,
             is_terminal: false,
+            is_preview: false,
             interrupts: container.console.interrupts.subscribe(),
             processes: container.processes.clone(),
             main_output: self.output(),
@@ -168,7 +170,7 @@ impl Program for StartedByShell {
 }
 
 /// Returns the initial file system, with the files that the kubelet creates and the volumes.
-fn initial_files(container: &Container, now: Timestamp) -> Files {
+pub(super) fn initial_files(container: &Container, mut mounts: Vec<Mount>, now: Timestamp) -> Files {
     let settings = &container.settings;
     let host = settings.environment.get("HOSTNAME").map_or("", String::as_str);
     let files = Files::new(now);
@@ -188,7 +190,6 @@ fn initial_files(container: &Container, now: Timestamp) -> Files {
     files.seed("/etc/resolv.conf", settings.resolv_conf.as_bytes(), now);
     files.seed("/etc/passwd", b"root:x:0:0:root:/root:/bin/sh\n", now);
     container.entrypoint.add_files(&files, now);
-    let mut mounts = container.mounts.clone();
     if !settings.termination_message_path.is_empty() {
         let volume = Volume::new(now);
         volume.write("/message", b"", false, now).expect("an empty volume has space");

@@ -10,12 +10,12 @@ use jiff::Timestamp;
 use labkit_client::{Body, Request, Response};
 use labkit_network::{ConnectError, Message, Packet, Reply};
 use labkit_pki::{Authority, LeafSpec};
-use labkit_shell::{Connection, Port, PortKind, Program, ServeResult, absolute};
+use labkit_shell::{Connection, Port, PortKind, Program, ServeResult, absolute, preview_refusal};
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
-use super::Machine;
 use super::container::ContainerHandle;
 use super::runtime::Container;
+use super::{Machine, PreviewSockets};
 use crate::kubelet_call::KUBELET_PORT;
 
 /// TTL of a packet that has passed no router.
@@ -71,6 +71,8 @@ impl Container {
 pub(super) struct Server {
     container: ContainerHandle,
     listener: Listener,
+    /// Set if the program answers in a copy of its container.
+    preview: Option<PreviewSockets>,
 }
 
 impl Server {
@@ -88,6 +90,7 @@ impl Server {
                 Some(Server {
                     container: ContainerHandle::new(machine, &pod.id.uid, &container.id),
                     listener,
+                    preview: None,
                 })
             })
         })
@@ -103,7 +106,11 @@ impl Server {
 
     async fn send(&self, message: Message, client: Option<Ipv4Addr>) -> ServeResult {
         let Listener { port, program, age } = &self.listener;
-        let context = self.container.context().ok_or(ConnectError::Refused)?;
+        let context = match &self.preview {
+            Some(sockets) => self.container.preview_context(sockets),
+            None => self.container.context(),
+        };
+        let context = context.ok_or(ConnectError::Refused)?;
         program.serve(message, Connection { client, port: port.number, age: *age, context: &context }).await
     }
 
@@ -137,9 +144,22 @@ impl Machine {
 
     /// Delivers a message to a port of this machine or one of its pods.
     pub fn receive<'a>(&'a self, packet: &'a Packet, message: Message) -> BoxFuture<'a, ServeResult> {
+        self.receive_in(None, packet, message)
+    }
+
+    /// Like [`Machine::receive`]. With `preview`, the server answers in a copy of its container.
+    pub fn receive_in<'a>(
+        &'a self,
+        preview: Option<PreviewSockets>,
+        packet: &'a Packet,
+        message: Message,
+    ) -> BoxFuture<'a, ServeResult> {
         Box::pin(async move {
             if self.is_for_kubelet(packet) {
-                return self.receive_at_kubelet(message).await;
+                return match message {
+                    Message::Http { has_tls: true, .. } if preview.is_some() => Ok(preview_refusal()),
+                    message => self.receive_at_kubelet(message).await,
+                };
             }
             if matches!(message, Message::Ping) {
                 return Ok(Reply::Pong { ttl: TTL });
@@ -147,6 +167,7 @@ impl Machine {
             let is_udp = matches!(message, Message::Datagram(_));
             let server =
                 Server::find(self, packet.destination, packet.port, is_udp).ok_or(ConnectError::Refused)?;
+            let server = Server { preview, ..server };
             match message {
                 Message::Connect => Ok(Reply::Connected),
                 Message::Http { has_tls, .. } if has_tls != server.has_tls() => Err(ConnectError::Reset),
@@ -176,7 +197,7 @@ impl Machine {
     /// Returns the certificates that a server presents for a TLS connection, as PEM, or an error with Go's text.
     /// `None` if the port is closed.
     pub fn certificates(&self, address: Ipv4Addr, port: u16) -> Option<Result<Vec<u8>, String>> {
-        let Server { container, listener } = Server::on_tcp(self, address, port)?;
+        let Server { container, listener, .. } = Server::on_tcp(self, address, port)?;
         Some(match listener.port.kind {
             PortKind::Tls(Some(path)) => {
                 let file = container.files()?.read(&absolute("/", &path));
@@ -194,13 +215,21 @@ impl Machine {
 
     /// Whether a process on the machine's own network listens on this TCP port of this address.
     pub fn listens_on(&self, address: Ipv4Addr, port: u16) -> bool {
-        let accepts = |open: Port| match open.kind {
-            PortKind::Component(bound) => open.number == port && (bound.is_unspecified() || bound == address),
-            kind => open.number == port && kind != PortKind::Udp,
-        };
-        if port == KUBELET_PORT && self.has_kubelet() {
-            return true;
-        }
+        (port == KUBELET_PORT && self.has_kubelet())
+            || self.has_component_at(address, port)
+            || self.has_host_port(port, |kind| matches!(kind, PortKind::Tcp | PortKind::Tls(_)))
+    }
+
+    /// Whether a component of the control plane listens on this port of this address.
+    pub fn has_component_at(&self, address: Ipv4Addr, port: u16) -> bool {
+        self.has_host_port(
+            port,
+            |kind| matches!(kind, PortKind::Component(bound) if bound.is_unspecified() || *bound == address),
+        )
+    }
+
+    fn has_host_port(&self, number: u16, is_wanted: impl Fn(&PortKind) -> bool) -> bool {
+        let accepts = |open: Port| open.number == number && is_wanted(&open.kind);
         let (now, state) = (self.world().clock().now(), self.locked());
         let running = state.pods.values().filter(|pod| pod.id.host_network).flat_map(|pod| pod.running());
         running.flat_map(|(container, _)| container.listeners(now)).any(|listener| accepts(listener.port))

@@ -11,7 +11,7 @@ use labkit_client::{Body, Chunk};
 use labkit_sim::watch;
 use tokio::sync::mpsc;
 
-use super::Machine;
+use super::{Machine, PodContainer};
 use labkit_shell::FileView;
 
 /// Maximum length of a line, as in containerd. A longer line becomes several lines.
@@ -248,6 +248,13 @@ impl Machine {
             return Ok(Body::Full(Bytes::from(bytes)));
         }
         Ok(Body::Stream(Box::pin(self.follow(uid, id, (text, next, left), options.timestamps))))
+    }
+
+    /// Returns the whole log of a container's current or previous run.
+    pub fn log_text(&self, container: &PodContainer, previous: bool) -> Result<String, LogError> {
+        let PodContainer { pod, name, .. } = container;
+        let (uid, id) = self.find_log(&pod.namespace, &pod.name, name, previous)?;
+        self.with_log(&uid, &id, |log| log.tail(None).0).ok_or(LogError::NoPod)
     }
 
     fn follow(

@@ -4,7 +4,7 @@
 use jiff::Timestamp;
 
 use super::{Machine, State};
-use labkit_shell::{Files, absolute};
+use labkit_shell::{Files, Volume, absolute};
 
 const PODS: &str = "/var/log/pods";
 const CONTAINERS: &str = "/var/log/containers";
@@ -46,10 +46,15 @@ impl State {
         if !self.shows_log_files {
             return;
         }
-        let files = &self.host_files;
-        for path in self.log_paths.drain(..) {
-            let _ = files.remove(&path, true);
+        for path in &self.log_paths {
+            let _ = self.host_files.remove(path, true);
         }
+        self.log_paths = self.add_log_files(&self.host_files, now);
+    }
+
+    /// Adds the log files of the current containers to a tree. Returns their links and directories.
+    pub(super) fn add_log_files(&self, files: &Volume, now: Timestamp) -> Vec<String> {
+        let mut paths = Vec::new();
         for directory in [PODS, CONTAINERS] {
             // The disk may be full.
             let _ = files.make_directories(directory, now);
@@ -64,9 +69,10 @@ impl State {
                 let _ = files
                     .add_view(&path, run.log.file(), now)
                     .and_then(|()| files.make_link(&link, &path, now));
-                self.log_paths.push(link);
+                paths.push(link);
             }
-            self.log_paths.push(directory);
+            paths.push(directory);
         }
+        paths
     }
 }

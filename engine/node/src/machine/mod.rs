@@ -9,6 +9,7 @@
 //! - `session`: `exec` and `attach`. `ports`: `port-forward`. `kubelet_port`: calls to the machine's kubelet.
 //! - `log`: container logs. `log_files`: the same as files of the machine.
 //! - `volumes`: the volumes of pods. `usage`: current resource usage.
+//! - `preview`: copies of containers and of the machine, in which checks run commands.
 //! - `host`: the machine itself: its files, its journal, and commands on it.
 
 mod addresses;
@@ -22,6 +23,7 @@ mod log;
 mod log_files;
 mod payload;
 mod ports;
+mod preview;
 mod process;
 mod runtime;
 mod session;
@@ -34,8 +36,9 @@ use std::sync::{Arc, Mutex, Once, OnceLock};
 
 use futures::future::BoxFuture;
 use jiff::Timestamp;
-use k8s_openapi::api::core::v1::PodStatus;
+use k8s_openapi::api::core::v1::{Pod, PodStatus};
 use labkit_api::ObjectKey;
+use labkit_client::Store;
 use labkit_network::Kernel;
 use labkit_sim::watch;
 use labkit_sim::{Component, ComponentState, RecordId, World};
@@ -49,6 +52,7 @@ use labkit_images::Catalogue;
 use labkit_shell::{Processes, Volume};
 pub use listeners::streaming_reply;
 pub use log::{LogError, LogOptions};
+pub use preview::{PodContainer, PreviewSockets};
 pub(crate) use runtime::{ContainerState, ContainerView, PodId, PodView, Settings, StoredImage};
 pub use session::{SessionError, SessionOptions};
 pub(crate) use volumes::{MountRequest, VolumeContent};
@@ -88,6 +92,8 @@ struct State {
     last_host_id: u32,
     /// The statuses that the kubelet last reported, by pod uid. Error messages of log requests use them.
     reported: BTreeMap<String, (ObjectKey, PodStatus)>,
+    /// The node's pods in the API, as a kubelet last received them.
+    pod_objects: Option<Store<Pod>>,
     subscribers: Vec<mpsc::UnboundedSender<RuntimeEvent>>,
     /// Files of the machine itself.
     host_files: Volume,
@@ -123,6 +129,7 @@ impl Machine {
             pods: BTreeMap::new(),
             last_host_id: 1000,
             reported: BTreeMap::new(),
+            pod_objects: None,
             subscribers: Vec::new(),
             host_files: Volume::new(world.clock().now()),
             booted: world.clock().now(),

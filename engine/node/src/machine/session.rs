@@ -106,7 +106,7 @@ impl Machine {
     }
 
     /// Returns a running container, and whether it has ended.
-    fn target(
+    pub(super) fn target(
         &self,
         namespace: &str,
         pod: &str,

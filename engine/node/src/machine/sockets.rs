@@ -56,7 +56,7 @@ impl MachineSockets {
         self.sender().filter(|sender| sender.has_host_network).map(|_| self.machine.kernel().clone())
     }
 
-    fn sender(&self) -> Option<Sender> {
+    pub fn sender(&self) -> Option<Sender> {
         let config = self.machine.config();
         match &self.uid {
             Some(uid) => sender(&config.name, self.machine.locked().pods.get(&**uid)?),

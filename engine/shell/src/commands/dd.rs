@@ -39,7 +39,7 @@ pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     };
     let (total, mut copied, mut code) = (block.saturating_mul(count), 0, 0);
     while copied < total
-        && let Some(chunk) = source.read(total - copied, copied).await
+        && let Some(chunk) = source.read(call, total - copied, copied).await
     {
         match sink.write(&chunk).await {
             Err(StreamError::Full) => {
@@ -114,11 +114,11 @@ fn open_output(call: &Call<'_>, name: Option<&str>) -> Result<Sink, String> {
 
 impl Source {
     /// Returns at most `left` bytes, or `None` at the end of the input.
-    async fn read(&self, left: u64, copied: u64) -> Option<Bytes> {
+    async fn read(&self, call: &Call<'_>, left: u64, copied: u64) -> Option<Bytes> {
         if let Source::Stream(stream) = self {
             return stream.chunk_at_most(usize::try_from(left).unwrap_or(usize::MAX)).await;
         }
-        tokio::time::sleep(Duration::from_millis(if copied < FAST_BYTES_MAX { 1 } else { 1000 })).await;
+        call.context.sleep(Duration::from_millis(if copied < FAST_BYTES_MAX { 1 } else { 1000 })).await;
         let mut chunk = vec![0; usize::try_from(left.min(CHUNK)).ok()?];
         if let (Source::Random, Some(component)) = (self, current_component()) {
             component.random(|random| random.fill_bytes(&mut chunk));

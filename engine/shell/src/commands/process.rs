@@ -84,7 +84,7 @@ async fn sleep(call: &Invocation<'_>) -> CommandResult {
     if whole >= SLEEP_MAX {
         return std::future::pending().await;
     }
-    tokio::time::sleep(whole).await;
+    call.shell.context.sleep(whole).await;
     Ok(0)
 }
 

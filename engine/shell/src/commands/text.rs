@@ -126,7 +126,7 @@ pub(super) async fn seq(call: &Call<'_>) -> CommandResult {
         next = number.checked_add(step).filter(|number| has_next(*number));
         let end = if next.is_some() { separator } else { "\n" };
         call.print(format!("{number:0width$}{end}")).await?;
-        yield_periodically(number).await;
+        yield_periodically(call, number).await;
     }
     Ok(0)
 }
@@ -139,14 +139,14 @@ pub(super) async fn yes(call: &Call<'_>) -> CommandResult {
     };
     loop {
         call.print(&line).await?;
-        tokio::time::sleep(std::time::Duration::from_millis(1)).await;
+        call.context.sleep(std::time::Duration::from_millis(1)).await;
     }
 }
 
 /// Sleeps after every thousandth number, so that a long sequence does not block other tasks.
-async fn yield_periodically(number: i64) {
+async fn yield_periodically(call: &Call<'_>, number: i64) {
     if number % 1000 == 0 {
-        tokio::time::sleep(std::time::Duration::from_millis(1)).await;
+        call.context.sleep(std::time::Duration::from_millis(1)).await;
     }
 }
 

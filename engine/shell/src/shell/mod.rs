@@ -96,6 +96,7 @@ impl Flow {
 impl Shell {
     pub fn new(context: ProcessContext, process: Arc<Process>) -> Shell {
         Shell {
+            pace: Pace::new(context.is_preview),
             context,
             main_process: process.id,
             process,
@@ -110,7 +111,6 @@ impl Shell {
             streams: None,
             is_replaced: false,
             is_in_trap: false,
-            pace: Pace::default(),
             depth: 0,
         }
     }

@@ -10,8 +10,12 @@ const STEP: Duration = Duration::from_millis(1);
 const STEP_MAX: Duration = Duration::from_millis(100);
 
 /// Counts the steps of a shell and its subshells: iterations, function calls, scripts and new processes.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Pace(Arc<Mutex<Steps>>);
+#[derive(Debug, Clone)]
+pub(super) struct Pace {
+    steps: Arc<Mutex<Steps>>,
+    /// No time passes in a preview. Its steps only yield, so that the caller can end an endless script.
+    is_preview: bool,
+}
 
 #[derive(Debug, Default)]
 struct Steps {
@@ -21,8 +25,15 @@ struct Steps {
 }
 
 impl Pace {
+    pub fn new(is_preview: bool) -> Pace {
+        Pace { steps: Arc::default(), is_preview }
+    }
+
     /// Waits if the previous step was less than [`STEP`] ago.
     pub async fn step(&self) {
+        if self.is_preview {
+            return tokio::task::yield_now().await;
+        }
         let delay = {
             let mut steps = self.locked();
             let is_due = steps.last.is_some_and(|last| last.elapsed() < STEP);
@@ -36,6 +47,6 @@ impl Pace {
     }
 
     fn locked(&self) -> std::sync::MutexGuard<'_, Steps> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.steps.lock().expect("no panic happens under this lock")
     }
 }

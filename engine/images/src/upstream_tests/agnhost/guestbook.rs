@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_shell::{
     Call, CommandResult, Connection, Message, Port, ProcessContext, Program, Reply, ServeResult, page,
-    query_value,
+    preview_refusal, query_value,
 };
 use serde_json::{Map, Value, json};
 
@@ -66,6 +66,7 @@ impl Program for Guestbook {
     fn serve<'a>(&'a self, message: Message, connection: Connection<'a>) -> BoxFuture<'a, ServeResult> {
         Box::pin(async move {
             match message {
+                Message::Http { .. } if connection.context.is_preview => Ok(preview_refusal()),
                 Message::Http { request, .. } => Ok(self.respond(request.uri(), connection.context).await),
                 message => answer_http(message, |_| not_found()),
             }

@@ -90,7 +90,9 @@ impl Netexec {
         let logged = if request.uri().query() == Some("") { path } else { target(request) };
         context.log(format!("{} GET {logged}", now.strftime("%Y/%m/%d %H:%M:%S")));
         let exit = |exit| {
-            self.exit.send_replace(Some(exit));
+            if !context.is_preview {
+                self.exit.send_replace(Some(exit));
+            }
             page(200, "")
         };
         match path {

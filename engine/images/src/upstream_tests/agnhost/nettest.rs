@@ -17,6 +17,7 @@ pub(super) fn start(subcommand: &Subcommand<'_>) -> Started {
         let mut answer = json!({"Hostname": connection.context.host_name()});
         match request.uri().path() {
             "/read" => answer["Received"] = received.clone(),
+            "/write" if connection.context.is_preview => {}
             "/write" => {
                 let body: Value = serde_json::from_slice(request.body()).unwrap_or_default();
                 let has_space = received.as_object().is_none_or(|sources| sources.len() < ENTRIES_MAX);

@@ -1,10 +1,11 @@
 //! The files of the machine itself, which `hostPath` volumes show to containers.
 
+use jiff::Timestamp;
 use labkit_sim::watch;
 
 use super::super::Machine;
 use crate::system_files::SystemFiles;
-use labkit_shell::{FileError, Files, absolute};
+use labkit_shell::{FileError, Files, Volume, absolute, parent};
 
 const BASH: &str = "/bin/bash";
 
@@ -55,32 +56,47 @@ impl Machine {
 
     /// Writes the files that every machine has, before the first session.
     pub(in crate::machine) fn write_usual_files(&self) {
+        self.inner.usual_files.call_once(|| {
+            let files = self.locked().host_files.clone();
+            self.add_usual_files(&files);
+        });
+    }
+
+    fn add_usual_files(&self, files: &Volume) {
         let (name, address) = (&self.config().name, self.config().internal_ip);
-        let files = [
+        let now = self.world().clock().now();
+        let usual = [
             ("/etc/hostname", format!("{name}\n")),
             ("/etc/hosts", format!("127.0.0.1\tlocalhost\n{address}\t{name}\n")),
             ("/etc/systemd/system/kubelet.service", KUBELET_UNIT.to_owned()),
         ];
-        self.inner.usual_files.call_once(|| {
-            for (path, content) in files {
-                // The disk may be full.
-                let _ = self.write_file(path, &content);
-            }
-        });
+        for (path, content) in usual {
+            // The disk may be full.
+            let _ = files
+                .make_directories(parent(path), now)
+                .and_then(|()| files.write(path, content.as_bytes(), false, now));
+        }
     }
 
     /// Returns the machine's files for a shell, with the files that only sessions need.
     pub(super) fn files_of_sessions(&self) -> Files {
         self.write_usual_files();
         self.show_log_files();
-        let now = self.world().clock().now();
-        let files = Files::of(self.locked().host_files.clone(), now);
-        if files.node(BASH).is_none() {
-            let written = files.write(BASH, b"exec sh \"$@\"\n", false, now);
-            // The disk may be full.
-            let _ = written.and_then(|()| files.set_mode(BASH, 0o755));
+        let root = self.locked().host_files.clone();
+        with_bash(root, self.world().clock().now())
+    }
+
+    /// Returns a copy of the files that a session would see.
+    pub(in crate::machine) fn copy_of_files(&self) -> Files {
+        let (now, state) = (self.world().clock().now(), self.locked());
+        let root = state.host_files.copy();
+        if !self.inner.usual_files.is_completed() {
+            self.add_usual_files(&root);
         }
-        files
+        if !state.shows_log_files {
+            state.add_log_files(&root, now);
+        }
+        with_bash(root, now)
     }
 
     /// Returns the machine's `/etc/hosts`.
@@ -107,4 +123,14 @@ impl Machine {
     pub(crate) fn file_changes(&self) -> watch::Receiver<()> {
         self.locked().host_files.changes()
     }
+}
+
+fn with_bash(root: Volume, now: Timestamp) -> Files {
+    let files = Files::of(root, now);
+    if files.node(BASH).is_none() {
+        let written = files.write(BASH, b"exec sh \"$@\"\n", false, now);
+        // The disk may be full.
+        let _ = written.and_then(|()| files.set_mode(BASH, 0o755));
+    }
+    files
 }

@@ -9,7 +9,7 @@ use labkit_sim::{ComponentState, watch};
 use super::super::Machine;
 use super::super::session::{Place, SessionOptions, exec};
 use super::programs::HostRuntime;
-use labkit_shell::{PATH_DEFAULT, ProcessContext, lazy_files};
+use labkit_shell::{Files, PATH_DEFAULT, ProcessContext, lazy_files};
 
 const HOME: &str = "/root";
 
@@ -39,20 +39,22 @@ impl Machine {
         let place = Place {
             component: component.clone(),
             ended: watch::channel(false).1,
-            context: Box::new(move |interrupts| Some(machine.host_context(is_terminal, interrupts))),
+            context: Box::new(move |interrupts| {
+                let context = machine.host_context(machine.files_of_sessions(), is_terminal);
+                Some(ProcessContext { interrupts, ..context })
+            }),
         };
         component.spawn(exec(place, command, options, served));
         Some(session)
     }
 
-    fn host_context(&self, is_terminal: bool, interrupts: watch::Receiver<()>) -> ProcessContext {
+    pub(in crate::machine) fn host_context(&self, files: Files, is_terminal: bool) -> ProcessContext {
         let name = self.config().name.as_str();
         let mut environment =
             BTreeMap::from([("HOME", HOME), ("HOSTNAME", name), ("PATH", PATH_DEFAULT), ("USER", "root")]);
         if is_terminal {
             environment.insert("TERM", "xterm");
         }
-        let files = self.files_of_sessions();
         let environment = environment.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
         let component = self.locked().component.clone();
         ProcessContext {
@@ -60,7 +62,6 @@ impl Machine {
             environment: Arc::new(environment.collect()),
             working_directory: HOME.to_owned(),
             is_terminal,
-            interrupts,
             processes: self.inner.host_processes.clone(),
             sockets: Arc::new(self.host_sockets()),
             runtime: Arc::new(HostRuntime { machine: self.clone(), container: None }),

@@ -56,7 +56,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
         }
         sent += 1;
         if !is_last {
-            tokio::time::sleep_until(sent_at + Duration::from_secs(interval)).await;
+            context.sleep(Duration::from_secs(interval).saturating_sub(sent_at.elapsed())).await;
         }
     }
     let received = times.len() as u64;

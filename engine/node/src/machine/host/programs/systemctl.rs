@@ -26,8 +26,7 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     let name = unit.trim_end_matches(".service");
     let unit = format!("{name}.service");
     let is_runtime = name == "containerd";
-    let exists =
-        is_runtime || machine.files_in(UNITS).iter().any(|(path, _)| path.ends_with(&format!("/{unit}")));
+    let exists = is_runtime || call.files().list(UNITS).is_ok_and(|units| units.contains(&unit));
     let is_active = is_runtime || (name == "kubelet" && machine.has_kubelet());
     match verb {
         "status" if !exists => failure(4, format!("Unit {unit} could not be found.")),

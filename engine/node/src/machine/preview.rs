@@ -1,0 +1,154 @@
+//! Copies of a container or of the machine, in which checks run commands. A process in a copy sees the current files and
+//! processes, but nothing that it does reaches the originals.
+
+use std::sync::Arc;
+
+use k8s_openapi::api::core::v1::Pod;
+use labkit_api::ObjectKey;
+use labkit_api::selector::LabelSelector;
+use labkit_client::Store;
+use labkit_network::Sender;
+use labkit_shell::{
+    Call, CommandResult, Files, Mount, ProcessContext, Program, Runtime, Sink, Sockets, lazy_files,
+    program_fn,
+};
+use labkit_sim::{ComponentState, watch};
+
+use super::Machine;
+use super::container::{ContainerHandle, initial_files};
+
+/// Selects the container of `kubectl logs` and `kubectl exec`.
+const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
+
+/// The installed programs that change nothing, each with the subcommands that this is limited to.
+const READ_ONLY: &[(&str, Option<&[&str]>)] = &[
+    ("crictl", Some(&["image", "images", "img", "inspect", "logs", "pods", "ps"])),
+    ("iptables-save", None),
+    ("ipvsadm", None),
+    ("nft", None),
+    ("ps", None),
+    ("ss", None),
+    ("systemctl", Some(&["is-active", "status"])),
+];
+
+/// A shell's exit code for a program that it cannot execute.
+const CANNOT_EXECUTE: i32 = 126;
+
+/// Creates the sockets of a process in a copy.
+pub type PreviewSockets = Arc<dyn Fn(Sender) -> Arc<dyn Sockets> + Send + Sync>;
+
+/// A container of a pod that is assigned to a node. It may not have started.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct PodContainer {
+    pub pod: ObjectKey,
+    pub name: String,
+    pub node: String,
+}
+
+impl Machine {
+    /// Keeps the kubelet's pods, so that [`Machine::find_containers`] needs neither the kubelet nor the API.
+    pub(crate) fn set_pod_objects(&self, pods: Store<Pod>) {
+        self.locked().pod_objects = Some(pods);
+    }
+
+    /// Returns the named or the default container of each pod of a namespace that matches and is not being deleted.
+    pub fn find_containers(
+        &self,
+        namespace: &str,
+        labels: &LabelSelector,
+        name: Option<&str>,
+    ) -> Vec<PodContainer> {
+        let pods = self.locked().pod_objects.as_ref().map(|pods| pods.list_in(namespace)).unwrap_or_default();
+        let container = |pod: &Arc<Pod>| {
+            let metadata = &pod.metadata;
+            if metadata.deletion_timestamp.is_some()
+                || !labels.matches(&metadata.labels.clone().unwrap_or_default())
+            {
+                return None;
+            }
+            let annotated = metadata.annotations.as_ref().and_then(|all| all.get(DEFAULT_CONTAINER));
+            let default = annotated.unwrap_or(&pod.spec.as_ref()?.containers.first()?.name);
+            Some(PodContainer {
+                pod: ObjectKey::new(namespace, metadata.name.as_deref()?),
+                name: name.unwrap_or(default).to_owned(),
+                node: self.config().name.clone(),
+            })
+        };
+        pods.iter().filter_map(container).collect()
+    }
+
+    /// Returns the context of a process in a copy of a container, or of the machine itself, and the sender of its
+    /// packets. Returns `None` if the original is not running.
+    pub fn preview(
+        &self,
+        container: Option<&PodContainer>,
+        sockets: &PreviewSockets,
+    ) -> Option<(ProcessContext, Sender)> {
+        if let Some(PodContainer { pod, name, .. }) = container {
+            let (handle, _) = self.target(&pod.namespace, &pod.name, name).ok()?;
+            return handle.preview_context(sockets).zip(handle.sockets().sender());
+        }
+        let is_on = self.locked().component.state() != ComponentState::Killed;
+        let sender = self.host_sockets().sender().filter(|_| is_on)?;
+        let context = self.host_context(self.copy_of_files(), false);
+        Some((detached(context, sockets(sender.clone())), sender))
+    }
+}
+
+impl ContainerHandle {
+    /// Returns the context of a process in a copy of the container. The files are copied when it first uses them.
+    pub(super) fn preview_context(&self, sockets: &PreviewSockets) -> Option<ProcessContext> {
+        let (handle, now) = (self.clone(), self.now());
+        let files = lazy_files(move || {
+            let copied = handle.with(|container| match container.files.get() {
+                Some(files) => files.copy(),
+                // Creating the original would set the dates of its files, and add mount points to its volumes.
+                None => initial_files(container, container.mounts.iter().map(Mount::copy).collect(), now),
+            });
+            copied.unwrap_or_else(|| Files::new(now))
+        });
+        Some(detached(ProcessContext { files, ..self.context()? }, sockets(self.sockets().sender()?)))
+    }
+}
+
+/// Replaces everything but the files through which a process could affect the original.
+fn detached(context: ProcessContext, sockets: Arc<dyn Sockets>) -> ProcessContext {
+    ProcessContext {
+        is_preview: true,
+        interrupts: watch::channel(()).1,
+        processes: context.processes.copy(),
+        main_output: Sink::Null,
+        log: Arc::new(|_, _| ()),
+        sockets,
+        runtime: Arc::new(ReadOnlyRuntime(context.runtime.clone())),
+        ..context
+    }
+}
+
+/// A program with its name.
+type Installed = (&'static str, Arc<dyn Program>);
+
+/// The programs of a container or a machine, of which only those in [`READ_ONLY`] run.
+struct ReadOnlyRuntime(Arc<dyn Runtime>);
+
+impl Runtime for ReadOnlyRuntime {
+    fn installed(&self) -> Vec<Installed> {
+        let guarded = |installed: Installed| {
+            (
+                installed.0,
+                program_fn(installed, |installed, call| Box::pin(run_if_read_only(installed, call))),
+            )
+        };
+        self.0.installed().into_iter().map(guarded).collect()
+    }
+}
+
+async fn run_if_read_only((name, program): &Installed, call: &Call<'_>) -> CommandResult {
+    let subcommand = call.arguments().iter().find(|word| !word.starts_with('-')).map_or("", String::as_str);
+    let refused = match READ_ONLY.iter().find(|(known, _)| known == name) {
+        Some((_, Some(allowed))) if !allowed.contains(&subcommand) => format!("{name} {subcommand}"),
+        Some(_) => return program.run(call).await,
+        None => (*name).to_owned(),
+    };
+    call.fail(CANNOT_EXECUTE, format!("labkit: a check cannot run {refused}\n")).await
+}
