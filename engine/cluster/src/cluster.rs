@@ -288,6 +288,11 @@ impl Cluster {
         &self.inner.requests
     }
 
+    /// Returns the groups in the newest certificate that the controller manager has issued to a user.
+    pub fn certified_groups(&self, user: &str) -> Vec<String> {
+        labkit_controllers::certified_groups(&self.inner.world, user)
+    }
+
     pub fn machine(&self, node: &str) -> Option<&Machine> {
         self.inner.machines.get(node)
     }

@@ -97,9 +97,13 @@ impl Topology for Inner {
 
 impl Inner {
     /// Returns the index of the API server with this address: 10.0.0.1 is the first one.
-    fn api_server_at(&self, address: Ipv4Addr) -> Option<u8> {
+    pub(crate) fn api_server_at(&self, address: Ipv4Addr) -> Option<u8> {
         let replicas = self.spec.api_server.as_ref()?.replicas;
         (0..replicas).find(|index| Ipv4Addr::new(10, 0, 0, 1 + index) == address)
+    }
+
+    pub(crate) fn is_for_api_server(&self, packet: &Packet) -> bool {
+        packet.port == API_SERVER_PORT && self.api_server_at(packet.destination).is_some()
     }
 
     /// Sends a message and returns the reply.
@@ -115,10 +119,9 @@ impl Inner {
         let way = route(&*self, &sender, packet, self.world.clock().now());
         let mut path: Vec<String> =
             way.hops.iter().map(|hop| Target::Node(hop.node.clone()).component()).collect();
-        let is_api_server = port == API_SERVER_PORT && self.api_server_at(way.packet.destination).is_some();
         let place = match way.end {
             // An API server on a node of the control plane has the node's address.
-            End::Arrived(Place::Node(_)) if is_api_server => Place::ApiServer,
+            End::Arrived(Place::Node(_)) if self.is_for_api_server(&way.packet) => Place::ApiServer,
             End::Arrived(place) => place,
             End::Refused => {
                 return round_trip(&self.world, &path, protocol).await.and(Err(ConnectError::Refused));

@@ -15,6 +15,7 @@
 //! - [`balancer`]: the load balancer in front of the API servers.
 //! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault.
 //! - `explain`: predicts the route of a packet.
+//! - `preview`: runs commands and sends messages for checks, without any effect on the cluster.
 //! - [`slow_motion`]: delivers Raft messages one at a time.
 //! - [`serve`]: opens sockets for real clients, in wall pace. `node_ports`: those of services.
 //! - [`timeline`]: formats the trace as one line per message.
@@ -36,6 +37,7 @@ mod metrics_server;
 mod node_ports;
 mod pod_network;
 mod policy_agent;
+mod preview;
 pub mod process;
 mod programs;
 pub mod serve;
@@ -49,6 +51,7 @@ pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};
 pub use node_ports::LocalNodePort;
+pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};
 pub use slow_motion::{RaftMember, RaftMessage, RaftStep, RaftView, SlowMotionError};
 pub use spec::{ClusterSpec, SpecProblem};

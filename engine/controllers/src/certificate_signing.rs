@@ -11,6 +11,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use labkit_api::ObjectKey;
 use labkit_client::Store;
 use labkit_pki::{Authority, Certificate};
+use labkit_sim::World;
 
 use crate::certificate_signers::{SIGNERS, has_condition, is_issued, validate};
 use crate::context::Context;
@@ -22,6 +23,9 @@ const CA_NAME: &str = "kubernetes";
 const BACKDATED: Duration = Duration::from_secs(5 * 60);
 /// From this validity on, the time before a certificate is issued counts as a part of it.
 const LONG_VALIDITY: Duration = Duration::from_secs(8 * 3600);
+
+/// The disk with the newest certificate of each user. A certificate stays valid long after its request is deleted.
+const ISSUED: &str = "issuedCertificates";
 
 pub(crate) async fn run(context: Context) {
     let requests = context.informers.certificate_signing_requests().clone();
@@ -85,7 +89,16 @@ fn certificate(
     let parsed = validate(spec)?;
     let end = not_after(context.now(), spec.expiration_seconds, config.cluster_signing_duration);
     let end = Certificate::parse(&config.root_ca_pem).map_or(end, |root| end.min(root.not_after));
-    authority.sign(&parsed, spec.usages.as_deref().unwrap_or_default(), end)
+    let pem = authority.sign(&parsed, spec.usages.as_deref().unwrap_or_default(), end)?;
+    // No fault fills this disk.
+    let _ = context.client.world().disk(ISSUED).replace(&parsed.common_name, pem.clone().into_bytes());
+    Ok(pem)
+}
+
+/// Returns the groups in the newest certificate that was issued to a user.
+pub fn certified_groups(world: &World, user: &str) -> Vec<String> {
+    let pem = world.disk(ISSUED).read(user);
+    Certificate::parse(&String::from_utf8_lossy(&pem)).map(|issued| issued.organizations).unwrap_or_default()
 }
 
 fn not_after(now: Timestamp, requested_seconds: Option<i32>, validity_max: Duration) -> Timestamp {

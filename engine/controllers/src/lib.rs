@@ -68,6 +68,7 @@ mod worker;
 mod write_status;
 mod written;
 
+pub use certificate_signing::certified_groups;
 pub use config::ControllerManagerConfig;
 pub use list::controller_names;
 pub use process::run;

@@ -53,4 +53,8 @@ impl DnsContainer for Container<'_> {
     fn send(&self, to: SocketAddrV4, message: Message) -> BoxFuture<'static, ServeResult> {
         self.0.sockets.send(*to.ip(), to.port(), message)
     }
+
+    fn is_preview(&self) -> bool {
+        self.0.is_preview
+    }
 }

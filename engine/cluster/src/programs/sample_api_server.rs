@@ -18,7 +18,7 @@ use labkit_etcd::Etcd;
 use labkit_node::streaming_reply;
 use labkit_shell::{
     Call, CommandResult, ConnectError, Connection, Message, Port, PortKind, Program, ServeResult, page,
-    response,
+    preview_refusal, response,
 };
 use labkit_sim::Component;
 use serde_json::{Value, json};
@@ -224,9 +224,12 @@ impl Program for SampleApiServer {
         self.running.get().map(|_| self.port.clone()).into_iter().collect()
     }
 
-    fn serve<'a>(&'a self, message: Message, _: Connection<'a>) -> BoxFuture<'a, ServeResult> {
+    fn serve<'a>(&'a self, message: Message, connection: Connection<'a>) -> BoxFuture<'a, ServeResult> {
         Box::pin(async move {
             let Message::Http { request, has_tls } = message else { return Err(ConnectError::Refused) };
+            if connection.context.is_preview {
+                return Ok(preview_refusal());
+            }
             if has_tls {
                 return Ok(streaming_reply(
                     self.respond(request).await.unwrap_or_else(|status| failure(&status)),

@@ -21,7 +21,7 @@ use labkit_client::{Client, ListParams};
 use labkit_node::ResourceMetrics;
 use labkit_shell::{
     Call, CommandResult, ConnectError, Connection, Message, Port, PortKind, Program, Reply, ServeResult,
-    flag_value, page,
+    flag_value, page, preview_refusal,
 };
 
 use self::storage::Storage;
@@ -86,9 +86,12 @@ impl Program for MetricsServer {
         vec![Port { number: self.options.port, kind: PortKind::Tls(self.certificate_file.clone()) }]
     }
 
-    fn serve<'a>(&'a self, message: Message, _: Connection<'a>) -> BoxFuture<'a, ServeResult> {
+    fn serve<'a>(&'a self, message: Message, connection: Connection<'a>) -> BoxFuture<'a, ServeResult> {
         Box::pin(async move {
             let Message::Http { request, has_tls } = message else { return Err(ConnectError::Refused) };
+            if connection.context.is_preview {
+                return Ok(preview_refusal());
+            }
             if has_tls {
                 return Ok(Reply::Http(self.respond(request).await));
             }
