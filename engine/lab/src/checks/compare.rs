@@ -1,7 +1,11 @@
 //! Compares an object with the fields that a check expects. Fields that the check does not name are ignored. Lists with
 //! a merge key, as in Kubernetes' strategic merge patch, are compared by that key instead of by order.
+//! Quantities are compared by their amount.
 
+use labkit_api::Quantity;
 use serde_json::Value;
+
+use crate::template::plain_text;
 
 /// A field that differs.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,9 +25,14 @@ pub(crate) fn compare(expected: &Value, actual: &Value) -> (Vec<Difference>, u32
 
 /// Formats a partial object: `spec.replicas: 2; spec.containers[name=web].image: "nginx"`.
 pub(crate) fn summary(expected: &Value) -> String {
+    leaves(expected).join("; ")
+}
+
+/// Formats each value of an object with its path.
+pub(super) fn leaves(value: &Value) -> Vec<String> {
     let mut leaves = Vec::new();
-    collect_leaves("", expected, &mut leaves);
-    leaves.join("; ")
+    collect_leaves("", value, &mut leaves);
+    leaves
 }
 
 fn collect_leaves(path: &str, value: &Value, leaves: &mut Vec<String>) {
@@ -50,6 +59,31 @@ fn collect_leaves(path: &str, value: &Value, leaves: &mut Vec<String>) {
 const MERGE_KEYS: [&str; 10] =
     ["name", "type", "containerPort", "port", "key", "ip", "uid", "mountPath", "devicePath", "topologyKey"];
 
+/// Fields whose value is a quantity, or a map from resources to quantities. Elsewhere, `1.20` is not the same as `1.2`.
+const QUANTITY_FIELDS: [&str; 18] = [
+    "allocatable",
+    "allocatedResources",
+    "averageValue",
+    "capacity",
+    "default",
+    "defaultRequest",
+    "divisor",
+    "hard",
+    "limits",
+    "max",
+    "maxLimitRequestRatio",
+    "min",
+    "overhead",
+    "podFixed",
+    "requests",
+    "sizeLimit",
+    "usage",
+    "used",
+];
+
+/// Maps of text, whose keys are chosen by the user.
+const TEXT_FIELDS: [&str; 6] = ["annotations", "data", "labels", "matchLabels", "nodeSelector", "selector"];
+
 const MANAGED_FIELDS: &str = "metadata.managedFields";
 
 /// Fields that identify an entry of managedFields. Its order is not stable, because the server sorts the entries by
@@ -66,8 +100,11 @@ impl Comparison {
         match (expected, actual) {
             (Value::Object(expected), Some(Value::Object(actual))) => {
                 for (name, expected) in expected {
+                    let found = actual.get(name);
+                    let is_same =
+                        is_quantity(&path, name) && found.is_some_and(|found| amounts_equal(expected, found));
                     let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-                    self.value(path, expected, actual.get(name));
+                    self.value(path, expected, if is_same { Some(expected) } else { found });
                 }
             }
             (Value::Array(expected), Some(Value::Array(actual))) => self.list(&path, expected, actual),
@@ -101,11 +138,16 @@ impl Comparison {
             for item in expected {
                 let id = &item[key];
                 let found = actual.iter().find(|actual| scalars_equal(id, &actual[key]));
-                let name = id.as_str().map_or_else(|| id.to_string(), str::to_owned);
+                let name = plain_text(id);
                 let path = format!("{path}[{key}={name}]");
                 match found {
                     Some(found) => self.value(path, item, Some(found)),
-                    None => self.absent(path, item),
+                    None if actual.is_empty() => self.absent(path, item),
+                    None => {
+                        let others: Vec<String> =
+                            actual.iter().map(|other| plain_text(&other[key])).collect();
+                        self.differs(path, item, format!("absent ({key}: {})", others.join(", ")));
+                    }
                 }
             }
         } else if expected.iter().all(|item| !item.is_object() && !item.is_array()) {
@@ -138,12 +180,12 @@ impl Comparison {
     }
 
     fn absent(&mut self, path: String, expected: &Value) {
+        self.differs(path, expected, "absent".to_owned());
+    }
+
+    fn differs(&mut self, path: String, expected: &Value, actual: String) {
         self.leaves += 1;
-        self.differences.push(Difference {
-            path,
-            expected: expected.to_string(),
-            actual: "absent".to_owned(),
-        });
+        self.differences.push(Difference { path, expected: expected.to_string(), actual });
     }
 }
 
@@ -157,6 +199,19 @@ fn merge_key(expected: &[Value], actual: &[Value]) -> Option<&'static str> {
         ids.dedup();
         !expected.is_empty() && ids.len() == expected.len() && expected.iter().chain(actual).all(scalar)
     })
+}
+
+/// Whether a field of the object at `path` holds a quantity.
+fn is_quantity(path: &str, name: &str) -> bool {
+    let parent = path.rsplit('.').next().unwrap_or_default();
+    // `target.value` and `current.value` are those of a HorizontalPodAutoscaler's metric.
+    QUANTITY_FIELDS.contains(&parent)
+        || (QUANTITY_FIELDS.contains(&name) && !TEXT_FIELDS.contains(&parent))
+        || matches!((parent, name), ("target" | "current", "value"))
+}
+
+fn amounts_equal(expected: &Value, actual: &Value) -> bool {
+    Quantity::from_value(expected).is_ok_and(|expected| Quantity::from_value(actual) == Ok(expected))
 }
 
 /// Compares two scalars. Numbers are compared by value, so 1 equals 1.0.
@@ -205,6 +260,18 @@ mod tests {
     }
 
     #[test]
+    fn quantities_are_compared_by_their_amount() {
+        let hard =
+            |cpu: Value, memory: &str| json!({"spec": {"hard": {"requests.cpu": cpu, "memory": memory}}});
+        check(hard(json!("0.5"), "1024Mi"), hard(json!("500m"), "1Gi"), &[]);
+        check(hard(json!(2), "1e3"), hard(json!("2"), "1k"), &[]);
+        check(hard(json!(0.5), "1G"), hard(json!("500m"), "1Gi"), &[r#"spec.hard.memory: "1G" != "1Gi""#]);
+        check(json!({"emptyDir": {"sizeLimit": "0.5Gi"}}), json!({"emptyDir": {"sizeLimit": "512Mi"}}), &[]);
+        let text = |version: &str| json!({"data": {"max": version}, "value": version});
+        check(text("1.20"), text("1.2"), &[r#"data.max: "1.20" != "1.2""#, r#"value: "1.20" != "1.2""#]);
+    }
+
+    #[test]
     fn keyed_lists_are_compared_by_key() {
         let actual =
             json!({"containers": [{"name": "log", "image": "busybox"}, {"name": "web", "image": "nginx"}]});
@@ -212,7 +279,7 @@ mod tests {
         let expected = json!({"containers": [{"name": "web", "image": "httpd"}, {"name": "db"}]});
         let differences = [
             r#"containers[name=web].image: "httpd" != "nginx""#,
-            r#"containers[name=db]: {"name":"db"} != absent"#,
+            r#"containers[name=db]: {"name":"db"} != absent (name: log, web)"#,
         ];
         check(expected, actual, &differences);
         let conditions = json!({"conditions": [{"type": "Ready", "status": "True"}, {"type": "Initialized", "status": "True"}]});
