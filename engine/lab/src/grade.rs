@@ -24,7 +24,8 @@ use crate::steps::Step;
 use crate::store_history::{self, StoreHistory};
 use crate::submission::{Played, Submission};
 use crate::text::{Text, text};
-use crate::variants::student_seed;
+use crate::variants::{Secrets, student_seed};
+use crate::verbs::CheckResult;
 
 /// Deadline for the steps of a submission, in virtual time. Steps that start or finish later fail.
 pub(crate) const STEPS_MAX: Duration = Duration::from_secs(8 * 3600);
@@ -46,6 +47,17 @@ pub struct GradeOptions {
     pub student: Option<String>,
     /// The report includes the correct answers.
     pub reveal_answers: bool,
+}
+
+/// Options for one of the course's own submissions. Only the lab's author sees the report.
+pub(crate) fn trusted(name: &str, seed: u64) -> GradeOptions {
+    GradeOptions {
+        seed,
+        trusted: true,
+        reveal_answers: true,
+        submission: name.to_owned(),
+        ..GradeOptions::default()
+    }
 }
 
 /// Grades a submission on a new cluster. The same lab, submission and seed give the same bytes of [`Report::to_json`].
@@ -100,7 +112,16 @@ fn grade_with(
     until: Duration,
     recording: Option<&Mutex<Recording>>,
 ) -> Report {
-    let (drawn, variants) = lab.draw_variants(Seed(options.seed));
+    let (mut drawn, variants) = lab.draw_variants(Seed(options.seed));
+    if options.reveal_answers {
+        drawn
+            .tasks
+            .iter_mut()
+            .flat_map(|task| &mut task.checks)
+            .for_each(|check| check.secrets = Secrets::default());
+    }
+    let own = options.trusted.then(|| submission.with_variants(&variants));
+    let submission = own.as_ref().unwrap_or(submission);
     // The live run's random seed is used again, so that generated names refer to the same objects.
     let chance = submission.played.as_ref().map_or(options.seed, |played| played.chance);
     let graded = catch_unwind(AssertUnwindSafe(|| {
@@ -302,7 +323,7 @@ pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>)
 }
 
 /// Groups the steps by task. A step that names no task belongs to the same task as the step before it.
-fn steps_by_task(lab: &Lab, steps: &[Step]) -> BTreeMap<usize, Vec<Step>> {
+pub(crate) fn steps_by_task(lab: &Lab, steps: &[Step]) -> BTreeMap<usize, Vec<Step>> {
     let mut by_task: BTreeMap<usize, Vec<Step>> = BTreeMap::new();
     let mut current = 0;
     for step in steps {
@@ -466,7 +487,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
         } else {
             let names: Vec<&str> = skipped_for.iter().map(|id| id.as_str()).collect();
             let names = names.join(", ");
-            let expected = judged.result.expected.clone();
+            let expected = check.secrets.hide(judged.result.clone()).expected;
             let actual = text!("skipped because {names} did not pass", "{names} 항목을 통과하지 못해 건너뜀");
             CheckReport {
                 verdict: Verdict::Skipped,
@@ -485,6 +506,8 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
 
 pub(crate) fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let Judgement { result, passed, at } = judged;
+    let explanation = if passed { None } else { check.verb().1.explain(&result) };
+    let result = check.secrets.hide(CheckResult { actual: explanation.unwrap_or(result.actual), ..result });
     let points = match (passed, check.partial) {
         (true, _) => check.points,
         (false, true) if result.total > 0 => check.points * result.held / result.total,

@@ -19,7 +19,8 @@
 //!   content of etcd at a revision. `work`: summarizes a submission for the instructor.
 //! - [`grade`]: replays a submission in virtual time. `export`: records a live lab as a submission. [`session`]: a live
 //!   lab, in real time.
-//! - `lint`: tests a lab with its own submissions, and with `mutants` of its solution.
+//! - `lint`: tests a lab with its own submissions, with `mutants` of its solution, and with `probes`. [`executor`]:
+//!   where its runs take place. `record`: turns a live lab into one of the lab's own submissions.
 //!
 //! Invariants: this crate opens no files but reads them through [`Files`]. The same lab, submission and seed give the
 //! same bytes. A student's mistake fails a check; an engine bug is listed separately in the report.
@@ -33,6 +34,7 @@ mod diagnostic;
 mod document;
 pub mod duration;
 mod exam;
+pub mod executor;
 mod export;
 pub mod faults;
 mod files;
@@ -47,7 +49,9 @@ mod mutants;
 mod objects;
 mod play;
 pub mod policy;
+mod probes;
 mod query;
+mod record;
 pub mod report;
 mod run;
 pub mod schema;
@@ -70,12 +74,14 @@ pub use exam::ExamAttempt;
 pub use files::{Files, MemoryFiles};
 pub use grade::{GradeOptions, grade, grade_with_history};
 pub use lab::{Lab, Task};
-pub use lint::{LintResult, Survivor, lint_lab, lint_without_mutants};
+pub use lint::{LintOptions, LintResult, Survivor, lint_lab, lint_with, lint_without_mutants};
 pub use load::{
     LabFolder, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab, load_lab_by_name,
     load_pages, load_submission,
 };
+pub use probes::Finding;
 pub use query::{ObjectOrKey, Query};
+pub use record::{Recorded, record};
 pub use report::{
     CheckReport, CheckStatistics, ClassReport, FaultReport, GradedSubmission, Outcome, Report, StepReport,
     TaskReport, TimelineGap, Verdict,

@@ -1,15 +1,17 @@
-//! Tests a lab with its own submissions, on several seeds. `start` must not pass, `solution` must get full marks, and
-//! each wrong submission must fail exactly the checks that it lists. No check may pass on an empty cluster, a
-//! submission that does nothing may get only a few points, the README has the same commands in both languages, and
-//! mutants of the solution must lose points.
+//! Tests a lab with its own submissions, on several seeds. `start` must not pass, `solution` and those in `right/` must
+//! get full marks, and each wrong submission must fail exactly the checks that it lists. A submission that does nothing
+//! may get only a few points, and the README has the same commands in both languages. If all of this holds, `mutants`
+//! and `probes` look for checks that are too lenient or too strict.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
 use crate::checks::Timing;
-use crate::grade::{GradeOptions, grade};
+use crate::executor::{self, Executor};
+use crate::grade::{grade, trusted};
 use crate::load::{LabFolder, commands_by_task};
+use crate::probes::{self, Finding};
 use crate::report::{Report, Verdict};
 use crate::submission::Submission;
 use crate::text::{Language, Text, text};
@@ -20,6 +22,16 @@ const MUTANT_SEEDS_MAX: u64 = 3;
 
 /// A submission that does nothing may get at most one fifth of the points.
 const IDLE_POINTS_DIVISOR: u32 = 5;
+
+/// Options for linting.
+#[derive(Clone, Copy)]
+pub struct LintOptions<'a> {
+    /// The lab is graded on seeds 1 to `seeds`.
+    pub seeds: u64,
+    /// Whether to try mutants and probes, which take most of the time.
+    pub mutants: bool,
+    pub executor: Executor<'a>,
+}
 
 /// Result of linting a lab.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -42,6 +54,10 @@ pub struct LintResult {
     pub survivors: Vec<Survivor>,
     /// Mutants with full marks that the solution lists under `equivalent`.
     pub equivalent: Vec<Survivor>,
+    /// Number of probes: pauses and shortcuts that were tried.
+    pub probes: u64,
+    /// Probes that got the wrong points, except for those that the solution lists under `equivalent`.
+    pub findings: Vec<Finding>,
 }
 
 /// A mutant that got full marks.
@@ -59,19 +75,19 @@ pub struct Survivor {
     pub because: Option<Text>,
 }
 
-/// Lints a lab on seeds 1 to `seeds`.
+/// Lints a lab on the current thread, on seeds 1 to `seeds`.
 pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
-    let mut result = lint_without_mutants(lab, seeds);
-    // Mutants are only useful if the solution itself is correct.
-    if result.problems.is_empty() {
-        try_mutants(lab, &mut result);
-    }
-    result
+    lint_with(lab, LintOptions { seeds, mutants: true, executor: &executor::in_order })
 }
 
-/// Lints a lab with its own submissions only, which takes less than half the time.
+/// Like [`lint_lab`], but with the lab's own submissions only.
 pub fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
-    let mut result = LintResult { lab: lab.name().to_owned(), seeds, ..LintResult::default() };
+    lint_with(lab, LintOptions { seeds, mutants: false, executor: &executor::in_order })
+}
+
+/// Lints a lab. The result does not depend on the executor.
+pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
+    let mut result = LintResult { lab: lab.name().to_owned(), seeds: options.seeds, ..LintResult::default() };
     result.warnings = kubeadm::in_lab::warnings(&lab.lab.cluster);
     if lab.is_students_copy {
         result.problems.push(Text::new(
@@ -88,138 +104,170 @@ pub fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
         ));
     }
     result.problems.extend(differing_commands(lab));
-    result.problems.extend(passing_on_empty_cluster(lab, &mut result.runs));
-    // Report of a submission that does nothing, on the seed on which it gets the most points.
-    let mut idle: Option<Report> = None;
-    for seed in 1..=seeds {
-        let start = grade_own(lab, seed, &mut result);
-        let report = if lab.start.steps.is_empty() && lab.start.answers.is_empty() {
-            start
-        } else {
-            result.runs += 1;
-            grade(lab, &Submission::new(lab.name()), &GradeOptions { seed, ..options("nothing") })
-        };
-        if idle.as_ref().is_none_or(|most| report.points > most.points) {
-            idle = Some(report);
-        }
+    grade_own(lab, options, &mut result);
+    // Mutants and probes are only useful if the solution itself is correct.
+    if options.mutants && result.problems.is_empty() {
+        let declared = lab.solution.equivalent.iter();
+        let mut declared: BTreeMap<&str, &Text> =
+            declared.flat_map(|of| of.mutants.iter().map(|mutant| (mutant.as_str(), &of.because))).collect();
+        try_mutants(lab, options.executor, &mut declared, &mut result);
+        let probed = probes::run(lab, options.executor);
+        (result.runs, result.probes) = (result.runs + probed.runs, probed.probes);
+        result.findings = probed.findings;
+        result.findings.retain(|finding| declared.remove(finding.probe.as_str()).is_none());
+        result.problems.extend(declared.keys().map(|name| {
+            text!(
+                "solution: `equivalent` names {name}, but lint has no finding for a mutant or probe with that name",
+                "solution: `equivalent`에 {name}이(가) 있지만, 그 이름의 변이나 시도에서 발견된 것이 없습니다"
+            )
+        }));
     }
-    result.problems.extend(idle.as_ref().and_then(too_many_idle_points));
-    result.problems.dedup();
     result
 }
 
-/// Grades `start`, `solution` and the wrong submissions on one seed. Returns the report of `start`.
-fn grade_own(lab: &LabFolder, seed: u64, result: &mut LintResult) -> Report {
-    let mut graded = |name: &str, submission: &Submission| {
-        let report = grade(lab, submission, &GradeOptions { seed, trusted: true, ..options(name) });
-        result.runs += 1;
-        let bugs = report.bugs.iter();
-        result
-            .problems
-            .extend(bugs.map(|bug| text!("{name}, seed {seed}: {bug}", "{name}, 시드 {seed}: {bug}")));
-        for fault in &report.faults {
-            let (id, Some(error)) = (&fault.id, &fault.error) else { continue };
-            result.problems.push(text!(
-                "{name}, seed {seed}: the fault {id} was not injected: {error}",
-                "{name}, 시드 {seed}: 장애 {id}이(가) 일어나지 않았습니다: {error}"
-            ));
-        }
-        report
-    };
-    let (start, solution) = (graded("start", &lab.start), graded("solution", &lab.solution));
-    let wrong: Vec<(String, Vec<String>, Vec<String>)> = lab
-        .wrong
-        .iter()
-        .map(|(name, submission)| {
-            let name = format!("wrong/{name}");
-            let (mut failed, expected) = (graded(&name, submission).failed(), submission.expect.clone());
-            let mut expected = expected.unwrap_or_default().fails;
-            failed.sort();
-            expected.sort();
-            (name, failed, expected)
-        })
-        .collect();
-    if start.points >= start.points_max {
-        result.problems.push(text!(
-            "start, seed {seed}: the unmodified submission gets full marks",
-            "start, 시드 {seed}: 손대지 않았는데도 만점입니다"
-        ));
+/// One of the lab's own submissions, and the result that it must get.
+struct Own<'a> {
+    name: String,
+    submission: &'a Submission,
+    role: Role,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    Nothing,
+    Start,
+    Right,
+    Wrong,
+}
+
+/// Grades the lab's own submissions, and one that does nothing, on all seeds.
+fn grade_own(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintResult) {
+    let nothing = Submission::new(lab.name());
+    let start_is_idle = lab.start.steps.is_empty() && lab.start.answers.is_empty();
+    // The first one does nothing.
+    let mut all = Vec::new();
+    all.extend((!start_is_idle).then(|| Own {
+        name: "nothing".to_owned(),
+        submission: &nothing,
+        role: Role::Nothing,
+    }));
+    all.push(Own { name: "start".to_owned(), submission: &lab.start, role: Role::Start });
+    all.push(Own { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right });
+    for (folder, submissions, role) in
+        [("right", &lab.right, Role::Right), ("wrong", &lab.wrong, Role::Wrong)]
+    {
+        all.extend(submissions.iter().map(|(name, submission)| Own {
+            name: format!("{folder}/{name}"),
+            submission,
+            role,
+        }));
     }
-    if !solution.passed() {
-        let (points, most, failed) = (solution.points, solution.points_max, failure_summary(&solution));
-        result.problems.push(text!(
-            "solution, seed {seed}: {points}/{most}; failed: {failed}",
-            "solution, 시드 {seed}: {points}/{most}. 실패: {failed}",
-            failed
-        ));
-    }
-    for (name, failed, expected) in wrong.into_iter().filter(|(_, failed, expected)| failed != expected) {
-        let [failed, expected] = [failed, expected].map(|checks| match checks.as_slice() {
-            [] => Text::new("nothing", "없음"),
-            checks => Text::plain(checks.join(", ")),
+    let jobs: Vec<(u64, usize)> =
+        (1..=options.seeds).flat_map(|seed| (0..all.len()).map(move |index| (seed, index))).collect();
+    let graded = executor::map(options.executor, &jobs, |&(seed, index)| {
+        let Own { name, submission, .. } = &all[index];
+        let report = grade(lab, submission, &trusted(name, seed));
+        let problems = all[index].problems(&report);
+        // Only the verdicts are kept: a timeline for each of thousands of seeds would fill the memory.
+        let Report { seed, points, points_max, tasks, .. } = report;
+        (problems, (index == 0).then(|| Report { seed, points, points_max, tasks, ..Report::default() }))
+    });
+    let (problems, idle): (Vec<Vec<Text>>, Vec<Option<Report>>) = graded.into_iter().unzip();
+    let idle = idle.into_iter().flatten().rev().max_by_key(|report| report.points);
+    result.runs += jobs.len() as u64 + u64::from(idle.is_some());
+    result.problems.extend(idle.iter().flat_map(|idle| passing_on_empty_cluster(lab, idle)));
+    result.problems.extend(problems.into_iter().flatten());
+    result.problems.extend(idle.as_ref().and_then(too_many_idle_points));
+}
+
+impl Own<'_> {
+    fn problems(&self, report: &Report) -> Vec<Text> {
+        let (name, seed) = (&self.name, report.seed);
+        let bugs = report.bugs.iter().map(|bug| Text::plain(bug.as_str()));
+        let faults = report.faults.iter().filter_map(|fault| {
+            let (id, error) = (&fault.id, fault.error.as_ref()?);
+            Some(text!(
+                "the fault {id} was not injected: {error}",
+                "장애 {id}이(가) 일어나지 않았습니다: {error}"
+            ))
         });
-        result.problems.push(text!(
-            "{name}, seed {seed}: fails {failed}, but is expected to fail {expected}",
-            "{name}, 시드 {seed}: 실패한 항목은 {failed}, 실패해야 할 항목은 {expected}",
-            failed,
-            expected
-        ));
+        let problems =
+            bugs.chain(faults).chain(self.unexpected_result(report)).filter(|_| self.role != Role::Nothing);
+        problems
+            .map(|problem| text!("{name}, seed {seed}: {problem}", "{name}, 시드 {seed}: {problem}", problem))
+            .collect()
     }
-    start
+
+    fn unexpected_result(&self, report: &Report) -> Option<Text> {
+        let (points, most) = (report.points, report.points_max);
+        match self.role {
+            Role::Nothing => None,
+            Role::Start => (points >= most).then(|| {
+                Text::new("the unmodified submission gets full marks", "손대지 않았는데도 만점입니다")
+            }),
+            Role::Right => (!report.passed()).then(|| {
+                let failed = failure_summary(report);
+                text!("{points}/{most}; failed: {failed}", "{points}/{most}. 실패: {failed}", failed)
+            }),
+            Role::Wrong => {
+                let expected = self.submission.expect.clone().unwrap_or_default().fails;
+                let [failed, expected] = [report.failed(), expected].map(|mut checks| {
+                    checks.sort();
+                    if checks.is_empty() {
+                        Text::new("nothing", "없음")
+                    } else {
+                        Text::plain(checks.join(", "))
+                    }
+                });
+                (failed != expected).then(|| {
+                    text!(
+                        "fails {failed}, but is expected to fail {expected}",
+                        "실패한 항목은 {failed}, 실패해야 할 항목은 {expected}",
+                        failed,
+                        expected
+                    )
+                })
+            }
+        }
+    }
 }
 
 /// Grades every mutant on several seeds: if a mistake gets full marks on one seed, some students would get away with
-/// it.
-fn try_mutants(lab: &LabFolder, result: &mut LintResult) {
-    result.mutant_seeds = result.seeds.min(MUTANT_SEEDS_MAX);
-    let declared = lab.solution.equivalent.iter();
-    let mut declared: BTreeMap<&str, &Text> =
-        declared.flat_map(|of| of.mutants.iter().map(|mutant| (mutant.as_str(), &of.because))).collect();
-    for mutant in mutants::generate(&lab.solution) {
-        result.mutants += 1;
-        let full_marks = |seed: &u64| {
-            let report = grade(
-                lab,
-                &mutant.submission,
-                &GradeOptions { seed: *seed, trusted: true, ..options("mutant") },
-            );
+/// it. Removes the survivors from `declared`.
+fn try_mutants(
+    lab: &LabFolder,
+    executor: Executor<'_>,
+    declared: &mut BTreeMap<&str, &Text>,
+    result: &mut LintResult,
+) {
+    let (mutants, seeds) = (mutants::generate(&lab.solution), result.seeds.min(MUTANT_SEEDS_MAX));
+    let with_full_marks = executor::map(executor, &mutants, |mutant| {
+        let has_full_marks = |seed: &u64| {
+            let report = grade(lab, &mutant.submission, &trusted("mutant", *seed));
             report.points >= report.points_max
         };
-        let seeds: Vec<u64> = (1..=result.mutant_seeds).filter(full_marks).collect();
-        result.runs += result.mutant_seeds;
-        if seeds.is_empty() {
-            continue;
-        }
+        (1..=seeds).filter(has_full_marks).collect::<Vec<u64>>()
+    });
+    (result.mutants, result.mutant_seeds) = (mutants.len() as u64, seeds);
+    result.runs += result.mutants * seeds;
+    for (mutant, seeds) in mutants.into_iter().zip(with_full_marks).filter(|(_, seeds)| !seeds.is_empty()) {
         let because = declared.remove(mutant.id.as_str()).cloned();
         let survivors = if because.is_some() { &mut result.equivalent } else { &mut result.survivors };
         survivors.push(Survivor { mutant: mutant.id, what: mutant.what, seeds, because });
     }
-    result.problems.extend(declared.keys().map(|mutant| {
-        text!(
-            "solution: `equivalent` names {mutant}, but no mutant with that name gets full marks",
-            "solution: `equivalent`에 {mutant}이(가) 있지만, 그 이름으로 만점인 변이가 없습니다"
-        )
-    }));
 }
 
-fn options(name: &str) -> GradeOptions {
-    GradeOptions { seed: 1, submission: name.to_owned(), ..GradeOptions::default() }
-}
-
-/// Reports checks that pass on an empty cluster without faults or steps, because such checks test nothing. Checks with
-/// `always`, `never` or `throughout` may pass there.
-fn passing_on_empty_cluster(lab: &LabFolder, runs: &mut u64) -> Vec<Text> {
-    let report = grade(&lab.without_setup(), &Submission::new(lab.name()), &options("nothing"));
-    *runs += 1;
-    let lasting = |task: &str, id: &str| {
-        let checks = lab.lab.task(task).map(|task| task.checks.as_slice()).unwrap_or_default();
-        let check = checks.iter().find(|check| check.id == id);
-        check.is_some_and(|check| !matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_)))
-    };
-    let passed =
-        report.checks().filter(|(task, check)| check.verdict == Verdict::Passed && !lasting(task, &check.id));
+/// Reports checks that test nothing: they pass for a submission that does nothing, and even without the setup and the
+/// faults. In a repair lab, the setup makes such a check fail. Checks with `always`, `never` or `throughout` may pass.
+fn passing_on_empty_cluster(lab: &LabFolder, idle: &Report) -> Vec<Text> {
+    let empty = grade(&lab.without_setup(), &Submission::new(lab.name()), &trusted("nothing", idle.seed));
+    let checks = lab.lab.tasks.iter().flat_map(|task| &task.checks).zip(empty.checks().zip(idle.checks()));
+    let passed = checks.filter(|(check, ((_, empty), (_, idle)))| {
+        matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_))
+            && [empty.verdict, idle.verdict] == [Verdict::Passed; 2]
+    });
     passed
-        .map(|(task, check)| {
+        .map(|(check, ((task, _), _))| {
             let id = &check.id;
             text!("{task}/{id} passes on an empty cluster; list a prerequisite check in `after:`, or make the check stricter", "{task}/{id}은(는) 아무도 손대지 않은 빈 클러스터에서 통과합니다. 먼저 통과해야 하는 검사를 `after:`에 적거나 조건을 더 엄격하게 고치세요")
         })
@@ -246,15 +294,14 @@ fn too_many_idle_points(idle: &Report) -> Option<Text> {
 fn differing_commands(lab: &LabFolder) -> Vec<Text> {
     let of = |language| lab.readme.get(&language).map(|readme| commands_by_task(readme)).unwrap_or_default();
     let (english, korean) = (of(Language::En), of(Language::Ko));
-    let names: std::collections::BTreeSet<&String> = english.keys().chain(korean.keys()).collect();
+    let names: BTreeSet<&String> = english.keys().chain(korean.keys()).collect();
     let mut problems = Vec::new();
     for name in names {
         let place = match name.as_str() {
             "" => Text::new("before the first task", "첫 과제 앞에"),
             name => text!("in task {name}", "{name}에"),
         };
-        let lines =
-            |of: &std::collections::BTreeMap<String, Vec<String>>| of.get(name).cloned().unwrap_or_default();
+        let lines = |of: &BTreeMap<String, Vec<String>>| of.get(name).cloned().unwrap_or_default();
         let (english, korean) = (lines(&english), lines(&korean));
         let missing = |of: &[String], other: &[String]| of.iter().find(|line| !other.contains(line)).cloned();
         for (file, line) in
@@ -272,7 +319,8 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
     problems
 }
 
-fn failure_summary(report: &Report) -> Text {
+/// The failed checks of a report, with their expected and actual values.
+pub(crate) fn failure_summary(report: &Report) -> Text {
     let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
     let failed = failed.map(|(task, check)| {
         let (id, expected, actual) = (&check.id, &check.expected, &check.actual);

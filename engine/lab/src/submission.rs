@@ -1,4 +1,4 @@
-//! `submission.yaml`: a student's steps and answers. `start/`, `solution/` and `wrong/*` use the same format.
+//! `submission.yaml`: a student's steps and answers. `start/`, `solution/`, `right/*` and `wrong/*` use the same format.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,9 @@ use crate::exam::ExamAttempt;
 use crate::lab::ApiVersion;
 use crate::report::Tries;
 use crate::steps::Step;
+use crate::template::substitute;
 use crate::text::Text;
+use crate::variants::template_values;
 
 /// A student's steps and answers.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -42,7 +44,7 @@ pub struct Submission {
     /// The checks that must fail. Used only in `wrong/*`; ignored in a student's submission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expect: Option<Expect>,
-    /// Mutants of the solution that are equally correct. Used only in `solution/`; ignored in a student's submission.
+    /// Mutants and probes of `labkit lint` whose result is intended. Used only in `solution/`; ignored in a student's submission.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub equivalent: Vec<Equivalent>,
 }
@@ -110,7 +112,7 @@ pub struct Expect {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Equivalent {
-    /// Names of the mutants, as printed by `labkit lint`: without-step-3, step-2.scale.replicas.
+    /// Names of the mutants or probes, as printed by `labkit lint`: without-step-3, step-2.scale.replicas, pause.deploy.
     #[schemars(length(min = 1))]
     pub mutants: Vec<String>,
     /// Why these mutants may get full marks.
@@ -137,6 +139,21 @@ impl Submission {
     /// Removes the fields that only the course's own submissions use.
     pub(crate) fn without_course_fields(self) -> Submission {
         Submission { expect: None, equivalent: Vec::new(), ..self }
+    }
+
+    /// Fills in the variants, which only the course's own submissions can use.
+    pub(crate) fn with_variants(&self, variants: &BTreeMap<String, Value>) -> Submission {
+        let (mut filled, values) = (self.clone(), template_values(variants));
+        filled.answers.values_mut().for_each(|answer| substitute(answer, &values));
+        for step in filled.steps.iter_mut().filter(|_| !values.is_empty()) {
+            let mut value = serde_json::to_value(&*step).expect("a step is plain data");
+            substitute(&mut value, &values);
+            // If a value has the wrong type, the template stays, and the step fails with its name.
+            if let Ok(valid) = serde_json::from_value(value) {
+                *step = valid;
+            }
+        }
+        filled
     }
 
     /// Formats the submission as YAML, as `labkit submit` writes it.

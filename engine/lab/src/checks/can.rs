@@ -23,7 +23,8 @@ pub struct CanCheck {
     #[serde(rename = "as")]
     #[schemars(length(min = 1))]
     pub user: String,
-    /// The user's groups. For a service account, the default is its standard groups.
+    /// The user's groups. By default, a service account has its standard groups, and a user has those in the newest
+    /// certificate that the cluster has issued to that user.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
     /// The verb: get, list, watch, create, update, patch, delete, deletecollection, or a special one such as bind,
@@ -78,15 +79,26 @@ const REVIEWS: &str = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
 impl CheckVerb for CanCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
+            let groups = if self.groups.is_empty() {
+                run.cluster.certified_groups(&self.user)
+            } else {
+                self.groups.clone()
+            };
             let reviewed = match run.grader() {
-                Ok(client) => self.review(&client).await,
+                Ok(client) => self.review(&client, groups.clone()).await,
                 Err(error) => Err(error),
             };
             match reviewed {
                 Err(error) => CheckResult::failed(self.statement(self.is), error),
                 Ok(status) => {
                     let may = status["allowed"] == true;
-                    CheckResult::one(may == self.is, self.statement(self.is), self.statement(may))
+                    let (actual, listed) = (self.statement(may), groups.join(", "));
+                    let actual = if groups == self.groups {
+                        actual
+                    } else {
+                        text!("{actual} (groups: {listed})", "{actual} (그룹: {listed})", actual)
+                    };
+                    CheckResult::one(may == self.is, self.statement(self.is), actual)
                         .with_evidence(json!({"reason": status["reason"]}))
                 }
             }
@@ -112,8 +124,8 @@ impl CheckVerb for CanCheck {
 
 impl CanCheck {
     /// Asks the API server with a SubjectAccessReview and returns its status.
-    async fn review(&self, client: &Client) -> Result<Value, String> {
-        let identity = Identity { user: self.user.clone(), groups: self.groups.clone() };
+    async fn review(&self, client: &Client, groups: Vec<String>) -> Result<Value, String> {
+        let identity = Identity { user: self.user.clone(), groups };
         let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
         match RbacTarget::of(&self.resource) {
             RbacTarget::Path(path) => {

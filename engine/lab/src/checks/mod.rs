@@ -8,18 +8,26 @@ mod condition;
 mod count;
 mod etcd;
 mod event;
+mod exec;
 mod load;
+mod logs;
+mod pod_or_node;
+mod reach;
 mod request_info;
 mod requests;
 mod resource;
+mod text_match;
 mod trace;
 mod wrote;
+
+use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::duration::LabDuration;
 use crate::text::Text;
+use crate::variants::Secrets;
 use crate::verbs::{CheckVerb, verbs};
 
 pub use answer::AnswerCheck;
@@ -29,9 +37,14 @@ pub use condition::{ConditionCheck, ConditionStatus};
 pub use count::Count;
 pub use etcd::{EtcdCheck, KeysCheck};
 pub use event::EventCheck;
+pub use exec::ExecCheck;
 pub use load::LoadCheck;
+pub use logs::LogsCheck;
+pub use pod_or_node::PodOrNode;
+pub use reach::ReachCheck;
 pub use requests::RequestsCheck;
 pub use resource::ResourceCheck;
+pub use text_match::TextMatch;
 pub use trace::{MessagePattern, TraceCheck};
 pub use wrote::WroteCheck;
 
@@ -80,6 +93,9 @@ verbs! {
         /// Advice for a student whose check has failed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub hint: Option<Text>,
+        /// The values of variants that a report must not show.
+        #[serde(skip)]
+        pub secrets: Secrets,
     }
     verbs {
         /// Checks the fields of an object, or that it does not exist.
@@ -90,6 +106,12 @@ verbs! {
         "cel" cel: CelCheck,
         /// Counts objects.
         "count" count: Count,
+        /// Checks the log of a container.
+        "logs" logs: LogsCheck,
+        /// Checks that a pod or a node can reach a URL or a port, or that the connection is blocked.
+        "reach" reach: ReachCheck,
+        /// Runs a command in a container or on a node, and checks its exit code and output.
+        "exec" exec: ExecCheck,
         /// Checks the members, leader, term and keys of etcd.
         "etcd" etcd: EtcdCheck,
         /// Checks that the cluster recorded an Event.
@@ -126,9 +148,12 @@ impl Check {
         self.answer.is_none() && self.timing() != Timing::Throughout
     }
 
-    /// Whether the result can change without any change in the cluster.
-    pub(crate) fn depends_on_time(&self) -> bool {
-        self.cel.as_ref().is_some_and(|check| check.0.depends_on_time())
+    /// How often to evaluate a check whose result can change without a message in the cluster, as a log or a file can.
+    pub(crate) fn poll_interval(&self) -> Option<Duration> {
+        if self.cel.as_ref().is_some_and(|check| check.0.depends_on_time()) {
+            return Some(Duration::from_millis(100));
+        }
+        (self.logs.is_some() || self.reach.is_some() || self.exec.is_some()).then_some(Duration::from_secs(1))
     }
 
     pub(crate) fn timing(&self) -> Timing {

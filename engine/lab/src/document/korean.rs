@@ -24,6 +24,7 @@ pub(crate) fn noun(english: &str) -> Text {
         "`keys` entry" => "keys 항목",
         "fault" => "장애",
         "load" => "부하",
+        "location" => "위치",
         "start time" => "시점",
         "node" => "노드",
         "resource" => "리소스",

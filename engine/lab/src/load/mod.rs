@@ -24,12 +24,13 @@ use crate::lab::Lab;
 use crate::submission::Submission;
 use crate::template;
 use crate::text::{Language, Text, text};
-use crate::variants::{self, Variant};
+use crate::variants::{self, Secrets, Variant};
 
 pub use pages::{Page, load_pages};
 pub use policy::PolicyFile;
 use reader::{FileKind, LoadedFile};
 pub(crate) use readme::commands_by_task;
+use submissions::CourseSubmissions;
 pub use submissions::load_submission;
 
 /// A lab with its README files and submissions.
@@ -46,6 +47,8 @@ pub struct LabFolder {
     pub solution: Submission,
     /// Whether this is the copy for students, which has no solution and no wrong submissions.
     pub is_students_copy: bool,
+    /// Other correct solutions by folder name.
+    pub right: BTreeMap<String, Submission>,
     /// Wrong submissions by folder name.
     pub wrong: BTreeMap<String, Submission>,
     /// Languages with a README file.
@@ -99,7 +102,23 @@ impl LabFolder {
             return (self.lab.clone(), values);
         }
         let lab = with_variants(&self.document, &values);
-        (serde_json::from_value(lab).expect("the loader has validated every variant"), values)
+        let mut lab: Lab = serde_json::from_value(lab).expect("the loader has validated every variant");
+        for (index, task) in lab.tasks.iter_mut().enumerate() {
+            let written = &self.document["tasks"][index];
+            for (index, check) in task.checks.iter_mut().enumerate() {
+                let own = &written["checks"][index];
+                let titles = [&self.document["title"], &written["title"], &own["title"]];
+                check.secrets = Secrets::of(own, &titles, &values);
+            }
+        }
+        (lab, values)
+    }
+
+    /// The lab and its solution with the variants of one seed, whichever seed they are graded with.
+    pub(crate) fn with_variants_of(&self, seed: u64) -> LabFolder {
+        let (lab, values) = self.draw_variants(Seed(seed));
+        let lab = Lab { variants: BTreeMap::new(), ..lab };
+        LabFolder { lab, solution: self.solution.with_variants(&values), ..self.clone() }
     }
 
     /// Hash of the lab and the files that it refers to. It changes whenever a grade could change.
@@ -151,12 +170,16 @@ impl LabFolder {
         bare
     }
 
-    /// Returns a submission by name: `start`, `solution` or `wrong/NAME`.
+    /// Returns a submission by name: `start`, `solution`, `right/NAME` or `wrong/NAME`.
     pub fn submission(&self, name: &str) -> Option<&Submission> {
         match name {
             "start" => Some(&self.start),
             "solution" => Some(&self.solution),
-            other => self.wrong.get(other.strip_prefix("wrong/")?),
+            other => match other.split_once('/')? {
+                ("right", name) => self.right.get(name),
+                ("wrong", name) => self.wrong.get(name),
+                _ => None,
+            },
         }
     }
 }
@@ -234,14 +257,25 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
         .expect("the lab was valid before its files were embedded");
     let own = submissions::load_own(files, folder, &lab, &mut problems);
     match own {
-        Some((start, solution, wrong)) if problems.is_empty() => {
+        Some(CourseSubmissions { start, solution, right, wrong }) if problems.is_empty() => {
             document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
             let is_students_copy = solution.is_none();
             let solution = solution.unwrap_or_else(|| Submission::new(&loaded.typed.metadata.name));
             let dir = PathBuf::from(folder);
             let languages = readme.keys().copied().collect();
             let readme = in_every_language(readme);
-            Ok(LabFolder { dir, lab, readme, start, solution, is_students_copy, wrong, languages, document })
+            Ok(LabFolder {
+                dir,
+                lab,
+                readme,
+                start,
+                solution,
+                is_students_copy,
+                right,
+                wrong,
+                languages,
+                document,
+            })
         }
         _ => Err(problems),
     }

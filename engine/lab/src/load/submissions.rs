@@ -13,6 +13,7 @@ use crate::lab::Lab;
 use crate::submission::Submission;
 use crate::template;
 use crate::text::Text;
+use crate::variants::template_names;
 
 /// Author of a submission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,10 +28,15 @@ pub fn load_submission(files: &dyn Files, folder: &str, lab: &Lab) -> Result<Sub
     load(files, folder, lab, Author::Student).map(Submission::without_course_fields)
 }
 
-/// The start, the solution and the wrong submissions. The copy for students has no solution and no wrong submissions.
-type CourseSubmissions = (Submission, Option<Submission>, BTreeMap<String, Submission>);
+/// The submissions in a lab's folder. The copy for students has only the start.
+pub(super) struct CourseSubmissions {
+    pub start: Submission,
+    pub solution: Option<Submission>,
+    pub right: BTreeMap<String, Submission>,
+    pub wrong: BTreeMap<String, Submission>,
+}
 
-/// Loads start/, solution/ and wrong/*.
+/// Loads start/, solution/, right/* and wrong/*.
 pub(super) fn load_own(
     files: &dyn Files,
     folder: &str,
@@ -40,15 +46,14 @@ pub(super) fn load_own(
     let mut of = |name: &str| {
         load(files, &join(folder, name), lab, Author::Course).map_err(|of| problems.extend(of)).ok()
     };
-    let wrong_names = files.list(&join(folder, "wrong"));
-    let is_students = wrong_names.is_empty() && is_absent(files, &join(folder, "solution/submission.yaml"));
+    let others = ["right", "wrong"].map(|kind| (kind, files.list(&join(folder, kind))));
+    let is_students = others.iter().all(|(_, names)| names.is_empty())
+        && is_absent(files, &join(folder, "solution/submission.yaml"));
     let start = of("start");
     let solution = if is_students { Some(None) } else { of("solution").map(Some) };
-    let mut wrong = BTreeMap::new();
-    for name in wrong_names {
-        let read = of(&format!("wrong/{name}"));
-        wrong.extend(read.map(|submission| (name, submission)));
-    }
+    let [right, wrong]: [BTreeMap<String, Submission>; 2] = others.map(|(kind, names)| {
+        names.into_iter().filter_map(|name| Some((name.clone(), of(&format!("{kind}/{name}"))?))).collect()
+    });
     for (name, submission) in &wrong {
         if submission.expect.is_none() {
             let path = join(folder, &format!("wrong/{name}/submission.yaml"));
@@ -59,7 +64,7 @@ pub(super) fn load_own(
             problems.push(Diagnostic::of_file(&path, message));
         }
     }
-    Some((start?, solution?, wrong))
+    Some(CourseSubmissions { start: start?, solution: solution?, right, wrong })
 }
 
 fn load(files: &dyn Files, folder: &str, lab: &Lab, author: Author) -> Result<Submission, Vec<Diagnostic>> {
@@ -102,6 +107,9 @@ fn template_problems(loaded: &LoadedFile<Submission>, lab: &Lab) -> Vec<Diagnost
     let mut found = Vec::new();
     template::expressions(&loaded.value, "", &mut found);
     let names = known_names(lab);
+    found.retain(|(_, expression)| {
+        !names.variants.iter().any(|name| template_names(name).contains(expression))
+    });
     let submitted: Vec<String> =
         loaded.typed.steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect();
     let bad =

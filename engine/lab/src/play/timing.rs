@@ -108,7 +108,8 @@ async fn evaluate_until(
         if stop(result.holds()) || Instant::now() >= deadline {
             return judgement(run, result, |holds| holds);
         }
-        run.wait_for_change_until(seen, deadline, check.depends_on_time()).await;
+        let next = check.poll_interval().map_or(deadline, |interval| deadline.min(Instant::now() + interval));
+        run.wait_for_change_until(seen, next, false).await;
     }
 }
 

@@ -47,11 +47,11 @@ impl Session {
                 () = clock.frozen() => {}
                 () = tokio::time::sleep(pause) => {}
             }
-            let ticks = self.waits_for_time();
+            let interval = self.poll_interval();
             tokio::select! {
                 biased;
                 () = run.wait_for_change(seen) => {}
-                () = tokio::time::sleep(TICK), if ticks => {}
+                () = tokio::time::sleep(interval.unwrap_or(TICK)), if interval.is_some() => {}
             }
         }
     }
@@ -62,15 +62,15 @@ impl Session {
         state.done.contains_key(&state.task) && state.task + 1 == self.lab().tasks.len()
     }
 
-    /// Whether the current task may end without any change in the cluster.
-    fn waits_for_time(&self) -> bool {
+    /// How often to evaluate the current task, if it may end without any change in the cluster.
+    fn poll_interval(&self) -> Option<Duration> {
         let (index, has_window) = {
             let state = self.locked();
             (state.task, state.window.is_some())
         };
         let task = &self.lab().tasks[index];
-
-        has_window || self.is_in_progress(task) || task.checks.iter().any(Check::depends_on_time)
+        let of_task = (has_window || self.is_in_progress(task)).then_some(TICK);
+        of_task.or_else(|| task.checks.iter().filter_map(Check::poll_interval).min())
     }
 
     pub(super) fn begin(&self, index: usize) {
@@ -87,6 +87,7 @@ impl Session {
             state.failed.clear();
             state.passed.clear();
             state.hints.clear();
+            state.hints_in_checks.clear();
         }
         // The handles are not needed: faults are injected in the background.
         drop(schedule_faults(run, &task.faults));

@@ -72,6 +72,8 @@ struct State {
     /// Indexes of the hints given for the current task, in order.
     hints: Vec<usize>,
     effort: Effort,
+    /// Indexes of the hints of the current task that the student has seen below a failed check.
+    hints_in_checks: BTreeSet<usize>,
     setup_errors: Vec<String>,
     faults: u32,
     /// Accepted answers of finished tasks, by question.
@@ -175,6 +177,12 @@ impl Session {
         !(state.failed.is_empty() && state.passed.is_empty())
     }
 
+    /// Records that a report has shown this hint of the current task below its check, so that it is not given again.
+    pub fn mark_hint_shown(&self, hint: &Text) {
+        let index = self.task().hints.iter().position(|own| own.text() == *hint);
+        self.locked().hints_in_checks.extend(index);
+    }
+
     /// Gives the next hint for the current task: first hints for failed checks, then the others in order. Those for
     /// checks that have passed are left out.
     pub fn hint(&self) -> Hints {
@@ -184,7 +192,8 @@ impl Session {
             let mut checks = [&task.hints[index].after_failed, &task.hints[index].until_passed].into_iter();
             checks.any(|check| check.as_ref().is_some_and(|check| state.passed.contains(check)))
         };
-        let is_open = |index: &usize| !is_complete && !state.hints.contains(index) && !has_passed(*index);
+        let is_known = |index: &usize| state.hints.contains(index) || state.hints_in_checks.contains(index);
+        let is_open = |index: &usize| !is_complete && !is_known(index) && !has_passed(*index);
         let open: Vec<usize> = (0..task.hints.len()).filter(is_open).collect();
         let has_failed = |index: &&usize| {
             task.hints[**index].after_failed.as_ref().is_some_and(|check| state.failed.contains(check))

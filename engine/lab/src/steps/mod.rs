@@ -40,6 +40,7 @@ pub use etcdctl::Etcdctl;
 pub use heal::Heal;
 pub use load::LoadStep;
 pub use manifest::Manifest;
+pub(crate) use manifest::documents;
 pub use node::NodeCommand;
 pub use patch::{Patch, PatchType};
 pub use raft::Raft;

@@ -113,13 +113,7 @@ impl StepVerb for NodeCommand {
     }
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
-        let known: Vec<String> = validator
-            .writers
-            .iter()
-            .filter_map(|writer| writer.strip_prefix("kubelet/"))
-            .map(str::to_owned)
-            .collect();
-        validator.one_of(&format!("{at}/name"), "node", &self.name, &known);
+        validator.one_of(&format!("{at}/name"), "node", &self.name, &validator.node_names());
         let given =
             [("command", !self.command.is_empty()), ("interruptAfter", self.interrupt_after.is_some())];
         for (field, _) in given.into_iter().filter(|(_, is_given)| *is_given && self.terminal.is_some()) {

@@ -71,6 +71,12 @@ impl CheckResult {
 pub(crate) trait CheckVerb: Send + Sync {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult>;
 
+    /// Returns a more detailed `actual` for a result that fails the check. It is computed only for a report, whereas
+    /// `evaluate` runs after every change in the cluster.
+    fn explain(&self, _result: &CheckResult) -> Option<Text> {
+        None
+    }
+
     /// Reports mistakes in the check that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.
     fn validate(&self, _at: &str, _validator: &mut Validator<'_>) {}
 }

@@ -64,11 +64,11 @@ impl KnownNames {
     }
 }
 
-/// Message for a variant that is used outside lab.yaml. Variants are only replaced in that file.
+/// Message for a variant that is used as a variable. Variants are filled in before an expression is evaluated.
 fn variant_message(name: &str) -> Text {
     text!(
-        "the variant `{name}` can only be used in lab.yaml, as ${{{name}}}; a solution must read its value from the cluster",
-        "`{name}`은(는) 변형 값입니다. lab.yaml에서만 ${{{name}}}로 쓸 수 있고, 모범 답안은 학생처럼 클러스터에서 값을 찾습니다"
+        "`{name}` is a variant, not a variable; write it as a template of its own: ${{{name}}}",
+        "`{name}`은(는) 변수가 아니라 변형 값입니다. 별도의 템플릿으로 쓰세요: ${{{name}}}"
     )
 }
 

@@ -20,6 +20,7 @@ pub(crate) struct Validator<'a> {
     /// Whether the document is a submission instead of a lab.
     pub in_submission: bool,
     has_api_server: bool,
+    has_dns: bool,
     /// Whether the API server has an authorization mode other than AlwaysAllow.
     authorizes: bool,
     /// Names of the components that write to the API, such as `scheduler/0`.
@@ -43,6 +44,7 @@ impl<'a> Validator<'a> {
             names,
             in_submission,
             has_api_server: cluster.api_server.is_some(),
+            has_dns: cluster.network.as_ref().is_some_and(|network| network.dns),
             authorizes: authorizes(cluster),
             writers: writers(cluster),
             custom,
@@ -144,6 +146,21 @@ impl<'a> Validator<'a> {
                  to its apiServer",
                 "이 실습의 API 서버는 누구에게나 모든 것을 허용합니다. apiServer에 \
                  `flags: {authorization-mode: \"Node,RBAC\"}`를 넣으세요",
+            );
+            self.report(at, message);
+        }
+    }
+
+    pub fn node_names(&self) -> Vec<String> {
+        self.writers.iter().filter_map(|writer| writer.strip_prefix("kubelet/")).map(str::to_owned).collect()
+    }
+
+    /// Reports a host name that pods cannot resolve, because the lab has no DNS server.
+    pub fn host_name(&mut self, at: &str, host: &str) {
+        if !self.has_dns && host != "localhost" && host.parse::<std::net::Ipv4Addr>().is_err() {
+            let message = text!(
+                "this lab has no DNS server to resolve `{host}`; add `network: {{}}` to its cluster",
+                "이 실습에는 `{host}`의 주소를 알려 줄 DNS 서버가 없습니다. cluster에 `network: {{}}`를 넣으세요"
             );
             self.report(at, message);
         }

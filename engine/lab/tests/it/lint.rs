@@ -1,7 +1,7 @@
 //! Mistakes that only lint finds: checks that test nothing, mutants that cost no points, and different commands in the
 //! two READMEs.
 
-use labkit_lab::{Equivalent, Expect, LabFolder, Language, LintResult, Text, lint_lab};
+use labkit_lab::{Equivalent, Expect, LabFolder, Language, LintResult, Text, lint_lab, lint_without_mutants};
 
 use crate::lab_from_yaml;
 
@@ -82,7 +82,7 @@ fn a_submission_that_does_nothing_gets_at_most_a_fifth_of_the_points() {
         let mut wrong = lab.start.clone();
         wrong.expect = Some(Expect { fails: vec!["one/seen".to_owned()] });
         lab.wrong = [("idle".to_owned(), wrong.clone()), ("idle-too".to_owned(), wrong)].into();
-        lint_lab(&lab, 2)
+        lint_without_mutants(&lab, 2)
     };
     assert_eq!(lab(1, 4).problems, []);
     let result = lab(2, 6);
@@ -101,5 +101,68 @@ fn both_readmes_must_have_the_same_commands() {
         "README.ko.md is missing a command that the other README has in task one: etcdctl get a",
     );
     lab.readme.insert(Language::Ko, readme("# 읽기\netcdctl put a b\netcdctl get a"));
-    assert_eq!(lint_lab(&lab, 1).problems, []);
+    assert_eq!(lint_without_mutants(&lab, 1).problems, []);
+}
+
+#[test]
+fn a_repair_lab_may_have_checks_that_pass_on_an_empty_cluster() {
+    let mut repair = lab("etcd: {keys: [{key: stale, count: 0}]}", " [{etcdctl: del stale}]");
+    repair.lab.setup = serde_yaml::from_str("[{etcdctl: put stale x}]").unwrap();
+    assert_eq!(lint_without_mutants(&repair, 1).problems, []);
+}
+
+#[test]
+fn other_correct_solutions_must_get_full_marks() {
+    let mut lab = put();
+    lab.right = [("same".to_owned(), lab.solution.clone()), ("idle".to_owned(), lab.start.clone())].into();
+    let result = lint_lab(&lab, 1);
+    check(&result, "right/idle, seed 1: 0/2; failed: one/seen");
+    assert_eq!(result.problems.len(), 1);
+}
+
+fn findings(result: &LintResult) -> Vec<String> {
+    assert_eq!(result.problems, []);
+    result.findings.iter().map(|finding| format!("{}: {}", finding.probe, finding.what.en)).collect()
+}
+
+#[test]
+fn a_check_that_a_pause_breaks_is_found_unless_it_is_declared() {
+    let steps = " [{etcdctl: lease grant 600 --id=a}, {etcdctl: put a b --lease=a}, {etcdctl: put c d}]";
+    let mut lab = lab("etcd: {keys: [{key: a}, {key: c}]}", steps);
+    let found = findings(&lint_lab(&lab, 1));
+    assert!(matches!(&found[..], [only] if only.starts_with("pause.one: a two-hour pause")), "{found:?}");
+    lab.solution.equivalent =
+        vec![Equivalent { mutants: vec!["pause.one".to_owned()], because: "It expires.".into() }];
+    assert_eq!(findings(&lint_lab(&lab, 1)), [""; 0]);
+}
+
+#[test]
+fn checks_that_a_shortcut_passes_are_found() {
+    let setup = " [{create: {manifest: {apiVersion: v1, kind: Node, metadata: {name: old}}}}]";
+    let tasks = "
+  - id: one
+    checks:
+      - {id: named, title: {en: N}, points: 1, resource: {of: {kind: ConfigMap, name: a}}}
+      - {id: filled, title: {en: F}, points: 1, resource: {of: {kind: ConfigMap, name: a}, object: {data: {k: v}}}}
+      - {id: ready, title: {en: R}, points: 1, condition: {of: {kind: Node, name: old}, type: Ready}}
+      - {id: sent, title: {en: S}, points: 1, cel: \"requests.exists(r, r.verb == 'create' && r.requestURI.contains('default/configmaps'))\"}";
+    let steps = "
+  - create: {manifest: {apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {k: v}}}
+  - patch: {kind: Node, name: old, subresource: status, patch: {status: {conditions: [{type: Ready, status: 'True'}]}}}";
+    let policy = "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, users: [kubernetes-admin], verbs: [create]}]}";
+    let cluster =
+        format!("{{etcd: {{members: 1}}, apiServer: {{flags: {{audit-policy-file: '{policy}'}}}}}}");
+    let mut lab = lab_from_yaml(&cluster, setup, tasks, steps);
+    let mut wrong = lab.start.clone();
+    wrong.expect =
+        Some(Expect { fails: ["named", "filled", "ready", "sent"].map(|id| format!("one/{id}")).to_vec() });
+    lab.wrong = [("idle".to_owned(), wrong.clone()), ("idle-too".to_owned(), wrong)].into();
+    assert_eq!(
+        findings(&lint_lab(&lab, 1)),
+        [
+            "dry-run.one: dry runs pass one/sent",
+            "status.one: a patched status passes one/ready",
+            "decoy.one: an object with nothing but the right name and labels passes one/named, one/sent",
+        ]
+    );
 }

@@ -2,6 +2,7 @@
 
 mod access;
 mod bad_input;
+mod containers;
 mod copies;
 mod course;
 mod digests;
@@ -12,6 +13,7 @@ mod raft;
 mod random_play;
 mod store;
 mod timing;
+mod variants;
 mod verbs;
 
 use std::path::{Path, PathBuf};

@@ -1,0 +1,73 @@
+//! Keeps the values of variants out of the results of checks. A student has to find them in the cluster, unless a title
+//! states them.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::replace_word;
+use crate::template::{Piece, expressions, pieces, plain_text};
+use crate::text::Text;
+use crate::verbs::CheckResult;
+
+const MASK: &str = "***";
+
+/// The secret variants that a check uses.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Secrets {
+    /// Each value with the adjacent characters of its template, such as `web-7` for `web-${n}`, and its masked form.
+    words: Vec<(String, String)>,
+}
+
+impl Secrets {
+    /// Finds the variants in a check as it is written in lab.yaml. `titles` are those that the student sees with it.
+    pub(crate) fn of(check: &Value, titles: &[&Value], values: &BTreeMap<String, Value>) -> Secrets {
+        let (mut public, mut used) = (Vec::new(), Vec::new());
+        titles.iter().for_each(|title| expressions(title, "", &mut public));
+        expressions(check, "", &mut used);
+        // An answer's check hides the correct answer itself. A hint is meant to be read.
+        used.retain(|(pointer, _)| !["/answer", "/hint"].iter().any(|field| pointer.starts_with(field)));
+        let secret = |name: &str| values.get(name).filter(|_| public.iter().all(|(_, shown)| shown != name));
+        let texts = used.iter().filter_map(|(pointer, _)| check.pointer(pointer)?.as_str());
+        Secrets { words: texts.flat_map(|text| words(&pieces(text).unwrap_or_default(), secret)).collect() }
+    }
+
+    /// Removes the expected value and the evidence of a result, and masks the variants in the rest.
+    pub(crate) fn hide(&self, result: CheckResult) -> CheckResult {
+        if self.words.is_empty() {
+            return result;
+        }
+        // A number by itself is a value that was found. Masking it would show that it equals the variant.
+        let words = || self.words.iter().filter(|(word, _)| word.parse::<i64>().is_err());
+        let mask = |text: &str| {
+            words().fold(text.to_owned(), |text, (word, masked)| replace_word(&text, word, masked))
+        };
+        CheckResult {
+            expected: Text::new(
+                "not shown, because it differs for each student",
+                "학생마다 다른 값이라 보여 주지 않습니다",
+            ),
+            actual: Text { en: mask(&result.actual.en), ko: mask(&result.actual.ko) },
+            error: result.error.as_deref().map(mask),
+            evidence: Value::Null,
+            ..result
+        }
+    }
+}
+
+/// Returns the words of a text that contain a secret, each with its masked form.
+fn words<'a>(pieces: &[Piece], secret: impl Fn(&str) -> Option<&'a Value>) -> Vec<(String, String)> {
+    let ends_word = |letter: char| !letter.is_ascii_alphanumeric() && !"-_".contains(letter);
+    let plain = |index: Option<usize>| match index.and_then(|index| pieces.get(index)) {
+        Some(Piece::Plain(text)) => text.as_str(),
+        _ => "",
+    };
+    let word = |(index, piece): (usize, &Piece)| {
+        let Piece::Expression(name) = piece else { return None };
+        let value = plain_text(secret(name)?);
+        let before = plain(index.checked_sub(1)).rsplit(ends_word).next()?;
+        let after = plain(Some(index + 1)).split(ends_word).next()?;
+        Some((format!("{before}{value}{after}"), format!("{before}{MASK}{after}")))
+    };
+    pieces.iter().enumerate().filter_map(word).collect()
+}

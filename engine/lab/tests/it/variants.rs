@@ -1,0 +1,94 @@
+//! Variants in the results of checks, and in recorded solutions.
+
+use labkit_lab::{GradeOptions, LabFolder, Submission, grade, record};
+use serde_json::{Value, json};
+
+use crate::lab_from_yaml;
+
+fn lab(checks: &str) -> LabFolder {
+    let cluster = "{etcd: {members: 1}, apiServer: {}}\nvariants: {code: {integer: [1000, 9999]}, color: {choice: [crimson, indigo]}}";
+    lab_from_yaml(cluster, " []", &format!("\n  - id: one\n    checks:{checks}"), " []")
+}
+
+/// The variants of seed 1.
+fn variants(lab: &LabFolder) -> (String, String) {
+    let values = lab.draw_variants(labkit_sim::Seed(1)).1;
+    (values["code"].to_string(), values["color"].as_str().unwrap().to_owned())
+}
+
+fn submission(steps: Value) -> Submission {
+    Submission { steps: serde_json::from_value(steps).unwrap(), ..Submission::new("made") }
+}
+
+fn create(kind: &str, name: &str, data: Value) -> Value {
+    json!({"at": "2s", "create": {"manifest": {"apiVersion": "v1", "kind": kind, "metadata": {"name": name}, "data": data}}})
+}
+
+#[test]
+fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
+    let lab = lab("
+      - {id: a, title: {en: A}, points: 1, cel: {cel: \"m.data.code == '${code}'\", objects: {m: {kind: ConfigMap, name: m}}}}
+      - {id: b, title: {en: B}, points: 1, cel: {cel: \"m.data.${color} == ''\", objects: {m: {kind: ConfigMap, name: m}}}}
+      - {id: c, title: {en: C}, points: 1, resource: {of: {kind: ConfigMap, name: m}, object: {data: {code: 'x${code}'}}}}
+      - {id: d, title: {en: D}, points: 1, resource: {of: {kind: ConfigMap, name: 'm-${code}'}}}
+      - {id: e, title: {en: E}, points: 1, after: [a], etcd: {keys: [{key: a, value: '${color}'}]}}
+      - {id: f, title: {en: F}, points: 1, resource: {of: {kind: ConfigMap, name: '${color}'}, absent: true}}
+      - {id: stated, title: {en: 'Create ${color}'}, points: 1, resource: {of: {kind: ConfigMap, name: '${color}'}}}");
+    let (code, color) = variants(&lab);
+    let work = submission(json!([create("ConfigMap", "m", json!({"code": "7"}))]));
+    let mut checks =
+        grade(&lab, &work, &GradeOptions { seed: 1, ..GradeOptions::default() }).tasks.remove(0).checks;
+    assert_eq!(checks.pop().unwrap().expected, format!("ConfigMap {color}"));
+    let found: Vec<&str> = checks.iter().take(4).map(|check| check.actual.as_str()).collect();
+    let expected = [
+        r#"ConfigMap m: data.code is "7""#,
+        "ConfigMap m: data.*** is not set",
+        r#"data.code: "7""#,
+        "ConfigMap m-*** does not exist",
+    ];
+    assert_eq!(found, expected);
+    let all = json!(checks).to_string();
+    assert!(!all.contains(&code) && !all.contains(&color), "{all}");
+    let for_author =
+        grade(&lab, &work, &GradeOptions { seed: 1, reveal_answers: true, ..GradeOptions::default() });
+    assert!(for_author.tasks[0].checks[0].expected.contains(&code));
+}
+
+#[test]
+fn a_recording_refers_to_variants_but_keeps_coincidences_and_shell_variables() {
+    let check = |fixed: &str| {
+        format!("
+      - id: made
+        title: {{en: Made}}
+        points: 1
+        cel:
+          cel: \"m.data.code == '${{code}}' && m.data.fixed == '{fixed}' && size(m.data.script) == 4 && s.data.key == base64.encode(b'${{color}}')\"
+          objects: {{m: {{kind: ConfigMap, name: 'm-${{color}}'}}, s: {{kind: Secret, name: s}}}}")
+    };
+    let (code, color) = variants(&lab(&check("")));
+    let lab = lab(&check(&code));
+    let key = if color == "indigo" { "aW5kaWdv" } else { "Y3JpbXNvbg==" };
+    let map =
+        create("ConfigMap", &format!("m-{color}"), json!({"code": code, "fixed": code, "script": "${X}"}));
+    let recorded = record(&lab, &submission(json!([map, create("Secret", "s", json!({"key": key}))])), 1);
+    assert!(recorded.report.passed(), "{:#?}", recorded.report.tasks);
+    assert_eq!((recorded.differs_on_seed, &recorded.submission.expect), (None, &None));
+    let yaml = recorded.submission.to_yaml();
+    for part in ["m-${color}", "${string(code)}", "${base64(color)}", &code] {
+        assert!(yaml.contains(part), "{part}: {yaml}");
+    }
+    assert!(!yaml.contains("at:"), "the times are not needed: {yaml}");
+
+    let wrong = record(&lab, &submission(json!([map])), 1).submission;
+    assert_eq!(wrong.expect.unwrap().fails, ["one/made"]);
+}
+
+#[test]
+fn a_value_that_is_computed_from_a_variant_is_reported() {
+    let lab = lab("
+      - {id: twice, title: {en: T}, points: 1, cel: {cel: 'int(m.data.n) == 2 * ${code}', objects: {m: {kind: ConfigMap, name: m}}}}");
+    let twice = 2 * variants(&lab).0.parse::<u32>().unwrap();
+    let recorded =
+        record(&lab, &submission(json!([create("ConfigMap", "m", json!({"n": twice.to_string()}))])), 1);
+    assert!(recorded.report.passed() && recorded.differs_on_seed.is_some());
+}
