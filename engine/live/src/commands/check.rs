@@ -154,9 +154,9 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     let look = text!("look at", "살펴볼 것");
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
-    // Expressions, requests and whole objects are hard to read. They are omitted if the check has a hint.
+    // Expressions and requests are hard to read. They are omitted if the check has a hint.
     let is_code = (check.expects_expression || check.expects_messages) && hint.is_some();
-    let shows_found = !is_code || !(check.expects_messages || found.contains(['{', '[']));
+    let shows_found = !is_code || !check.expects_messages;
     let rows = [
         (expected, (!is_code).then(|| wanted.to_owned())),
         (actual, shows_found.then(|| found.to_owned())),

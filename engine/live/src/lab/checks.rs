@@ -58,6 +58,24 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
     }
 }
 
+/// Checks the lab for `labkit check`, which explains every failing check.
+pub(super) async fn check_for_student(live: &LiveLab) -> Result<CheckResults, Failure> {
+    let checked = live.with_host_timeout(check(live, true)).await?;
+    mark_hints_shown(live, &checked, usize::MAX);
+    Ok(checked)
+}
+
+/// Keeps `labkit hint` from repeating the hints that the student sees below the first `count` failing checks.
+fn mark_hints_shown(live: &LiveLab, checked: &CheckResults, count: usize) {
+    let checks = checked.current_task.into_iter().flat_map(|index| &checked.tasks[index].checks);
+    let explained = checks.filter(|check| {
+        matches!(check.verdict, Verdict::Failed | Verdict::NotYet) && check.unanswered.is_none()
+    });
+    for hint in explained.take(count).filter_map(|check| check.hint.as_ref()) {
+        live.session.mark_hint_shown(hint);
+    }
+}
+
 /// Checks the lab after its next change, or after a while: some checks depend on time alone.
 pub(super) async fn check_on_change(live: &LiveLab, after: Option<u64>) -> Result<CheckUpdate, Failure> {
     if let Some(after) = after {
@@ -69,6 +87,8 @@ pub(super) async fn check_on_change(live: &LiveLab, after: Option<u64>) -> Resul
     }
     let (change_count, began) = (live.session.change_count(), live.host.uptime());
     let checked = live.with_host_timeout(check(live, false)).await?;
+    // In a small terminal, `labkit watch` explains only the first failing check.
+    mark_hints_shown(live, &checked, 1);
     let took_ms = millis(live.host.uptime().saturating_sub(began));
     Ok(CheckUpdate { change_count, took_ms, paused: live.clock().is_frozen(), checked })
 }

@@ -23,7 +23,7 @@ pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>
     exam::permit(live, &request)?;
     Ok(match request {
         Request::Status {} => json!(status(live).await),
-        Request::Check {} => json!(live.with_host_timeout(checks::check(live, true)).await?),
+        Request::Check {} => json!(checks::check_for_student(live).await?),
         Request::CheckOnChange { after } => json!(checks::check_on_change(live, after).await?),
         Request::Hint {} => json!(checks::hint(live).await),
         Request::Next {} => json!(checks::next(live).await?),

@@ -94,6 +94,16 @@ fn hints_follow_the_checks_and_keep_their_numbers() {
 }
 
 #[test]
+fn a_hint_that_check_has_shown_is_not_repeated() {
+    play(LAB, None, async |student| {
+        let (screen, lab) = (&student.screen, &student.lab);
+        student.send(Request::Next {}).await;
+        student.check(check::run(screen, lab), Failed, &["look at For the failed check"]).await;
+        student.check(hint::run(screen, lab), Passed, &["Hint 1, task 2 First", "1 more hint"]).await;
+    });
+}
+
+#[test]
 fn progress_and_a_failed_write_of_the_journal_are_events() {
     play(LAB, None, async |student| {
         student.memory.lock().unwrap().is_full = true;
