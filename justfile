@@ -76,6 +76,7 @@ soak: && heal
     LABKIT_SEEDS=200 cargo test --release --workspace --test suite -- short_runs
     LABKIT_SEEDS=200 cargo test --release --workspace --test suite -- labs::
     LABKIT_SEEDS=1000 cargo test --release --workspace --test it -- a_class
+    LABKIT_SEEDS=5 cargo test --release --workspace --test it -- a_new_lab_passes_lint
     LABKIT_SEEDS=200 cargo test --release --package labkit-lab -- copies::
     LABKIT_PLAYS=300 cargo test --release --package labkit-lab --test it -- random_play
     LABKIT_SEEDS=1000 cargo test --release --workspace --test it -- etcd::invariant_

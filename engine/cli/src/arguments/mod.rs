@@ -209,11 +209,16 @@ pub enum Command {
     Grade(GradeArguments),
     /// Validate and test labs.
     ///
-    /// Validates every file, then grades the lab: start/ must score below full marks, solution/ must get full marks,
-    /// each submission in wrong/ must fail exactly the checks that it lists, and the results must be the same across
-    /// several seeds. No check may pass on an empty cluster. Finally, the command introduces one mistake at a time into
-    /// the solution and lists the mistakes that cost no points.
+    /// Validates every file, then grades the lab: start/ must score below full marks, solution/ and right/ must get
+    /// full marks, each submission in wrong/ must fail exactly the checks that it lists, and the results must be the
+    /// same across several seeds. Finally, the command lists mistakes in the solution that cost no points, long pauses
+    /// that cost points, and shortcuts that earn points.
     Lint(LintArguments),
+    /// Save your work in a running lab as its solution.
+    ///
+    /// Writes solution/submission.yaml in the lab's folder, or another correct or a wrong solution. The values of
+    /// variants are replaced by templates, and a wrong solution lists the checks that it fails.
+    Record(RecordArguments),
     /// Write a copy of the course for students, without solutions.
     ///
     /// The copy contains the specified labs (all labs by default) with their instructions, start/, and the files that
@@ -492,6 +497,27 @@ pub struct LintArguments {
     /// The number of seeds to grade with.
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub seeds: u64,
+    /// Grade only the lab's own submissions, without mutants, pauses and shortcuts.
+    #[arg(long)]
+    pub quick: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct RecordArguments {
+    /// Save another correct solution, as right/NAME.
+    #[arg(long, value_name = "NAME", conflicts_with = "wrong")]
+    pub right: Option<String>,
+    /// Save a wrong solution, as wrong/NAME.
+    #[arg(long, value_name = "NAME")]
+    pub wrong: Option<String>,
+    /// The lab's folder [default: found in the current folder or course].
+    #[arg(long, value_name = "DIR")]
+    pub dir: Option<PathBuf>,
+    /// Replace an existing submission.
+    #[arg(long)]
+    pub force: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
 }
 
 #[derive(Debug, Args)]

@@ -2,7 +2,8 @@
 
 use std::path::Path;
 
-use labkit_lab::{Files, LabFolder, LintResult, Page, lint_lab, load_pages, text};
+use labkit_lab::executor::{Executor, in_order};
+use labkit_lab::{Files, LabFolder, LintOptions, LintResult, Page, lint_with, load_pages, text};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
 use crate::arguments::{Global, LintArguments};
@@ -14,11 +15,19 @@ use crate::progress_bar::Progress;
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
     let labs = labs(global, arguments)?;
     let progress = Progress::of_steps(screen, labs.len() as u64);
-    let results = parallel::map(labs.iter().inspect(|lab| progress.set_message(lab.name())), |lab| {
-        let result = lint_lab(lab, arguments.seeds);
+    let lint = |lab: &LabFolder, executor: Executor<'_>| {
+        progress.set_message(lab.name());
+        let result =
+            lint_with(lab, LintOptions { seeds: arguments.seeds, mutants: !arguments.quick, executor });
         progress.step();
         result
-    });
+    };
+    // Many labs keep the cores busy with one lab each. A few labs share them run by run.
+    let results: Vec<LintResult> = if labs.len() > 2 * parallel::cores() {
+        parallel::map(labs.iter(), |lab| lint(lab, &in_order))
+    } else {
+        labs.iter().map(|lab| lint(lab, &on_all_cores)).collect()
+    };
     drop(progress);
     let all_right = results.iter().all(|result| result.problems.is_empty());
     if screen.json {
@@ -27,6 +36,10 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
         results.iter().for_each(|result| print(screen, result));
     }
     Ok(if all_right { Exit::Passed } else { Exit::Failed })
+}
+
+fn on_all_cores(count: usize, job: &(dyn Fn(usize) + Sync)) {
+    parallel::map(0..count, job);
 }
 
 /// Loads the named labs, or the whole course. Reports the problems of all files together.
@@ -38,7 +51,7 @@ fn labs(global: &Global, arguments: &LintArguments) -> Result<Vec<LabFolder>, Fa
     for path in &arguments.labs {
         let read = if is_course(path) {
             of_course(&Global { course: Some(path.clone()), ..global.clone() })
-        } else if path.exists() {
+        } else if path.join("lab.yaml").exists() || path.is_file() {
             let is_file = path.ends_with("lab.yaml");
             let folder = if is_file { path.parent().unwrap_or(Path::new(".")) } else { path };
             course::read_lab(folder).map(|lab| vec![lab])
@@ -84,7 +97,10 @@ fn print(screen: &Screen, result: &LintResult) {
     let counts = screen.localize(text!("{runs} runs over {seeds} seeds", "시드 {seeds}개로 {runs}번 실행"));
     if result.problems.is_empty() {
         screen.print_prose(format!("{} {lab}: {counts}", screen.paint(Style::Green, "✓")));
-        print_mutants(screen, result);
+        if result.mutant_seeds > 0 {
+            print_mutants(screen, result);
+            print_probes(screen, result);
+        }
         return;
     }
     screen.print_prose(format!("{} {lab}: {counts}", screen.paint(Style::Red, "✗")));
@@ -118,6 +134,28 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
         let text = text!(
             "Each surviving mutant is a mistake that costs no points. Make a check stricter, or declare the mutant in solution/submission.yaml under `equivalent:` and give a reason.",
             "모두 점수를 잃지 않는 실수입니다. 검사를 더 엄격하게 고치거나, solution/submission.yaml의 `equivalent:`에 이유와 함께 적으세요."
+        );
+        screen.print_indented("      ", screen.paint(Style::Dim, &text));
+    }
+}
+
+/// Prints the probes that got the wrong points. Like surviving mutants, they are not errors.
+fn print_probes(screen: &Screen, result: &LintResult) {
+    let (probes, findings) = (result.probes, result.findings.len());
+    let text = text!(
+        "pauses and shortcuts tried: {probes}; with the wrong points: {findings}",
+        "긴 휴식과 편법 {probes}가지를 시도했습니다. 점수가 잘못 나온 시도는 {findings}개입니다"
+    );
+    screen.print_indented("    ", &text);
+    for finding in &result.findings {
+        let (name, what) =
+            (screen.paint(Style::Yellow, &finding.probe), finding.what.for_language(screen.language));
+        screen.print_indented("      ", format!("- {name}: {what}"));
+    }
+    if findings > 0 {
+        let text = text!(
+            "A pause should cost no points, and a shortcut should earn none. Change the check, for example to `reach` or `exec`, or declare the name in solution/submission.yaml under `equivalent:` and give a reason.",
+            "쉬었다고 점수를 잃거나 편법으로 점수를 얻으면 안 됩니다. 검사를 `reach`나 `exec` 등으로 바꾸거나, solution/submission.yaml의 `equivalent:`에 이름과 이유를 적으세요."
         );
         screen.print_indented("      ", screen.paint(Style::Dim, &text));
     }

@@ -11,6 +11,7 @@ mod lint;
 mod new;
 mod node;
 mod pack;
+mod record;
 mod reset;
 mod restore;
 mod run;
@@ -79,6 +80,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Status(arguments) => {
             block_on(status::run(screen, &lab(&arguments.selector), progress::best_scores_in_course_of))
         }
+        Command::Record(arguments) => record::run(screen, global, &arguments),
         Command::Submit(arguments) => submit::run(screen, &arguments),
         Command::Stop(arguments) => stop::run(screen, arguments),
         Command::Up(arguments) => up::run(screen, &arguments),

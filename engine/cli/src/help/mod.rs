@@ -26,7 +26,7 @@ const GROUPS: &[(&str, &str, &[&str])] = &[
             "reset", "submit", "stop",
         ],
     ),
-    ("Instructors", "강사", &["run", "grade", "lint", "new", "pack", "schema"]),
+    ("Instructors", "강사", &["run", "grade", "lint", "record", "new", "pack", "schema"]),
     ("Publishers", "출판", &["book"]),
     ("Experiments", "실험", &["up", "etcd"]),
 ];
@@ -158,6 +158,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
         ],
     ),
     ("lint", &["labkit lint", "labkit lint kill-the-leader", "labkit lint labs/my-lab --seeds 20"]),
+    ("record", &["labkit record --force", "labkit record --wrong too-few"]),
     ("pack", &["labkit pack --student --out handout/", "labkit pack midterm --exam --minutes 60"]),
     ("new lab", &["labkit new lab lease-expires", "labkit new lab lease-expires --dir labs/session-2"]),
     ("new course", &["labkit new course storage-class", "labkit new course storage-class --lang ko"]),

@@ -110,7 +110,7 @@ fn windows_line_endings_are_accepted() {
             std::fs::write(path, text).unwrap();
         }
     }
-    let proven = home.run(&["lint", "mine", "--seeds", "1"]).exits_with(0);
+    let proven = home.run(&["lint", "mine", "--seeds", "1", "--quick"]).exits_with(0);
     assert!(proven.out.contains('✓'), "{}", proven.out);
     let started = home.run(&["start", "./mine"]).exits_with(0);
     assert!(!started.out.contains('\r'), "{:?}", started.out);

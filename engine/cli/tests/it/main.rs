@@ -24,6 +24,7 @@ mod pack;
 mod playground;
 mod raft;
 mod readmes;
+mod record;
 mod released;
 mod reports;
 mod resume;

@@ -25,7 +25,7 @@ fn a_new_course_has_one_language_and_its_own_book() {
     {
         let home = Home::new();
         home.run(&["new", "course", "notes", "--lang", language]).exits_with(0);
-        let linted = home.json(&["lint", "--course", "notes", "--seeds", "1"]);
+        let linted = home.json(&["lint", "--course", "notes", "--seeds", "1", "--quick"]);
         assert_eq!(linted[0]["problems"], json!([]), "{linted}");
         build(&home);
         assert!(!home.path().join("site").join(other).exists());
@@ -101,7 +101,9 @@ fn lint_accepts_names_and_numbers() {
     home.run(&["new", "course", "notes"]).exits_with(0);
     // Without its wrong submissions the lab fails, so lint skips the mutants.
     std::fs::remove_dir_all(home.path().join("notes/two-replicas/wrong")).unwrap();
-    let linted = |lab: &str| home.json(&["lint", lab, "--course", "notes", "--seeds", "1"])[0]["lab"].clone();
+    let linted = |lab: &str| {
+        home.json(&["lint", lab, "--course", "notes", "--seeds", "1", "--quick"])[0]["lab"].clone()
+    };
     assert_eq!([linted("two-replicas"), linted("1.1"), linted("notes/two-replicas")], ["two-replicas"; 3]);
     let unknown = home.run(&["lint", "nope", "--course", "notes"]).exits_with(2);
     assert!(unknown.err.contains("two-replicas (1.1)"), "{}", unknown.err);
@@ -129,5 +131,5 @@ fn the_example_lab_of_the_readme_passes_lint() {
     let home = Home::new();
     home.run(&["new", "lab", "two-replicas"]).exits_with(0);
     home.write("two-replicas/lab.yaml", lab);
-    home.run(&["lint", "two-replicas", "--seeds", "1"]).exits_with(0);
+    home.run(&["lint", "two-replicas", "--seeds", "1", "--quick"]).exits_with(0);
 }

@@ -202,10 +202,13 @@ fn the_timeline_can_be_filtered_and_shows_old_revisions() {
 fn a_new_lab_passes_lint() {
     let home = Home::new();
     home.run(&["new", "lab", "my-lab"]).exits_with(0);
-    let linted = home.json(&["lint", "my-lab", "--seeds", "1"]);
-    assert_eq!(linted[0]["problems"], json!([]), "{linted}");
-    assert!(linted[0]["mutants"].as_u64().unwrap() > 3, "{linted}");
-    assert_eq!(linted[0]["survivors"].as_array().unwrap().len(), 0, "{linted}");
+    // Only `just soak` has the time for mutants and the two-hour pause.
+    let is_quick = labkit_sim::testing::seeds(1) < 5;
+    let linted = home.json(&["lint", "my-lab", if is_quick { "--quick" } else { "--seeds=3" }]);
+    assert_eq!(linted[0]["mutants"].as_u64().unwrap() > 3, !is_quick, "{linted}");
+    for list in ["problems", "survivors", "findings"] {
+        assert_eq!(linted[0][list], json!([]), "{linted}");
+    }
     home.run(&["run", "./my-lab", "--solution"]).exits_with(0);
     let again = home.run(&["new", "lab", "my-lab"]).exits_with(2);
     assert!(again.err.contains("already exists"), "{}", again.err);

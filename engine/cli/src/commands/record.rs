@@ -1,0 +1,159 @@
+//! `labkit record`: saves the work in a running lab as its solution, or as a right or a wrong one.
+
+use std::path::{Path, PathBuf};
+
+use labkit_lab::{MemoryFiles, Recorded, Snapshot, Text, load_submission, record, text};
+use labkit_live::layout::counted;
+use labkit_live::protocol::Request;
+use labkit_live::protocol::replies::ExportedSubmission;
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use serde_json::json;
+
+use super::new::schema;
+use crate::arguments::{Global, RecordArguments};
+use crate::control::{ask, select_lab};
+use crate::course;
+use crate::files::{cannot_write, create_parent, write_atomically};
+use crate::progress_bar::Progress;
+
+const SUBMISSION: &str = "submission.yaml";
+
+pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Outcome {
+    let running = select_lab(&arguments.selector)?;
+    let folder = arguments.dir.clone().map_or_else(|| find_folder(global, &running.name), Ok)?;
+    // The files may have changed since the lab started, and it is their checks that the recording has to pass.
+    let lab = course::read_lab(&folder)?;
+    let path = folder.join(target(arguments, lab.is_students_copy)?).join(SUBMISSION);
+    if path.exists() && !arguments.force {
+        let shown = path.display();
+        let message = text!("{shown} already exists", "{shown}이(가) 이미 있습니다");
+        return Err(Failure::usage(message).next(text!("replace it with --force", "--force로 덮어쓰세요")));
+    }
+    let progress = Progress::spinning(screen);
+    let submitted: ExportedSubmission = ask(screen, &running, Request::Submit {})?;
+    let snapshot: Snapshot = ask(screen, &running, Request::Snapshot {})?;
+    let files = MemoryFiles(
+        submitted.files.iter().map(|(name, text)| (name.clone(), text.clone().into_bytes())).collect(),
+    );
+    let live = load_submission(&files, "", &lab.lab).map_err(Failure::diagnostics)?;
+    let recorded = record(&lab, &live, snapshot.seed);
+    drop(progress);
+    let warnings = warnings(&submitted, &recorded);
+    if !screen.json {
+        warnings.iter().for_each(|warning| screen.print_prose(screen.paint(Style::Yellow, warning)));
+    }
+    check_points(&recorded, arguments.wrong.is_some())?;
+    let head = schema("submission", &path).map(|line| line + "\n").unwrap_or_default();
+    let text = head + &recorded.submission.to_yaml();
+    let written = create_parent(&path).and_then(|()| write_atomically(&path, text.as_bytes(), 0o666));
+    written.map_err(|error| cannot_write(&path, &error))?;
+    print(screen, &path, &recorded, &warnings);
+    Ok(Exit::Passed)
+}
+
+/// Finds the folder of a lab: the current one, one in it, or that in the course.
+fn find_folder(global: &Global, name: &str) -> Result<PathBuf, Failure> {
+    let is_lab = |folder: &PathBuf| {
+        folder.join("lab.yaml").is_file() && folder.canonicalize().is_ok_and(|whole| whole.ends_with(name))
+    };
+    if let Some(folder) = [".", name].into_iter().map(PathBuf::from).find(is_lab) {
+        return Ok(folder);
+    }
+    match course::folder(global)? {
+        Some(root) => Ok(root.join(course::find(global, name)?.folder.dir)),
+        None => Err(Failure::usage(text!(
+            "cannot find the folder of {name}",
+            "{name} 실습의 폴더를 찾을 수 없습니다"
+        ))
+        .next(text!(
+            "run this command in your course, or name the lab's folder with --dir",
+            "강의 폴더에서 실행하거나 --dir로 실습 폴더를 지정하세요"
+        ))),
+    }
+}
+
+/// Returns the submission's folder within that of the lab.
+fn target(arguments: &RecordArguments, lacks_solution: bool) -> Result<PathBuf, Failure> {
+    let (kind, name) = match (&arguments.right, &arguments.wrong) {
+        (Some(name), _) => ("right", name),
+        (_, Some(name)) => ("wrong", name),
+        (None, None) => return Ok(PathBuf::from("solution")),
+    };
+    if !name.starts_with(char::is_alphanumeric)
+        || !name.chars().all(|letter| letter.is_alphanumeric() || "-_".contains(letter))
+    {
+        let message = text!("`{name}` is not a valid name", "`{name}`은(는) 이름이 될 수 없습니다");
+        return Err(Failure::usage(message)
+            .next(text!("use letters, digits and dashes", "글자, 숫자, 하이픈만 쓰세요")));
+    }
+    if lacks_solution {
+        let message = text!("this lab has no solution yet", "이 실습에는 아직 모범 답안이 없습니다");
+        return Err(Failure::usage(message)
+            .next(text!("record it first: labkit record", "먼저 기록하세요: labkit record")));
+    }
+    Ok(Path::new(kind).join(name))
+}
+
+/// Refuses a correct solution that fails a check, and a wrong one that fails none.
+fn check_points(Recorded { report, .. }: &Recorded, is_wrong: bool) -> Result<(), Failure> {
+    let (points, most, failed) = (report.points, report.points_max, report.failed().join(", "));
+    match (report.bugs.first(), is_wrong, failed.is_empty()) {
+        (Some(bug), ..) => Err(Failure::bug(bug.clone())),
+        (None, false, false) => Err(Failure::failed(text!(
+            "your work earns only {points} of {most} points, because it fails {failed}",
+            "{most}점 중 {points}점뿐입니다. 실패한 검사: {failed}"
+        ))
+        .next(text!(
+            "run labkit check to see why, or save it as a wrong solution with --wrong NAME",
+            "labkit check로 이유를 확인하거나, --wrong NAME으로 틀린 답안으로 저장하세요"
+        ))),
+        (None, true, true) => Err(Failure::failed(text!("your work passes every check", "모든 검사를 통과했습니다")).next(text!(
+            "if it is wrong, make a check stricter and record again; if it is correct, save it with --right NAME",
+            "틀린 답안이라면 검사를 더 엄격하게 고친 뒤 다시 기록하고, 맞는 답안이라면 --right NAME으로 저장하세요"
+        ))),
+        (None, ..) => Ok(()),
+    }
+}
+
+fn warnings(submitted: &ExportedSubmission, recorded: &Recorded) -> Vec<Text> {
+    // Fast-forwards need no mention: the times of the steps include them.
+    let left_out: Vec<&str> =
+        submitted.left_out.keys().map(String::as_str).filter(|verb| *verb != "fastForward").collect();
+    let left_out = Some(left_out.join(", ")).filter(|verbs| !verbs.is_empty()).map(|verbs| {
+        text!(
+            "Not recorded: {verbs}. Check `submission.allow` in lab.yaml.",
+            "기록하지 않은 것: {verbs}. lab.yaml의 `submission.allow`를 확인하세요."
+        )
+    });
+    let variants = recorded.differs_on_seed.map(|seed| {
+        text!(
+            "With the variants of seed {seed}, the recording earns different points. Edit it to replace the values that depend on a variant.",
+            "시드 {seed}의 변형 값으로는 점수가 달라집니다. 파일에서 변형 값에 따라 달라지는 부분을 직접 고치세요."
+        )
+    });
+    left_out.into_iter().chain(variants).collect()
+}
+
+fn print(screen: &Screen, path: &Path, Recorded { submission, report, .. }: &Recorded, warnings: &[Text]) {
+    let (steps, answers, points, most) =
+        (submission.steps.len(), submission.answers.len(), report.points, report.points_max);
+    if screen.json {
+        return screen.print_json(&json!({
+            "lab": report.lab, "file": path, "steps": steps, "answers": answers, "points": points, "pointsMax": most,
+            "fails": report.failed(), "warnings": warnings,
+        }));
+    }
+    let (file, counts) =
+        (path.display(), format!("{}, {}", counted(steps, "step"), counted(answers, "answer")));
+    screen.print_prose(text!(
+        "Wrote {file}: {counts}, {points} of {most} points.",
+        "{file} 작성: 단계 {steps}개, 답 {answers}개, {most}점 중 {points}점."
+    ));
+    if let Some(failed) = submission.expect.as_ref().map(|expect| expect.fails.join(", ")) {
+        screen.print_prose(text!("It is expected to fail {failed}.", "실패해야 하는 검사: {failed}."));
+    }
+    screen.print_prose(text!(
+        "To record another one, start over with labkit reset. To test the lab, run labkit lint.",
+        "다른 답안을 기록하려면 labkit reset으로 새로 시작하세요. 실습을 검사하려면 labkit lint를 실행하세요."
+    ));
+}
