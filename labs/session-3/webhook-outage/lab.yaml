@@ -133,6 +133,9 @@ tasks:
       - afterFailed: back
         en: "Without the stamps configuration, nobody gets a stamp, and the doorman comes back only because no webhook is called. Restore your copy or run `labkit reset`. Then exclude the club namespace, and kick him out again."
         ko: "설정 stamps가 없으면 아무도 도장을 받지 못하고, 문지기도 아무에게도 묻지 않아서 돌아올 뿐입니다. 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요. 그런 다음 club 네임스페이스를 제외하고 문지기를 다시 내보내세요."
+      - afterFailed: back
+        en: "With `failurePolicy: Ignore`, guests get in without a stamp while the doorman is away. Keep `Fail`, and exclude the club namespace instead."
+        ko: "`failurePolicy: Ignore`로 두면 문지기가 없는 동안 손님이 도장 없이 들어옵니다. `Fail`을 유지하고 club 네임스페이스를 제외하세요."
       - afterFailed: rules
         en: "The house-rules configuration has nothing to do with the outage. Without it, ben gets in. Run `labkit reset` to start over."
         ko: "설정 house-rules는 이 장애와 관계가 없습니다. 이 설정이 없으면 ben이 들어옵니다. labkit reset으로 새로 시작하세요."
@@ -148,8 +151,9 @@ tasks:
         eventually: 30s
         cel:
           cel: >-
-            doormen.exists(d, !has(d.metadata.deletionTimestamp) && has(d.status.conditions) && d.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
-            && stamps != null && timestamp(stamps.metadata.creationTimestamp) <= timestamp(d.metadata.creationTimestamp)
+            stamps != null && stamps.webhooks.all(w, w.failurePolicy == 'Fail')
+            && doormen.exists(d, !has(d.metadata.deletionTimestamp) && has(d.status.conditions) && d.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+            && timestamp(stamps.metadata.creationTimestamp) <= timestamp(d.metadata.creationTimestamp)
             && guests.exists(g, timestamp(g.metadata.creationTimestamp) > timestamp(d.metadata.creationTimestamp)))
           objects:
             doormen: {kind: Pod, namespace: club, labelSelector: app=doorman}

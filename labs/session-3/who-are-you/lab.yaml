@@ -14,8 +14,8 @@ objectives:
 cluster:
   etcd: {members: 1}
   apiServer: {flags: {authorization-mode: "Node,RBAC"}}
-  # The controller manager signs the certificates.
-  controllerManager: {}
+  # The controller manager signs the certificates. Its cleaner would delete Jane's request during a long break.
+  controllerManager: {flags: {controllers: "*,-certificatesigningrequest-cleaner-controller"}}
 submission: {allow: [create, apply, replace, patch, delete, scale, request, wait, fastForward, answer]}
 setup:
   - create:
@@ -117,8 +117,8 @@ tasks:
         en: "`kubectl get namespace vault --show-labels` must show pod-security.kubernetes.io/enforce=restricted. Then create an ordinary pod: `kubectl run web2 --image=nginx -n vault`"
         ko: "`kubectl get namespace vault --show-labels`에 pod-security.kubernetes.io/enforce=restricted가 나와야 합니다. 그런 다음 평범한 Pod를 만들어 보세요: `kubectl run web2 --image=nginx -n vault`"
       - afterFailed: hardened
-        en: "Read the error message: each entry names a field and the value that it must have. The file safe.json sets all of them."
-        ko: "오류 메시지를 읽어 보세요. 항목마다 필드와 그 값이 나옵니다. safe.json 파일에 모두 들어 있습니다."
+        en: "Read the error message: each entry names a field and the value that it must have. The file safe.json sets all of them. If another pod named safe already exists, delete it first."
+        ko: "오류 메시지를 읽어 보세요. 항목마다 필드와 그 값이 나옵니다. safe.json 파일에 모두 들어 있습니다. 이름이 safe인 다른 Pod가 이미 있다면 먼저 지우세요."
     checks:
       - id: capped
         title: {en: Jane's Deployment with too many replicas was rejected, ko: 레플리카가 너무 많은 Jane의 Deployment가 거부되었다}
@@ -132,4 +132,13 @@ tasks:
         title: {en: A hardened pod was accepted, ko: 보안 설정을 갖춘 Pod는 받아들여졌다}
         points: 2
         after: [refused]
-        resource: {of: {kind: Pod, name: safe, namespace: vault}}
+        # The pod may have been created before the namespace got its label.
+        cel:
+          cel: >-
+            safe != null && !safe.spec.?hostNetwork.orValue(false) && !safe.spec.?hostPID.orValue(false)
+            && !safe.spec.?volumes.orValue([]).exists(v, has(v.hostPath))
+            && (safe.spec.containers + safe.spec.?initContainers.orValue([])).all(c,
+            c.securityContext.allowPrivilegeEscalation == false && 'ALL' in c.securityContext.capabilities.drop
+            && c.securityContext.?runAsNonRoot.or(safe.spec.securityContext.?runAsNonRoot).orValue(false)
+            && c.securityContext.?seccompProfile.or(safe.spec.securityContext.?seccompProfile).orValue({'type': 'Unconfined'}).type != 'Unconfined')
+          objects: {safe: {kind: Pod, name: safe, namespace: vault}}

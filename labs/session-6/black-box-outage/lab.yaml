@@ -167,7 +167,7 @@ tasks:
         title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
         points: 10
         eventually: 60s
-        condition: {of: {kind: Pod, name: customer}, type: Ready}
+        reach: {from: {pod: customer}, to: "http://shop.store"}
       # A student sees the expected result of a repair only after naming its cause. An answer can have at most four names, in any
       # order.
       - id: cause-1
@@ -179,7 +179,7 @@ tasks:
         points: 3
         after: [cause-1]
         eventually: 60s
-        condition: {of: {kind: Pod, namespace: kube-system, labelSelector: k8s-app=kube-dns}, type: Ready}
+        reach: {from: {node: worker1}, to: "10.96.0.10:53"}   # the Service kube-dns
       - id: cause-2
         title: {en: You named the second cause, ko: 두 번째 원인을 밝혔다}
         points: 2
@@ -189,7 +189,7 @@ tasks:
         points: 3
         after: [cause-2]
         eventually: 60s
-        condition: {of: {kind: Pod, namespace: kube-system, name: kube-scheduler-master}, type: Ready}
+        reach: {from: {node: master}, to: "127.0.0.1:10259"}   # the scheduler's port
       - id: cause-3
         title: {en: You named the third cause, ko: 세 번째 원인을 밝혔다}
         points: 2
@@ -209,7 +209,7 @@ tasks:
         points: 3
         after: [cause-4]
         eventually: 60s
-        condition: {of: {kind: Node, name: worker2}, type: Ready}
+        exec: {in: {node: worker2}, command: systemctl is-active kubelet}
       - id: blog
         title: {en: The blog stayed online the whole time, ko: 블로그가 한 번도 멈추지 않았다}
         points: 2
