@@ -83,6 +83,15 @@ impl Rules {
         for (index, own) in policy.overrides.iter().enumerate() {
             let index = index.to_string();
             let Some((key, exception)) = validator.exception(&index, own) else { continue };
+            let has_deadline =
+                own.due.is_some() || rules.labs.get(&key.0).is_some_and(|lab| lab.due.is_some());
+            if own.submitted.is_some() && !has_deadline {
+                let message = text!(
+                    "`submitted` has no effect, because the lab has no deadline; add `due` to the lab",
+                    "실습에 마감이 없어 `submitted`가 아무 영향도 주지 않습니다. 실습에 `due`를 추가하세요"
+                );
+                validator.report(&["overrides", &index, "submitted"], message);
+            }
             if rules.exceptions.insert(key, exception).is_some() {
                 let message = text!(
                     "there is already an override for this student and lab; combine the two",

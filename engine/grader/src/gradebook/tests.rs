@@ -108,4 +108,8 @@ fn an_invalid_policy_is_reported_with_its_line() {
         &overrides(&["student: 7, points: 1", "student: s@x, excused: true"]),
         "grading.yaml:5:3: there is already",
     );
+    check_problem(
+        &overrides(&["student: 7, submitted: 2026-10-05 10:00Z"]),
+        "grading.yaml:4:37: `submitted` has no effect",
+    );
 }
