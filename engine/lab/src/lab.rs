@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use labkit_cluster::ClusterSpec;
 use schemars::{JsonSchema, Schema};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::json;
 
 use crate::checks::Check;
@@ -12,7 +12,7 @@ use crate::duration::LabDuration;
 use crate::exam::{Exam, ExamQuestion};
 use crate::faults::FaultSpec;
 use crate::steps::Step;
-use crate::text::{Text, require_one_language};
+use crate::text::{Text, from_string_or_mapping, require_one_language};
 use crate::variants::Variant;
 
 /// A lab defines a small cluster, the tasks to perform on it, and the checks that grade them.
@@ -120,7 +120,7 @@ pub struct Task {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<FaultSpec>,
     /// Hints, in the order in which they are shown.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "hints")]
     pub hints: Vec<Hint>,
     /// The checks that decide whether the task is done. Only an exam handout has none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -128,7 +128,7 @@ pub struct Task {
     pub checks: Vec<Check>,
 }
 
-/// A hint. It is shown on request, or when the check in afterFailed fails.
+/// A hint, as a string or a mapping. It is shown on request, or when the check in afterFailed fails.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(transform = require_one_language)]
@@ -147,6 +147,10 @@ pub struct Hint {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1))]
     pub ko: Option<String>,
+}
+
+fn hints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Hint>, D::Error> {
+    Vec::deserialize(deserializer)?.into_iter().map(from_string_or_mapping).collect()
 }
 
 impl Lab {

@@ -69,7 +69,7 @@ mod work;
 
 pub use course::{Course, CourseSession};
 pub use diagnostic::{Diagnostic, render_plain};
-pub use document::{decode, did_you_mean};
+pub use document::{decode, did_you_mean, to_yaml};
 pub use exam::ExamAttempt;
 pub use files::{Files, MemoryFiles};
 pub use grade::{GradeOptions, grade, grade_with_history};
@@ -79,6 +79,7 @@ pub use load::{
     LabFolder, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab, load_lab_by_name,
     load_pages, load_submission,
 };
+pub use load::{add_lab_to_course, parse_answer, parse_lab};
 pub use probes::Finding;
 pub use query::{ObjectOrKey, Query};
 pub use record::{Recorded, record};

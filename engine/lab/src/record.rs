@@ -78,7 +78,7 @@ fn exact(live: &Submission) -> Submission {
     for (pointer, _) in scalars(&work, "") {
         // In the course's own submissions, `${` would start a template.
         if let Some(Value::String(text)) = work.pointer_mut(&pointer) {
-            *text = text.replace("${", "${'$'}{");
+            *text = text.replace("${", "$${");
         }
     }
     with_work(&own, work).expect("only texts have changed")

@@ -137,4 +137,14 @@ mod tests {
             );
         }
     }
+
+    #[test]
+    fn errors_list_all_verbs_and_fields_of_a_type() {
+        for (name, definition) in lab()["$defs"].as_object().unwrap() {
+            let fields: Vec<&String> =
+                definition["properties"].as_object().into_iter().flat_map(Map::keys).collect();
+            let listed = crate::document::list_of(fields.iter().map(|field| field.as_str())).en;
+            assert_eq!(listed.matches('`').count(), 2 * fields.len(), "{name}: {listed}");
+        }
+    }
 }

@@ -11,7 +11,7 @@ use crate::exam::ExamAttempt;
 use crate::lab::ApiVersion;
 use crate::report::Tries;
 use crate::steps::Step;
-use crate::template::substitute;
+use crate::template::{Pass, substitute};
 use crate::text::Text;
 use crate::variants::template_values;
 
@@ -144,10 +144,10 @@ impl Submission {
     /// Fills in the variants, which only the course's own submissions can use.
     pub(crate) fn with_variants(&self, variants: &BTreeMap<String, Value>) -> Submission {
         let (mut filled, values) = (self.clone(), template_values(variants));
-        filled.answers.values_mut().for_each(|answer| substitute(answer, &values));
+        filled.answers.values_mut().for_each(|answer| substitute(answer, &values, Pass::First));
         for step in filled.steps.iter_mut().filter(|_| !values.is_empty()) {
             let mut value = serde_json::to_value(&*step).expect("a step is plain data");
-            substitute(&mut value, &values);
+            substitute(&mut value, &values, Pass::First);
             // If a value has the wrong type, the template stays, and the step fails with its name.
             if let Ok(valid) = serde_json::from_value(value) {
                 *step = valid;
@@ -158,6 +158,6 @@ impl Submission {
 
     /// Formats the submission as YAML, as `labkit submit` writes it.
     pub fn to_yaml(&self) -> String {
-        serde_yaml::to_string(self).expect("a submission is made of plain data")
+        crate::document::to_yaml(self)
     }
 }

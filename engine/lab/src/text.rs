@@ -3,9 +3,9 @@
 use std::fmt;
 
 use schemars::{JsonSchema, Schema};
-use serde::de::Error;
+use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// A language of the course.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize, JsonSchema)]
@@ -50,7 +50,7 @@ impl fmt::Display for Language {
     }
 }
 
-/// A text in English, in Korean or in both. If one is missing, the other is shown.
+/// A string, or a mapping with the text in English, in Korean or in both. If a language is missing, the other is shown.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(deny_unknown_fields, transform = require_one_language)]
 pub struct Text {
@@ -72,16 +72,23 @@ struct PartialText {
 
 impl<'de> Deserialize<'de> for Text {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Text, D::Error> {
-        let PartialText { en, ko } = PartialText::deserialize(deserializer)?;
+        let PartialText { en, ko } = from_string_or_mapping(Value::deserialize(deserializer)?)?;
         Text::from_either(en, ko).ok_or_else(|| D::Error::missing_field("en"))
     }
 }
 
-/// Makes a schema require at least one of `en` and `ko`. The condition is written so that a missing text is reported
-/// like any other missing field.
+/// Deserializes a type that has the fields `en` and `ko`. A string stands for `{en: STRING}`.
+pub(crate) fn from_string_or_mapping<T: DeserializeOwned, E: Error>(value: Value) -> Result<T, E> {
+    serde_json::from_value(if value.is_string() { json!({"en": value}) } else { value }).map_err(E::custom)
+}
+
+/// Makes a schema accept a string, or a mapping with at least one of `en` and `ko`. The condition is written so that a
+/// missing text is reported like any other missing field.
 pub(crate) fn require_one_language(schema: &mut Schema) {
     let fields = schema.ensure_object();
     fields.shift_remove("required");
+    fields.insert("type".to_owned(), json!(["string", "object"]));
+    fields.insert("minLength".to_owned(), json!(1));
     fields.insert("if".to_owned(), json!({"required": ["ko"]}));
     let words = "The text in English; `ko` is the text in Korean. At least one is required.";
     fields

@@ -1,4 +1,4 @@
-//! Parses manifests: text with several YAML documents.
+//! Parses manifests: text with several YAML documents, read as kubectl reads it.
 
 use std::ops::Range;
 
@@ -8,6 +8,7 @@ use serde::de::Error;
 use serde_json::Value;
 
 use super::lookalikes::{find_cause, with_plain_spaces};
+use super::scalars::{read_manifest_as_kubectl, spellings};
 use super::tree::exceeded_limit;
 use crate::text::{Text, text};
 
@@ -38,7 +39,13 @@ pub(crate) fn parse_manifest(text: &str) -> Result<Vec<Value>, ManifestError> {
             merge_keys::apply(&mut document).map_err(serde_yaml::Error::custom)?;
             Ok(document)
         };
-        serde_yaml::Deserializer::from_str(text).map(document).collect()
+        let mut documents: Vec<Value> = serde_yaml::Deserializer::from_str(text)
+            .map(document)
+            .collect::<Result<_, serde_yaml::Error>>()?;
+        for (document, spellings) in documents.iter_mut().zip(spellings(text)) {
+            read_manifest_as_kubectl(document, &spellings);
+        }
+        Ok(documents)
     };
     let parsed = match (parse(text), with_plain_spaces(text)) {
         (Err(error), Some(plain)) => parse(&plain).map_err(|_| error),
@@ -79,6 +86,8 @@ fn byte_at(text: &str, line: usize, column: usize) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[track_caller]
@@ -110,5 +119,21 @@ mod tests {
     fn syntax_errors_are_reported_with_their_position() {
         check_refusal("kind: Pod\nmetadata:\n\tname: web\n", 20..21, "a tab");
         check_refusal("kind: Pod\nmetadata：\n  name: web\n", 18..21, "looks like YAML's `:`");
+    }
+
+    #[test]
+    fn scalars_are_read_as_by_kubectl_unless_the_field_needs_a_string() {
+        let text = "---\n# empty\n---\n\
+            {apiVersion: v1, kind: ConfigMap, immutable: &a yes, data: {a: *a, mode: 0400}}\n---\n\
+            kind: List\nitems:\n- apiVersion: example.com/v1\n  kind: Website\n  metadata: {labels: {tls: off}}\n  \
+            spec: {<<: {tls: off}, mode: 0400, quoted: 'off', tagged: !!str off}\n";
+        let read = parse_manifest(text).ok().unwrap();
+        assert_eq!(
+            (&read[0]["immutable"], &read[0]["data"]),
+            (&json!(true), &json!({"a": "yes", "mode": "0400"}))
+        );
+        let custom = &read[1]["items"][0];
+        assert_eq!(custom["metadata"]["labels"]["tls"], "off");
+        assert_eq!(custom["spec"], json!({"tls": false, "mode": 256, "quoted": "off", "tagged": "off"}));
     }
 }

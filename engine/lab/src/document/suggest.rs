@@ -30,16 +30,18 @@ pub(crate) fn suggestion<'a>(word: &str, candidates: impl IntoIterator<Item = &'
     }
 }
 
-/// Formats a list as "`a`, `b` and `c`", with a maximum length.
+/// Formats a list as "`a`, `b` and `c`", or only its beginning if it is much longer than a list of verbs or fields.
 pub(crate) fn list_of<'a>(names: impl IntoIterator<Item = &'a str>) -> Text {
-    const SHOWN_MAX: usize = 16;
+    const COMPLETE_MAX: usize = 40;
+    const BEGINNING: usize = 16;
     let names: Vec<&str> = names.into_iter().collect();
-    let quoted: Vec<String> = names.iter().take(SHOWN_MAX).map(|name| format!("`{name}`")).collect();
+    let shown = if names.len() > COMPLETE_MAX { BEGINNING } else { COMPLETE_MAX };
+    let quoted: Vec<String> = names.iter().take(shown).map(|name| format!("`{name}`")).collect();
     match (quoted.as_slice(), names.len()) {
         ([], _) => Text::new("none", "없음"),
         ([one], _) => Text::plain(one.clone()),
-        (shown, all) if all > SHOWN_MAX => {
-            let (shown, more) = (shown.join(", "), all - SHOWN_MAX);
+        (shown, all) if all > shown.len() => {
+            let (shown, more) = (shown.join(", "), all - shown.len());
             text!("{shown} and {more} more", "{shown} 외 {more}개")
         }
         ([first @ .., last], _) => {

@@ -1,5 +1,6 @@
 //! Loads a course and its labs. The problems of all files are reported together.
 
+mod course_file;
 mod handout;
 mod inline;
 mod names;
@@ -8,6 +9,7 @@ mod policy;
 mod reader;
 mod readme;
 mod references;
+mod scalars;
 mod submissions;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,14 +24,16 @@ use crate::document::Part;
 use crate::files::{Files, join};
 use crate::lab::Lab;
 use crate::submission::Submission;
-use crate::template;
+use crate::template::{self, Pass};
 use crate::text::{Language, Text, text};
 use crate::variants::{self, Secrets, Variant};
 
+pub use course_file::add_lab_to_course;
 pub use pages::{Page, load_pages};
 pub use policy::PolicyFile;
 use reader::{FileKind, LoadedFile};
 pub(crate) use readme::commands_by_task;
+pub use scalars::{parse_answer, parse_lab};
 use submissions::CourseSubmissions;
 pub use submissions::load_submission;
 
@@ -304,9 +308,12 @@ fn read_lab(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagno
     Ok(first)
 }
 
-/// Fills variant values into a document. The `variants` field itself is not changed.
+/// Fills variant values into a document.
 fn with_variants(document: &Value, values: &BTreeMap<String, Value>) -> Value {
     let mut value = document.clone();
-    template::substitute(&mut value, values);
+    for (name, field) in value.as_object_mut().into_iter().flatten() {
+        // The expressions in a setup step are evaluated when the step runs.
+        template::substitute(field, values, if name == "setup" { Pass::First } else { Pass::Only });
+    }
     value
 }

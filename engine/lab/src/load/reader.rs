@@ -7,11 +7,12 @@ use std::sync::LazyLock;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use super::scalars;
 use crate::diagnostic::Diagnostic;
 use crate::document::{Document, Part, SchemaValidator, add_quote_help, with_plain_spaces};
 use crate::files::Files;
 use crate::schema;
-use crate::template;
+use crate::template::{self, Pass};
 
 /// Type of a file. It selects the schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -69,9 +70,9 @@ fn read_text<T: DeserializeOwned>(
     variants: &impl Fn(&Value) -> BTreeMap<String, Value>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
     let document = Document::parse(path, text)?;
-    let value = document.value();
+    let value = scalars::content(&document);
     let mut drawn = value.clone();
-    template::substitute(&mut drawn, &variants(&value));
+    template::substitute(&mut drawn, &variants(&value), Pass::First);
     let checker: &SchemaValidator = match kind {
         FileKind::Course => &COURSE,
         FileKind::Lab => &LAB,

@@ -10,13 +10,13 @@ use super::reader::LoadedFile;
 use crate::cel::VARIABLES;
 use crate::course::Course;
 use crate::diagnostic::Diagnostic;
-use crate::document::{Document, Part, list_of, noun, suggestion};
+use crate::document::{Document, PROBLEMS_MAX, Part, list_of, noun, suggestion};
 use crate::kubeadm;
 use crate::lab::{Lab, Task};
 use crate::objects::{CustomKinds, collect_custom_kinds};
 use crate::steps::Step;
 use crate::submission::Submission;
-use crate::template::escaped;
+use crate::template::{escaped, with_escape_help};
 use crate::text::{Text, text};
 use crate::verbs::{RequestTarget, Validator};
 
@@ -46,7 +46,7 @@ pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
 pub(super) fn check_lab(loaded: &LoadedFile<Lab>, with_files: &Value, folder: &str) -> Vec<Diagnostic> {
     let lab = &loaded.typed;
     let mut validator = validator(&loaded.document, with_files, lab, false);
-    validator.lab(lab, &loaded.value, folder);
+    validator.lab(lab, with_files, folder);
     validator.problems
 }
 
@@ -204,8 +204,9 @@ impl Validator<'_> {
         let mut found = Vec::new();
         crate::template::expressions(value, "", &mut found);
         for (pointer, expression) in found {
-            let in_load = pointer.starts_with("/setup/") && pointer.contains("/load/");
-            if self.names.variants.contains(&expression) || (expression == "n" && in_load) {
+            if self.names.variants.contains(&expression)
+                || (expression == "n" && pointer.starts_with("/setup/"))
+            {
                 continue;
             }
             let problem = if pointer.starts_with("/setup/") {
@@ -219,8 +220,9 @@ impl Validator<'_> {
                     help
                 ))
             };
-            if let Some(problem) = problem {
-                self.report(&pointer, problem);
+            if let Some(problem) = problem.filter(|_| self.problems.len() < PROBLEMS_MAX) {
+                let problem = self.document.problem(&pointer, Part::Value, problem);
+                self.problems.push(with_escape_help(problem, &expression));
             }
         }
     }

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use serde_json::Value;
+
 use super::names::known_names;
 use super::reader::{self, FileKind, LoadedFile};
 use super::{inline, references};
@@ -73,7 +75,7 @@ fn load(files: &dyn Files, folder: &str, lab: &Lab, author: Author) -> Result<Su
     let (value, of_files) = inline::embed_files(files, folder, &loaded.document, loaded.value.clone());
     let mut problems = references::check_submission(&loaded, &value, lab);
     if author == Author::Course {
-        problems.extend(template_problems(&loaded, lab));
+        problems.extend(template_problems(&loaded, &value, lab));
     }
     problems.extend(script_problem(&loaded, author));
     problems.extend(of_files);
@@ -103,9 +105,9 @@ fn script_problem(loaded: &LoadedFile<Submission>, author: Author) -> Option<Dia
     Some(loaded.document.problem("/script", Part::Key, problem))
 }
 
-fn template_problems(loaded: &LoadedFile<Submission>, lab: &Lab) -> Vec<Diagnostic> {
+fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
     let mut found = Vec::new();
-    template::expressions(&loaded.value, "", &mut found);
+    template::expressions(with_files, "", &mut found);
     let names = known_names(lab);
     found.retain(|(_, expression)| {
         !names.variants.iter().any(|name| template_names(name).contains(expression))
@@ -115,7 +117,10 @@ fn template_problems(loaded: &LoadedFile<Submission>, lab: &Lab) -> Vec<Diagnost
     let bad =
         found.into_iter().filter(|(_, expression)| expression != "n").filter_map(|(pointer, expression)| {
             let problem = names.check_expression(&expression, &[], &submitted)?;
-            Some(loaded.document.problem(&pointer, Part::Value, problem))
+            Some(template::with_escape_help(
+                loaded.document.problem(&pointer, Part::Value, problem),
+                &expression,
+            ))
         });
     let conditions = loaded.typed.answers.iter().filter_map(|(id, answer)| {
         let condition = Condition::from_answer(answer)?;

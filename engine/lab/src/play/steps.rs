@@ -152,6 +152,6 @@ async fn evaluate_templates(run: &Run, value: &mut Value) -> Result<(), String> 
             known.insert(expression, result);
         }
     }
-    template::substitute(value, &known);
+    template::substitute(value, &known, template::Pass::Second);
     Ok(())
 }

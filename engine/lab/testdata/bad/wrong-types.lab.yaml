@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Lab
 metadata: {name: good}
-title: A good lab
+title: [A good lab]
 minutes: soon
 cluster:
   etcd: {members: 3}

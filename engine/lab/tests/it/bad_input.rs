@@ -166,6 +166,31 @@ fn a_text_in_one_language_is_used_for_both() {
 }
 
 #[test]
+fn a_string_is_enough_for_a_text() {
+    let mut files = good();
+    let lab = String::from_utf8(files.0["good/lab.yaml"].clone()).unwrap();
+    let lab =
+        lab.replace("{en: A good lab, ko: 좋은 실습}", "좋은 실습").replace("hints: [", "hints: [Look, ");
+    files.0.insert("good/lab.yaml".to_owned(), lab.into_bytes());
+    let lab = load_lab(&files, "good").unwrap().lab;
+    assert_eq!((lab.title, lab.tasks[0].hints[0].text()), ("좋은 실습".into(), "Look".into()));
+}
+
+#[test]
+fn a_shell_variable_in_a_manifest_file_is_reported_with_its_escape() {
+    let mut files = good();
+    let lab = String::from_utf8(files.0["good/lab.yaml"].clone()).unwrap();
+    let lab = lab
+        .replace("setup:\n", "setup:\n  - create: {file: a.yaml}\n")
+        .replace("cluster:", "cluster:\n  apiServer: {}");
+    files.0.insert("good/lab.yaml".to_owned(), lab.into_bytes());
+    let manifest = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {run: 'echo ${HOME}'}}";
+    files.0.insert("good/a.yaml".to_owned(), manifest.into());
+    let problems = render_plain(&load_lab(&files, "good").unwrap_err(), Language::En);
+    assert!(problems.contains("file: a.yaml") && problems.contains("write `$${HOME}`"), "{problems}");
+}
+
+#[test]
 fn a_lab_without_a_solution_is_a_copy_for_students() {
     let mut files = good();
     files.0.retain(|path, _| !path.starts_with("good/solution") && !path.starts_with("good/wrong"));

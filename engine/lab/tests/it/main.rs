@@ -12,6 +12,7 @@ mod nodes;
 mod raft;
 mod random_play;
 mod store;
+mod templates;
 mod timing;
 mod variants;
 mod verbs;

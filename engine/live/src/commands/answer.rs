@@ -1,7 +1,7 @@
 //! `labkit answer`: answers a question of the running lab, or lists the open questions.
 
-use labkit_lab::text;
-use serde_json::{Value, json};
+use labkit_lab::{parse_answer, text};
+use serde_json::json;
 
 use super::check::questions;
 use crate::failure::{Exit, Failure, Outcome};
@@ -19,7 +19,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
             "답이 없습니다: labkit answer {id} 값"
         )));
     }
-    let value = typed(&value);
+    let value = parse_answer(&value);
     let request = Request::Answer { id: id.to_owned(), value: value.clone() };
     let is_task_done: Option<bool> = lab.ask(request).await?;
     // The lab notes a wrong answer when it is checked, so this is needed for JSON output, too.
@@ -89,24 +89,9 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     Ok(Exit::Passed)
 }
 
-/// Parses an answer: as JSON if possible, as a YAML list without quotes (`[a, b]`), else as plain text.
-fn typed(text: &str) -> Value {
-    let list = || text.trim_start().starts_with('[').then(|| serde_yaml::from_str(text).ok()).flatten();
-    serde_json::from_str(text).ok().or_else(list).unwrap_or_else(|| Value::from(text))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn an_answer_is_parsed_as_json_if_possible() {
-        assert_eq!(typed("43"), json!(43));
-        assert_eq!(typed("etcd2"), json!("etcd2"));
-        assert_eq!(typed(r#"["a", "b"]"#), json!(["a", "b"]));
-        assert_eq!(typed("[kubectl, 3]"), json!(["kubectl", 3]));
-        assert_eq!(typed("[a, b"), json!("[a, b"));
-    }
 
     #[track_caller]
     fn check(words: &[&str], expected: (&str, &str)) {

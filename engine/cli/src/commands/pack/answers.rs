@@ -6,20 +6,21 @@
 use std::fmt::Write as _;
 
 use labkit_lab::cel::Cel;
+use labkit_lab::{parse_lab, to_yaml};
 use labkit_sim::seed::fnv1a;
-use serde_yaml::Value;
+use serde_json::Value;
 
 /// Returns a lab.yaml with obfuscated answers, or `None` if it has no constant answers. Comments are removed, because
 /// they may contain the answers.
 pub fn obfuscate(text: &str) -> Option<String> {
-    let mut lab: Value = serde_yaml::from_str(text).ok()?;
+    let mut lab = parse_lab(text)?;
     let mut found = false;
-    let tasks = lab.get_mut("tasks").and_then(Value::as_sequence_mut).into_iter().flatten();
-    let checks = tasks.filter_map(|task| task.get_mut("checks")?.as_sequence_mut()).flatten();
+    let tasks = lab.get_mut("tasks").and_then(Value::as_array_mut).into_iter().flatten();
+    let checks = tasks.filter_map(|task| task.get_mut("checks")?.as_array_mut()).flatten();
     for answer in checks.filter_map(|check| check.get_mut("answer")) {
         for field in ["equals", "oneOf"] {
             let Some(mut source) = answer.get_mut(field) else { continue };
-            if source.is_mapping() {
+            if source.is_object() {
                 let Some(cel) = source.get_mut("cel") else { continue };
                 source = cel;
             }
@@ -31,7 +32,7 @@ pub fn obfuscate(text: &str) -> Option<String> {
     }
     let schema = text.lines().next().filter(|line| line.starts_with("# yaml-language-server:"));
     let schema = schema.map(|line| format!("{line}\n")).unwrap_or_default();
-    found.then(|| format!("{schema}{}", serde_yaml::to_string(&lab).expect("it was YAML before")))
+    found.then(|| format!("{schema}{}", to_yaml(&lab)))
 }
 
 /// Obfuscates an expression that consists of literals only. Returns `None` for an expression that depends on the run.
@@ -150,5 +151,14 @@ mod tests {
         let packed = obfuscate(text).unwrap();
         assert!(packed.starts_with("# yaml-language-server: $schema=x\ntasks:"), "{packed}");
         assert!(!packed.contains("three"), "{packed}");
+    }
+
+    #[test]
+    fn a_rewritten_lab_keeps_its_other_values() {
+        let text = "variants: {v: {choice: [1.20]}}\nsetup: [{create: {manifest: {spec: [0400, no, 'no']}}}]\n\
+            tasks: [{checks: [{answer: {id: a, equals: '3'}}]}]";
+        let packed = parse_lab(&obfuscate(text).unwrap()).unwrap();
+        assert_eq!(packed["variants"]["v"]["choice"][0], "1.20");
+        assert_eq!(packed["setup"][0]["create"]["manifest"]["spec"], serde_json::json!([256, false, "no"]));
     }
 }
