@@ -50,10 +50,9 @@ fn an_untranslated_page_is_marked() {
     let home = Home::new();
     home.run(&["new", "course", "notes"]).exits_with(0);
     let added = home.run(&["new", "lab", "second", "--dir", "notes"]).exits_with(0);
-    assert!(added.out.contains("add `second` to the `labs:`"), "{}", added.out);
+    assert!(added.out.contains("Added `second` to the session `session-1`"), "{}", added.out);
     assert!(!home.path().join("notes/second/README.ko.md").exists(), "a lab is in its course's languages");
-    let course = text(&home, "notes/course.yaml").replace("[two-replicas]", "[two-replicas, second]");
-    home.write("notes/course.yaml", course);
+    assert!(text(&home, "notes/course.yaml").contains("[two-replicas, second]   "));
     let readme = text(&home, "notes/second/README.md").replace("# Two replicas", "# 두 번째");
     home.write("notes/second/README.ko.md", readme);
     home.write(

@@ -3,17 +3,19 @@
 mod course;
 mod template;
 
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use include_dir::{Dir, include_dir};
-use labkit_lab::{Language, Text, load_course, text};
+use labkit_lab::{Language, Text, add_lab_to_course, load_course, text};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use super::schema::nearest;
 use crate::arguments::NewLabArguments;
 use crate::course::course_above;
-use crate::files::{FolderFiles, cannot_read};
+use crate::files::{FolderFiles, cannot_read, write_atomically};
 use template::{TemplateValues, write};
 
 pub use course::course;
@@ -35,13 +37,21 @@ pub fn lab(screen: &Screen, arguments: &NewLabArguments) -> Outcome {
         schemas: &nearest(&whole),
     };
     let written = write(&LAB, &folder, &values)?;
+    let lab = folder.canonicalize().map_err(|error| cannot_read(&folder, &error))?;
+    let in_course = course_above(&lab)
+        .and_then(|course| Some((course.join("course.yaml"), lab.strip_prefix(course).ok()?)));
+    let session = in_course.as_ref().and_then(|(file, path)| add_to_course(file, path));
     if screen.json {
-        screen.print_json(&json!({ "lab": name, "folder": folder, "files": written }));
+        screen.print_json(&json!({ "lab": name, "folder": folder, "files": written, "session": session }));
         return Ok(Exit::Passed);
     }
     print_next_steps(screen, &folder, &written);
     screen.print("");
-    screen.print_prose(how_to_add(course.as_deref(), &whole.join(name)));
+    screen.print_prose(describe_place(in_course, session.as_deref()));
+    screen.print_prose(text!(
+        "Run labkit schema to generate the schemas for autocompletion in your editor.",
+        "labkit schema로 스키마를 만들면 편집기가 파일을 자동 완성합니다."
+    ));
     Ok(Exit::Passed)
 }
 
@@ -129,27 +139,37 @@ fn steps(screen: &Screen, steps: &[(String, Text)]) {
     }
 }
 
-/// Explains how to add the lab to a course.
-fn how_to_add(course: Option<&Path>, lab: &Path) -> Text {
-    let inside = course.and_then(|course| Some((course.join("course.yaml"), lab.strip_prefix(course).ok()?)));
-    let add = match inside {
-        Some((file, path)) => {
-            let (file, path) = (file.display(), path.display());
-            text!(
-                "To make it part of the course, add `{path}` to the `labs:` of a session in {file}.",
-                "강의에 넣으려면 {file}에 있는 세션의 `labs:`에 `{path}`을(를) 추가하세요."
-            )
-        }
-        None => text!(
+/// Adds a lab to the `course.yaml` above it, and returns the id of its session.
+fn add_to_course(file: &Path, lab: &Path) -> Option<String> {
+    // The file may be a link, which must stay one.
+    let file = file.canonicalize().ok()?;
+    let (text, session) = add_lab_to_course(&fs::read_to_string(&file).ok()?, lab.to_str()?)?;
+    let permissions = fs::metadata(&file).ok()?.permissions();
+    if permissions.readonly() {
+        return None;
+    }
+    write_atomically(&file, text.as_bytes(), permissions.mode()).ok().map(|()| session)
+}
+
+/// Reports the lab's place in its course, or explains how to add it to one.
+fn describe_place(in_course: Option<(PathBuf, &Path)>, session: Option<&str>) -> Text {
+    let Some((file, path)) = in_course else {
+        return text!(
             "To make it part of a course, add its folder to the `labs:` of a session in course.yaml.",
             "강의에 넣으려면 course.yaml에 있는 세션의 `labs:`에 폴더 이름을 추가하세요."
-        ),
+        );
     };
-    let schemas = text!(
-        "Run labkit schema to generate the schemas for autocompletion in your editor.",
-        "labkit schema로 스키마를 만들면 편집기가 파일을 자동 완성합니다."
-    );
-    text!("{add} {schemas}", "{add} {schemas}", add, schemas)
+    let (file, path) = (file.display(), path.display());
+    match session {
+        Some(session) => text!(
+            "Added `{path}` to the session `{session}` in {file}.",
+            "{file}의 세션 `{session}`에 `{path}`을(를) 추가했습니다."
+        ),
+        None => text!(
+            "{file} was not changed: it is invalid, cannot be written, or already has a lab of this name. If necessary, add `{path}` to the `labs:` of a session.",
+            "{file}에 오류가 있거나, 쓸 수 없거나, 같은 이름의 실습이 이미 있어서 바꾸지 않았습니다. 필요하면 세션의 `labs:`에 `{path}`을(를) 추가하세요."
+        ),
+    }
 }
 
 #[cfg(test)]

@@ -90,16 +90,13 @@ fn in_one_language(text: &str, language: Language) -> String {
     lines.join("\n").replace("README.md and README.ko.md", &readme)
 }
 
-/// Keeps one language of `{en: One, ko: 하나}` in a line.
+/// Replaces `{en: One, ko: 하나}` in a line by the text in one language.
 fn keep_language(line: &str, language: Language) -> String {
     let pair = |line: &str| {
         let (before, rest) = line.split_once("{en: ")?;
         let (english, rest) = rest.split_once(", ko: ")?;
         let (korean, after) = rest.split_once('}')?;
-        Some(match language {
-            Language::En => format!("{before}{{en: {english}}}{after}"),
-            Language::Ko => format!("{before}{{ko: {korean}}}{after}"),
-        })
+        Some(format!("{before}{}{after}", language.pick(english, korean)))
     };
     pair(line).unwrap_or_else(|| line.to_owned())
 }
@@ -144,12 +141,12 @@ mod tests {
         check(
             &[Language::En],
             template,
-            "title: {en: \"mine: a, b\"}\nhints:\n  - en: One.\n  - afterFailed: x\n    en: Two.\n",
+            "title: \"mine: a, b\"\nhints:\n  - en: One.\n  - afterFailed: x\n    en: Two.\n",
         );
         check(
             &[Language::Ko],
             template,
-            "title: {ko: 가 나}\nhints:\n  - ko: 하나.\n  - afterFailed: x\n    ko: 둘.\n",
+            "title: 가 나\nhints:\n  - ko: 하나.\n  - afterFailed: x\n    ko: 둘.\n",
         );
     }
 }
