@@ -90,12 +90,27 @@
     window.labkit?.draw(drawing).then(() => { if (isAtEnd) drawing.scrollTop = drawing.scrollHeight; });
   };
 
+  const refused = () => {
+    show();
+    summary.textContent = word(
+      "To see your running lab here, open the address that labkit book serve printed.",
+      "실행 중인 실습을 여기서 보려면 labkit book serve가 출력한 주소를 여세요.",
+    );
+  };
+
   const listen = () => {
-    const events = new EventSource(`/live/${encodeURIComponent(lab)}?lang=${isKorean ? "ko" : "en"}`);
+    let token = "";
+    try { token = localStorage.getItem("labkit-token") ?? ""; } catch { /* local storage is unavailable */ }
+    const query = new URLSearchParams({ lang: isKorean ? "ko" : "en", token });
+    const events = new EventSource(`/live/${encodeURIComponent(lab)}?${query}`);
     events.addEventListener("checks", (event) => checks(JSON.parse(event.data)));
     events.addEventListener("diagram", (event) => diagram(JSON.parse(event.data)));
     events.addEventListener("idle", hide);
-    events.addEventListener("error", hide);
+    events.addEventListener("error", () => {
+      hide();
+      // The browser reconnects after a network error, but not after a refusal.
+      if (events.readyState === EventSource.CLOSED) refused();
+    });
   };
 
   // Other web servers have no /live.

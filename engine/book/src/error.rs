@@ -17,6 +17,8 @@ pub enum BookError {
     Files { attempt: &'static str, path: PathBuf, error: std::io::Error },
     #[error("mdBook: {0:#}")]
     MdBook(anyhow::Error),
+    #[error("mdBook {0} is not supported; labkit requires mdBook 0.5")]
+    UnsupportedMdBook(String),
     #[error("invalid preprocessor input: {0:#}")]
     Protocol(anyhow::Error),
 }

@@ -3,7 +3,8 @@
 
 use std::path::PathBuf;
 
-use mdbook_preprocessor::parse_input;
+use mdbook_preprocessor::book::Book;
+use mdbook_preprocessor::{PreprocessorContext, parse_input};
 
 use crate::Language;
 use crate::chapters::{Contents, complete};
@@ -16,13 +17,23 @@ pub fn supports(renderer: &str) -> bool {
 
 /// Reads the book's root folder from mdBook's input.
 pub fn root(input: &str) -> Result<PathBuf, BookError> {
-    let (context, _) = parse_input(input.as_bytes()).map_err(BookError::Protocol)?;
-    Ok(context.root)
+    Ok(parse(input)?.0.root)
+}
+
+/// Parses mdBook's input. Its format has changed in version 0.5.
+fn parse(input: &str) -> Result<(PreprocessorContext, Book), BookError> {
+    parse_input(input.as_bytes()).map_err(|error| {
+        let input: serde_json::Value = serde_json::from_str(input).unwrap_or_default();
+        match input[0]["mdbook_version"].as_str() {
+            Some(version) if !version.starts_with("0.5.") => BookError::UnsupportedMdBook(version.to_owned()),
+            _ => BookError::Protocol(error),
+        }
+    })
 }
 
 /// Completes the book from mdBook's input. `contents` is called with the language in book.toml.
 pub(crate) fn process(input: &str, contents: impl FnOnce(Language) -> Contents) -> Result<String, BookError> {
-    let (context, book) = parse_input(input.as_bytes()).map_err(BookError::Protocol)?;
+    let (context, book) = parse(input)?;
     let language = Language::of_tag(context.config.book.language.as_deref().unwrap_or("en"));
     let book = complete(book, &contents(language))?;
     serde_json::to_string(&book).map_err(|error| BookError::Protocol(error.into()))
@@ -33,7 +44,6 @@ mod tests {
     use std::path::Path;
 
     use mdbook_driver::MDBook;
-    use mdbook_preprocessor::PreprocessorContext;
 
     use super::*;
     use crate::sample;
@@ -53,5 +63,7 @@ mod tests {
     #[test]
     fn invalid_preprocessor_input_is_refused() {
         assert!(matches!(process("{}", sample::contents), Err(BookError::Protocol(_))));
+        let old = r#"[{"root": ".", "config": {}, "renderer": "html", "mdbook_version": "0.4.52"}, {"sections": []}]"#;
+        assert!(matches!(root(old), Err(BookError::UnsupportedMdBook(version)) if version == "0.4.52"));
     }
 }

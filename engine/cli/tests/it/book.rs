@@ -11,13 +11,15 @@ fn small_course(home: &Home) {
     home.run(&["new", "course", "notes"]).exits_with(0);
 }
 
-/// Starts `labkit book serve`, and returns it with its address.
-fn serve(home: &Home, flags: &[&str]) -> (Child, String) {
+/// Starts `labkit book serve`, and returns it with its address and its token.
+fn serve(home: &Home, flags: &[&str]) -> (Child, String, String) {
     let words = [&["book", "serve", "--port", "0", "--out", "site"], flags].concat();
     let mut child = home.command(&words).stdout(Stdio::piped()).spawn().unwrap();
-    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
+    let mut lines = BufReader::new(child.stdout.as_mut().unwrap()).lines().map(Result::unwrap);
     let line = lines.find(|line| line.contains("http://")).expect("it prints its address");
-    (child, line.split("http://").nth(1).unwrap().split('/').next().unwrap().to_owned())
+    let url = line.split(' ').find_map(|word| word.strip_prefix("http://")).unwrap();
+    let (address, token) = url.split_once("/#token=").unwrap();
+    (child, address.to_owned(), token.to_owned())
 }
 
 #[test]
@@ -78,7 +80,7 @@ fn event(lines: &mut impl Iterator<Item = String>, kind: &str) -> serde_json::Va
 fn the_book_and_the_events_of_a_running_lab_are_served() {
     let home = Home::new();
     small_course(&home);
-    let (mut child, address) = serve(&home, &["--course", "notes"]);
+    let (mut child, address, token) = serve(&home, &["--course", "notes"]);
     let ask = |path: &str, host: &str| {
         let mut stream = TcpStream::connect(&address).unwrap();
         stream.set_read_timeout(Some(std::time::Duration::from_secs(20))).unwrap();
@@ -88,10 +90,19 @@ fn the_book_and_the_events_of_a_running_lab_are_served() {
     let head: Vec<String> = ask("/", &address).take_while(|line| !line.is_empty()).collect();
     assert_eq!(head[0], "HTTP/1.1 200 OK");
     assert!(head.iter().any(|line| line == "server: labkit"), "the live page needs this header: {head:?}");
-    let mut lines = ask("/live/kill-the-leader?lang=ko", &address);
+    let live = format!("/live/kill-the-leader?lang=ko&token={token}");
+    let mut lines = ask(&live, &address);
     assert_eq!(lines.next().unwrap(), "HTTP/1.1 200 OK");
     event(&mut lines, "idle");
-    assert!(ask("/live/kill-the-leader", "evil.example").next().unwrap().contains("404"));
+    let other_origin = format!("{address}\r\nOrigin: http://example.com");
+    for path in ["/", &live] {
+        for host in ["example.com", &other_origin] {
+            assert_eq!(ask(path, host).next().unwrap(), "HTTP/1.1 403 Forbidden", "{path} {host}");
+        }
+    }
+    for path in ["/live/kill-the-leader", &live[..live.len() - 1], &format!("{live}x")] {
+        assert_eq!(ask(path, &address).next().unwrap(), "HTTP/1.1 403 Forbidden", "{path}");
+    }
 
     home.run(&["start", "kill-the-leader"]).exits_with(0);
     let first = event(&mut lines, "checks");
@@ -124,12 +135,13 @@ fn chromium(home: &Home, address: &str) -> Command {
 
 /// Loads a page in Chromium and returns its text once `until` is true. The outer page polls the inner one and then
 /// sends a request, for which Chromium waits before it prints the text.
-fn shown_when(home: &Home, address: &str, page: &str, until: &str) -> String {
+fn shown_when(home: &Home, address: &str, token: &str, page: &str, until: &str) -> String {
     let held = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     held.set_nonblocking(true).unwrap();
     let port = held.local_addr().unwrap().port();
     let probe = format!(
-        "<iframe id=f src='/{page}/index.html' width=1200 height=900></iframe><img src='http://127.0.0.1:{port}/held'><pre id=told></pre>\
+        "<iframe src='/#token={token}' onload=\"this.onload = null; f.src = '/{page}/index.html'\"></iframe>\
+         <iframe id=f width=1200 height=900></iframe><img src='http://127.0.0.1:{port}/held'><pre id=told></pre>\
          <script>let looked = 0; const timer = setInterval(() => {{ looked += 1; \
          const page = document.getElementById('f').contentDocument; \
          if (!(page && page.querySelector('main') && ({until}))) return; \
@@ -206,13 +218,13 @@ fn chromium_shows_diagrams_slides_and_a_running_lab() {
         return;
     }
     let home = Home::new();
-    let (mut child, address) = serve(&home, &[]);
+    let (mut child, address, token) = serve(&home, &[]);
     assert!(std::fs::read_to_string(home.path().join("site/index.html")).unwrap().contains("한국어"));
     check_diagrams_and_slides(&home, "en", "passed");
     check_diagrams_and_slides(&home, "ko", "통과");
 
     home.run(&["start", "kill-the-leader"]).exits_with(0);
-    let shown = |page: &str, until: &str| shown_when(&home, &address, page, until);
+    let shown = |page: &str, until: &str| shown_when(&home, &address, &token, page, until);
     // The diagram of the reference run must still be there, beside the live one.
     let is_live = "page.querySelector('.live-mark') && page.querySelector('.live svg') && page.querySelectorAll('.diagram:not(.live *) svg').length === 1";
     let english = shown("en/labs/session-2/kill-the-leader", is_live);

@@ -15,6 +15,7 @@ use tokio::sync::mpsc::{Receiver, Sender, channel};
 use warp::sse::Event;
 use warp::{Filter, Rejection, Reply};
 
+use super::access::Token;
 use crate::control::ask_if_running;
 use crate::state::{LabState, State};
 
@@ -27,25 +28,15 @@ const CHECK_PAUSE_MIN: Duration = Duration::from_millis(80);
 /// Minimum time between two diagrams.
 const DIAGRAM_INTERVAL_MIN: Duration = Duration::from_secs(1);
 
-/// Handles `GET /live/LAB?lang=ko`. The host must be this machine, to prevent DNS rebinding: another site could
-/// otherwise resolve its own name to 127.0.0.1 and read the lab.
-pub fn events() -> impl Filter<Extract = (impl Reply,), Error = Rejection> + Clone {
-    let host = warp::header::<String>("host").and_then(|host: String| async move {
-        let name = host.rsplit_once(':').map_or(host.as_str(), |(name, _)| name);
-        if ["127.0.0.1", "localhost", "[::1]"].contains(&name) {
-            Ok(())
-        } else {
-            Err(warp::reject::not_found())
-        }
-    });
-    let host = host.untuple_one();
-    let language = warp::query::<BTreeMap<String, String>>();
-    let asked = warp::path!("live" / String).and(warp::get()).and(host).and(language);
-    asked.map(|lab: String, query: BTreeMap<String, String>| {
-        let language = Language::of_tag(query.get("lang").map_or("en", String::as_str));
-        warp::sse::reply(
-            warp::sse::keep_alive().interval(POLL_INTERVAL * 5).stream(event_stream(lab, language)),
-        )
+/// Handles `GET /live/LAB?lang=ko&token=TOKEN`.
+pub fn events(token: Token) -> impl Filter<Extract = (impl Reply,), Error = Rejection> + Clone {
+    let asked = warp::path!("live" / String).and(warp::get()).and(warp::query());
+    asked.and_then(move |lab: String, query: BTreeMap<String, String>| {
+        let parameter = |name: &str| query.get(name).map_or("", String::as_str);
+        std::future::ready(token.require(parameter("token")).map(|()| {
+            let events = event_stream(lab, Language::of_tag(parameter("lang")));
+            warp::sse::reply(warp::sse::keep_alive().interval(POLL_INTERVAL * 5).stream(events))
+        }))
     })
 }
 

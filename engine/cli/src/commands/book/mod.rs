@@ -1,5 +1,6 @@
 //! `labkit book`: builds the course's book, serves it on a local port, and acts as an mdBook preprocessor.
 
+mod access;
 mod live;
 
 use std::collections::BTreeMap;
@@ -180,6 +181,14 @@ fn failure(error: BookError) -> Failure {
         BookError::Directives(_) | BookError::Files { .. } | BookError::Protocol(_) => {
             Failure::usage(error.to_string())
         }
+        BookError::UnsupportedMdBook(version) => Failure::usage(text!(
+            "mdBook {version} is not supported; labkit requires mdBook 0.5",
+            "mdBook {version}은(는) 지원하지 않습니다. mdBook 0.5가 필요합니다"
+        ))
+        .next(text!(
+            "install mdBook 0.5, or run labkit book build, which does not need mdBook",
+            "mdBook 0.5를 설치하거나, mdBook이 필요 없는 labkit book build를 실행하세요"
+        )),
         BookError::MdBook(_) => Failure::failed(error.to_string()),
     }
 }
@@ -245,19 +254,22 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
     let folder = built.index.parent().unwrap_or(Path::new("."));
     // An absolute path is necessary because `with_socket_path` may change the current directory.
     let folder = std::path::absolute(folder).map_err(|error| cannot_read(folder, &error))?;
+    let token = access::Token::generate()?;
     block_on(async {
         let listener = tokio::net::TcpListener::from_std(listener);
         let failed = |error| Failure::failed(format!("cannot serve: {error}"));
         let listener = listener.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
-        let url = screen.paint(Style::Cyan, format!("http://{address}/"));
-        screen.print(text!(
-            "Serving {url} (press Ctrl-C to stop)",
-            "{url}에서 책을 볼 수 있습니다 (Ctrl-C로 종료)"
+        screen.print_prose(text!(
+            "Do not share this address: its token gives access to your running labs and your answers.",
+            "이 주소의 토큰이 있으면 실행 중인 실습과 답을 볼 수 있습니다. 다른 사람에게 알려 주지 마세요."
         ));
+        let url = screen.paint(Style::Cyan, format!("http://{address}/#token={}", token.0));
+        screen.print(text!("Serving {url} (press Ctrl-C to stop)", "책의 주소: {url} (Ctrl-C로 종료)"));
         // The page's script requests live events only if the `Server` header has this value.
         let name = warp::reply::with::header("server", "labkit");
-        let routes = live::events().or(warp::fs::dir(folder)).with(name);
+        let routes = access::same_origin().and(live::events(token).or(warp::fs::dir(folder)));
+        let routes = routes.recover(access::explain).with(name);
         let served = warp::serve(routes).incoming(listener).run();
         let mut interrupted = signal(SignalKind::interrupt()).map_err(failed)?;
         let mut terminated = signal(SignalKind::terminate()).map_err(failed)?;
@@ -280,8 +292,11 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     io::stdin()
         .read_to_string(&mut input)
         .map_err(|error| Failure::usage(format!("cannot read stdin: {error}")))?;
-    let root = labkit_book::root(&input).map_err(|error| {
-        failure(error).next("this command is meant to be run by mdBook; try: mdbook build book")
+    let root = labkit_book::root(&input).map_err(|error| match error {
+        BookError::Protocol(_) => {
+            failure(error).next("this command is meant to be run by mdBook; try: mdbook build book")
+        }
+        error => failure(error),
     })?;
     let beside =
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
