@@ -20,6 +20,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use crate::arguments::LabSelector;
 use crate::progress_bar::Progress;
 use crate::state::{LabState, State, with_socket_path};
+use crate::suspended;
 use crate::terminal::variable;
 use crate::unfinished::{describe_end, unfinished};
 
@@ -59,18 +60,24 @@ impl Client for Connection<'_> {
             Reply::Warning(warning) => screen.warn(warning),
             Reply::Done(_) | Reply::Failed(_) => {}
         };
-        exchange(&lab, &request, show).await.map_err(|error| {
-            let (name, log) = (&lab.name, lab.log().display().to_string());
-            Failure::failed(text!(
-                "the lab {name} is not responding: {error}",
-                "실습 {name}이(가) 응답하지 않습니다: {error}"
-            ))
-            .next(text!(
-                "see its log in {log}; to stop it: labkit stop --lab {name}",
-                "로그: {log}. 끝내기: labkit stop --lab {name}"
-            ))
-        })?
+        tokio::select! {
+            biased;
+            result = exchange(&lab, &request, show) => result.map_err(|error| not_responding(&lab, &error))?,
+            failure = suspended::wait(&lab) => Err(failure),
+        }
     }
+}
+
+fn not_responding(lab: &LabState, error: &io::Error) -> Failure {
+    let (name, log) = (&lab.name, lab.log().display().to_string());
+    Failure::failed(text!(
+        "the lab {name} is not responding: {error}",
+        "실습 {name}이(가) 응답하지 않습니다: {error}"
+    ))
+    .next(text!(
+        "run labkit status to see whether it still runs; its log is in {log}",
+        "아직 실행 중인지 보기: labkit status. 로그: {log}"
+    ))
 }
 
 /// Sends a request to a running lab and waits for its result.
@@ -145,10 +152,17 @@ pub fn select_cluster(selector: &LabSelector) -> Result<LabState, Failure> {
     }
 }
 
-/// Selects the lab that a command is for: the named one, else the lab of this terminal (`LABKIT_LAB`, set by the lab's
+/// Selects the lab that a command is for. Fails if the lab cannot respond.
+pub fn select_lab(selector: &LabSelector) -> Result<LabState, Failure> {
+    let lab = find_lab(selector)?;
+    suspended::refuse(&lab)?;
+    Ok(lab)
+}
+
+/// Finds the lab that a command is for: the named one, else the lab of this terminal (`LABKIT_LAB`, set by the lab's
 /// env file), else the only running lab. If the terminal's lab has ended, no other lab is selected: a second `labkit
 /// stop` must not stop a different lab.
-pub fn select_lab(selector: &LabSelector) -> Result<LabState, Failure> {
+pub fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
     let state = State::open()?;
     let (wanted, own) = (selector.name.as_deref(), variable("LABKIT_LAB"));
     let mut running = state.running();

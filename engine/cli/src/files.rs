@@ -141,7 +141,7 @@ pub fn cannot_create(path: &Path, error: &io::Error) -> Failure {
 fn write_failure(message: Text, error: &io::Error) -> Failure {
     let failure = Failure::usage(message);
     match error.kind() {
-        ErrorKind::StorageFull => failure.next(text!(
+        _ if is_disk_full(error) => failure.next(text!(
             "free up space on that disk, then try again",
             "그 디스크에 공간을 만든 뒤 다시 실행하세요"
         )),
@@ -152,6 +152,11 @@ fn write_failure(message: Text, error: &io::Error) -> Failure {
     }
 }
 
+/// Whether the disk or the user's quota on it is full.
+pub fn is_disk_full(error: &io::Error) -> bool {
+    matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
+}
+
 /// Translates common I/O errors. Others keep the system's text.
 fn reason(error: &io::Error) -> Text {
     let korean = match error.kind() {
@@ -160,6 +165,7 @@ fn reason(error: &io::Error) -> Text {
         ErrorKind::NotADirectory => "경로 중간에 폴더가 아닌 것이 있습니다",
         ErrorKind::NotFound => "그런 파일이나 폴더가 없습니다",
         ErrorKind::PermissionDenied => "권한이 없습니다",
+        ErrorKind::QuotaExceeded => "디스크 할당량을 초과했습니다",
         ErrorKind::ReadOnlyFilesystem => "읽기 전용 파일 시스템입니다",
         ErrorKind::StorageFull => "디스크가 가득 찼습니다",
         _ => return Text::plain(error.to_string()),

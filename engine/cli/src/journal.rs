@@ -5,12 +5,13 @@
 //!   written.
 //! - `previous.json`, `previous-2.json` and so on: journals of labs that were stopped or restarted, the latest first.
 //! - `damaged.json`: a journal that could not be read.
+//! - `reserve`: disk space for the last journal of a running lab, in case the disk fills up.
 //!
 //! A file is written and synced under another name, then renamed. Only the process that runs the lab writes journals.
 
 use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, File, OpenOptions};
-use std::io::{self, BufWriter, ErrorKind, Write};
+use std::io::{self, BufWriter, ErrorKind, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
@@ -23,6 +24,9 @@ use crate::state::State;
 
 /// Number of archived journals per lab.
 const PREVIOUS_MAX: usize = 5;
+
+/// Space that is reserved in addition to the size of the current journal, in bytes.
+const RESERVE_EXTRA: u64 = 128 * 1024;
 
 /// Maximum lab time after the last step that is replayed.
 const TAIL_MAX_MS: u64 = 30 * 60 * 1000;
@@ -117,10 +121,25 @@ impl Journals {
 
     /// Writes the current journal, and keeps the version before it.
     pub fn write(&self, journal: &Journal) -> io::Result<()> {
+        if journal.header.end.is_some() {
+            let _ = fs::remove_file(self.folder.join("reserve"));
+        }
         write_synced(&self.file("new"), journal)?;
         rename_if_there(&self.file("now"), &self.file("before"))?;
         fs::rename(self.file("new"), self.file("now"))?;
+        if journal.header.end.is_none() {
+            // The journal is saved even if there is no space for a reserve.
+            let _ = self.grow_reserve();
+        }
         File::open(&self.folder)?.sync_all()
+    }
+
+    fn grow_reserve(&self) -> io::Result<()> {
+        let mut reserve =
+            OpenOptions::new().append(true).create(true).mode(0o600).open(self.folder.join("reserve"))?;
+        let wanted = (fs::metadata(self.file("now"))?.len() + RESERVE_EXTRA).next_multiple_of(RESERVE_EXTRA);
+        let missing = wanted.saturating_sub(reserve.metadata()?.len());
+        io::copy(&mut io::repeat(b'\n').take(missing), &mut reserve).map(drop)
     }
 
     /// Finds the latest readable journal. Only valid while the lab does not run.
@@ -186,7 +205,7 @@ impl Journals {
     /// Archives the current journal. Errors are only logged, because the lab must start or end in any case.
     pub fn archive_or_log(&self) {
         if let Err(error) = self.archive() {
-            eprintln!("cannot archive the previous journal: {error}");
+            crate::terminal::print_error(&format!("cannot archive the previous journal: {error}"));
         }
     }
 

@@ -4,7 +4,7 @@
 //! - [`arguments`]: the command line; [`help`]: its help texts in English and Korean.
 //! - [`commands`]: one file per command.
 //! - [`course`]: finds the course and the lab; [`files`]: reads them from a folder or from the binary, and writes files.
-//! - [`daemon`]: runs a lab; [`control`]: connects a terminal to it.
+//! - [`daemon`]: runs a lab; [`control`]: connects a terminal to it, unless it is [`suspended`].
 //! - [`node_session`]: sessions on the nodes of a cluster.
 //! - [`state`]: the files of running labs; [`journal`]: the saved work in each lab; [`unfinished`]: labs that can
 //!   continue; [`progress`]: the student's best scores; [`last_run`]: the report of the last run.
@@ -30,6 +30,7 @@ mod progress;
 mod progress_bar;
 mod real_time;
 mod state;
+mod suspended;
 mod terminal;
 mod unfinished;
 

@@ -10,12 +10,16 @@ const LIMIT_MIN: u64 = 16_384;
 /// The highest limit that macOS accepts by default, although its hard limit is unlimited.
 const LIMIT_MACOS: u64 = 10_240;
 
-/// Raises the soft limit as far as the system allows. Prints advice if it is still low.
-pub fn raise_limit(screen: &Screen) {
-    let Ok((soft, hard)) = getrlimit(Resource::RLIMIT_NOFILE) else { return };
+/// Raises the soft limit as far as the system allows, and returns it.
+pub fn raise_limit() -> Option<u64> {
+    let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).ok()?;
     let is_set = |limit: &u64| *limit > soft && setrlimit(Resource::RLIMIT_NOFILE, *limit, hard).is_ok();
-    let limit = [hard, LIMIT_MIN, LIMIT_MACOS].into_iter().find(is_set).unwrap_or(soft);
-    if limit < LIMIT_MIN {
+    Some([hard, LIMIT_MIN, LIMIT_MACOS].into_iter().find(is_set).unwrap_or(soft))
+}
+
+/// Raises the limit, and prints advice if it is still low for a cluster with many clients.
+pub fn raise_limit_or_advise(screen: &Screen) {
+    if let Some(limit) = raise_limit().filter(|limit| *limit < LIMIT_MIN) {
         screen.print_error(text!(
             "the limit of {limit} open files restricts the number of clients and watches; to raise it, run ulimit -n {LIMIT_MIN} in this shell",
             "동시에 열 수 있는 파일이 {limit}개뿐이라 클라이언트와 watch의 수가 제한됩니다. 늘리려면 이 셸에서 ulimit -n {LIMIT_MIN}을(를) 실행하세요"

@@ -12,7 +12,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use labkit_live::protocol::replies::HostStatus;
-use labkit_live::{BestScore, BestScores, Screen};
+use labkit_live::{BestScore, BestScores, Failure, Screen};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -82,14 +82,15 @@ pub fn best_scores_in_course_of(lab: &HostStatus) -> BestScores {
 
 /// Records the points of a lab if they are the best so far. An error is only a warning: it does not affect the grade.
 pub fn record(screen: &Screen, course: &CourseKey, lab: &str, reached: BestScore) {
-    let recorded = State::open().and_then(|state| {
-        let files = RecordFiles::of(&state);
-        let changed = files.change(course, |labs| raise_points(labs, lab, reached));
-        changed.map_err(|error| cannot_write(&files.points, &error))
-    });
-    if let Err(failure) = recorded {
+    if let Err(failure) = try_record(course, lab, reached) {
         screen.warn(failure.message);
     }
+}
+
+pub fn try_record(course: &CourseKey, lab: &str, reached: BestScore) -> Result<(), Failure> {
+    let files = RecordFiles::of(&State::open()?);
+    let changed = files.change(course, |labs| raise_points(labs, lab, reached));
+    changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
 }
 
 /// Raises the recorded points. They never decrease, even if the lab is worth less today.

@@ -50,7 +50,7 @@ impl Progress {
         let text = text.localize(self.language);
         match &self.bar {
             Some(bar) => bar.set_message(text.to_owned()),
-            None if self.plain => eprintln!("{text}"),
+            None if self.plain => crate::terminal::print_error(text),
             None => {}
         }
     }

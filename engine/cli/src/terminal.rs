@@ -22,7 +22,7 @@ impl Terminal for StandardStreams {
             Ok(()) => {}
             Err(error) if error.kind() == ErrorKind::BrokenPipe => std::process::exit(EXIT_READER_GONE),
             Err(error) => {
-                eprintln!("error: cannot write the output: {error}");
+                print_error(&format!("error: cannot write the output: {error}"));
                 std::process::exit(1);
             }
         }
@@ -65,6 +65,11 @@ pub fn has_cursor_control() -> bool {
 /// Prints escape sequences and text unchanged. Errors are ignored, because the terminal may be gone.
 pub fn print_raw(text: &str) {
     let _ = write(text);
+}
+
+/// Prints a line on stderr. Unlike `eprintln!`, it does not panic if stderr is on a full disk.
+pub fn print_error(line: &str) {
+    StandardStreams.write_error(&format!("{line}\n"));
 }
 
 fn write(text: &str) -> std::io::Result<()> {

@@ -18,7 +18,7 @@ pub trait Host: Send + Sync {
     async fn write_journal(&self, snapshot: Snapshot, end: Option<EndReason>) -> Result<(), Text>;
 
     /// Records the lab's points, unless the student had more before.
-    fn record_score(&self, score: BestScore);
+    fn record_score(&self, score: BestScore) -> Result<(), Text>;
 
     /// Returns the host's part of `labkit status`.
     fn status(&self) -> HostStatus;

@@ -156,11 +156,11 @@ pub enum Command {
     Certs(CertsArguments),
     /// Show the components, their addresses and your points.
     Status(LiveArguments),
-    /// Restart the running lab from the beginning, with a fresh cluster.
+    /// Restart the running lab from the beginning, or restart one task.
     ///
     /// Ports and files stay the same, so your terminals keep working. Your best score is also kept, and `labkit restore
     /// previous` brings back your work.
-    Reset(LiveArguments),
+    Reset(ResetArguments),
     /// Save the running lab's state so that you can return to it later.
     ///
     /// Saves everything that you have done so far. `labkit restore` brings the lab back to this moment as often as you
@@ -328,6 +328,16 @@ pub struct LiveArguments {
     pub selector: LabSelector,
 }
 
+#[derive(Debug, Args)]
+pub struct ResetArguments {
+    /// Restart only this task, given by its number or ID [default: the current task]. Earlier tasks keep their points,
+    /// and your work in later tasks is repeated afterwards.
+    #[arg(long, value_name = "TASK")]
+    pub task: Option<Option<String>>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
 /// Selects one of the running labs.
 #[derive(Debug, Clone, Args)]
 pub struct LabSelector {
@@ -405,7 +415,8 @@ pub enum NewCommand {
     /// Create a working lab to use as a starting point.
     ///
     /// Creates a folder with lab.yaml, both READMEs, start/, solution/ and two wrong submissions. `labkit lint` passes
-    /// on the new lab, so you can change one thing at a time and test as you go.
+    /// on the new lab, so you can change one thing at a time and test as you go. Inside a course, the lab is
+    /// added to course.yaml.
     Lab(NewLabArguments),
     /// Create a course that contains one example lab.
     ///
@@ -451,6 +462,9 @@ pub struct StopArguments {
     /// Stop every running lab.
     #[arg(long, conflicts_with = "name")]
     pub all: bool,
+    /// Stop even if a full disk prevents saving your latest work.
+    #[arg(long)]
+    pub force: bool,
     #[command(flatten)]
     pub selector: LabSelector,
 }
@@ -540,7 +554,8 @@ pub enum BookCommand {
     Build(BookBuildArguments),
     /// Build the book and serve it on a local port.
     ///
-    /// While a lab is running on this machine, its page shows the checks and messages in real time.
+    /// While a lab is running on this machine, its page shows the checks and messages in real time. This
+    /// requires the token in the printed address.
     Serve(BookServeArguments),
     /// Act as an mdBook preprocessor, for `mdbook build book`.
     Preprocess(BookPreprocessArguments),

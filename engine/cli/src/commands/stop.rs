@@ -5,10 +5,12 @@ use std::time::Duration;
 use labkit_lab::{shell_quoted, text};
 use labkit_live::protocol::Request;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use serde_json::json;
 
 use crate::arguments::StopArguments;
-use crate::control::{ask, select_lab};
+use crate::control::{ask, find_lab};
 use crate::journal::Journals;
 use crate::state::{LabState, State};
 use crate::unfinished::describe_progress;
@@ -17,9 +19,9 @@ use crate::unfinished::describe_progress;
 const END_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
-    let labs = if arguments.all { State::open()?.running() } else { vec![select_lab(&arguments.selector)?] };
+    let labs = if arguments.all { State::open()?.running() } else { vec![find_lab(&arguments.selector)?] };
     for lab in &labs {
-        end(screen, lab)?;
+        end(screen, lab, arguments.force)?;
     }
     let names: Vec<&str> = labs.iter().map(|lab| lab.name.as_str()).collect();
     if screen.json {
@@ -51,17 +53,18 @@ fn print_saved_work(screen: &Screen, labs: &[LabState]) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Asks a lab to end. If it does not, sends SIGTERM, then SIGKILL.
-fn end(screen: &Screen, lab: &LabState) -> Result<(), Failure> {
-    let asked = ask::<()>(screen, lab, Request::Stop {});
-    if asked.is_ok() && lab.wait_until_ended(END_TIMEOUT) {
-        return Ok(());
+/// Asks a lab to end. If it does not, sends SIGTERM, then SIGKILL. A lab refuses to end if that would lose work.
+fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Failure> {
+    // A suspended lab must continue in order to save its work.
+    send(lab, Signal::SIGCONT);
+    match ask::<()>(screen, lab, Request::Stop {}) {
+        Ok(()) if lab.wait_until_ended(END_TIMEOUT) => return Ok(()),
+        Err(refusal) if refusal.exit == Exit::Usage && !force => return Err(refusal),
+        Err(refusal) if refusal.exit == Exit::Usage => screen.warn(refusal.message),
+        _ => {}
     }
-    for signal in [nix::sys::signal::Signal::SIGTERM, nix::sys::signal::Signal::SIGKILL] {
-        let process = lab.process_id().filter(|_| lab.is_running()).and_then(|pid| i32::try_from(pid).ok());
-        let Some(process) = process else { break };
-        // The process may have ended since the check. That is not an error.
-        let _ = nix::sys::signal::kill(nix::unistd::Pid::from_raw(process), signal);
+    for signal in [Signal::SIGTERM, Signal::SIGKILL] {
+        send(lab, signal);
         if lab.wait_until_ended(END_TIMEOUT) {
             break;
         }
@@ -77,4 +80,13 @@ fn end(screen: &Screen, lab: &LabState) -> Result<(), Failure> {
         Journals::of(&state, &lab.name).archive_or_log();
     }
     Ok(())
+}
+
+fn send(lab: &LabState, signal: Signal) {
+    if let Some(process) =
+        lab.process_id().filter(|_| lab.is_running()).and_then(|pid| i32::try_from(pid).ok())
+    {
+        // The process may have ended since the check. That is not an error.
+        let _ = kill(Pid::from_raw(process), signal);
+    }
 }

@@ -48,7 +48,7 @@ pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
         client_ca_pem,
         ..ServeOptions::default()
     };
-    open_files::raise_limit(screen);
+    open_files::raise_limit_or_advise(screen);
     // Private keys are derived from the seed, so it must not be predictable.
     let seed = RandomState::new().hash_one(std::process::id());
     labkit_sim::run(Pace::Wall, seed, |world| live(screen, world, spec, options, arguments.storage))

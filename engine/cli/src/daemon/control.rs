@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use labkit_lab::text;
+use labkit_lab::{Snapshot, text};
 use labkit_live::Failure;
 use labkit_live::protocol::{Reply, Request};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines, Take};
@@ -54,7 +54,7 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
     let mut lines = BufReader::new(read.take(REQUEST_MAX)).lines();
     let (session, options) = (daemon.lab.session(), &daemon.options.live);
     while let Ok(Some(line)) = lines.next_line().await {
-        daemon.shared().requests += 1;
+        daemon.note_request();
         let request = serde_json::from_str(&line).map_err(|error| {
             Failure::usage(text!(
                 "the running lab does not support this request: {error}",
@@ -65,14 +65,24 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
                 "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
             ))
         });
+        let request = match request {
+            Ok(
+                request @ (Request::Reset {}
+                | Request::ResetTask { .. }
+                | Request::Restore { .. }
+                | Request::Stop {}),
+            ) => daemon.writer.save_before_end(&daemon.lab).await.map(|()| request),
+            request => request,
+        };
         let stops = matches!(request, Ok(Request::Stop {}));
         let result = match request {
-            Ok(Request::Reset {}) => return restart(&daemon, lines, write),
+            Ok(Request::Reset {}) => return restart(&daemon, None, lines, write),
+            Ok(Request::ResetTask { task }) => match daemon.lab.snapshot_before_task(task.as_deref()) {
+                Ok(snapshot) => return restart(&daemon, Some(snapshot), lines, write),
+                Err(failure) => Err(failure),
+            },
             Ok(Request::Restore { file }) => match read_snapshot(Path::new(&file), &options.lab) {
-                Ok(snapshot) => {
-                    daemon.shared().restore = Some(snapshot);
-                    return restart(&daemon, lines, write);
-                }
+                Ok(snapshot) => return restart(&daemon, Some(snapshot), lines, write),
                 Err(failure) => Err(failure),
             },
             Ok(Request::Node(request)) => {
@@ -125,8 +135,14 @@ async fn execute(
 }
 
 /// Restarts the lab and passes the connection on to the new one, which replies once it is ready.
-fn restart(daemon: &Daemon, lines: Lines<BufReader<Take<OwnedReadHalf>>>, write: OwnedWriteHalf) {
+fn restart(
+    daemon: &Daemon,
+    from: Option<Snapshot>,
+    lines: Lines<BufReader<Take<OwnedReadHalf>>>,
+    write: OwnedWriteHalf,
+) {
     let stream = lines.into_inner().into_inner().into_inner().reunite(write);
     daemon.shared().reset_for = stream.ok().and_then(|stream| stream.into_std().ok());
+    daemon.shared().restore = from;
     daemon.reset.notify_one();
 }

@@ -13,6 +13,7 @@ use labkit_sim::watch;
 
 use super::DaemonOptions;
 use super::journal_writer::JournalWriter;
+use crate::files::cannot_write;
 use crate::{progress, real_time};
 
 pub(super) struct MachineHost {
@@ -47,12 +48,12 @@ impl Host for MachineHost {
             end,
         };
         let written = self.writer.write(Journal { header, snapshot }).await;
-        written.map_err(|error| format!("{}: {error}", self.options.journals.file("now").display()).into())
+        written.map_err(|error| cannot_write(&self.options.journals.file("now"), &error).message)
     }
 
-    fn record_score(&self, score: BestScore) {
-        let DaemonOptions { screen, course, live, .. } = &self.options;
-        progress::record(screen, course, live.lab.name(), score);
+    fn record_score(&self, score: BestScore) -> Result<(), Text> {
+        let DaemonOptions { course, live, .. } = &self.options;
+        progress::try_record(course, live.lab.name(), score).map_err(|failure| failure.message)
     }
 
     fn status(&self) -> HostStatus {

@@ -5,13 +5,16 @@
 
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
-use labkit_live::LiveLab;
-use labkit_live::journal::Journal;
+use labkit_lab::text;
+use labkit_live::journal::{EndReason, Journal};
+use labkit_live::{Failure, LiveLab};
 use tokio::sync::{Notify, oneshot};
 
+use crate::files::is_disk_full;
 use crate::journal::Journals;
 use crate::real_time;
 
@@ -33,6 +36,7 @@ pub(super) struct JournalWriter {
     requests: Sender<WriteRequest>,
     /// Notified when the thread may write again, and when the next write without a change is due.
     wake: Arc<Notify>,
+    is_disk_full: Arc<AtomicBool>,
 }
 
 struct WriteRequest {
@@ -43,7 +47,7 @@ struct WriteRequest {
 impl JournalWriter {
     pub fn start(journals: Journals) -> JournalWriter {
         let ((requests, received), wake) = (channel(), Arc::new(Notify::new()));
-        let writer = JournalWriter { requests, wake: wake.clone() };
+        let writer = JournalWriter { requests, wake: wake.clone(), is_disk_full: Arc::default() };
         #[expect(clippy::disallowed_methods, reason = "a blocking task of Tokio would delay a fast-forward")]
         std::thread::spawn(move || write_all(&journals, &received, &wake));
         writer
@@ -54,7 +58,25 @@ impl JournalWriter {
         let (written, outcome) = oneshot::channel();
         // If the thread has ended, `written` is dropped.
         let _ = self.requests.send(WriteRequest { journal, written });
-        outcome.await.unwrap_or_else(|_| Err(io::Error::other("the writer thread has ended")))
+        let outcome = outcome.await.unwrap_or_else(|_| Err(io::Error::other("the writer thread has ended")));
+        self.is_disk_full.store(outcome.as_ref().is_err_and(is_disk_full), Ordering::Relaxed);
+        outcome
+    }
+
+    /// Saves the lab before it ends, using the reserved space if necessary. Fails if a full disk would lose work.
+    pub async fn save_before_end(&self, lab: &LiveLab) -> Result<(), Failure> {
+        let is_saved = !lab.has_unsaved_work() || lab.save(Some(EndReason::Stopped)).await.is_ok();
+        if is_saved || !self.is_disk_full.load(Ordering::Relaxed) {
+            return Ok(());
+        }
+        let message = text!(
+            "your latest work cannot be saved, because the disk is full",
+            "디스크가 가득 차서 마지막에 한 일을 저장할 수 없습니다"
+        );
+        Err(Failure::usage(message).next(text!(
+            "free up space, then try again; or run labkit submit --out DIR with a folder on another disk, then labkit stop --force",
+            "공간을 만든 뒤 다시 실행하세요. 또는 다른 디스크의 폴더로 labkit submit --out DIR을 실행한 뒤 labkit stop --force로 끝내세요"
+        )))
     }
 
     /// Saves the lab after every change, until the future is dropped.

@@ -5,6 +5,7 @@ mod control;
 mod exam;
 mod host;
 mod idle;
+mod interruptions;
 mod journal_writer;
 mod ports;
 
@@ -15,12 +16,12 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
-use labkit_lab::{LabFolder, Query, Session, Snapshot, Text};
+use labkit_lab::{LabFolder, Query, Session, Snapshot, Text, text};
 use labkit_live::journal::{EndReason, parse_snapshot};
 use labkit_live::layout::millis;
 use labkit_live::protocol::replies::{ExamView, HostStatus};
 use labkit_live::protocol::{ErrorReply, Reply};
-use labkit_live::{Exit, Failure, LiveLab, LiveOptions, Outcome, Screen};
+use labkit_live::{Exit, Failure, LiveLab, LiveOptions, Outcome};
 use labkit_sim::{ComponentState, Pace, World};
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
@@ -29,10 +30,11 @@ use tokio::sync::Notify;
 use crate::control::json_line;
 use crate::files::cannot_read;
 use crate::journal::Journals;
-use crate::last_run;
 use crate::progress::CourseKey;
 use crate::state::{LabState, RunLock};
+use crate::{last_run, open_files};
 use host::MachineHost;
+use interruptions::Clocks;
 use journal_writer::JournalWriter;
 use ports::{Ports, serve};
 
@@ -69,6 +71,12 @@ pub struct Ready {
     pub resumed: Option<Resumed>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
+    /// Number of the current task, from 1.
+    #[serde(default)]
+    pub task: usize,
+    /// Number of later tasks whose work is repeated when they begin, after the reset of a task.
+    #[serde(default)]
+    pub later_tasks: usize,
 }
 
 /// The point at which an earlier lab continues.
@@ -87,8 +95,6 @@ pub struct Resumed {
 #[derive(Debug, Clone)]
 pub struct DaemonOptions {
     pub live: LiveOptions,
-    /// For warnings.
-    pub screen: Screen,
     /// Identifies the course in the record of best scores.
     pub course: CourseKey,
     /// Argument for `labkit start` that finds this lab from any folder.
@@ -105,16 +111,19 @@ pub struct DaemonOptions {
 struct Daemon {
     lab: LiveLab,
     options: DaemonOptions,
+    writer: JournalWriter,
     stop: Notify,
     reset: Notify,
     shared: Mutex<SharedState>,
 }
 
 /// State that requests change.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct SharedState {
     /// Number of requests, to detect an unused lab.
     requests: u64,
+    /// The time of the last request, to detect that the computer has slept.
+    last_request: Clocks,
     /// The connection that asked for a reset or a restore, and waits for its reply.
     reset_for: Option<UnixStream>,
     /// The snapshot that the restarted lab begins with.
@@ -135,6 +144,8 @@ struct ResetState {
     caller: Option<UnixStream>,
     /// The snapshot that the restarted lab begins with.
     snapshot: Option<Snapshot>,
+    /// Tells the student why the lab has restarted, if no request asked for it.
+    warning: Option<Text>,
 }
 
 /// Runs a lab until it is stopped. Calls `announce` when the lab is ready. If that fails, the terminal has gone, and
@@ -144,6 +155,7 @@ pub fn run(
     running: RunLock,
     announce: impl FnOnce(&Ready) -> std::io::Result<()>,
 ) -> Outcome {
+    open_files::raise_limit();
     // Private keys are derived from the secret, not from the seed: submissions contain the seed, because grading needs
     // it.
     let secret = RandomState::new().hash_one(std::process::id());
@@ -196,6 +208,7 @@ async fn live(
 ) -> Result<WorldEnd, Failure> {
     let mut shutdown = ShutdownSignals::listen(options.foreground)?;
     let lab = &options.live.lab;
+    let warning = before.as_ref().and_then(|before| before.warning.clone());
     let booted = async {
         let cluster = Cluster::boot(&world, &lab.lab.cluster).await;
         let cluster = cluster
@@ -221,6 +234,12 @@ async fn live(
         booted = booted => booted?,
     };
     exam::limit_time(&session, &options);
+    if let Some(warning) = warning {
+        session.warn(warning);
+        for step in &trouble {
+            session.warn(text!("different result: {step}", "결과가 달라진 것: {step}"));
+        }
+    }
     let ready = Ready {
         lab: options.place.name.clone(),
         title: lab.lab.title.clone(),
@@ -233,6 +252,8 @@ async fn live(
         trouble,
         resumed: None,
         exam: ExamView::of(&session),
+        task: lab.lab.tasks.iter().take_while(|task| task.id != session.task().id).count() + 1,
+        later_tasks: session.later_tasks(),
     };
     let status = HostStatus {
         course: options.course.title.clone(),
@@ -249,9 +270,15 @@ async fn live(
     let daemon = Arc::new(Daemon {
         lab,
         options,
+        writer: writer.clone(),
         stop: Notify::new(),
         reset: Notify::new(),
-        shared: Mutex::default(),
+        shared: Mutex::new(SharedState {
+            requests: 0,
+            last_request: Clocks::now(),
+            reset_for: None,
+            restore: None,
+        }),
     });
     // Write a first journal, so that an interrupted lab is always found. The first request reports an error.
     let _ = daemon.lab.save(None).await;
@@ -263,6 +290,12 @@ async fn live(
         signal = shutdown.first() => {
             let is_ctrl_c = signal == SignalKind::interrupt();
             Some(if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal })
+        }
+        suspended = interruptions::wait_for_suspension() => {
+            let mut snapshot = daemon.lab.session().snapshot(daemon.options.live.lab.digest());
+            snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
+            daemon.shared().restore = Some(snapshot);
+            return daemon.restart(listener, served, Some(interruptions::suspension_warning(suspended)));
         }
         () = daemon.stop.notified() => Some(EndReason::Stopped),
         () = daemon.reset.notified() => None,
@@ -279,14 +312,7 @@ async fn live(
     let history = daemon.lab.session().history().await;
     last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
     if end.is_none() {
-        let listener = listener.into_std();
-        let listener =
-            listener.map_err(|error| Failure::failed(format!("cannot reuse the lab's socket: {error}")))?;
-        let (caller, snapshot) = {
-            let mut shared = daemon.shared();
-            (shared.reset_for.take(), shared.restore.take())
-        };
-        return Ok(WorldEnd::Reset(ResetState { listener, served, caller, snapshot }));
+        return daemon.restart(listener, served, None);
     }
     Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))
 }
@@ -351,6 +377,29 @@ impl ShutdownSignals {
 }
 
 impl Daemon {
+    fn note_request(&self) {
+        let (mut shared, now) = (self.shared(), Clocks::now());
+        shared.requests += 1;
+        if let Some(warning) = now.sleep_since(std::mem::replace(&mut shared.last_request, now)) {
+            self.lab.session().warn(warning);
+        }
+    }
+
+    /// Returns the state for the next world.
+    fn restart(
+        &self,
+        listener: tokio::net::UnixListener,
+        served: ServedEndpoints,
+        warning: Option<Text>,
+    ) -> Result<WorldEnd, Failure> {
+        let listener = listener.into_std();
+        let listener =
+            listener.map_err(|error| Failure::failed(format!("cannot reuse the lab's socket: {error}")))?;
+        let mut shared = self.shared();
+        let (caller, snapshot) = (shared.reset_for.take(), shared.restore.take());
+        Ok(WorldEnd::Reset(ResetState { listener, served, caller, snapshot, warning }))
+    }
+
     fn shared(&self) -> std::sync::MutexGuard<'_, SharedState> {
         self.shared.lock().expect("no panic happens under this lock")
     }

@@ -121,7 +121,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
     ),
     ("snapshot", &["labkit snapshot", "labkit snapshot before-the-crash"]),
     ("restore", &["labkit restore", "labkit restore before-the-crash", "labkit restore --list"]),
-    ("reset", &["labkit reset"]),
+    ("reset", &["labkit reset", "labkit reset --task", "labkit reset --task 2"]),
     ("status", &["labkit status", "labkit status --json"]),
     ("submit", &["labkit submit --out ~/submissions/kill-the-leader"]),
     ("stop", &["labkit stop", "labkit stop --all"]),

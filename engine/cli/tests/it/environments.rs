@@ -92,6 +92,10 @@ fn a_full_disk_is_reported() {
     let full = File::create("/dev/full").unwrap();
     let ran = home.command(&["run", "kill-the-leader"]).stdout(full).output().unwrap();
     assert!(CommandOutput::of(ran).exits_with(1).err.contains("cannot write the output"));
+    let full = || File::create("/dev/full").unwrap();
+    let mut command = home.command(&["run", "kill-the-leader", "--solution"]);
+    assert_eq!(command.stderr(full()).output().unwrap().status.code(), Some(0));
+    assert_eq!(command.stdout(full()).status().unwrap().code(), Some(1));
 }
 
 #[test]

@@ -299,3 +299,58 @@ fn points_survive_changes_of_the_course() {
     home.run(&["run", "tiny", "--submission", "labs/tiny/start"]).exits_with(1);
     assert_eq!(points(), 3);
 }
+
+#[test]
+fn one_task_can_be_reset_and_the_reset_undone() {
+    let home = Home::new();
+    tiny(&home);
+    home.json(&["start", "./tiny"]);
+    home.json(&["next"]);
+    home.json(&["answer", "leader", "etcd1"]);
+    let reset = join_lines(&home.run(&["reset", "--task", "put"]).exits_with(0).out);
+    assert!(reset.contains("start of task 1") && reset.contains("repeats your work"), "{reset}");
+    assert_eq!(home.json(&["check"])["points"], 0);
+    assert_eq!(home.json(&["next"])["points"], 1);
+    assert_eq!(home.json(&["reset", "--task"])["task"], 2);
+    assert_eq!(home.json(&["check"])["points"], 0);
+    home.json(&["restore", "previous"]);
+    assert_eq!(home.json(&["check"])["points"], 1);
+}
+
+#[test]
+fn a_suspended_lab_is_named_and_restored() {
+    let home = Home::new();
+    let ready = play_first_task(&home);
+    let pid = ready["pid"].as_u64().unwrap();
+    send_signal(pid, Signal::SIGSTOP);
+    wait_for("it is reported", || {
+        join_lines(&home.run(&["status"]).err).contains(&format!("kill -CONT {pid}"))
+    });
+    // The lab ignores a shorter suspension.
+    std::thread::sleep(std::time::Duration::from_millis(2100));
+    send_signal(pid, Signal::SIGCONT);
+    let status = home.run(&["status"]).exits_with(0);
+    assert!(status.err.contains("was suspended for"), "{}", status.err);
+    check_state_is_kept(&home, &ready);
+    send_signal(pid, Signal::SIGSTOP);
+    assert!(home.run(&["stop"]).exits_with(0).out.contains("Your work is saved"));
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_lab_does_not_end_if_a_full_disk_would_lose_work() {
+    let home = Home::new();
+    tiny(&home);
+    home.json(&["start", "./tiny"]);
+    home.json(&["next"]);
+    let new = journal(&home, "new.json");
+    wait_for("no write is in progress", || std::os::unix::fs::symlink("/dev/full", &new).is_ok());
+    let answered = home.run(&["answer", "leader", "nobody"]).exits_with(0);
+    assert!(answered.err.contains("No space left"), "{}", answered.err);
+    for command in ["stop", "reset"] {
+        assert!(home.run(&[command]).exits_with(2).err.contains("the disk is full"));
+    }
+    fs::remove_file(new).unwrap();
+    home.run(&["stop"]).exits_with(0);
+    assert_eq!(home.json(&["start", "./tiny", "--continue"])["resumed"]["answers"], 1);
+}

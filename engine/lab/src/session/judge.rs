@@ -158,7 +158,7 @@ impl Session {
     }
 
     /// Stores the results of a task and begins the next one, if there is one.
-    async fn finish_task(&self, index: usize, checks: Vec<CheckReport>, at: Duration, done: bool) {
+    pub(super) async fn finish_task(&self, index: usize, checks: Vec<CheckReport>, at: Duration, done: bool) {
         let answered = self.answered(&self.lab().tasks[index]).await;
         {
             let mut state = self.locked();
@@ -169,7 +169,20 @@ impl Session {
         self.inner.recorder.end_task(at, done);
         if index + 1 < self.lab().tasks.len() {
             self.begin(index + 1);
+            self.repeat_later_work().await;
         }
+    }
+
+    /// Evaluates the current task like at the end of a graded run, without waiting in real time.
+    pub(super) async fn judge_as_graded(&self, index: usize) -> Vec<CheckReport> {
+        let (run, task, watches) = (&self.inner.run, &self.lab().tasks[index], self.locked().watches.clone());
+        let rest = async {
+            while self.is_in_progress(task) {
+                tokio::time::sleep(TICK).await;
+            }
+            judge_at_end(run, task, &watches).await
+        };
+        verdicts(task, run.cluster.world().clock().run_accelerated(rest).await)
     }
 
     /// Skips the current task and begins the next one. The current task is evaluated like at the end of a graded run.
@@ -180,25 +193,15 @@ impl Session {
             {
                 let _guard = self.inner.judging.lock().await;
                 if !self.advance().await {
-                    let (index, watches) = {
-                        let state = self.locked();
-                        (state.task, state.watches.clone())
-                    };
+                    let index = self.locked().task;
                     if index + 1 == self.lab().tasks.len() {
                         return Err(Text::new(
                             "this is the last task",
                             "마지막 과제입니다. 다음 과제가 없습니다",
                         ));
                     }
-                    let (task, left_at) = (&self.lab().tasks[index], run.now());
-                    let rest = async {
-                        while self.is_in_progress(task) {
-                            tokio::time::sleep(TICK).await;
-                        }
-                        judge_at_end(run, task, &watches).await
-                    };
-                    let judged = run.cluster.world().clock().run_accelerated(rest).await;
-                    self.finish_task(index, verdicts(task, judged), left_at, false).await;
+                    let left_at = run.now();
+                    self.finish_task(index, self.judge_as_graded(index).await, left_at, false).await;
                 }
             }
             Ok(self.check().await)

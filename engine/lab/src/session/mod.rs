@@ -3,6 +3,7 @@
 
 mod effort;
 mod judge;
+mod reset;
 pub(crate) mod snapshot;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -82,6 +83,10 @@ struct State {
     is_restoring: bool,
     /// The clock was stopped because Raft messages are held.
     frozen_for_messages: bool,
+    /// The work in tasks that follow a task that was reset, by task.
+    later: BTreeMap<usize, reset::LaterWork>,
+    /// Warnings that the student has not seen yet.
+    warnings: Vec<Text>,
 }
 
 /// A period in which all other checks pass. The watches report whether `always` and `never` hold.
@@ -423,6 +428,18 @@ impl Session {
         let thawed = self.cluster().world().clock().thaw().await;
         self.inner.run.notify();
         thawed
+    }
+
+    /// Keeps a warning until the student's next command.
+    pub fn warn(&self, warning: Text) {
+        let mut state = self.locked();
+        if !state.warnings.contains(&warning) {
+            state.warnings.push(warning);
+        }
+    }
+
+    pub fn take_warnings(&self) -> Vec<Text> {
+        std::mem::take(&mut self.locked().warnings)
     }
 
     fn locked(&self) -> MutexGuard<'_, State> {

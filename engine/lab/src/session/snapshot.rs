@@ -8,6 +8,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::reset::LaterWork;
 use super::{AcceptedAnswer, Effort, Session};
 use crate::duration::millis;
 use crate::exam::ExamAttempt;
@@ -35,19 +36,22 @@ pub struct Snapshot {
     /// Time since the start of the first task.
     pub at_ms: u64,
     /// Start time of each task.
-    tasks: Vec<u64>,
+    pub(super) tasks: Vec<u64>,
     /// End of each task. Snapshots of older versions do not have it; there, each task ended when the next one began.
     #[serde(default)]
-    ends: Vec<Option<RecordedEnd>>,
-    steps: Vec<RecordedStep>,
-    answers: BTreeMap<String, Value>,
+    pub(super) ends: Vec<Option<RecordedEnd>>,
+    pub(super) steps: Vec<RecordedStep>,
+    pub(super) answers: BTreeMap<String, Value>,
     /// Results of finished tasks.
-    done: BTreeMap<usize, Vec<CheckReport>>,
-    failed: BTreeSet<String>,
-    hints: Vec<usize>,
+    pub(super) done: BTreeMap<usize, Vec<CheckReport>>,
+    pub(super) failed: BTreeSet<String>,
+    pub(super) hints: Vec<usize>,
     faults: u32,
     #[serde(default)]
-    answered: BTreeMap<String, AcceptedAnswer>,
+    pub(super) answered: BTreeMap<String, AcceptedAnswer>,
+    /// The work in tasks that follow a task that was reset, by task.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) later: BTreeMap<usize, LaterWork>,
     #[serde(default)]
     effort: Effort,
     /// The attempt, if the lab is an exam.
@@ -57,16 +61,16 @@ pub struct Snapshot {
 
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct RecordedEnd {
-    at_ms: u64,
+pub(super) struct RecordedEnd {
+    pub at_ms: u64,
     done: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct RecordedStep {
-    at_ms: u64,
-    step: Step,
+pub(super) struct RecordedStep {
+    pub at_ms: u64,
+    pub step: Step,
 }
 
 /// An event to replay.
@@ -110,6 +114,7 @@ impl Session {
             hints: state.hints.clone(),
             faults: state.faults,
             answered: state.answered.clone(),
+            later: state.later.clone(),
             effort: state.effort.clone(),
             exam: self.exam().map(|(attempt, _)| attempt),
         }
@@ -133,6 +138,7 @@ impl Session {
         state.hints = snapshot.hints.clone();
         state.faults = snapshot.faults;
         state.answered = snapshot.answered.clone();
+        state.later = snapshot.later.clone();
         state.effort = snapshot.effort.clone();
         state.is_restoring = false;
         drop(state);
@@ -176,7 +182,7 @@ impl Session {
         errors
     }
 
-    async fn sleep_until(&self, at: Duration) {
+    pub(super) async fn sleep_until(&self, at: Duration) {
         let left = at.saturating_sub(self.inner.run.now());
         if !left.is_zero() {
             tokio::time::sleep(left).await;
@@ -185,7 +191,7 @@ impl Session {
 
     /// Repeats a step. The recorder detects requests to the API server and etcd by itself; other steps are recorded
     /// here.
-    async fn repeat(&self, step: &Step, timeout: Duration) -> Result<(), String> {
+    pub(super) async fn repeat(&self, step: &Step, timeout: Duration) -> Result<(), String> {
         let run = &self.inner.run;
         let (at, after) = self.moment();
         let target = step.verb().1.request_target();

@@ -27,8 +27,8 @@ fn left(checked: &CheckResults) -> Option<Text> {
     let (points, max) = checked.tasks[number - 1].points();
     (points < max).then(|| {
         text!(
-            "Task {number} ended with {points} of {max} points. To retry it, restart the whole lab with labkit reset.",
-            "과제 {number}은(는) {max}점 중 {points}점으로 끝났습니다. 다시 하려면 labkit reset으로 실습 전체를 새로 시작해야 합니다."
+            "Task {number} ended with {points} of {max} points. To retry it, run labkit reset --task {number}.",
+            "과제 {number}은(는) {max}점 중 {points}점으로 끝났습니다. 다시 하려면: labkit reset --task {number}"
         )
     })
 }

@@ -22,8 +22,11 @@ const POINTS_TIMEOUT: Duration = Duration::from_millis(500);
 /// Checks the lab. `marks_task_shown` is set for requests that show the text of a new task to the student.
 pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
     let report = live.session.check().await;
-    if live.exam().is_none() && live.state().points != Some(report.points) {
-        live.host.record_score(BestScore { points: report.points, points_max: report.points_max });
+    if live.exam().is_none() && live.state().recorded_points != Some(report.points) {
+        match live.host.record_score(BestScore { points: report.points, points_max: report.points_max }) {
+            Ok(()) => live.state().recorded_points = Some(report.points),
+            Err(error) => live.session.warn(error),
+        }
     }
     let lab = live.session.lab();
     let complete = report.passed() && lab.exam.is_none();

@@ -28,7 +28,7 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
     match request {
         Request::Hint {} => Err(Failure::usage(text!("an exam has no hints", "시험에는 힌트가 없습니다"))
             .next(text!("labkit check shows the current task", "지금 과제 보기: labkit check"))),
-        Request::Answer { .. } | Request::Next {} if exam.seconds_left == 0 => {
+        Request::Answer { .. } | Request::Next {} | Request::ResetTask { .. } if exam.seconds_left == 0 => {
             Err(Failure::failed(text!("the time for this exam is up", "시험 시간이 끝났습니다")).next(text!(
                 "to submit the work that you did in time, run labkit submit",
                 "제한 시간 안에 한 일을 제출하세요: labkit submit"

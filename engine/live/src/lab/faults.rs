@@ -30,6 +30,14 @@ pub(super) async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedT
     Ok(AffectedTargets { targets: injected.map(|fault| fault.target).into_iter().collect(), id: Some(id) })
 }
 
+/// Returns the highest number in the ids of the student's faults. It is not 0 if the session was restored.
+pub(super) fn last_number(session: &labkit_lab::Session) -> u32 {
+    let snapshot = session.snapshot(0);
+    let faults =
+        snapshot.steps().into_iter().chain(snapshot.later_steps()).filter_map(|step| step.fault.as_ref());
+    faults.filter_map(|fault| fault.id.strip_prefix("fault-")?.parse().ok()).max().unwrap_or(0)
+}
+
 pub(super) async fn heal(live: &LiveLab, id: Option<String>) -> Result<AffectedTargets, Failure> {
     let open = faults(live).into_iter().filter(|fault| fault.healed_at.is_none() && fault.error.is_none());
     let ids: Vec<String> = match &id {

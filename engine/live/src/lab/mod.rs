@@ -3,6 +3,7 @@
 mod checks;
 mod exam;
 mod faults;
+mod reset;
 mod submit;
 mod targets;
 mod verbs;
@@ -50,6 +51,8 @@ pub struct LiveLab {
 struct State {
     /// Points at the last check.
     points: Option<u32>,
+    /// The points that the host has recorded last.
+    recorded_points: Option<u32>,
     /// The task whose text was shown last.
     shown_task: usize,
     /// The session's count of changes at the last successful write of the journal.
@@ -61,13 +64,8 @@ type Events<'a> = &'a (dyn Fn(Reply) + Sync);
 
 impl LiveLab {
     pub fn new(session: Session, options: LiveOptions, host: impl Host + 'static) -> LiveLab {
-        LiveLab {
-            session,
-            options,
-            host: Box::new(host),
-            state: Mutex::default(),
-            faults_injected: Default::default(),
-        }
+        let faults_injected = faults::last_number(&session).into();
+        LiveLab { session, options, host: Box::new(host), state: Mutex::default(), faults_injected }
     }
 
     pub fn session(&self) -> &Session {
@@ -76,7 +74,7 @@ impl LiveLab {
 
     /// Executes a request, and returns its result once the journal is stored. `events` receives progress and warnings.
     ///
-    /// The host itself must act on `Node`, `Restore`, `Reset` and `Stop`, because they need a stream or a new world.
+    /// The host itself must act on `Node`, `Restore`, `Reset`, `ResetTask` and `Stop`, because they need a stream or a new world.
     pub fn execute<'a>(
         &'a self,
         request: Request,
@@ -84,16 +82,29 @@ impl LiveLab {
     ) -> BoxFuture<'a, Result<Value, Failure>> {
         Box::pin(async move {
             let is_watching = matches!(request, Request::CheckOnChange { .. });
+            // Other requests may come from a page or from `labkit watch`, which show no warnings.
+            let shows_warnings = matches!(
+                request,
+                Request::Status {}
+                    | Request::Check {}
+                    | Request::Answer { .. }
+                    | Request::Next {}
+                    | Request::Submit {}
+            );
             let result = verbs::execute(self, request, events).await;
-            let is_saved = self.state().saved == Some(self.session.snapshot_changes());
-            if !is_watching
-                && !is_saved
-                && let Err(warning) = self.save(None).await
-            {
+            let mut warnings = if shows_warnings { self.session.take_warnings() } else { Vec::new() };
+            if !is_watching && self.has_unsaved_work() {
+                warnings.extend(self.save(None).await.err());
+            }
+            for warning in warnings {
                 events(Reply::Warning(warning.for_language(self.options.language).to_owned()));
             }
             result
         })
+    }
+
+    pub fn has_unsaved_work(&self) -> bool {
+        self.state().saved != Some(self.session.snapshot_changes())
     }
 
     /// Waits until the journal is out of date, for example after a request of kubectl.

@@ -70,7 +70,11 @@ pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>
         }
         Request::Submit {} => json!(submit::submit(live).await?),
         Request::Snapshot {} => json!(session.snapshot(live.options.lab.digest())),
-        Request::Node(_) | Request::Restore { .. } | Request::Reset {} | Request::Stop {} => Value::Null,
+        Request::Node(_)
+        | Request::Restore { .. }
+        | Request::Reset {}
+        | Request::ResetTask { .. }
+        | Request::Stop {} => Value::Null,
     })
 }
 

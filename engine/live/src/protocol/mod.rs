@@ -125,6 +125,10 @@ pub enum Request {
     },
     /// Restarts the lab. The lab replies once it is ready again.
     Reset {},
+    /// Restarts the task with this number or id, or the current one. The lab replies once it is ready again.
+    ResetTask {
+        task: Option<String>,
+    },
     Stop {},
 }
 

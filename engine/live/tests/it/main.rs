@@ -4,5 +4,6 @@ mod exam;
 mod explain;
 mod faults;
 mod no_io;
+mod reset;
 mod student;
 mod tasks;

@@ -50,8 +50,13 @@ impl Host for MemoryHost {
         Ok(())
     }
 
-    fn record_score(&self, score: BestScore) {
-        self.0.lock().unwrap().score = Some(score);
+    fn record_score(&self, score: BestScore) -> Result<(), Text> {
+        let mut memory = self.0.lock().unwrap();
+        if memory.is_full {
+            return Err("no space for the score".into());
+        }
+        memory.score = Some(score);
+        Ok(())
     }
 
     fn status(&self) -> HostStatus {

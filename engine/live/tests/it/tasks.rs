@@ -117,3 +117,16 @@ fn progress_and_a_failed_write_of_the_journal_are_events() {
         assert!(warning.contains("not being saved: storage is full"), "{warning}");
     });
 }
+
+#[test]
+fn a_score_that_could_not_be_recorded_is_recorded_later() {
+    play(LAB, None, async |student| {
+        student.memory.lock().unwrap().is_full = true;
+        let events = Mutex::new(Vec::new());
+        student.lab.execute(Request::Check {}, &|event| events.lock().unwrap().push(event)).await.unwrap();
+        assert_eq!(events.into_inner().unwrap()[0], Reply::Warning("no space for the score".to_owned()));
+        student.memory.lock().unwrap().is_full = false;
+        student.send(Request::Check {}).await;
+        assert_eq!(student.memory.lock().unwrap().score, Some(BestScore { points: 0, points_max: 6 }));
+    });
+}

@@ -103,7 +103,7 @@ impl StartPoint {
                 if found.is_fallback
                     && let Err(error) = journals.set_aside_damaged()
                 {
-                    eprintln!("cannot keep the damaged journal: {error}");
+                    screen.warn(format!("cannot keep the damaged journal: {error}"));
                 }
                 found.header.student.or(self.student)
             }
@@ -121,7 +121,6 @@ impl StartPoint {
         Ok(DaemonOptions {
             lab_argument: path.unwrap_or_else(|| lab.name().to_owned()),
             live: LiveOptions { lab, variants, student, language },
-            screen: screen.clone(),
             snapshot,
             course,
             place,
