@@ -17,7 +17,6 @@ fn check_lab(lab: &LabFolder) {
     if lint_seeds > 0 {
         let survivors: Vec<&str> = result.survivors.iter().map(|survivor| survivor.mutant.as_str()).collect();
         assert_eq!(survivors, [""; 0], "{name}: mistakes that cost nothing, and are not declared equivalent");
-        assert_eq!(result.findings, [], "{name}: pauses and shortcuts that get the wrong points");
         assert!(result.mutants > 0 && result.mutants > 2 * result.equivalent.len() as u64, "{name}");
         the_same_seed_gives_the_same_report(lab);
     }

@@ -72,7 +72,7 @@ tasks:
         points: 3
         eventually: 30s
         cel:
-          cel: "sick != null && sick.status.phase == 'Running' && !has(sick.metadata.deletionTimestamp) && !has(sick.metadata.ownerReferences)"
+          cel: "sick != null && sick.spec.containers[0].image == 'shop:2019' && sick.status.phase == 'Running' && !has(sick.metadata.deletionTimestamp) && !has(sick.metadata.ownerReferences)"
           objects: {sick: {kind: Pod, name: web-2}}
       - id: replaced
         title: {en: The ReplicaSet has three running pods without it, ko: ReplicaSet에 web-2 말고도 실행 중인 Pod가 세 개 있다}

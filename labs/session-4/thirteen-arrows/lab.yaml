@@ -110,5 +110,5 @@ tasks:
         points: 1
         eventually: 60s
         cel:
-          cel: "web != null && web.status.observedGeneration == web.metadata.generation && has(web.status.readyReplicas) && web.status.readyReplicas == 3"
-          objects: {web: {kind: Deployment, name: web}}
+          cel: "web != null && web.status.observedGeneration == web.metadata.generation && has(web.status.readyReplicas) && web.status.readyReplicas == 3 && pods.size() >= 3"
+          objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod}}

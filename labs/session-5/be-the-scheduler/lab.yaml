@@ -48,7 +48,7 @@ tasks:
         points: 6
         eventually: 30s
         cel:
-          cel: "has(node.spec.unschedulable) && node.spec.unschedulable && jobs.exists(p, has(p.spec.nodeName) && p.spec.nodeName == 'worker3' && p.status.phase == 'Running')"
+          cel: "has(node.spec.unschedulable) && node.spec.unschedulable && jobs.exists(p, p.spec.schedulerName == 'mine' && has(p.spec.nodeName) && p.spec.nodeName == 'worker3' && p.status.phase == 'Running')"
           objects:
             node: {kind: Node, name: worker3}
             jobs: {kind: Pod, labelSelector: app=job}
@@ -72,5 +72,5 @@ tasks:
         points: 6
         eventually: 30s
         cel:
-          cel: "jobs.filter(p, p.spec.schedulerName == 'mine' && p.status.phase == 'Running').size() == 4"
+          cel: "jobs.filter(p, p.spec.schedulerName == 'mine' && has(p.spec.nodeName) && p.status.phase == 'Running').size() == 4"
           objects: {jobs: {kind: Pod, labelSelector: app=job}}

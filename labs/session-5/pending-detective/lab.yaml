@@ -99,7 +99,7 @@ tasks:
         points: 3
         eventually: 30s
         cel:
-          cel: "search != null && search.status.phase == 'Running' && search.spec.containers[0].resources.requests.cpu == '3'"
+          cel: "search != null && has(search.spec.nodeName) && search.status.phase == 'Running' && search.spec.containers[0].resources.requests.cpu == '3'"
           objects: {search: {kind: Pod, name: search}}
   - id: taint
     title: {en: Remove the taint from worker3, ko: worker3 다시 열기}
@@ -119,7 +119,7 @@ tasks:
         points: 4
         eventually: 30s
         cel:
-          cel: "backup != null && backup.status.phase == 'Running' && backup.spec.nodeName == 'worker3'"
+          cel: "backup != null && has(backup.spec.nodeSelector) && backup.status.phase == 'Running' && backup.spec.nodeName == 'worker3'"
           objects: {backup: {kind: Pod, name: backup}}
   - id: rest
     title: {en: Solve the last three cases, ko: 남은 세 건 해결하기}
@@ -148,7 +148,7 @@ tasks:
         points: 3
         eventually: 30s
         cel:
-          cel: "shop != null && shop.status.phase == 'Running' && shop.spec.nodeName == 'worker2'"
+          cel: "shop != null && has(shop.spec.nodeSelector) && shop.status.phase == 'Running' && shop.spec.nodeName == 'worker2'"
           objects: {shop: {kind: Pod, name: shop}}
       - id: orders
         title: {en: "orders is running and has its volume", ko: orders가 볼륨을 받아 실행된다}
@@ -164,5 +164,5 @@ tasks:
         points: 2
         eventually: 30s
         cel:
-          cel: "newsletter != null && newsletter.status.phase == 'Running'"
+          cel: "newsletter != null && has(newsletter.spec.nodeName) && newsletter.status.phase == 'Running' && newsletter.spec.containers[0].image.startsWith('nginx')"
           objects: {newsletter: {kind: Pod, name: newsletter}}

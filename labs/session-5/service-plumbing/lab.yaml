@@ -122,7 +122,7 @@ tasks:
         points: 4
         eventually: 30s
         cel:
-          cel: "shop != null && shop.spec.nodeName == 'worker1' && shop.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') && failures.exists(f, f.message.contains('timed out') && f.count >= 3)"
+          cel: "shop != null && shop.spec.nodeName == 'worker1' && has(shop.spec.containers[0].readinessProbe) && shop.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') && failures.exists(f, f.message.contains('timed out') && f.count >= 3)"
           objects:
             shop: {kind: Pod, name: shop1}
             failures: *failures

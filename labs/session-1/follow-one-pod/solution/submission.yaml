@@ -20,3 +20,7 @@ equivalent:
     because:
       en: Any image that starts successfully causes the same writes in the same order.
       ko: 실행되는 이미지라면 무엇이든 같은 쓰기를 같은 순서로 남깁니다.
+  - mutants: [decoy.follow]
+    because:
+      en: Every pod that starts takes the same path.
+      ko: 시작되기만 하면 어떤 Pod든 같은 길을 거칩니다.

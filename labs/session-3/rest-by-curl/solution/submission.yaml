@@ -37,3 +37,7 @@ equivalent:
     because:
       en: The name web is taken, whatever the container runs.
       ko: 컨테이너가 무엇을 실행하든 web이라는 이름은 이미 쓰이고 있습니다.
+  - mutants: [decoy.create, decoy.kubectl]
+    because:
+      en: The lab is about the requests, not about what the pod runs.
+      ko: 이 실습에서 중요한 것은 요청이지 Pod가 실행하는 내용이 아닙니다.

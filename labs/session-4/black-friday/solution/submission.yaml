@@ -25,3 +25,7 @@ equivalent:
     because:
       en: "As lab 4.3 shows, a ReplicaSet does not compare the images of its pods."
       ko: "실습 4.3에서 본 대로입니다. ReplicaSet은 Pod의 이미지를 비교하지 않습니다."
+  - mutants: [decoy.queue, decoy.jump, decoy.drain]
+    because:
+      en: Creating a pod by hand is the technique that this lab teaches.
+      ko: Pod를 직접 만드는 것이 이 실습에서 배우는 방법입니다.

@@ -31,3 +31,7 @@ equivalent:
     because:
       en: The arrows are the same for any number of pods and for any image that starts successfully.
       ko: Pod가 몇 개든, 실행되는 이미지가 무엇이든 화살표는 같습니다.
+  - mutants: [decoy.follow]
+    because:
+      en: Every Deployment whose pod starts causes the same arrows.
+      ko: Pod가 시작되기만 하면 어떤 Deployment든 화살표는 같습니다.

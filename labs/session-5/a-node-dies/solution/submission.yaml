@@ -15,3 +15,8 @@ steps:
   - {task: eviction, fastForward: 300s}
   - {task: come-back, heal: dead}
 answers: {evicted-after: 300}
+equivalent:
+  - mutants: [status.power-off]
+    because:
+      en: NotReady is only a status. The next task requires a node that stays down.
+      ko: NotReady는 status일 뿐입니다. 다음 과제에서는 노드가 계속 꺼져 있어야 합니다.
