@@ -234,6 +234,7 @@ fn gradescope_uploads(metadata: &Metadata, folder: &str, path: &Path) -> Vec<Upl
             number: Some(student.id.clone()),
             late: false,
             submitted: metadata.created_at.clone(),
+            group: (students.len() > 1).then(|| folder.to_owned()),
         };
         let submitters = [&students[index..], &students[..index]].concat();
         Upload { submitters, sequence, ..Upload::new(source, path.to_owned()) }

@@ -109,20 +109,20 @@ fn store(
     submitted: &StudentSubmission,
     result: GradeResult,
 ) -> (GradedSubmission, Option<io::Error>) {
-    let (report, outcome, problems, points_as_played) = match result {
+    let (report, outcome, problems, points_as_played, work) = match result {
         GradeResult::Report(replay) => {
-            (replay.report, Outcome::Graded, replay.notes, replay.points_as_played)
+            (replay.report, Outcome::Graded, replay.notes, replay.points_as_played, Some(replay.work))
         }
         // No report is written, so that a grade from an earlier run is kept.
         GradeResult::Failed(Outcome::Absent, problems) => {
             return (GradedSubmission::absent(&submitted.student, lab.lab.points_max(), problems), None);
         }
         GradeResult::Failed(outcome, problems) => {
-            (empty(&lab.lab, submitted.seed, &submitted.student), outcome, problems, None)
+            (empty(&lab.lab, submitted.seed, &submitted.student), outcome, problems, None, None)
         }
     };
     let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
-    let graded = GradedSubmission { source: submitted.source.clone(), points_as_played, ..graded };
+    let graded = GradedSubmission { source: submitted.source.clone(), points_as_played, work, ..graded };
     let error = results.and_then(|results| results.write_reports(submitted, &graded, &report).err());
     (graded, error)
 }

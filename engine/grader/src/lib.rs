@@ -5,7 +5,7 @@
 //!   [`CourseDownloads`]: sorts many downloads by lab.
 //! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
 //! - [`Grading`]: grades them and collects the results. [`Results`]: stores the reports, and finds those of an earlier run.
-//! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy.
+//! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
 //! - [`Pool`]: runs the worker processes. [`Sandbox`]: runs the scripts of submissions.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; [`Limits`]: its resource limits.
 //!
@@ -19,6 +19,7 @@ mod download;
 mod gradebook;
 mod gradescope_export;
 mod grading;
+mod html;
 mod limits;
 mod pool;
 mod protocol;

@@ -4,6 +4,7 @@
 use std::ffi::OsString;
 
 use labkit_lab::Report;
+use labkit_lab::report::Work;
 use serde::{Deserialize, Serialize};
 
 /// Maximum size of an answer, in bytes.
@@ -37,6 +38,7 @@ pub struct Replay {
     pub notes: Vec<String>,
     /// The points with the variants that the student worked on, if those are not the student's own and earn more.
     pub points_as_played: Option<u32>,
+    pub work: Work,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

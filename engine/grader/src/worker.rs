@@ -7,9 +7,10 @@ use std::os::unix::ffi::OsStringExt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 
+use labkit_lab::copies::Fingerprint;
 use labkit_lab::{
     Diagnostic, GradeOptions, LabFolder, Language, MemoryFiles, Report, Submission, Text, grade,
-    load_submission, student_seed, text,
+    load_submission, student_seed, summarize_work, text,
 };
 
 use crate::limits::{self, Limits};
@@ -76,6 +77,7 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
         Ok(submission) => submission,
         Err(problems) => return refused(list_problems(&files.with_found_paths(problems), language)),
     };
+    let is_script = submission.script.is_some();
     if let Some(script) = submission.script.take() {
         let Some(played) = request.played.take() else { return Answer::Script(script) };
         let played = MemoryFiles([("submission.yaml".to_owned(), played.into_bytes())].into());
@@ -94,11 +96,16 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
     }
     let notes = files.notes.iter().map(|note| note.for_language(language).to_owned()).collect();
     let mut report = grade(lab, &submission, &options(lab, &submission, &request));
+    let mut work = summarize_work(lab, &submission, &report);
+    if is_script {
+        // The run took place on this machine, so it does not identify the student.
+        work.fingerprint = Fingerprint::default();
+    }
     let points_as_played = points_as_played(lab, &submission, &mut report, limits);
     if !request.full_report {
         report.abridge();
     }
-    Answer::Report(Box::new(Replay { report, notes, points_as_played }))
+    Answer::Report(Box::new(Replay { report, notes, points_as_played, work }))
 }
 
 /// Chooses the variants: those of the id that the student worked with, if it is one of the student's own.

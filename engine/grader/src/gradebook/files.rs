@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use jiff::Timestamp;
+use labkit_lab::copies::Finding;
 use labkit_lab::report::csv::{id_cell, line};
 use labkit_lab::{Language, Text, text};
 use serde::{Deserialize, Serialize};
@@ -33,6 +34,8 @@ struct StoredLab {
     points_max: u32,
     weight: f64,
     due: Option<Timestamp>,
+    #[serde(skip_deserializing)]
+    copies: Vec<Finding>,
 }
 
 impl StoredGradebook {
@@ -97,6 +100,7 @@ impl Gradebook {
             points_max: lab.class.points_max,
             weight: lab.weight,
             due: lab.due,
+            copies: lab.class.copies(),
         });
         let (has_policy, students) = (rules.is_from_file, self.rows.clone());
         let stored =

@@ -80,7 +80,7 @@ impl<'a> PlatformName<'a> {
             platform: Some(platform),
             number: part("number").map(str::to_owned),
             late: part("late").is_some(),
-            submitted: None,
+            ..Source::default()
         };
         let upload = part("upload").and_then(|upload| upload.parse().ok()).unwrap_or(0);
         PlatformName { source, upload, file: part("file").unwrap_or_default() }

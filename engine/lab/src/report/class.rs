@@ -1,5 +1,6 @@
 //! Results of a class: one row per student, and statistics for each check.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use serde::{Deserialize, Serialize};
@@ -9,6 +10,8 @@ use super::markdown::{code, escaped};
 use super::source::Source;
 use super::types::{CheckReport, Report, TaskReport, Verdict};
 use super::words::words;
+use super::work::Work;
+use crate::copies::{self, Evidence, Finding};
 use crate::text::{Language, Text};
 
 /// Results of a class. The same lab and submissions give the same bytes.
@@ -48,6 +51,9 @@ pub struct GradedSubmission {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Text>,
     pub tasks: Vec<TaskReport>,
+    /// `None` if the submission was not replayed, or was graded by an older version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<Work>,
 }
 
 /// How the grading of a submission ended.
@@ -78,6 +84,28 @@ pub struct CheckStatistics {
     pub skipped: usize,
 }
 
+impl CheckStatistics {
+    /// Counts the verdicts of each check. Grades from another version of the lab may add checks.
+    pub fn of<'a>(submissions: impl Iterator<Item = &'a GradedSubmission>) -> Vec<CheckStatistics> {
+        let mut rows: Vec<CheckStatistics> = Vec::new();
+        for (task, check) in submissions.flat_map(GradedSubmission::checks) {
+            let id = format!("{task}/{}", check.id);
+            let index = rows.iter().position(|row| row.check == id).unwrap_or_else(|| {
+                let title = check.title.clone();
+                rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
+                rows.len() - 1
+            });
+            match check.verdict {
+                Verdict::Passed => rows[index].passed += 1,
+                Verdict::Failed => rows[index].failed += 1,
+                Verdict::Skipped => rows[index].skipped += 1,
+                Verdict::NotYet | Verdict::SoFar => {}
+            }
+        }
+        rows
+    }
+}
+
 impl GradedSubmission {
     /// Summarizes a report.
     pub fn of(report: &Report, outcome: Outcome, problems: Vec<String>) -> GradedSubmission {
@@ -101,6 +129,7 @@ impl GradedSubmission {
             problems: problems.into_iter().chain(report.bugs.iter().cloned()).collect(),
             warnings: report.warnings.clone(),
             tasks: report.tasks.iter().map(task).collect(),
+            work: None,
         }
     }
 
@@ -108,6 +137,15 @@ impl GradedSubmission {
     pub fn absent(student: &str, points_max: u32, problems: Vec<String>) -> GradedSubmission {
         let report = Report { submission: student.to_owned(), points_max, ..Report::default() };
         GradedSubmission::of(&report, Outcome::Absent, problems)
+    }
+
+    /// Identifies the student or the group in the download. One student may have several files in it.
+    fn author(&self) -> (&str, Option<&str>) {
+        match &self.source {
+            Some(Source { group: Some(group), .. }) => (group, None),
+            Some(source) => (&source.name, source.number.as_deref()),
+            None => (&self.student, None),
+        }
     }
 
     /// Whether the platform has marked the submission as late.
@@ -165,29 +203,35 @@ impl ClassReport {
             value["submissions"][index]["seedText"] = graded.seed.to_string().into();
         }
         value["statistics"] = serde_json::to_value(self.statistics()).expect("counts are plain data");
+        value["copies"] = serde_json::to_value(self.copies()).expect("findings are plain data");
         let mut text = serde_json::to_string_pretty(&value).expect("a report is plain data");
         text.push('\n');
         text
     }
 
-    /// Statistics of each check, in the order of the lab. Grades from another version of the lab may add checks.
+    /// Statistics of each check, in the order of the lab.
     pub fn statistics(&self) -> Vec<CheckStatistics> {
-        let mut rows: Vec<CheckStatistics> = Vec::new();
-        for (task, check) in self.submissions.iter().flat_map(GradedSubmission::checks) {
-            let id = format!("{task}/{}", check.id);
-            let index = rows.iter().position(|row| row.check == id).unwrap_or_else(|| {
-                let title = check.title.clone();
-                rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
-                rows.len() - 1
+        CheckStatistics::of(self.submissions.iter())
+    }
+
+    /// Finds the submissions that may be copies. Those of one student or one group may share a run.
+    pub fn copies(&self) -> Vec<Finding> {
+        let prints = self
+            .submissions
+            .iter()
+            .filter_map(|graded| Some((graded.student.as_str(), &graded.work.as_ref()?.fingerprint)));
+        let authors: BTreeMap<&str, _> =
+            self.submissions.iter().map(|graded| (graded.student.as_str(), graded.author())).collect();
+        let mut findings = copies::find(&prints.collect::<Vec<_>>());
+        for Finding { students, evidence } in &mut findings {
+            let is_one_author =
+                students.iter().all(|student| authors[student.as_str()] == authors[students[0].as_str()]);
+            evidence.retain(|evidence| {
+                !is_one_author || matches!(evidence, Evidence::Solution | Evidence::SeedRemoved)
             });
-            match check.verdict {
-                Verdict::Passed => rows[index].passed += 1,
-                Verdict::Failed => rows[index].failed += 1,
-                Verdict::Skipped => rows[index].skipped += 1,
-                Verdict::NotYet | Verdict::SoFar => {}
-            }
         }
-        rows
+        findings.retain(|finding| !finding.evidence.is_empty());
+        findings
     }
 
     /// Mean of the points of those who have submitted. `None` if nobody has.
@@ -242,6 +286,15 @@ impl ClassReport {
             let title = escaped(row.title.for_language(language));
             let _ = writeln!(out, "| {title} | {} | {} | {} |", row.passed, row.failed, row.skipped);
         }
+        let findings = self.copies();
+        if !findings.is_empty() {
+            let _ = writeln!(out, "\n## {}\n", language.pick("Possible copies", "복사 의심"));
+        }
+        for Finding { students, evidence } in findings {
+            let evidence: Vec<Text> = evidence.iter().map(Evidence::text).collect();
+            let evidence = Text::joined(&evidence, "; ");
+            let _ = writeln!(out, "- {}: {}", escaped(&students.join(", ")), evidence.for_language(language));
+        }
         out
     }
 }
@@ -288,6 +341,7 @@ pub(super) mod tests {
                 problems: problems.iter().map(|text| (*text).to_owned()).collect(),
                 warnings: Vec::new(),
                 tasks: vec![TaskReport { id: "put".to_owned(), title: None, checks }],
+                work: None,
             }
         };
         use Verdict::{Failed, Passed, Skipped};

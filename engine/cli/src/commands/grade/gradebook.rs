@@ -9,7 +9,7 @@ use labkit_live::{Failure, Screen};
 
 use super::failures::not_written;
 use super::lab::{LabRun, Run};
-use super::summary;
+use super::{copies, summary};
 use crate::arguments::GradeFormat;
 use crate::files::cannot_read;
 
@@ -24,6 +24,8 @@ pub struct CourseRun {
     classes: Vec<(ClassReport, Option<PathBuf>, bool)>,
     /// The gradebook's CSV file and the files to import. Empty if there is no gradebook.
     pub written: Result<Vec<PathBuf>, Failure>,
+    /// The HTML report. `None` without `--out`.
+    pub report: Result<Option<PathBuf>, Failure>,
 }
 
 impl CourseRun {
@@ -46,7 +48,12 @@ impl CourseRun {
             let written = gradebook.write(out, &inputs.roster, &inputs.rules, &changes, run.screen.language);
             written.map_err(|error| not_written(out, &error))
         });
-        Ok(CourseRun { gradebook, changes, classes, written })
+        let own_folder = classes.first().and_then(|(_, folder, _)| folder.as_ref());
+        let report = inputs.gradebook_folder.as_ref().or(own_folder).map(|folder| {
+            let written = gradebook.write_report(folder, &inputs.course_title, run.screen.language);
+            written.map_err(|error| not_written(folder, &error))
+        });
+        Ok(CourseRun { gradebook, changes, written, report: report.transpose(), classes })
     }
 
     /// Prints the results on stdout, followed by the changes and the warnings on stderr.
@@ -69,6 +76,16 @@ impl CourseRun {
             for path in imports.iter().map(|path| path.display()) {
                 screen.print(text!("To import: {path}", "플랫폼에 올릴 파일: {path}"));
             }
+        }
+        if let (GradeFormat::Text, Ok(Some(report))) = (format, &self.report) {
+            let report = report.display();
+            screen.print(text!("To open in a browser: {report}", "브라우저로 볼 보고서: {report}"));
+        }
+        let labs: Vec<&str> = self.classes.iter().map(|(class, ..)| class.lab.as_str()).collect();
+        match (copies::lines(screen, &self.gradebook, &labs).join("\n"), format) {
+            (none, _) if none.is_empty() => {}
+            (findings, GradeFormat::Text) => screen.print(format!("\n{findings}")),
+            (findings, _) => screen.print_error(findings),
         }
         print_changes(screen, &self.changes);
         let variants = self.variants_warning(!inputs.roster.students().is_empty());

@@ -21,6 +21,8 @@ pub struct Inputs {
     pub classes: Vec<(LabFolder, Class)>,
     /// The labs in the order of the course. Empty if there is no gradebook.
     pub known_labs: Vec<KnownLab>,
+    /// Empty if there is no gradebook.
+    pub course_title: Text,
     pub roster: Roster,
     pub rules: Rules,
     /// The folder of `--out`, if it has or gets a gradebook.
@@ -46,6 +48,8 @@ impl Inputs {
             points_max: lab.lab.points_max(),
         };
         inputs.known_labs = course.iter().flat_map(|course| course.labs()).map(known).collect();
+        inputs.course_title =
+            course.as_ref().map(|course| course.loaded.course.title.clone()).unwrap_or_default();
         let path = arguments.submissions();
         let downloads = match lab {
             Some(lab) => {
@@ -66,6 +70,7 @@ impl Inputs {
             inputs.rules = rules.map_err(Failure::diagnostics)?;
         }
         for (lab, downloads) in downloads {
+            course::require_checks(&lab)?;
             let mut class =
                 Class::new(lab.name(), downloads, &inputs.roster, &inputs.rules.owners, screen.language);
             inputs.warnings.append(&mut class.warnings);
@@ -88,6 +93,7 @@ impl Inputs {
         Ok(Inputs {
             classes: Vec::new(),
             known_labs: Vec::new(),
+            course_title: Text::default(),
             roster,
             rules: Rules::default(),
             gradebook_folder: arguments.out.clone().filter(|_| is_wanted || previous.is_some()),

@@ -1,5 +1,6 @@
 //! `labkit grade`: grades a class or a whole course in worker processes.
 
+mod copies;
 mod failures;
 mod gradebook;
 mod inputs;
@@ -73,7 +74,7 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
     }
     let course = CourseRun::finish(&run, labs, &marks)?;
     course.print(&run);
-    Ok(course.written.and(outcome))
+    Ok(course.written.and(course.report).and(outcome))
 }
 
 /// Returns `Passed` if every submission was graded and every report was written.

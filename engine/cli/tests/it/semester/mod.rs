@@ -1,6 +1,7 @@
 //! Grades a whole semester as it comes from each platform, and compares the gradebook with one that the test computes
 //! from what each student did.
 
+mod copies;
 mod course;
 mod one_lab;
 mod platforms;
@@ -76,6 +77,10 @@ fn check_gradebook(home: &Home, platform: Platform, people: &[Person], is_final:
     let gradebook: serde_json::Value = serde_json::from_slice(&json).unwrap();
     let rows = gradebook["students"].as_array().unwrap();
     assert_eq!(rows.len(), people.len());
+    let copies =
+        gradebook["labs"].as_array().unwrap().iter().flat_map(|lab| lab["copies"].as_array().unwrap());
+    let pair = [COPIES_FROM_PREVIOUS - 1, COPIES_FROM_PREVIOUS].map(|student| &people[student].number);
+    assert_eq!(copies.map(|found| &found["students"]).collect::<Vec<_>>(), [&serde_json::json!(pair)]);
     for (student, row) in rows.iter().enumerate() {
         assert_eq!(row["student"]["id"], people[student].number);
         let (mut earned, mut weights) = (0.0, 0.0);

@@ -1,0 +1,39 @@
+//! Prints the submissions that may be copies, with the evidence.
+
+use labkit_grader::Gradebook;
+use labkit_lab::text;
+use labkit_live::layout::truncate;
+use labkit_live::{Screen, Style};
+
+/// Maximum number of students that are listed for a finding, and the maximum width of an id.
+const STUDENTS_MAX: usize = 20;
+const ID_WIDTH_MAX: usize = 40;
+
+/// Returns the findings for these labs. Empty if there are none.
+pub fn lines(screen: &Screen, gradebook: &Gradebook, labs: &[&str]) -> Vec<String> {
+    let mut lines = Vec::new();
+    for class in
+        gradebook.labs.iter().map(|lab| &lab.class).filter(|class| labs.contains(&class.lab.as_str()))
+    {
+        let (lab, findings) = (&class.lab, class.copies());
+        if findings.is_empty() {
+            continue;
+        }
+        let head = text!(
+            "Possible copies in {lab} (no points were deducted):",
+            "{lab}에서 복사가 의심되는 제출물(점수에는 반영하지 않음):"
+        );
+        lines.extend(screen.wrap("", screen.paint(Style::Yellow, head)));
+        for finding in findings {
+            let mut names: Vec<String> =
+                finding.students.iter().take(STUDENTS_MAX).map(|id| truncate(id, ID_WIDTH_MAX)).collect();
+            let more = finding.students.len() - names.len();
+            names.extend((more > 0).then(|| screen.localize(text!("and {more} more", "그 밖에 {more}명"))));
+            lines.extend(screen.wrap("  ", names.join(", ")));
+            let evidence =
+                finding.evidence.iter().map(|evidence| format!("- {}", screen.localize(evidence.text())));
+            lines.extend(evidence.flat_map(|line| screen.wrap("    ", line)));
+        }
+    }
+    lines
+}

@@ -1,0 +1,139 @@
+//! The instructor's report: one HTML file without scripts or links to other files.
+//!
+//! - [`statistics`]: the distribution of the scores, and the hard checks and wrong answers of a lab.
+//! - [`students`]: each student's verdicts and steps.
+//!
+//! Invariants: all text reaches the page through a template, which escapes it. The steps in a report have a fixed total
+//! size, whatever the number of submissions.
+
+mod statistics;
+mod students;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use handlebars::{Context, Handlebars, Helper, HelperResult, Output, RenderContext};
+use labkit_lab::copies::Finding;
+use labkit_lab::{Language, Text};
+use serde_json::{Value, json};
+
+use crate::gradebook::{Gradebook, Row};
+use crate::results::write_private;
+
+const TEMPLATES: [(&str, &str); 4] = [
+    ("report", include_str!("templates/report.hbs")),
+    ("histogram", include_str!("templates/histogram.hbs")),
+    ("lab", include_str!("templates/lab.hbs")),
+    ("student", include_str!("templates/student.hbs")),
+];
+
+/// The content of a report.
+struct Page<'a> {
+    gradebook: &'a Gradebook,
+    /// For each lab.
+    copies: Vec<Vec<Finding>>,
+    language: Language,
+}
+
+impl Gradebook {
+    /// Writes the report into a folder and returns its path. `course` is its title if there are several labs.
+    pub fn write_report(&self, folder: &Path, course: &Text, language: Language) -> io::Result<PathBuf> {
+        let path = folder.join("report.html");
+        write_private(&path, &self.to_html(course, language))?;
+        Ok(path)
+    }
+
+    fn to_html(&self, course: &Text, language: Language) -> String {
+        let page = Page {
+            gradebook: self,
+            copies: self.labs.iter().map(|lab| lab.class.copies()).collect(),
+            language,
+        };
+        let templates = templates(language);
+        let render = |name: &str, data: &Value| {
+            templates.render(name, data).expect("the templates are checked by a test")
+        };
+        let students: String = page.students().map(|student| render("student", &student)).collect();
+        let labs: Vec<Value> = (0..self.labs.len()).map(|index| page.lab(index)).collect();
+        let title = if let [only] = &self.labs[..] { &only.class.title } else { course };
+        let data = json!({
+            "language": language.code(),
+            "style": include_str!("templates/report.css"),
+            "title": page.localize(title),
+            "isCourse": page.is_course(),
+            "overview": page.overview(),
+            "warnings": self.warnings.iter().map(|warning| page.localize(warning)).collect::<Vec<_>>(),
+            "copies": page.copies(),
+            "labs": labs,
+            "students": students,
+        });
+        render("report", &data)
+    }
+}
+
+impl Page<'_> {
+    fn is_course(&self) -> bool {
+        self.gradebook.labs.len() > 1
+    }
+
+    fn localize<'t>(&self, text: &'t Text) -> &'t str {
+        text.for_language(self.language)
+    }
+
+    /// Returns the findings of all labs, with links to the rows of their students.
+    fn copies(&self) -> Vec<Value> {
+        let mut all = Vec::new();
+        for (index, (lab, findings)) in self.gradebook.labs.iter().zip(&self.copies).enumerate() {
+            let rows = self.gradebook.rows.iter().enumerate().filter_map(|(number, row)| {
+                let submitted = &lab.class.submissions[row.grades[index].submission?];
+                Some((submitted.student.as_str(), (number, row)))
+            });
+            let rows: BTreeMap<&str, (usize, &Row)> = rows.collect();
+            all.extend(findings.iter().map(|finding| {
+                let students = finding.students.iter().filter_map(|student| rows.get(student.as_str()));
+                let students = students.map(|(number, row)| students::label(*number, row));
+                let evidence =
+                    finding.evidence.iter().map(|evidence| self.localize(&evidence.text()).to_owned());
+                json!({
+                    "lab": self.localize(&lab.class.title),
+                    "students": students.collect::<Vec<_>>(),
+                    "evidence": evidence.collect::<Vec<_>>(),
+                })
+            }));
+        }
+        all
+    }
+}
+
+/// Returns the templates, with the helper `{{t "English" "한국어"}}`.
+fn templates(language: Language) -> Handlebars<'static> {
+    let mut registry = Handlebars::new();
+    registry.set_strict_mode(true);
+    for (name, text) in TEMPLATES {
+        registry.register_template_string(name, text).expect("the templates are checked by a test");
+    }
+    let translate = move |helper: &Helper<'_>,
+                          _: &Handlebars<'_>,
+                          _: &Context,
+                          _: &mut RenderContext<'_, '_>,
+                          out: &mut dyn Output|
+          -> HelperResult {
+        let text = helper.param(language.pick(0, 1)).and_then(|text| text.value().as_str());
+        Ok(out.write(text.unwrap_or_default())?)
+    };
+    registry.register_helper("t", Box::new(translate));
+    registry
+}
+
+/// Returns a share in whole percent.
+fn percent(part: f64, whole: f64) -> u32 {
+    if whole > 0.0 { (part * 100.0 / whole).round().clamp(0.0, 100.0) as u32 } else { 0 }
+}
+
+/// Formats a number with at most one decimal.
+fn decimal(number: f64) -> String {
+    ((number * 10.0).round() / 10.0).to_string()
+}

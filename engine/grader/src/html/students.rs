@@ -1,0 +1,157 @@
+//! Prepares the rows of the students: their scores, and the verdicts and steps of each submission.
+
+use std::collections::BTreeSet;
+
+use handlebars::html_escape;
+use labkit_lab::report::{Work, WorkStep};
+use labkit_lab::{CheckReport, GradedSubmission, Outcome, Verdict, text};
+use serde_json::{Value, json};
+
+use super::statistics::flagged;
+use super::{Page, decimal, percent};
+use crate::gradebook::{Grade, GradedLab, Row, Status};
+use crate::roster::Student;
+
+/// Total size of the steps and of the explanations of failed checks in a report, in bytes. Each submission has an equal
+/// share.
+pub(super) const DETAILS_MAX: usize = 12 << 20;
+/// Size of the markup around a step or an explanation, in bytes.
+const MARKUP_SIZE: usize = 40;
+/// Maximum length of an explanation, in characters.
+const EXPLANATION_MAX: usize = 200;
+
+/// The bytes that a submission may still use for details.
+struct Budget(usize);
+
+impl Budget {
+    fn take(&mut self, texts: &[&str]) -> bool {
+        let size = MARKUP_SIZE + texts.iter().map(|text| html_escape(text).len()).sum::<usize>();
+        self.0.checked_sub(size).map(|left| self.0 = left).is_some()
+    }
+}
+
+/// Identifies a student by the number of the row, the name, and the id if it differs.
+pub(super) fn label(number: usize, row: &Row) -> Value {
+    let Student { id, name, .. } = &row.student;
+    let name = if name.is_empty() { id } else { name };
+    json!({"row": number, "name": name, "id": Some(id).filter(|id| *id != name)})
+}
+
+impl Page<'_> {
+    /// Returns the rows one by one, so that only their HTML stays in memory.
+    pub(super) fn students(&self) -> impl Iterator<Item = Value> {
+        let (labs, rows) = (&self.gradebook.labs, &self.gradebook.rows);
+        let share = DETAILS_MAX / (labs.len() * rows.len()).max(1);
+        let flagged: Vec<BTreeSet<&str>> = self.copies.iter().map(|findings| flagged(findings)).collect();
+        rows.iter().enumerate().map(move |(number, row)| {
+            let grades = labs.iter().zip(&row.grades).zip(&flagged);
+            let grades: Vec<Value> = grades
+                .map(|((lab, grade), flagged)| self.grade(lab, grade, flagged, Budget(share)))
+                .collect();
+            let works = labs
+                .iter()
+                .zip(&row.grades)
+                .filter_map(|(lab, grade)| lab.class.submissions[grade.submission?].work.as_ref());
+            let (hints, tries) = works.map(effort).fold((0, 0), |sum, own| (sum.0 + own.0, sum.1 + own.1));
+            let (score, share) = match &grades[..] {
+                [only] => (only["score"].clone(), only["percent"].clone()),
+                _ => (
+                    json!(row.total_percent.map_or("–".to_owned(), |total| format!("{total:.1}%"))),
+                    json!(row.total_percent.unwrap_or(0.0)),
+                ),
+            };
+            json!({
+                "student": label(number, row),
+                "isCourse": self.is_course(),
+                "score": score,
+                "percent": share,
+                "hints": hints,
+                "tries": tries,
+                "isFlagged": grades.iter().any(|grade| grade["isFlagged"] == true),
+                "grades": grades,
+            })
+        })
+    }
+
+    fn grade(&self, lab: &GradedLab, grade: &Grade, flagged: &BTreeSet<&str>, mut budget: Budget) -> Value {
+        let submitted = grade.submission.map(|index| &lab.class.submissions[index]);
+        let replayed = submitted.filter(|submitted| submitted.outcome == Outcome::Graded);
+        let max = lab.class.points_max;
+        let checks = replayed.into_iter().flat_map(GradedSubmission::checks);
+        let checks: Vec<Value> = checks.map(|(_, check)| self.check(check, &mut budget)).collect();
+        let work = submitted.and_then(|submitted| submitted.work.as_ref());
+        let fits =
+            |step: &&WorkStep| budget.take(&[&step.command, step.error.as_deref().unwrap_or_default()]);
+        let steps = work.iter().flat_map(|work| &work.steps).take_while(fits).map(|step| {
+            let seconds = step.at_ms / 1000;
+            json!({"at": format!("{}:{:02}", seconds / 60, seconds % 60), "command": step.command, "error": step.error})
+        });
+        let steps: Vec<Value> = steps.collect();
+        let share = percent(grade.score.unwrap_or(0.0), f64::from(max));
+        json!({
+            "title": self.localize(&lab.class.title),
+            "score": grade.score.map_or("–".to_owned(), |score| format!("{} / {max}", decimal(score))),
+            "percent": share,
+            "level": match (grade.score, share) {
+                (None, _) => "none",
+                (_, 100) => "passed",
+                (_, 50..) => "partly",
+                _ => "failed",
+            },
+            "status": (grade.status != Status::Graded).then(|| grade.status.word(self.language)),
+            "isFlagged": submitted.is_some_and(|submitted| flagged.contains(submitted.student.as_str())),
+            "notes": self.notes(grade, submitted),
+            "stepsOmitted": work.map_or(0, |work| work.steps_total.saturating_sub(steps.len())),
+            "checks": checks,
+            "steps": steps,
+        })
+    }
+
+    fn check(&self, check: &CheckReport, budget: &mut Budget) -> Value {
+        let why = (check.verdict == Verdict::Failed).then(|| {
+            let (expected, actual) =
+                (shortened(check.expected_in(self.language)), shortened(check.actual_in(self.language)));
+            let both = text!("expected {expected}; found {actual}", "기대: {expected}; 실제: {actual}");
+            if expected.is_empty() { actual } else { self.localize(&both).to_owned() }
+        });
+        json!({
+            "verdict": check.verdict,
+            "title": self.localize(&check.title),
+            "points": format!("{}/{}", check.points, check.points_max),
+            "why": why.filter(|why| budget.take(&[why])),
+        })
+    }
+
+    /// Returns everything that explains a score besides the checks.
+    fn notes(&self, grade: &Grade, submitted: Option<&GradedSubmission>) -> Vec<String> {
+        let (days, penalty) = (grade.days_late, decimal(grade.penalty_percent));
+        let late = (days > 0)
+            .then(|| text!("days late: {days}; penalty: {penalty}%", "{days}일 늦게 제출, {penalty}% 감점"));
+        let exam = submitted.and_then(|submitted| submitted.work.as_ref()?.exam).map(|exam| {
+            let (started, minutes) = (exam.started.strftime("%F %R UTC"), exam.minutes);
+            text!("exam of {minutes} minutes, started at {started}", "{minutes}분짜리 시험, {started}에 시작")
+        });
+        let mut notes: Vec<String> =
+            late.iter().chain(&exam).map(|note| self.localize(note).to_owned()).collect();
+        notes.extend(grade.reason.as_deref().map(shortened));
+        if let Some(submitted) = submitted {
+            let refusal = submitted.problems.first().filter(|_| submitted.outcome != Outcome::Graded);
+            let refusal = refusal.and_then(|problem| problem.lines().next());
+            notes.extend(refusal.into_iter().chain(submitted.notes(self.language)).take(3).map(shortened));
+        }
+        notes
+    }
+}
+
+/// Returns the number of hints and the number of answers that a student used.
+fn effort(work: &Work) -> (u64, u64) {
+    let hints = work.hints.values().copied().map(u64::from).sum();
+    (hints, work.tries.values().map(|tries| u64::from(tries.count)).sum())
+}
+
+fn shortened(text: &str) -> String {
+    match text.char_indices().nth(EXPLANATION_MAX) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
+}
