@@ -1,7 +1,7 @@
 //! A running cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -19,6 +19,7 @@ use labkit_sim::{ComponentState, Pace, World};
 
 use crate::balancer::Balancer;
 use crate::control_plane::{self, Caller, ControlPlane, EtcdPeers, SecuredServers};
+use crate::kubelet_ports::SessionObserver;
 use crate::layout::node_configs;
 use crate::pod_network::PodNetwork;
 use crate::process;
@@ -86,6 +87,7 @@ pub(crate) struct Inner {
     pub serving: Mutex<Option<Serving>>,
     /// The network rule that holds the messages between etcd members, if they are held.
     pub held: Mutex<Option<labkit_sim::RuleId>>,
+    pub session_observer: OnceLock<Box<dyn SessionObserver>>,
 }
 
 impl Cluster {
@@ -129,6 +131,7 @@ impl Cluster {
                 booted,
                 serving: Mutex::default(),
                 held: Mutex::default(),
+                session_observer: OnceLock::new(),
             };
             let cluster = Cluster { inner: Arc::new(inner) };
             for machine in cluster.inner.machines.values() {
@@ -291,6 +294,11 @@ impl Cluster {
     /// Returns the groups in the newest certificate that the controller manager has issued to a user.
     pub fn certified_groups(&self, user: &str) -> Vec<String> {
         labkit_controllers::certified_groups(&self.inner.world, user)
+    }
+
+    /// Passes all later `exec` and `attach` sessions to an observer. Panics if the cluster already has one.
+    pub fn observe_sessions(&self, observer: Box<dyn SessionObserver>) {
+        self.inner.session_observer.set(observer).expect("a cluster has one observer");
     }
 
     pub fn machine(&self, node: &str) -> Option<&Machine> {

@@ -1,6 +1,7 @@
 //! Connections from API servers to kubelets, over simulated links. A killed kubelet closes all its streams, and a
 //! partition delays them.
 
+use std::fmt::Debug;
 use std::sync::Weak;
 use std::time::Duration;
 
@@ -19,6 +20,12 @@ use crate::target::Target;
 
 /// Timeout of a connection attempt, like that of the API server's Go transport.
 const DIAL_MAX: Duration = Duration::from_secs(30);
+
+/// Observes the sessions that API servers open with containers.
+pub trait SessionObserver: Debug + Send + Sync {
+    /// Returns the session that the API server uses instead of `session`. The current cause is the API request.
+    fn observe(&self, request: &SessionRequest, session: Session) -> Session;
+}
 
 /// Access to all kubelets of a cluster.
 #[derive(Debug)]
@@ -69,14 +76,20 @@ impl Kubelets for KubeletPorts {
         node: &str,
         request: SessionRequest,
     ) -> BoxFuture<'static, Result<Session, KubeletError>> {
-        let port = self.port(node);
+        let (port, cluster) = (self.port(node), self.cluster.clone());
         Box::pin(async move {
             let port = port?;
-            let SessionRequest { namespace, pod, container, command, stdin, stdout, stderr, tty } = request;
+            let SessionRequest { namespace, pod, container, command, stdin, stdout, stderr, tty } =
+                request.clone();
             let options = SessionOptions { command, stdin, stdout, stderr, tty };
             let opened =
                 port.call(move |machine| machine.open_session(&namespace, &pod, &container, options));
-            opened.await?.map(|session| port.forward_session(session)).map_err(refused)
+            let session = opened.await?.map_err(refused)?;
+            let session = port.forward_session(session);
+            Ok(match cluster.upgrade().as_ref().and_then(|inner| inner.session_observer.get()) {
+                Some(observer) => observer.observe(&request, session),
+                None => session,
+            })
         })
     }
 

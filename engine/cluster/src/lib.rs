@@ -50,6 +50,7 @@ pub use cluster::{BootError, Cluster, ComponentInfo};
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};
+pub use kubelet_ports::SessionObserver;
 pub use node_ports::LocalNodePort;
 pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};
@@ -61,7 +62,8 @@ pub use timeline::TimelineEntry;
 // Re-exported for crates that use the components through the cluster.
 pub use labkit_api::KUBERNETES_VERSION;
 pub use labkit_apiserver::{
-    Authorization, CommittedWrite, PluginResult, RequestReport, RequestReports, StaticTokens, resources,
+    Authorization, CommittedWrite, PluginResult, RequestReport, RequestReports, SessionRequest, StaticTokens,
+    resources,
 };
 pub use labkit_client as client;
 pub use labkit_etcd as etcd;

@@ -31,12 +31,7 @@ struct Etcdctl {
     client: String,
 }
 
-pub(super) fn program(
-    spec: &ClusterSpec,
-    etcd: Option<Etcd>,
-    own_node: &str,
-    is_in_container: bool,
-) -> Arc<dyn Program> {
+pub(super) fn program(spec: &ClusterSpec, etcd: Option<Etcd>, own_node: &str) -> Arc<dyn Program> {
     let mut hosts = BTreeMap::new();
     for (index, node) in (0..).zip(control_plane_nodes(spec)) {
         let Some(Target::Etcd(member)) = target_of(spec, &node, SystemComponent::Etcd) else {
@@ -47,8 +42,8 @@ pub(super) fn program(
         }
         hosts.extend([address(index).to_string(), node].map(|name| (name, member.clone())));
     }
-    // A replay repeats a command on a node, so it must be able to recognize the command's requests and skip them.
-    let client = if is_in_container { "etcdctl".to_owned() } else { format!("etcdctl/{own_node}") };
+    // A replay repeats the command itself, so the recorder must be able to tell its requests from the student's.
+    let client = format!("etcdctl/{own_node}");
     program_fn(Etcdctl { etcd, hosts, client }, |etcdctl, call| Box::pin(run(etcdctl, call)))
 }
 

@@ -45,12 +45,7 @@ pub(crate) fn create(name: &str, placement: Placement) -> Option<Arc<dyn Program
         "coredns" => in_pod(name, placement, core_dns::program),
         "etcd" if has_host_network => component(placement, SystemComponent::Etcd),
         "etcd" => in_pod(name, placement, |pod| etcd::program(pod, stores)),
-        "etcdctl" => Some(etcdctl::program(
-            &inner.spec,
-            inner.etcd.clone(),
-            &placement.node,
-            placement.container.is_some(),
-        )),
+        "etcdctl" => Some(etcdctl::program(&inner.spec, inner.etcd.clone(), &placement.node)),
         "kube-apiserver" => component(placement, SystemComponent::ApiServer),
         "kube-controller-manager" => component(placement, SystemComponent::ControllerManager),
         "kube-proxy" => component(placement, SystemComponent::KubeProxy),
