@@ -49,8 +49,8 @@ tasks:
         en: "kubectl delete pod web"
         ko: "kubectl delete pod web"
       - afterFailed: request
-        en: "The log has a line for each request to delete a pod. Your line has the user kubernetes-admin and the code 200. Read its auditID field."
-        ko: "로그의 한 줄이 Pod를 지우는 요청 하나입니다. 사용자가 kubernetes-admin이고 code가 200인 줄이 여러분의 요청이며, 그 줄의 auditID가 답입니다."
+        en: "The log has a line for each request to delete a pod. Your line has the user kubernetes-admin and the code 200. Read its auditID field. A dry run does not count."
+        ko: "로그의 한 줄이 Pod를 지우는 요청 하나입니다. 사용자가 kubernetes-admin이고 code가 200인 줄이 여러분의 요청이며, 그 줄의 auditID가 답입니다. --dry-run으로 보낸 요청은 답이 아닙니다."
       - afterFailed: revision
         en: "Run `labkit explain request AUDIT-ID` with the ID of your own request. Look at the storage line."
         ko: "labkit explain request AUDIT-ID를 여러분이 보낸 요청의 ID로 실행하고, `저장` 줄을 보세요."
@@ -72,8 +72,8 @@ tasks:
         live: true
         answer:
           id: request
-          # A student may have created and deleted the pod once more.
-          oneOf: "requests.filter(r, r.verb == 'delete' && r.code == 200 && !r.user.startsWith('system:')).map(r, r.auditID)"
+          # A student may have created and deleted the pod once more. A dry run writes nothing.
+          oneOf: "requests.filter(r, r.verb == 'delete' && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.auditID)"
       - id: revision
         title: {en: You found the revision that it wrote, ko: 그 요청으로 생긴 리비전을 찾았다}
         points: 3
@@ -83,18 +83,19 @@ tasks:
           id: revision
           # A deletion with --force writes two revisions.
           oneOf: >-
-            requests.filter(r, r.verb == 'delete' && r.code == 200 && !r.user.startsWith('system:')).map(r, r.writes[0].revision)
-            + requests.filter(r, r.verb == 'delete' && r.code == 200 && !r.user.startsWith('system:')).map(r, r.writes[r.writes.size() - 1].revision)
+            requests.filter(r, r.verb == 'delete' && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[0].revision)
+            + requests.filter(r, r.verb == 'delete' && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[r.writes.size() - 1].revision)
       - id: remover
         title: {en: You know who removed the pod, ko: 누가 Pod를 없앴는지 안다}
         points: 2
         after: [deleted]
         answer:
           id: remover
-          # With --force, the first request itself removes the pod.
+          # With --force, the student's request itself removes the pod.
           oneOf: >-
-            requests.filter(r, r.verb == 'delete' && !r.user.startsWith('system:'))[0].writes.size() > 1
-            ? ['kubernetes-admin'] : ['system:node:worker1', 'worker1', 'kubelet']
+            (requests.exists(r, r.verb == 'delete' && r.writes.size() > 1 && !r.user.startsWith('system:')) ? ['kubernetes-admin'] : [])
+            + (requests.exists(r, r.verb == 'delete' && r.writes.size() == 1 && !r.user.startsWith('system:'))
+            ? ['system:node:worker1', 'worker1', 'kubelet'] : [])
       - id: operation
         title: {en: You found the line in the kubelet's log, ko: kubelet의 로그에서 해당하는 줄을 찾았다}
         points: 2
