@@ -12,7 +12,7 @@ use labkit_live::Failure;
 static EMBEDDED: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../labs");
 
 /// Maximum size of a file of a course, in bytes.
-const FILE_MAX: u64 = 1024 * 1024;
+const FILE_MAX: u64 = labkit_lab::FILE_BYTES_MAX as u64;
 
 /// Maximum number of entries that are read from a folder.
 const ENTRIES_MAX: usize = 10_000;
@@ -60,7 +60,7 @@ fn read_regular(root: &Path, path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     File::open(&whole)?.take(FILE_MAX + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > FILE_MAX {
-        return refused(ErrorKind::FileTooLarge, "larger than 1 MiB, the limit per file");
+        return refused(ErrorKind::FileTooLarge, "larger than 8 MiB, the limit per file");
     }
     Ok(bytes)
 }
@@ -201,7 +201,7 @@ mod tests {
         fs::create_dir(folder.path().join("start")).unwrap();
         let refusal = |path: &str| files.read(path).unwrap_err().to_string();
         assert_eq!(files.read("lab.yaml").unwrap(), b"kind: Lab");
-        assert!(refusal("big.yaml").contains("larger than 1 MiB"));
+        assert!(refusal("big.yaml").contains("larger than 8 MiB"));
         assert!(refusal("link").contains("points outside"));
         assert!(refusal("../x").contains("points outside"));
         assert!(refusal("start").contains("not a regular file"));

@@ -54,6 +54,7 @@ pub enum SortTarget {
 
 /// Reads a key or a range of keys.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct RangeRequest {
     pub key: Bytes,
     /// Empty: only `key`. `\0`: every key from `key` on. Otherwise: the end of the range, exclusive.
@@ -121,6 +122,7 @@ pub struct RangeResponse {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct PutRequest {
     pub key: Bytes,
     pub value: Bytes,
@@ -145,6 +147,7 @@ pub struct PutResponse {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct DeleteRangeRequest {
     pub key: Bytes,
     /// As in [`RangeRequest`].
@@ -233,6 +236,7 @@ pub enum RequestOp {
 
 /// Executes `success` if every comparison holds, otherwise `failure`. All changes get the same revision.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct TxnRequest {
     pub compare: Vec<Compare>,
     pub success: Vec<RequestOp>,
@@ -405,9 +409,9 @@ pub struct SnapshotResponse {
     pub file: Bytes,
 }
 
-/// A request to a member, from a client in the same process or over gRPC.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Request {
+/// A request to a member, from a client in the same process or over gRPC. Submissions contain it in serialized form.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Request {
     Range(RangeRequest),
     Put(PutRequest),
     DeleteRange(DeleteRangeRequest),

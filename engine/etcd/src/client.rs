@@ -11,7 +11,7 @@ use futures::future::BoxFuture;
 use crate::admin::*;
 use crate::api::*;
 use crate::cluster::shared::Cluster;
-use crate::error::{Code, EtcdError};
+use crate::error::{Code, EtcdError, UnknownMember};
 use crate::server::{self, Credentials, NoLeaderPolicy};
 use crate::watch::Watcher;
 
@@ -110,6 +110,23 @@ impl Client {
     #[cfg(feature = "grpc")]
     pub(crate) fn with_credentials(self, credentials: Credentials) -> Client {
         Client { credentials, ..self }
+    }
+
+    /// Returns the client with a certificate for this user, as with `etcdctl --cert`.
+    pub fn with_common_name(self, user: &str) -> Client {
+        Client { credentials: Credentials { token: None, common_name: Some(user.into()) }, ..self }
+    }
+
+    /// Returns the client with these members as its endpoints. An empty list keeps the current ones.
+    pub fn with_members(self, members: &[String]) -> Result<Client, UnknownMember> {
+        let ids = members.iter().map(|member| self.cluster.peer(member).map(|peer| peer.id));
+        let ids = ids.collect::<Result<Vec<u64>, UnknownMember>>()?;
+        Ok(if ids.is_empty() { self } else { self.at(ids) })
+    }
+
+    /// Sends any request, and discards its response.
+    pub fn send(&self, request: Request) -> BoxFuture<'_, Result<(), EtcdError>> {
+        Box::pin(async move { self.call(request).await.map(drop) })
     }
 
     pub async fn range(&self, r: RangeRequest) -> Result<RangeResponse, EtcdError> {

@@ -7,17 +7,15 @@ use crate::admin::{AlarmRequest, AuthRequest, MemberChange};
 use crate::api::{DeleteRangeRequest, PutRequest, Request};
 use crate::payload::{Message, lease_id};
 
-/// Returns the arguments of `etcdctl` for a request. Returns `None` if the trace did not keep the request's body (see
-/// [`labkit_sim::Trace::keep_bodies`]), if the request only reads, or if [`crate::ctl`] has no command for it.
-pub fn etcdctl_args(record: &Record) -> Option<Vec<String>> {
-    let Message::Request { body: Some(request), .. } = record.payload_as()? else { return None };
-    words(request, &record.to)
+/// Returns the request in a record, if the trace kept its body (see [`labkit_sim::Trace::keep_bodies`]).
+pub fn request_of(record: &Record) -> Option<&Request> {
+    let Message::Request { body, .. } = record.payload_as()? else { return None };
+    body.as_deref()
 }
 
 /// Whether the request changes the store or its cluster.
-pub fn is_change(record: &Record) -> bool {
-    let Some(Message::Request { body: Some(request), .. }) = record.payload_as() else { return false };
-    match &**request {
+pub fn is_change(request: &Request) -> bool {
+    match request {
         Request::Range(_)
         | Request::LeaseTimeToLive { .. }
         | Request::LeaseLeases
@@ -39,7 +37,8 @@ pub fn is_change(record: &Record) -> bool {
     }
 }
 
-fn words(request: &Request, member: &str) -> Option<Vec<String>> {
+/// Returns the arguments of `etcdctl` for a request to a member, if the request is a common change.
+pub fn etcdctl_args(request: &Request, member: &str) -> Option<Vec<String>> {
     let owned = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<String>>();
     Some(match request {
         Request::Put(put) => put_words(put)?,
@@ -100,7 +99,7 @@ mod tests {
 
     #[track_caller]
     fn check(request: Request, expected: &str) {
-        assert_eq!(words(&request, "etcd2").map(|words| words.join(" ")).as_deref(), Some(expected));
+        assert_eq!(etcdctl_args(&request, "etcd2").map(|words| words.join(" ")).as_deref(), Some(expected));
     }
 
     #[test]
@@ -111,6 +110,6 @@ mod tests {
         check(Request::DeleteRange(DeleteRangeRequest::prefix("")), "del --from-key -- ");
         check(Request::Defragment, "defrag --endpoints=etcd2");
         let binary = Request::Put(PutRequest::new("a", vec![0xff]));
-        assert_eq!(words(&binary, "etcd2"), None);
+        assert_eq!(etcdctl_args(&binary, "etcd2"), None);
     }
 }

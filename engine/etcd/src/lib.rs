@@ -60,7 +60,7 @@ pub use admin::*;
 pub use api::*;
 pub use client::{Client, Handshake};
 pub use cluster::{Etcd, MemberStatus};
-pub use command_line::{etcdctl_args, is_change};
+pub use command_line::{etcdctl_args, is_change, request_of};
 pub use config::{AutoCompaction, EtcdConfig};
 pub use error::{Code, EtcdError, UnknownMember};
 pub use peer::PeerHandshake;

@@ -85,7 +85,8 @@ impl fmt::Display for SkippedTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let days = self.0.as_secs() / DAY;
         let rest = self.0 - Duration::from_secs(days * DAY);
-        if days > 0 {
+        // Without days, the same limit would apply as to other durations.
+        if self.0 > LAB_DURATION_MAX {
             write!(f, "{days}d")?;
         }
         if days == 0 || !rest.is_zero() { f.write_str(&format_duration(rest)) } else { Ok(()) }

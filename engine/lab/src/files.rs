@@ -3,6 +3,9 @@
 use std::collections::BTreeMap;
 use std::io;
 
+/// Maximum size of a file of a lab or a submission.
+pub const FILE_BYTES_MAX: usize = 8 << 20;
+
 /// The files of a course or a lab. Paths are relative and use `/` as the separator.
 pub trait Files {
     fn read(&self, path: &str) -> io::Result<Vec<u8>>;

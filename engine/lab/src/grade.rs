@@ -17,7 +17,7 @@ use crate::duration::{LabDuration, millis};
 use crate::faults::schedule::schedule_faults;
 use crate::lab::{Lab, Task};
 use crate::load::LabFolder;
-use crate::play::{Judgement, Watch, evaluate_once, judge, run_step, watch};
+use crate::play::{Judgement, Watch, evaluate_once, follow_trace, judge, run_step, watch};
 use crate::report::{CheckReport, ComponentRow, Report, Tables, TaskReport, Verdict, timeline_excerpt};
 use crate::run::Run;
 use crate::steps::Step;
@@ -315,6 +315,9 @@ fn unreached_task(task: &Task) -> TaskReport {
 /// Runs the setup steps. A step that fails is reported as a bug of the lab.
 pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
     run.begin_task();
+    if lab.tasks.iter().flat_map(|task| &task.checks).any(Check::reads_events) {
+        run.keep_events();
+    }
     for (index, step) in lab.setup.iter().enumerate() {
         if let Err(error) = run_step(run, step, true, None).await {
             bugs.push(format!("setup step {}: {}: {error}", index + 1, step.verb().0));
@@ -366,6 +369,7 @@ async fn play_task(
 ) -> TaskReport {
     run.begin_task();
     let began = run.now();
+    follow_trace(run, task);
     let watches = watch_throughout(run, task);
     let faults = schedule_faults(run, &task.faults);
     let moment = |at: LabDuration| (began + at.0).min(run.until);

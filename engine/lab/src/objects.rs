@@ -106,14 +106,6 @@ impl ObjectRef {
         };
         Ok(list.items.iter().map(with_kind).collect())
     }
-
-    /// Value for a CEL expression: a list if there is no name, otherwise the object or null.
-    pub(crate) async fn value(&self, client: &Client) -> Result<Value, String> {
-        match self.name {
-            Some(_) => self.get(client).await.map(|object| object.unwrap_or(Value::Null)),
-            None => self.list(client).await.map(Value::Array),
-        }
-    }
 }
 
 /// Target of a permission or a request, in RBAC notation.

@@ -15,6 +15,9 @@ use crate::template::{Pass, substitute};
 use crate::text::Text;
 use crate::variants::template_values;
 
+/// Maximum number of steps in a submission.
+pub(crate) const STEP_COUNT_MAX: usize = 10_000;
+
 /// A student's steps and answers.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
@@ -25,7 +28,7 @@ pub struct Submission {
     pub lab: String,
     /// The steps, in order.
     #[serde(default)]
-    #[schemars(length(max = 10_000))]
+    #[schemars(length(max = STEP_COUNT_MAX))]
     pub steps: Vec<Step>,
     /// A shell script that solves the lab with kubectl, etcdctl and labkit, instead of steps. It runs only in a
     /// sandbox, and only if the grader allows scripts.

@@ -200,12 +200,12 @@ fn a_hostile_archive_affects_only_its_own_submission() {
     linked.add_symlink("submission.yaml", "/etc/passwd", SimpleFileOptions::default()).unwrap();
     home.write("class/link.zip", linked.finish().unwrap().into_inner());
     home.write("class/out.zip", zipped(&[("../kim/submission.yaml", HEAD.as_bytes())]));
-    let endless = vec![b'#'; 4 << 20];
+    let endless = vec![b'#'; 9 << 20];
     home.write("class/bomb.zip", zipped(&[("submission.yaml", &endless)]));
     let graded = home.run(&["grade", "dice", "class", "--format", "json"]).exits_with(0).out;
     let class: Value = serde_json::from_str(&graded).unwrap();
     assert_eq!(row(&class, "kim")["points"], 10);
-    for (student, says) in [("link", "a link"), ("out", "points outside"), ("bomb", "larger than 1 MiB")] {
+    for (student, says) in [("link", "a link"), ("out", "points outside"), ("bomb", "larger than 8 MiB")] {
         let row = row(&class, student);
         assert!(row["outcome"] == "refused" && row["problems"].to_string().contains(says), "{row}");
     }

@@ -94,7 +94,7 @@ fn invalid_lab_files_are_refused() {
     let home = Home::new();
     let cases: [(&str, Vec<u8>, &str); 5] = [
         ("not UTF-8", vec![0x6b, 0xff, 0xfe], "UTF-8"),
-        ("10 MB", vec![b'#'; 10 << 20], "larger than 1 MiB"),
+        ("10 MB", vec![b'#'; 10 << 20], "larger than 8 MiB"),
         ("an alias bomb", bomb().into_bytes(), "tiny/lab.yaml"),
         ("an unclosed list", b"a: [1, 2".to_vec(), "tiny/lab.yaml:1:"),
         ("nothing", Vec::new(), "tiny/lab.yaml"),

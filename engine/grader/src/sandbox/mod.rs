@@ -25,7 +25,7 @@ use usage::Usage;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Maximum size of the submission that a script produces, in bytes.
-const SUBMISSION_MAX: u64 = 1 << 20;
+const SUBMISSION_MAX: u64 = labkit_lab::FILE_BYTES_MAX as u64;
 
 /// Maximum number of processes in a sandbox. A script and its lab normally need about ten.
 const PROCESSES_MAX: usize = 256;
@@ -204,8 +204,8 @@ impl Sandbox {
                 }
                 _ => {
                     let message = text!(
-                        "the script produced a submission larger than 1 MiB",
-                        "스크립트로 만든 제출물이 1 MiB보다 큽니다"
+                        "the script produced a submission larger than 8 MiB",
+                        "스크립트로 만든 제출물이 8 MiB보다 큽니다"
                     );
                     Some(Err((Outcome::Refused, message)))
                 }

@@ -25,7 +25,7 @@ use names::{PlatformName, match_name, readable, to_nfc};
 
 const SUBMISSION: &str = "submission.yaml";
 /// Maximum size of a file, in bytes.
-const FILE_MAX: u64 = 1 << 20;
+const FILE_MAX: u64 = labkit_lab::FILE_BYTES_MAX as u64;
 /// Maximum size of all files of a submission together, in bytes.
 const SUBMISSION_MAX: u64 = 8 << 20;
 /// Maximum number of files that are listed.
@@ -154,7 +154,7 @@ impl Files for SubmissionFiles {
         let bytes = self.tree.read(&at, FILE_MAX + 1)?;
         let size = bytes.len() as u64;
         if size > FILE_MAX {
-            return refused("larger than 1 MiB, the limit per file");
+            return refused("larger than 8 MiB, the limit per file");
         }
         let Some(left) = self.left.get().checked_sub(size) else {
             return refused("the total size of the files exceeds 8 MiB, the limit per submission");

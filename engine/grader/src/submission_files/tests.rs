@@ -163,7 +163,7 @@ fn links_and_large_submissions_are_refused() {
     let mut all: Vec<Packed<'_>> =
         files.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice())).collect();
     all.push(("submission.yaml", NOTE.as_bytes()));
-    let large = vec![b'a'; (1 << 20) + 1];
+    let large = vec![b'a'; (8 << 20) + 1];
     all.push(("large.yaml", &large));
     let dir = folder(&all);
     symlink("inner/0.yaml", dir.path().join("link")).unwrap();
@@ -188,7 +188,7 @@ fn links_and_large_submissions_are_refused() {
         for path in ["inner/../inner/0.yaml", "/etc/passwd", "../x"] {
             assert!(refusal(path).contains("points outside"), "{path}: {}", refusal(path));
         }
-        assert!(refusal("large.yaml").contains("larger than 1 MiB"));
+        assert!(refusal("large.yaml").contains("larger than 8 MiB"));
         (0..8).for_each(|index| drop(files.read(&format!("./inner/{index}.yaml")).unwrap()));
         assert!(refusal("inner/8.yaml").contains("exceeds 8 MiB"));
     }

@@ -13,7 +13,7 @@ mod load;
 mod logs;
 mod pod_or_node;
 mod reach;
-mod request_info;
+pub(crate) mod request_info;
 mod requests;
 mod resource;
 mod text_match;
@@ -154,6 +154,16 @@ impl Check {
             return Some(Duration::from_millis(100));
         }
         (self.logs.is_some() || self.reach.is_some() || self.exec.is_some()).then_some(Duration::from_secs(1))
+    }
+
+    /// Whether the check looks at the messages of its task.
+    pub(crate) fn reads_trace(&self) -> bool {
+        self.trace.is_some() || self.requests.is_some() || self.wrote.is_some()
+    }
+
+    /// Whether the check looks at Events. Most verbs can refer to objects of this kind.
+    pub(crate) fn reads_events(&self) -> bool {
+        self.event.is_some() || serde_json::json!(self).to_string().contains(r#""kind":"Event""#)
     }
 
     pub(crate) fn timing(&self) -> Timing {

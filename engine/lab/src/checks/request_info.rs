@@ -1,5 +1,11 @@
 //! Derives the verb and the resource of an API request from its method and path, like `RequestInfo` in the upstream API
-//! server.
+//! server. Also recognizes dry runs.
+
+use http::Method;
+use labkit_api::protobuf;
+use labkit_cluster::client::HttpRequest;
+use percent_encoding::percent_decode_str;
+use serde_json::Value;
 
 use labkit_api::Verb;
 use labkit_api::resource_path::{self, ResourcePath};
@@ -14,7 +20,7 @@ pub(super) const VERBS: &[&str] =
 pub(super) const METHODS: &[&str] = &["GET", "POST", "PUT", "PATCH", "DELETE"];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct RequestInfo<'a> {
+pub(crate) struct RequestInfo<'a> {
     pub verb: &'static str,
     pub path: &'a str,
     /// Empty for a path that is not a resource.
@@ -63,6 +69,34 @@ impl<'a> RequestInfo<'a> {
     }
 }
 
+/// Whether a request only asks the server to validate a change. Deletions and evictions may say so in their body.
+pub(crate) fn is_dry_run(request: &HttpRequest) -> bool {
+    let (path, query) = request.target.split_once('?').unwrap_or((&*request.target, ""));
+    let in_query = || {
+        let mut names = query.split('&').filter_map(|pair| Some(pair.split_once('=')?.0));
+        names.any(|name| percent_decode_str(name).eq(*b"dryRun"))
+    };
+    let in_body = |pointer: &str| {
+        let body = request.full_request.as_ref().and_then(|full| parse_body(&full.body));
+        body.is_some_and(|body| body.pointer(pointer).is_some())
+    };
+    match request.method {
+        Method::GET => false,
+        Method::DELETE => in_query() || in_body("/dryRun/0"),
+        _ => in_query() || (path.ends_with("/eviction") && in_body("/deleteOptions/dryRun/0")),
+    }
+}
+
+/// Parses an object or a list in JSON, YAML or protobuf.
+pub(crate) fn parse_body(body: &[u8]) -> Option<Value> {
+    let value = if protobuf::is_envelope(body) {
+        protobuf::decode(body).ok()
+    } else {
+        serde_json::from_slice(body).ok().or_else(|| serde_yaml::from_slice(body).ok())
+    };
+    value.filter(|value: &Value| value.is_object() || value.is_array())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -73,6 +107,24 @@ mod tests {
         assert_eq!((request.verb, (request.namespace, request.name)), (verb, place), "{target}");
         assert!(request.matches(RbacTarget::of(named)), "{target} is not {named}");
         assert!(!request.matches(RbacTarget::of("secrets")), "{target}");
+    }
+
+    #[test]
+    fn a_dry_run_is_recognized_in_the_query_and_in_the_body() {
+        for (method, target, body, expected) in [
+            ("POST", "/pods?fieldManager=kubectl&dryRun=All", "{}", true),
+            ("PATCH", "/pods/web?dry%52un=All", "{}", true),
+            ("DELETE", "/pods/web", r#"{"dryRun": ["All"]}"#, true),
+            ("POST", "/pods/web/eviction", "deleteOptions: {dryRun: [All]}", true),
+            ("DELETE", "/pods/web", r#"{"dryRun": []}"#, false),
+            ("DELETE", "/pods?labelSelector=dryRun=All", "", false),
+            ("POST", "/gadgets", r#"{"dryRun": ["All"]}"#, false),
+            ("GET", "/pods?dryRun=All", "", false),
+        ] {
+            let request = http::Request::builder().method(method).uri(target).body(body.into()).unwrap();
+            let sent = HttpRequest::of(&request, "bob").with_full_request(&request);
+            assert_eq!(is_dry_run(&sent), expected, "{method} {target} {body}");
+        }
     }
 
     #[test]

@@ -2,15 +2,17 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_sim::{Record, RecordId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::count::{expected, within};
-use super::request_info::{METHODS, RequestInfo, VERBS};
+use super::request_info::{METHODS, RequestInfo, VERBS, is_dry_run};
 use crate::clients::GRADER;
 use crate::objects::RbacTarget;
 use crate::run::Run;
@@ -18,7 +20,7 @@ use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
 /// `requests: {by: bob, verb: delete, resource: pods, code: 403}`: counts the requests since the start of the task that
-/// match all fields.
+/// match all fields. Dry runs are not counted.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(extend("minProperties" = 1))]
@@ -58,12 +60,21 @@ pub struct RequestsCheck {
 /// A request from the trace, with the status code of its response.
 #[derive(Debug)]
 struct Exchange {
-    method: String,
-    target: String,
-    user: String,
-    user_agent: String,
+    at: Duration,
+    request: HttpRequest,
     code: u16,
 }
+
+/// The requests of a task that a check counts or may count.
+#[derive(Debug, Default)]
+struct Exchanges {
+    counted: Vec<Exchange>,
+    /// Requests whose user and status code may not be known yet.
+    recent: BTreeMap<RecordId, Exchange>,
+}
+
+/// Time after which a request gets no response any more. The API server's own timeout is one minute.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Maximum number of requests in the evidence.
 const SHOWN_MAX: usize = 5;
@@ -71,23 +82,13 @@ const SHOWN_MAX: usize = 5;
 impl CheckVerb for RequestsCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let records = run.cluster.world().trace().since(run.task_start().record);
-            let matching: Vec<Exchange> = exchanges(&records)
-                .into_values()
-                .filter(|sent| {
-                    self.matches(&sent.method, &sent.target, &sent.user, &sent.user_agent, sent.code)
-                })
-                .collect();
-            let count = matching.len() as u64;
+            let add = |exchanges: &mut Exchanges, record: &Record| self.add(exchanges, record);
+            let (count, shown) = run.trace_folds().fold(self, add, |exchanges| self.count(exchanges));
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let at_least = if is_any { Some(1) } else { self.at_least };
             let description = expected(self.is, at_least, self.at_most, &self.description());
             let holds = within(count, self.is, at_least, self.at_most);
-            let shown = matching.iter().take(SHOWN_MAX).map(|sent| {
-                let Exchange { method, target, user, user_agent, code } = sent;
-                json!({"method": method, "target": target, "user": user, "userAgent": user_agent, "code": code})
-            });
-            let evidence = json!({"requests": shown.collect::<Vec<_>>()});
+            let evidence = json!({"requests": shown});
             CheckResult::one(holds, description, count.to_string()).with_evidence(evidence)
         })
     }
@@ -104,28 +105,61 @@ impl CheckVerb for RequestsCheck {
 }
 
 impl RequestsCheck {
-    /// Whether the check counts a request. `target` is its path and query, `code` the status of the response. The trace
-    /// has no responses to successful reads, so their code is assumed to be 200.
-    pub(crate) fn matches(
-        &self,
-        method: &str,
-        target: &str,
-        user: &str,
-        user_agent: &str,
-        code: u16,
-    ) -> bool {
-        let request = RequestInfo::of(method, target);
-        let is_theirs = match &self.by {
-            Some(by) => by == user || by == user_agent,
-            None => is_external_user(user),
-        };
-        is_theirs
-            && user_agent != GRADER
+    /// Whether the check counts a request, given the status code of its response. The trace has no responses to
+    /// successful reads, so their code is assumed to be 200.
+    pub(crate) fn counts(&self, request: &HttpRequest, code: u16) -> bool {
+        self.selects(request) && self.accepts(request, code)
+    }
+
+    /// Compares the fields that are known when the request is sent.
+    fn selects(&self, sent: &HttpRequest) -> bool {
+        let method = sent.method.as_str();
+        let request = RequestInfo::of(method, &sent.target);
+        METHODS.contains(&method)
             && self.verb.as_ref().is_none_or(|verb| verb == request.verb || verb == method)
             && self.resource.as_ref().is_none_or(|resource| request.matches(RbacTarget::of(resource)))
             && self.namespace.as_ref().is_none_or(|namespace| namespace == request.namespace)
             && self.name.as_ref().is_none_or(|name| name == request.name)
-            && self.code.is_none_or(|expected| expected == code)
+            && !is_dry_run(sent)
+    }
+
+    /// Compares the user and the status code, which the server determines.
+    fn accepts(&self, request: &HttpRequest, code: u16) -> bool {
+        let is_theirs = match self.by.as_deref() {
+            Some(by) => by == request.user_name() || by == &*request.user_agent,
+            None => is_external_user(request.user_name()),
+        };
+        is_theirs && self.code.is_none_or(|expected| expected == code)
+    }
+
+    fn add(&self, exchanges: &mut Exchanges, record: &Record) {
+        let Exchanges { counted, recent } = exchanges;
+        if let Some(request) = record.payload_as::<HttpRequest>() {
+            if &*record.from != GRADER && self.selects(request) {
+                let code = if request.method == http::Method::GET { 200 } else { 0 };
+                recent.insert(record.id, Exchange { at: record.at, request: request.clone(), code });
+            }
+        } else if let Some(response) = record.payload_as::<HttpResponse>()
+            && let Some(sent) = record.cause.and_then(|cause| recent.get_mut(&cause))
+        {
+            sent.code = response.code;
+        }
+        while let Some(oldest) =
+            recent.first_entry().filter(|old| old.get().at + RESPONSE_TIMEOUT < record.at)
+        {
+            counted.extend(Some(oldest.remove()).filter(|sent| self.accepts(&sent.request, sent.code)));
+        }
+    }
+
+    /// Returns the number of matching requests, and the first of them as evidence.
+    fn count(&self, exchanges: &Exchanges) -> (u64, Vec<Value>) {
+        let recent = exchanges.recent.values().filter(|sent| self.accepts(&sent.request, sent.code));
+        let count = exchanges.counted.len() + recent.clone().count();
+        let shown = exchanges.counted.iter().chain(recent).take(SHOWN_MAX).map(|Exchange { request, code, .. }| {
+            let (method, target, user) = (request.method.as_str(), &*request.target, request.user_name());
+            json!({"method": method, "target": target, "user": user, "userAgent": *request.user_agent, "code": code})
+        });
+        (count as u64, shown.collect())
     }
 
     /// For example `requests (by=bob, verb=delete)`.
@@ -153,47 +187,25 @@ fn is_external_user(user: &str) -> bool {
     !OWN.iter().any(|own| user.starts_with(own))
 }
 
-/// All requests to API servers, with the status codes of their responses.
-fn exchanges(records: &[Record]) -> BTreeMap<RecordId, Exchange> {
-    let mut exchanges: BTreeMap<RecordId, Exchange> = BTreeMap::new();
-    for record in records {
-        let kind = record.payload.kind();
-        if record.to.starts_with("apiServer/") && METHODS.contains(&kind) {
-            let fields = record.payload.fields();
-            let text = |name: &str| fields[name].as_str().unwrap_or_default().to_owned();
-            let exchange = Exchange {
-                method: kind.to_owned(),
-                target: text("target"),
-                user: text("user"),
-                user_agent: text("userAgent"),
-                code: if kind == "GET" { 200 } else { 0 },
-            };
-            exchanges.insert(record.id, exchange);
-        } else if let Some(sent) = record.cause.and_then(|cause| exchanges.get_mut(&cause))
-            && let Some(code) = kind.split(' ').next().and_then(|code| code.parse().ok())
-        {
-            sent.code = code;
-        }
-    }
-    exchanges
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn requests_of_the_control_plane_do_not_count_by_default() {
-        let any: RequestsCheck = serde_yaml::from_str("{resource: pods}").unwrap();
-        let counts = |user: &str, agent: &str| any.matches("GET", "/api/v1/pods", user, agent, 200);
-        assert!(counts("kubernetes-admin", "kubectl") && counts("system:serviceaccount:shop:robot", "curl"));
-        assert!(counts("system:anonymous", "curl"));
+        let counts = |check: &str, user: &str| {
+            let request = http::Request::get("/api/v1/pods").body(Default::default()).unwrap();
+            serde_yaml::from_str::<RequestsCheck>(check)
+                .unwrap()
+                .counts(&HttpRequest::of(&request, user), 200)
+        };
+        for user in ["kubernetes-admin", "system:serviceaccount:shop:robot", "system:anonymous"] {
+            assert!(counts("{resource: pods}", user), "{user}");
+        }
         for user in ["system:kube-scheduler", "system:node:worker1", "system:serviceaccount:kube-system:job"]
         {
-            assert!(!counts(user, "x"), "{user}");
+            assert!(!counts("{resource: pods}", user), "{user}");
         }
-        assert!(!counts("kubernetes-admin", "grader"));
-        let scheduler: RequestsCheck = serde_yaml::from_str("{by: system:kube-scheduler}").unwrap();
-        assert!(scheduler.matches("GET", "/api/v1/pods", "system:kube-scheduler", "scheduler", 200));
+        assert!(counts("{by: system:kube-scheduler}", "system:kube-scheduler"));
     }
 }

@@ -1,5 +1,6 @@
 //! `trace`: checks that messages were sent in a given order.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
@@ -8,8 +9,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use labkit_cluster::TimelineEntry;
+use labkit_cluster::client::HttpRequest;
+use labkit_cluster::timeline::timeline_of;
+use labkit_sim::{Record, RecordId};
 
 use super::compare::compare;
+use super::request_info::is_dry_run;
 use crate::run::Run;
 use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb};
@@ -18,7 +23,7 @@ use crate::verbs::{CheckResult, CheckVerb};
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct TraceCheck {
-    /// The messages, in order. Other messages may come in between.
+    /// The messages, in order. Other messages may come in between. Dry runs and their responses are ignored.
     #[schemars(length(min = 1))]
     pub order: Vec<MessagePattern>,
 }
@@ -53,19 +58,29 @@ pub struct MessagePattern {
     pub fields: Option<Value>,
 }
 
+/// The search for the messages of a check.
+#[derive(Debug, Default)]
+struct Search {
+    matched: Vec<TimelineEntry>,
+    dry_runs: BTreeSet<RecordId>,
+}
+
+impl TraceCheck {
+    fn add(&self, search: &mut Search, record: &Record) {
+        let Some(next) = self.order.get(search.matched.len()) else { return };
+        if record.payload_as::<HttpRequest>().is_some_and(is_dry_run) {
+            search.dry_runs.insert(record.id);
+        } else if record.cause.is_none_or(|cause| !search.dry_runs.contains(&cause)) {
+            search.matched.extend(next.matching_entry(record));
+        }
+    }
+}
+
 impl CheckVerb for TraceCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let began = run.task_start().record;
-            let entries = labkit_cluster::timeline::timeline(run.cluster.world());
-            let mut rest = entries.iter().filter(|entry| entry.id > began);
-            let mut matched: Vec<&TimelineEntry> = Vec::new();
-            for pattern in &self.order {
-                match rest.find(|entry| pattern.matches(entry)) {
-                    Some(entry) => matched.push(entry),
-                    None => break,
-                }
-            }
+            let add = |search: &mut Search, record: &Record| self.add(search, record);
+            let matched = run.trace_folds().fold(self, add, |search| search.matched.clone());
             let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
             let held = u32::try_from(matched.len()).unwrap_or(total);
             let line = |entry: &TimelineEntry| format!("{} → {}: {}", entry.from, entry.to, entry.text);
@@ -88,12 +103,26 @@ impl CheckVerb for TraceCheck {
 }
 
 impl MessagePattern {
-    fn matches(&self, entry: &TimelineEntry) -> bool {
-        self.from.as_ref().is_none_or(|from| entry.from == *from)
-            && self.to.as_ref().is_none_or(|to| entry.to == *to)
-            && self.kind.as_ref().is_none_or(|kind| entry.kind == *kind)
-            && self.text.as_ref().is_none_or(|text| entry.text.contains(text.as_str()))
-            && self.fields.as_ref().is_none_or(|fields| compare(fields, &entry.fields).0.is_empty())
+    /// Returns the record's entry in the timeline if it matches.
+    pub(crate) fn matching_entry(&self, record: &Record) -> Option<TimelineEntry> {
+        let is =
+            |wanted: &Option<String>, actual: &str| wanted.as_deref().is_none_or(|wanted| wanted == actual);
+        if !(is(&self.from, &record.from)
+            && is(&self.to, &record.to)
+            && is(&self.kind, record.payload.kind()))
+        {
+            return None;
+        }
+        timeline_of([record]).pop().filter(|entry| {
+            self.text.as_ref().is_none_or(|text| entry.text.contains(text.as_str()))
+                && self.fields.as_ref().is_none_or(|fields| compare(fields, &entry.fields).0.is_empty())
+        })
+    }
+
+    /// Whether the pattern may match an event that a watch delivers to this client.
+    pub(crate) fn expects_watch_events(&self, client: &str) -> bool {
+        let is_event = |kind: &str| matches!(kind, "ADDED" | "MODIFIED" | "DELETED" | "WatchResponse");
+        self.to.as_deref() == Some(client) && self.kind.as_deref().is_none_or(is_event)
     }
 
     fn description(&self) -> String {

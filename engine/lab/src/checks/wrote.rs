@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_cluster::client::HttpResponse;
 use labkit_sim::Record;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -51,6 +52,15 @@ fn is_task(since: &String) -> bool {
     since == TASK
 }
 
+/// A write that the API server accepted.
+#[derive(Debug)]
+struct Write {
+    at: Duration,
+    writer: Arc<str>,
+    /// For example `POST /api/v1/namespaces/default/pods/web/binding`.
+    request: String,
+}
+
 /// Maximum number of writes in the evidence.
 const SHOWN_MAX: usize = 5;
 
@@ -58,16 +68,12 @@ impl CheckVerb for WroteCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let description = expected(self.is, self.at_least, self.at_most, &self.description());
-            let (writer, since) = match self.writer(run).and_then(|writer| Ok((writer, self.since(run)?))) {
-                Ok(found) => found,
+            // The writer and the period may depend on a fault that has not been injected yet, so all writes are kept.
+            let add = |writes: &mut Vec<Write>, record: &Record| writes.extend(accepted_write(record));
+            let writes = match run.trace_folds().fold(self, add, |writes| self.select(run, writes)) {
+                Ok(writes) => writes,
                 Err(error) => return CheckResult::failed(description, error),
             };
-            let records = run.cluster.world().trace().since(run.task_start().record);
-            let writes: Vec<String> = records
-                .iter()
-                .filter(|record| record.at >= since && *record.to == *writer)
-                .filter_map(accepted_write)
-                .collect();
             let count = writes.len() as u64;
             let holds = within(count, self.is, self.at_least, self.at_most);
             let evidence = json!({"writes": writes.iter().take(SHOWN_MAX).collect::<Vec<_>>()});
@@ -103,6 +109,13 @@ impl WroteCheck {
         text!("writes by {by} since {since}", "{since} 이후 {by}의 쓰기", since)
     }
 
+    /// Returns the requests of the writes that the check counts.
+    fn select(&self, run: &Run, writes: &[Write]) -> Result<Vec<String>, String> {
+        let (writer, since) = (self.writer(run)?, self.since(run)?);
+        let counted = writes.iter().filter(|write| write.at >= since && *write.writer == *writer);
+        Ok(counted.map(|write| write.request.clone()).collect())
+    }
+
     /// The component's name in the trace.
     fn writer(&self, run: &Run) -> Result<String, String> {
         match self.by.strip_prefix("faults.") {
@@ -128,16 +141,20 @@ fn injected_fault(run: &Run, id: &str) -> Result<FaultReport, String> {
     found.ok_or_else(|| format!("the fault {id} has not been injected"))
 }
 
-/// Describes a write from its successful response: `POST /api/v1/namespaces/default/pods/web/binding`.
-fn accepted_write(record: &Record) -> Option<String> {
-    record.payload.kind().starts_with("20").then_some(())?;
-    let fields = record.payload.fields();
-    let (method, target) = (fields["method"].as_str()?, fields["target"].as_str()?);
-    let request = RequestInfo::of(method, target);
+/// Returns the write that a successful response confirms.
+fn accepted_write(record: &Record) -> Option<Write> {
+    let response =
+        record.payload_as::<HttpResponse>().filter(|response| (200..300).contains(&response.code))?;
+    let method = response.method.as_str();
+    let request = RequestInfo::of(method, &response.target);
     let counts = match request.group {
         "coordination.k8s.io" => false,
         "authorization.k8s.io" | "authentication.k8s.io" => false,
         _ => method != "GET",
     };
-    counts.then(|| format!("{method} {}", request.path))
+    counts.then(|| Write {
+        at: record.at,
+        writer: record.to.clone(),
+        request: format!("{method} {}", request.path),
+    })
 }

@@ -23,4 +23,4 @@ pub(crate) use scalars::{
 pub(crate) use schema::SchemaValidator;
 pub use suggest::did_you_mean;
 pub(crate) use suggest::{list_of, suggestion};
-pub(crate) use tree::{Document, PROBLEMS_MAX, Part};
+pub(crate) use tree::{DEPTH_MAX, Document, PROBLEMS_MAX, Part, VALUES_MAX};

@@ -175,6 +175,10 @@ fn has_type_of_field(kind: Option<&GroupVersionKind>, path: &Path<'_>, value: &V
 /// Formats a value as YAML that has the same meaning in versions 1.1 and 1.2.
 pub fn to_yaml(value: &impl Serialize) -> String {
     let yaml = serde_yaml::to_string(value).expect("the value is plain data");
+    // serde_yaml indents the text after these characters, which are line breaks only in YAML 1.1. JSON is also YAML.
+    if yaml.contains(['\u{2028}', '\u{2029}']) {
+        return serde_json::to_string_pretty(value).expect("the value is plain data") + "\n";
+    }
     let is_ambiguous = |text: &str| {
         yaml_1_1(text).is_some() && matches!(Scalar::parse_from_cow(text.into()), Scalar::String(_))
     };

@@ -13,14 +13,15 @@ use serde_json::{Map, Value};
 use super::decode::decode;
 use super::lookalikes::find_cause;
 use crate::diagnostic::Diagnostic;
+use crate::files::FILE_BYTES_MAX;
 use crate::text::{Text, text};
 
-/// Maximum file size in bytes.
-const SIZE_MAX: usize = 1 << 20;
 /// Maximum nesting depth.
-const DEPTH_MAX: usize = 48;
-/// Maximum number of values in a document after alias expansion.
-const VALUES_MAX: usize = 50_000;
+pub(crate) const DEPTH_MAX: usize = 100;
+/// Maximum number of values in a document.
+pub(crate) const VALUES_MAX: usize = 1_000_000;
+/// The same for a document with aliases, after they are expanded.
+const EXPANDED_VALUES_MAX: usize = 50_000;
 /// Number of bytes after which a long text counts as an additional value.
 const TEXT_BYTES_PER_VALUE: usize = 256;
 /// Maximum nesting depth of a manifest.
@@ -71,10 +72,10 @@ pub(crate) enum Part {
 impl Document {
     /// Decodes a file. Fails if the file is too large or not valid text.
     pub fn text(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
-        if bytes.len() <= SIZE_MAX {
+        if bytes.len() <= FILE_BYTES_MAX {
             return decode(file, bytes);
         }
-        let (size, most) = (bytes.len() >> 10, SIZE_MAX >> 10);
+        let (size, most) = (bytes.len() >> 10, FILE_BYTES_MAX >> 10);
         let size = text!(
             "the file size of {size} KiB exceeds the limit of {most} KiB",
             "파일이 {size} KiB입니다. {most} KiB까지만 읽습니다"
@@ -233,6 +234,7 @@ struct Reader<'a> {
     open: Vec<OpenCollection>,
     root: Option<Node>,
     values: usize,
+    values_max: usize,
     problems: Vec<Diagnostic>,
 }
 
@@ -251,6 +253,7 @@ impl<'a> Reader<'a> {
             open: Vec::new(),
             root: None,
             values: 0,
+            values_max: VALUES_MAX,
             problems: Vec::new(),
         }
     }
@@ -297,12 +300,12 @@ impl<'a> Reader<'a> {
             if self.problems.len() >= PROBLEMS_MAX {
                 return None;
             }
-            if self.open.len() > DEPTH_MAX || self.values > VALUES_MAX {
-                let bytes = self.bytes(&span);
-                let message = if self.values > VALUES_MAX {
+            if self.open.len() > DEPTH_MAX || self.values > self.values_max {
+                let (bytes, values_max) = (self.bytes(&span), self.values_max);
+                let message = if self.values > values_max {
                     text!(
-                        "more than {VALUES_MAX} values once aliases are expanded",
-                        "별칭을 펼치면 값이 {VALUES_MAX}개가 넘습니다"
+                        "more than {values_max} values once aliases are expanded",
+                        "별칭을 펼치면 값이 {values_max}개가 넘습니다"
                     )
                 } else {
                     text!(
@@ -368,6 +371,7 @@ impl<'a> Reader<'a> {
     }
 
     fn alias(&mut self, anchor: usize, span: Range<usize>) {
+        self.values_max = EXPANDED_VALUES_MAX;
         match self.anchors.get(&anchor) {
             None => {
                 let message = Text::new(
@@ -378,7 +382,7 @@ impl<'a> Reader<'a> {
                 self.complete(Node { span, values: 1, kind: Kind::Scalar(Value::Null) }, 0);
             }
             // The limit is checked before copying, so that nested aliases cannot grow without bound.
-            Some(node) if self.values + node.values > VALUES_MAX => self.values = VALUES_MAX + 1,
+            Some(node) if self.values + node.values > self.values_max => self.values = self.values_max + 1,
             Some(node) => {
                 let node = Node { span, ..node.clone() };
                 self.values += node.values;

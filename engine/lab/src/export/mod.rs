@@ -1,9 +1,14 @@
-//! Records the actions in a live lab as steps that can be replayed. They include `labkit` commands and requests of
-//! external clients, each with its time within the task.
+//! Records the actions in a live lab as steps that can be replayed. They include `labkit` commands, requests of
+//! external clients and input to containers, each with its time within the task.
 
+mod etcd;
 mod external;
 mod node;
+mod pauses;
+mod pods;
 mod requests;
+mod size;
+mod streams;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -12,6 +17,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_sim::RecordId;
 use labkit_sim::watch;
+use serde::{Deserialize, Serialize};
 
 use crate::duration::{LabDuration, millis};
 use crate::exam::ExamAttempt;
@@ -21,7 +27,6 @@ use crate::steps::Step;
 use crate::submission::PlayedTask;
 
 pub(crate) use node::record_session;
-pub(crate) use requests::request_checks;
 
 /// Records steps and the start and end of tasks, with their times.
 #[derive(Debug, Clone)]
@@ -38,18 +43,36 @@ pub(crate) struct Recording {
     /// Steps by start time.
     pub steps: Vec<(Duration, Step)>,
     /// For each step, its time and the trace record that preceded it.
-    order: Vec<(Duration, RecordId)>,
-    /// Number of actions that cannot be expressed as a step, by description.
-    unsupported: BTreeMap<String, usize>,
+    pub order: Vec<(Duration, RecordId)>,
+    size: size::Size,
+    /// Actions that could not be recorded, in the order of their first occurrence.
+    pub omissions: Vec<Omission>,
     /// The attempt at an exam, and the function that returns the real date.
     exam: Option<(ExamAttempt, fn() -> Timestamp)>,
 }
+
+/// An action that could not be recorded.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Omission {
+    /// The command or the request.
+    pub action: String,
+    /// Whether the step did not fit into the submission. Otherwise no step can express the action.
+    pub is_too_large: bool,
+    pub count: usize,
+}
+
+/// Maximum number of different omissions that are listed, and of the characters that describe each.
+const OMISSIONS_MAX: usize = 100;
+const ACTION_LENGTH_MAX: usize = 100;
 
 /// A task that has started.
 #[derive(Debug, Clone)]
 pub(crate) struct TaskRecord {
     pub id: String,
     pub began: Duration,
+    /// The trace record that preceded the task.
+    pub after: RecordId,
     pub end: Option<TaskEnd>,
 }
 
@@ -61,14 +84,12 @@ pub(crate) struct TaskEnd {
 }
 
 impl Recorder {
-    /// Starts to record the requests of external clients.
+    /// Starts to record the requests and sessions of external clients.
     pub fn start(run: &Arc<Run>, lab: &Lab) -> Recorder {
         let recorder = Recorder { recording: Arc::default(), changes: watch::Sender::new(0) };
-        let trace = run.cluster.world().trace();
-        trace.keep_bodies();
-        let checks = requests::request_checks(lab);
-        let requests = external::follow(run.clone(), checks, recorder.clone(), trace.last_id());
-        run.component().spawn(requests);
+        let follower = external::Follower::new(run.clone(), recorder.clone(), lab);
+        run.component().spawn(follower.follow(run.cluster.world().trace().last_id()));
+        run.cluster.observe_sessions(Box::new(pods::PodSessions::new(run, recorder.clone())));
         recorder
     }
 
@@ -82,8 +103,8 @@ impl Recorder {
         self.locked().exam.map(|(attempt, now)| (attempt, attempt.time_left(now())))
     }
 
-    pub fn begin_task(&self, id: &str, at: Duration) {
-        self.locked().tasks.push(TaskRecord { id: id.to_owned(), began: at, end: None });
+    pub fn begin_task(&self, id: &str, (began, after): (Duration, RecordId)) {
+        self.locked().tasks.push(TaskRecord { id: id.to_owned(), began, after, end: None });
         self.changed();
     }
 
@@ -101,6 +122,13 @@ impl Recorder {
         if self.exam().is_some_and(|(_, left)| left.is_zero()) {
             return;
         }
+        if !self.locked().size.add(&step) {
+            let action = match step.input {
+                Some(_) => "input to a container".to_owned(),
+                None => step.command().lines().next().unwrap_or_default().to_owned(),
+            };
+            return self.record_omission(Omission { action, is_too_large: true, count: 1 });
+        }
         {
             let mut recording = self.locked();
             let place = recording.order.partition_point(|before| *before <= (at, after));
@@ -111,8 +139,25 @@ impl Recorder {
     }
 
     /// Counts an action that cannot be expressed as a step.
-    pub fn record_unsupported(&self, what: String) {
-        *self.locked().unsupported.entry(what).or_default() += 1;
+    fn record_unsupported(&self, action: String) {
+        self.record_omission(Omission { action, is_too_large: false, count: 1 });
+    }
+
+    pub fn record_omission(&self, omission: Omission) {
+        let new = Omission { action: omission.action.chars().take(ACTION_LENGTH_MAX).collect(), ..omission };
+        {
+            let omissions = &mut self.locked().omissions;
+            match omissions.iter().position(|known| known.action == new.action) {
+                Some(index) => omissions[index].count += new.count,
+                None if omissions.len() < OMISSIONS_MAX => omissions.push(new),
+                None => {}
+            }
+        }
+        self.changed();
+    }
+
+    pub fn omissions(&self) -> Vec<Omission> {
+        self.locked().omissions.clone()
     }
 
     /// Increments the change count.
@@ -133,38 +178,34 @@ impl Recorder {
     /// last task are left out.
     pub fn steps_and_tasks(&self, allowed: &[String], now: Duration) -> (Vec<Step>, Vec<PlayedTask>) {
         let recording = self.locked();
-        let mut noted = recording.steps.iter().peekable();
-        let (mut moments, mut steps, mut tasks) = (Moments::default(), Vec::new(), Vec::new());
+        let mut recorded = recording.order.iter().zip(&recording.steps).peekable();
+        let (mut steps, mut tasks) = (Vec::new(), Vec::new());
         for (index, task) in recording.tasks.iter().enumerate() {
             let end = task.end.unwrap_or(TaskEnd { at: now, done: false });
-            let next = recording.tasks.get(index + 1).map(|next| next.began);
-            let began = moments.push(task.began, Duration::ZERO);
-            while let Some((at, step)) = noted.next_if(|(at, _)| next.is_none_or(|next| *at < next)) {
-                if *at > end.at || !step.is_allowed(allowed) {
-                    continue;
+            let next = recording.tasks.get(index + 1).map(|next| (next.began, next.after));
+            let since_start = |at: Duration| LabDuration(whole_millis(at.saturating_sub(task.began)));
+            while let Some((_, (at, step))) =
+                recorded.next_if(|(order, _)| next.is_none_or(|next| **order < next))
+            {
+                if *at <= end.at && step.is_allowed(allowed) {
+                    steps.push(Step {
+                        task: Some(task.id.clone()),
+                        at: Some(since_start(*at)),
+                        ..step.clone()
+                    });
                 }
-                let moment = moments.push(*at, step.fast_forward.map_or(Duration::ZERO, |by| by.0));
-                steps.push((began, moment, Step { task: Some(task.id.clone()), ..step.clone() }));
             }
-            tasks.push((began, moments.push(end.at, Duration::ZERO), task.id.clone(), end.done));
+            tasks.push(PlayedTask { id: task.id.clone(), lasted: since_start(end.at), done: end.done });
         }
-        let at = moments.shortened_to(REPLAY_MAX);
-        let between =
-            |began: usize, moment: usize| LabDuration(whole_millis(at[moment].saturating_sub(at[began])));
-        let steps =
-            steps.into_iter().map(|(began, moment, step)| Step { at: Some(between(began, moment)), ..step });
-        let tasks = tasks.into_iter().map(|(began, moment, id, done)| PlayedTask {
-            id,
-            lasted: between(began, moment),
-            done,
-        });
-        (steps.collect(), tasks.collect())
+        pauses::shorten(&mut steps, &mut tasks, pauses::REPLAY_MAX);
+        (steps, tasks)
     }
 
     /// Counts the actions that the submission leaves out, by verb or description.
     pub fn left_out(&self, allowed: &[String]) -> BTreeMap<String, usize> {
         let recording = self.locked();
-        let mut left_out = recording.unsupported.clone();
+        let mut left_out: BTreeMap<String, usize> =
+            recording.omissions.iter().map(|omission| (omission.action.clone(), omission.count)).collect();
         for (_, step) in recording.steps.iter().filter(|(_, step)| !step.is_allowed(allowed)) {
             *left_out.entry(step.verb().0.to_owned()).or_default() += 1;
         }
@@ -180,67 +221,21 @@ fn whole_millis(duration: Duration) -> Duration {
     Duration::from_millis(millis(duration))
 }
 
-/// Maximum duration of a replay. Pauses between steps are shortened until it fits. Time that the student skipped with
-/// `labkit clock` is never shortened, so a replay may take longer.
-const REPLAY_MAX: Duration = Duration::from_secs(110 * 60);
-
-/// Points in time, in order. Each has the duration of the step that starts then.
-#[derive(Debug, Default)]
-struct Moments(Vec<(Duration, Duration)>);
-
-impl Moments {
-    /// Adds a moment and returns its index.
-    fn push(&mut self, at: Duration, taken: Duration) -> usize {
-        self.0.push((at, taken));
-        self.0.len() - 1
-    }
-
-    /// Returns the time of each moment since the first one. The longest pauses are shortened to a common length, so
-    /// that the run fits into `time`. A student may leave a lab open overnight, but a lab itself only takes minutes;
-    /// steps that advance the clock are not shortened.
-    fn shortened_to(&self, time: Duration) -> Vec<Duration> {
-        let gaps = self.0.windows(2).map(|pair| {
-            let gap = pair[1].0.saturating_sub(pair[0].0);
-            (gap.saturating_sub(pair[0].1), pair[0].1.min(gap))
-        });
-        let (mut pauses, taken): (Vec<Duration>, Vec<Duration>) = gaps.unzip();
-        let mut left = time.saturating_sub(taken.iter().sum());
-        let mut sorted: Vec<&mut Duration> = pauses.iter_mut().collect();
-        sorted.sort();
-        let mut count = u32::try_from(sorted.len()).unwrap_or(u32::MAX);
-        for pause in sorted {
-            *pause = (*pause).min(left / count);
-            left -= *pause;
-            count -= 1;
-        }
-        let mut at = Duration::ZERO;
-        let mut moments = vec![at];
-        for (pause, taken) in pauses.iter().zip(taken) {
-            at += *pause + taken;
-            moments.push(at);
-        }
-        moments
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn recorder(tasks: &[(&str, u64, Option<u64>)], steps: &[(u64, &str)]) -> Recorder {
         let seconds = Duration::from_secs;
-        let task = |(id, began, end): &(&str, u64, Option<u64>)| TaskRecord {
-            id: (*id).to_owned(),
-            began: seconds(*began),
-            end: end.map(|at| TaskEnd { at: seconds(at), done: true }),
-        };
-        let steps = steps.iter().map(|(at, step)| (seconds(*at), serde_yaml::from_str(step).unwrap()));
-        let recording = Recording {
-            tasks: tasks.iter().map(task).collect(),
-            steps: steps.collect(),
-            ..Recording::default()
-        };
-        Recorder { recording: Arc::new(Mutex::new(recording)), changes: watch::Sender::new(0) }
+        let recorder = Recorder { recording: Arc::default(), changes: watch::Sender::new(0) };
+        for (id, began, end) in tasks {
+            recorder.begin_task(id, (seconds(*began), 1));
+            end.iter().for_each(|end| recorder.end_task(seconds(*end), true));
+        }
+        for (at, step) in steps {
+            recorder.record_step(seconds(*at), 0, serde_yaml::from_str(step).unwrap());
+        }
+        recorder
     }
 
     #[track_caller]
@@ -275,10 +270,33 @@ mod tests {
     }
 
     #[test]
-    fn long_pauses_are_shortened() {
-        let recorder =
-            recorder(&[("one", 0, None)], &[(60, "etcdctl: put a b"), (40_060, "fastForward: 10m")]);
-        let expected = ["one 1m0s: etcdctl put a b", "one 1h40m0s: labkit clock +10m0s"];
-        check(&recorder, &["etcdctl", "fastForward"], 40_660, &expected, &["one 1h50m0s"]);
+    fn a_step_belongs_to_the_task_that_it_ends_while_the_clock_is_stopped() {
+        let recorder = recorder(&[("one", 0, Some(5)), ("two", 5, None)], &[(5, "etcdctl: put a b")]);
+        recorder.record_step(Duration::from_secs(5), 1, serde_yaml::from_str("etcdctl: put c d").unwrap());
+        let expected = ["one 5s: etcdctl put a b", "two 0s: etcdctl put c d"];
+        check(&recorder, &["etcdctl"], 5, &expected, &["one 5s", "two 0s"]);
+    }
+
+    #[test]
+    fn a_fast_forward_ends_with_its_task() {
+        let recorder = recorder(&[("one", 0, Some(15)), ("two", 15, None)], &[(10, "fastForward: 10m")]);
+        check(&recorder, &["fastForward"], 610, &["one 10s: labkit clock +5s"], &["one 15s", "two 9m55s"]);
+    }
+
+    #[test]
+    fn the_longest_pauses_and_fast_forwards_are_shortened() {
+        let steps = [(3600, "fastForward: 366d"), (50_000, "fastForward: 8h"), (78_800, "etcdctl: put a b")];
+        let expected = [
+            "one 1h0m0s: labkit clock +366d",
+            "one 4h0m0s: labkit clock +3h0m0s",
+            "one 7h0m0s: etcdctl put a b",
+        ];
+        check(
+            &recorder(&[("one", 0, None)], &steps),
+            &["etcdctl", "fastForward"],
+            78_800,
+            &expected,
+            &["one 7h0m0s"],
+        );
     }
 }

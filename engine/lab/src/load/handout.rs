@@ -15,7 +15,12 @@ impl LabFolder {
             lab_version: self.version(),
             points: self.lab.points_max(),
             questions: Vec::new(),
-            records_all_requests: !crate::export::request_checks(&self.lab).is_empty(),
+            records_all_requests: self
+                .lab
+                .tasks
+                .iter()
+                .flat_map(|task| &task.checks)
+                .any(|check| check.requests.is_some() || check.trace.is_some()),
         };
         for (task, written) in self.lab.tasks.iter().zip(items(&mut lab, "tasks")) {
             // The titles are read from the file, because they may contain variants.

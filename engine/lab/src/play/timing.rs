@@ -8,9 +8,15 @@ use labkit_sim::Component;
 use tokio::time::Instant;
 
 use crate::checks::{Check, Timing};
+use crate::lab::Task;
 use crate::run::Run;
 use crate::text::text;
 use crate::verbs::CheckResult;
+
+/// How often [`follow_trace`] looks at the trace, and the number of new records after which it evaluates the checks. The
+/// trace keeps 200,000.
+const FOLLOW_INTERVAL: Duration = Duration::from_secs(2);
+const UNREAD_RECORDS_MAX: u64 = 50_000;
 
 /// Result of a check with the time when it was final.
 #[derive(Debug, Clone)]
@@ -65,6 +71,28 @@ pub(crate) fn watch(run: &Arc<Run>, check: &Check) -> Watch {
         *slot.lock().expect("the lock is not poisoned") = Some(judged);
     });
     Watch { violation, _component: component }
+}
+
+/// Lets the checks of the task that has just begun read each message before the trace drops it.
+pub(crate) fn follow_trace(run: &Arc<Run>, task: &Task) {
+    let checks: Vec<Check> = task.checks.iter().filter(|check| check.reads_trace()).cloned().collect();
+    if checks.is_empty() {
+        return;
+    }
+    let (run, folds, trace) = (run.clone(), run.trace_folds(), run.cluster.world().trace().clone());
+    let mut read = trace.last_id();
+    run.component().clone().spawn(async move {
+        // The next task has its own folds.
+        while Arc::ptr_eq(&folds, &run.trace_folds()) {
+            if trace.last_id() - read > UNREAD_RECORDS_MAX {
+                read = trace.last_id();
+                for check in &checks {
+                    evaluate_once(&run, check).await;
+                }
+            }
+            tokio::time::sleep(FOLLOW_INTERVAL).await;
+        }
+    });
 }
 
 /// Evaluates a check until the result is as wanted. Fails after `at_most`.

@@ -7,7 +7,10 @@ mod fault_state;
 mod faults;
 mod history;
 mod load;
+mod pod_sessions;
+mod removed_events;
 mod terminals;
+mod trace_folds;
 mod variables;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +22,7 @@ use labkit_cluster::client::Client;
 use labkit_sim::{Component, RecordId};
 use serde_json::{Value, json};
 
-use crate::clients::{GRADER, KUBECTL};
+use crate::clients::{ETCDCTL, GRADER, KUBECTL};
 use crate::objects::ObjectRef;
 use crate::report::{FaultReport, StepReport};
 
@@ -28,7 +31,10 @@ pub(crate) use cel_results::Variables;
 use change_notifier::ChangeNotifier;
 use fault_state::FaultState;
 pub(crate) use load::Load;
+pub(crate) use pod_sessions::PodSession;
+use removed_events::RemovedEvents;
 use terminals::Terminals;
+use trace_folds::TraceFolds;
 
 /// The cluster of a running lab, and its history so far.
 #[derive(Debug)]
@@ -43,6 +49,7 @@ pub(crate) struct Run {
     pub cel_results: CelResults,
     grader: Component,
     changes: ChangeNotifier,
+    removed_events: RemovedEvents,
     state: Mutex<State>,
 }
 
@@ -56,14 +63,16 @@ struct State {
     is_replay: bool,
     steps: Vec<StepReport>,
     terminals: Terminals,
+    /// The sessions that `input` steps refer to, by number.
+    pod_sessions: BTreeMap<u32, PodSession>,
+    /// `None` until a task has begun.
+    trace_folds: Option<Arc<TraceFolds>>,
 }
 
 /// State of the cluster at the start of the current task.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TaskStart {
     pub at: Duration,
-    /// Latest trace record.
-    pub record: RecordId,
     pub term: u64,
     pub leader: Option<String>,
 }
@@ -73,8 +82,20 @@ impl Run {
     pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
-        let (cel_results, state) = Default::default();
-        Arc::new(Run { cluster, trusted, reveal_answers, until, cel_results, grader, changes, state })
+        // The recorder needs the bodies of external requests, and so do checks, which ignore dry runs.
+        cluster.world().trace().keep_bodies();
+        let (cel_results, removed_events, state) = Default::default();
+        Arc::new(Run {
+            cluster,
+            trusted,
+            reveal_answers,
+            until,
+            cel_results,
+            grader,
+            changes,
+            removed_events,
+            state,
+        })
     }
 
     /// The component that runs the engine's tasks. They are cancelled when the lab ends.
@@ -86,16 +107,32 @@ impl Run {
         self.cluster.world().clock().elapsed()
     }
 
+    /// The current time and the latest trace record, which orders events while the clock is stopped.
+    pub fn moment(&self) -> (Duration, RecordId) {
+        (self.now(), self.cluster.world().trace().last_id())
+    }
+
     /// Records the start of a task.
     pub fn begin_task(&self) {
         let members = self.cluster.etcd().members();
         let began = TaskStart {
             at: self.now(),
-            record: self.cluster.world().trace().last_id(),
             term: members.iter().map(|member| member.term).max().unwrap_or_default(),
             leader: self.cluster.etcd().leader(),
         };
-        self.locked().began = began;
+        let mut state = self.locked();
+        state.began = began;
+        state.trace_folds = Some(Arc::new(TraceFolds::start(self.cluster.world().trace())));
+    }
+
+    /// The values that checks compute from the messages since the start of the task.
+    pub fn trace_folds(&self) -> Arc<TraceFolds> {
+        self.locked().trace_folds.clone().expect("checks are evaluated within a task")
+    }
+
+    /// Keeps Events for checks after the cluster has removed them.
+    pub fn keep_events(&self) {
+        self.grader.spawn(self.removed_events.clone().collect(self.cluster.etcd_client(GRADER)));
     }
 
     /// Number of relevant changes so far.
@@ -122,6 +159,11 @@ impl Run {
         self.cluster.kubectl(KUBECTL).ok_or_else(no_api_server)
     }
 
+    /// etcd client for steps. Like the student's `etcdctl`, it has a certificate for the user `root`.
+    pub fn etcdctl(&self) -> labkit_cluster::etcd::Client {
+        self.cluster.etcd_client(ETCDCTL).with_common_name("root")
+    }
+
     /// API client for checks. It has a short timeout, so that a check quickly detects an unavailable API server.
     pub fn grader(&self) -> Result<Client, String> {
         let client = self.cluster.client(GRADER).ok_or_else(no_api_server)?;
@@ -130,12 +172,32 @@ impl Run {
 
     /// Reads an object for a check. Returns `None` if it does not exist.
     pub async fn get(&self, object: &ObjectRef) -> Result<Option<Value>, String> {
-        object.get(&self.grader()?).await
+        let present = object.get(&self.grader()?).await?;
+        Ok(present.or_else(|| self.removed_events.matching(object).pop()))
     }
 
-    /// Lists objects for a check.
+    /// Lists objects for a check. Events that the cluster has removed come first.
     pub async fn list(&self, objects: &ObjectRef) -> Result<Vec<Value>, String> {
-        objects.list(&self.grader()?).await
+        let present = objects.list(&self.grader()?).await?;
+        let mut found = self.removed_events.matching(objects);
+        // An Event may have expired since it was listed.
+        let uids: BTreeSet<_> = present.iter().map(|object| object["metadata"]["uid"].as_str()).collect();
+        found.retain(|event| !uids.contains(&event["metadata"]["uid"].as_str()));
+        found.extend(present);
+        Ok(found)
+    }
+
+    /// Keeps a session open for later steps.
+    pub fn add_pod_session(&self, number: u32, session: PodSession) {
+        self.locked().pod_sessions.insert(number, session);
+    }
+
+    pub fn pod_session(&self, number: u32) -> Option<PodSession> {
+        self.locked().pod_sessions.get(&number).cloned()
+    }
+
+    pub fn disconnect_pod_sessions(&self) {
+        std::mem::take(&mut self.locked().pod_sessions).values().for_each(PodSession::disconnect);
     }
 
     /// Adds a step to the report. Returns its index.

@@ -75,7 +75,7 @@ impl Run {
         &self,
         node: &str,
         number: u32,
-        text: &str,
+        text: &[u8],
     ) -> Result<String, String> {
         let known = self.locked().terminals.open.get(&number).cloned();
         let terminal = match known {
@@ -88,7 +88,7 @@ impl Run {
         }
         terminal.screen.send_modify(|screen| screen.text.clear());
         // The Enter key sends a carriage return.
-        let keys = Input::Stdin(text.replace('\n', "\r").into());
+        let keys = Input::Stdin(text.iter().map(|key| if *key == b'\n' { b'\r' } else { *key }).collect());
         terminal.keys.send(keys).await.map_err(|_| closed())?;
         let mut screen = terminal.screen.subscribe();
         let idle = screen.wait_for(Screen::is_idle).await;

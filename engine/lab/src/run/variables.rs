@@ -26,7 +26,8 @@ impl Run {
                 continue;
             }
             let value = match (name.as_str(), condition.objects.get(name)) {
-                (_, Some(object)) => object.value(&self.grader()?).await?,
+                (_, Some(object)) if object.name.is_some() => self.get(object).await?.unwrap_or_default(),
+                (_, Some(objects)) => Value::Array(self.list(objects).await?),
                 ("answers", _) => json!(self.answers()),
                 ("elapsed", _) => json!(self.since_task_began(self.now())),
                 ("etcd", _) => self.etcd_value(condition.cel.expression()),

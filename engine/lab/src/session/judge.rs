@@ -16,7 +16,7 @@ use crate::document::list_of;
 use crate::faults::schedule::schedule_faults;
 use crate::grade::{complete_report, empty, judge_at_end, judge_now, judge_once, verdicts, watch_throughout};
 use crate::lab::Task;
-use crate::play::watch;
+use crate::play::{follow_trace, watch};
 use crate::report::{CheckReport, Report, Verdict};
 use crate::text::{Text, text};
 
@@ -76,8 +76,9 @@ impl Session {
     pub(super) fn begin(&self, index: usize) {
         let run = &self.inner.run;
         run.begin_task();
-        self.inner.recorder.begin_task(&self.lab().tasks[index].id, run.now());
         let task = &self.lab().tasks[index];
+        self.inner.recorder.begin_task(&task.id, self.moment());
+        follow_trace(run, task);
         let watches = watch_throughout(run, task);
         {
             let mut state = self.locked();

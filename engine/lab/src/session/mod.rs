@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use crate::duration::{SkippedTime, millis};
 use crate::exam::ExamAttempt;
-use crate::export::{self, Recorder};
+use crate::export::{self, Omission, Recorder};
 use crate::faults::FaultSpec;
 use crate::grade::{complete_report, empty, run_setup};
 use crate::lab::{Lab, Task};
@@ -272,7 +272,7 @@ impl Session {
 
     /// The current time and the latest trace record.
     fn moment(&self) -> (Duration, RecordId) {
-        (self.inner.run.now(), self.cluster().world().trace().last_id())
+        self.inner.run.moment()
     }
 
     /// Controls the delivery of Raft messages. The lab's clock is stopped while messages are held.
@@ -353,7 +353,12 @@ impl Session {
         })
     }
 
-    /// Actions that the export leaves out because the lab does not allow their verbs, with the number of each.
+    /// Actions that could not be recorded.
+    pub fn omissions(&self) -> Vec<Omission> {
+        self.inner.recorder.omissions()
+    }
+
+    /// Actions that the export leaves out, with the number of each: omissions, and verbs that the lab does not allow.
     pub fn left_out(&self) -> BTreeMap<String, usize> {
         self.inner.recorder.left_out(&self.lab().submission.allow)
     }

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use labkit_sim::RecordId;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -12,11 +13,14 @@ use super::reset::LaterWork;
 use super::{AcceptedAnswer, Effort, Session};
 use crate::duration::millis;
 use crate::exam::ExamAttempt;
-use crate::export::Recording;
+use crate::export::{Omission, Recording, TaskRecord};
 use crate::play::{StepProgress, perform};
 use crate::report::CheckReport;
 use crate::steps::Step;
 use crate::verbs::RequestTarget;
+
+/// Maximum length of a break in a restored lab. Otherwise a lab that was left open overnight would take minutes to resume.
+const BREAK_MAX: Duration = Duration::from_secs(3600);
 
 /// All steps and results of a live lab.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -57,6 +61,8 @@ pub struct Snapshot {
     /// The attempt, if the lab is an exam.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamAttempt>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    omissions: Vec<Omission>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
@@ -91,9 +97,15 @@ impl Snapshot {
 impl Session {
     /// Creates a snapshot. `digest` is the hash of the lab's files.
     pub fn snapshot(&self, digest: u64) -> Snapshot {
-        let Recording { tasks, steps, .. } = self.inner.recorder.recording();
+        let Recording { tasks, steps, order, omissions, .. } = self.inner.recorder.recording();
         let began = tasks.first().map_or(Duration::ZERO, |task| task.began);
         let since = |at: Duration| millis(at.saturating_sub(began));
+        let recorded = |((at, step), order): ((Duration, Step), (Duration, RecordId))| {
+            // A step at the time when a task began would be restored in that task, even if it ended the task before.
+            let is_before =
+                |task: &TaskRecord| since(task.began) == since(at) && order < (task.began, task.after);
+            RecordedStep { at_ms: since(at).saturating_sub(tasks.iter().any(is_before).into()), step }
+        };
         let state = self.locked();
         Snapshot {
             lab: self.lab().metadata.name.clone(),
@@ -107,7 +119,7 @@ impl Session {
                 .iter()
                 .map(|task| task.end.map(|end| RecordedEnd { at_ms: since(end.at), done: end.done }))
                 .collect(),
-            steps: steps.into_iter().map(|(at, step)| RecordedStep { at_ms: since(at), step }).collect(),
+            steps: steps.into_iter().zip(order).map(recorded).collect(),
             answers: self.inner.run.answers(),
             done: state.done.clone(),
             failed: state.failed.clone(),
@@ -117,6 +129,7 @@ impl Session {
             later: state.later.clone(),
             effort: state.effort.clone(),
             exam: self.exam().map(|(attempt, _)| attempt),
+            omissions,
         }
     }
 
@@ -126,6 +139,9 @@ impl Session {
         self.locked().is_restoring = true;
         self.cluster().world().reproduce_winners(snapshot.winners.clone());
         let errors = clock.run_accelerated(self.replay(snapshot)).await;
+        // The clients of these sessions are gone.
+        self.inner.run.disconnect_pod_sessions();
+        snapshot.omissions.iter().for_each(|omission| self.inner.recorder.record_omission(omission.clone()));
         if self.cluster().holds_messages() {
             self.freeze_for_messages().await;
         }
@@ -148,7 +164,13 @@ impl Session {
 
     async fn replay(&self, snapshot: &Snapshot) -> Vec<String> {
         let run = &self.inner.run;
-        let began = run.task_start().at;
+        let (began, mut left_out) = (run.task_start().at, Duration::ZERO);
+        // Returns the time of the next event, and leaves out the end of a long break before it.
+        let mut time_of = |at_ms: u64| {
+            let at = began + Duration::from_millis(at_ms).saturating_sub(left_out);
+            left_out += at.saturating_sub(run.now() + BREAK_MAX);
+            at.min(run.now() + BREAK_MAX)
+        };
         let last_task = self.lab().tasks.len();
         let tasks = snapshot.tasks.iter().enumerate().skip(1).take(last_task.saturating_sub(1));
         let tasks = tasks.map(|(index, at_ms)| (*at_ms, ReplayEvent::Task(index)));
@@ -165,7 +187,7 @@ impl Session {
         let mut errors = Vec::new();
         let mut all = all.into_iter().peekable();
         while let Some((at_ms, next)) = all.next() {
-            self.sleep_until(began + Duration::from_millis(at_ms)).await;
+            self.sleep_until(time_of(at_ms)).await;
             let following = all.peek().map_or(snapshot.at_ms, |(at_ms, _)| *at_ms);
             let timeout = Duration::from_millis(following.saturating_sub(at_ms));
             match next {
@@ -178,7 +200,7 @@ impl Session {
                 }
             }
         }
-        self.sleep_until(began + Duration::from_millis(snapshot.at_ms)).await;
+        self.sleep_until(time_of(snapshot.at_ms)).await;
         errors
     }
 
@@ -189,7 +211,7 @@ impl Session {
         }
     }
 
-    /// Repeats a step. The recorder detects requests to the API server and etcd by itself; other steps are recorded
+    /// Repeats a step. The recorder detects sessions and requests to the API server and etcd by itself; other steps are recorded
     /// here.
     pub(super) async fn repeat(&self, step: &Step, timeout: Duration) -> Result<(), String> {
         let run = &self.inner.run;
@@ -199,7 +221,8 @@ impl Session {
             Some(by) => run.cluster.world().clock().fast_forward(by.0).await,
             None => match perform(run, step, Some(timeout)).await {
                 // Commands that failed are recorded, too, and fail again.
-                StepProgress::Done(_) if target == RequestTarget::Node => {}
+                StepProgress::Done(_)
+                    if step.node.is_some() || step.exec.is_some() || step.input.is_some() => {}
                 StepProgress::Done(outcome) => drop(outcome.map_err(|failure| failure.error)?),
                 StepProgress::Waiting(_) => {}
             },

@@ -6,7 +6,6 @@ use futures::future::BoxFuture;
 use labkit_cluster::etcd::ctl::{self, CtlOutput, Terminal};
 
 use super::lock_and_elect::{self, files};
-use crate::clients::ETCDCTL;
 use crate::run::Run;
 use crate::shell_words;
 use crate::text::Text;
@@ -39,7 +38,7 @@ impl StepVerb for Etcdctl {
                 return result_of(lock_and_elect::start(run, step.id, &words).await?);
             }
             let terminal = Terminal { input, files: files(run), ..Terminal::default() };
-            result_of(ctl::run_in_terminal(&terminal, &run.cluster.etcd_client(ETCDCTL), &words).await)
+            result_of(ctl::run_in_terminal(&terminal, &run.etcdctl(), &words).await)
         })
     }
 

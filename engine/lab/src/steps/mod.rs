@@ -2,9 +2,12 @@
 
 mod answer;
 mod apply;
+mod content;
 mod create;
 mod delete;
+mod etcd_request;
 mod etcdctl;
+mod exec;
 mod fast_forward;
 mod fault;
 mod heal;
@@ -34,9 +37,12 @@ use crate::verbs::{StepContext, StepResult, StepVerb, verbs};
 pub use crate::identity::Identity;
 pub use answer::AnswerStep;
 pub use apply::Apply;
+pub use content::Content;
 pub use create::Create;
 pub use delete::{Delete, Propagation};
+pub use etcd_request::EtcdRequest;
 pub use etcdctl::Etcdctl;
+pub use exec::{ExecStep, InputStep, SessionPart};
 pub use heal::Heal;
 pub use load::LoadStep;
 pub use manifest::Manifest;
@@ -117,6 +123,12 @@ verbs! {
         "raft" raft: Raft,
         /// Answers one of the lab's questions.
         "answer" answer: AnswerStep,
+        /// Runs a command in a container like `kubectl exec`, or attaches to it like `kubectl attach`.
+        "exec" exec: ExecStep,
+        /// Sends input to the session of an earlier `exec` step. `labkit submit` writes these steps.
+        "input" input: InputStep,
+        /// Sends a request to etcd, such as a transaction. `labkit submit` writes these steps.
+        "etcdRequest" etcd_request: EtcdRequest,
     }
 }
 

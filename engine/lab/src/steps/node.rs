@@ -7,6 +7,7 @@ use labkit_cluster::client::{Input, Output, Session};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::content::Content;
 use crate::duration::LabDuration;
 use crate::run::Run;
 use crate::verbs::{
@@ -29,7 +30,7 @@ pub struct NodeCommand {
     pub command: Vec<String>,
     /// The standard input.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub stdin: Option<String>,
+    pub stdin: Option<Content>,
     /// The time after which the command is interrupted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interrupt_after: Option<LabDuration>,
@@ -50,7 +51,7 @@ impl NodeCommand {
     async fn execute(&self, run: &Run) -> StepResult {
         let Session { input, mut output } = run.open_on_node(&self.name, self.command.clone(), false)?;
         let stdin = self.stdin.clone().unwrap_or_default();
-        for message in [Input::Stdin(stdin.into()), Input::StdinEnd] {
+        for message in [Input::Stdin(stdin.0.into()), Input::StdinEnd] {
             // The command may have exited already.
             let _ = input.send(message).await;
         }
@@ -93,7 +94,7 @@ impl StepVerb for NodeCommand {
         Box::pin(async move {
             match (self.terminal, &self.stdin) {
                 (None, _) => self.execute(run).await,
-                (Some(number), Some(text)) => Ok(run.type_into_terminal(&self.name, number, text).await?),
+                (Some(number), Some(keys)) => Ok(run.type_into_terminal(&self.name, number, &keys.0).await?),
                 (Some(number), None) => {
                     run.close_terminal(number);
                     Ok(String::new())
@@ -105,7 +106,9 @@ impl StepVerb for NodeCommand {
     fn command(&self) -> String {
         let name = &self.name;
         match (self.terminal, self.command.as_slice()) {
-            (Some(_), _) => format!("{name}# {}", self.stdin.as_deref().unwrap_or("exit").trim_end()),
+            (Some(_), _) => {
+                format!("{name}# {}", self.stdin.as_ref().map_or("exit".to_owned(), Content::description))
+            }
             (None, []) => format!("labkit node {name}"),
             (None, [text]) => format!("labkit node {name} -- '{text}'"),
             (None, words) => format!("labkit node {name} -- {}", words.join(" ")),

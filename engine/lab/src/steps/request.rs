@@ -10,6 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::clients::KUBECTL;
 use crate::run::Run;
 use crate::verbs::{RequestTarget, StepContext, StepFailure, StepResult, StepVerb};
 
@@ -35,6 +36,10 @@ pub struct Request {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "AnyValue")]
     pub body: Option<Value>,
+    /// The program that sends the request, such as curl. The default is kubectl.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(regex(pattern = "^[ -~]*$"))]
+    pub user_agent: Option<String>,
 }
 
 /// An HTTP method.
@@ -152,6 +157,7 @@ impl StepVerb for Request {
             }
             let client = step.client(run)?.with_managed_fields();
             let body = self.with_versions(&client).await?;
+            let client = client.with_user_agent(self.user_agent.as_deref().unwrap_or(KUBECTL));
             let content_type = self.patch_type.map_or("application/json", RequestPatch::content_type);
             let sent =
                 client.raw_with_content_type(self.method.method(), &self.path, body, content_type).await;
@@ -218,7 +224,8 @@ mod tests {
 
     #[track_caller]
     fn check(method: RequestMethod, path: &str, allowed: &[&str], expected: bool) {
-        let request = Request { method, path: path.to_owned(), patch_type: None, body: None };
+        let request =
+            Request { method, path: path.to_owned(), patch_type: None, body: None, user_agent: None };
         let step = Step { request: Some(request), ..Step::default() };
         assert_eq!(step.is_allowed(allowed), expected, "{path} {allowed:?}");
     }

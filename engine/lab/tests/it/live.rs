@@ -71,7 +71,9 @@ fn an_exported_session_gets_the_same_points() {
     let commands: Vec<Value> =
         submission.steps.iter().map(|step| serde_json::to_value(step).unwrap()).collect();
     assert!(
-        commands.iter().any(|step| step["etcdctl"] == r#"put -- note "the leader \"died\"""#),
+        commands.iter().any(|step| step["etcdctl"]
+            .as_str()
+            .is_some_and(|line| line.ends_with(r#" -- note "the leader \"died\"""#))),
         "{commands:?}"
     );
     let replayed = replayed(&lab, &submission, 3);

@@ -11,6 +11,7 @@ mod live;
 mod nodes;
 mod raft;
 mod random_play;
+mod replay;
 mod store;
 mod templates;
 mod timing;

@@ -6,18 +6,25 @@ use std::time::Duration;
 use http::Method;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::Client;
-use labkit_cluster::etcd::{DeleteRangeRequest, PutRequest};
+use labkit_cluster::etcd::{DeleteRangeRequest, PutRequest, RangeRequest};
 use labkit_lab::duration::LabDuration;
-use labkit_lab::{GradeOptions, LabFolder, Report, Session, Submission, grade};
+use labkit_lab::{LabFolder, Report, Session, Submission};
 use labkit_sim::{Pace, Rng, Seed, run};
 use rand::seq::SliceRandom;
 use rand::{Rng as _, RngCore};
 use serde_json::{Value, json};
 
 use crate::labs;
+use crate::replay::{grade_file, open, put_if_unchanged, write};
 
 /// Without `LABKIT_PLAYS`, only every eighth lab of the course is run.
 const SAMPLE_STEP: usize = 8;
+
+/// Every seventh run has a break, which is longer than Events are kept. The first of them, which is always run, is in a
+/// lab that is fast to simulate.
+const BREAK_STEP: u64 = 7;
+const FIRST_BREAK: u64 = 5;
+const BREAK: Duration = Duration::from_secs(70 * 60);
 
 #[test]
 fn a_submission_gets_the_same_points_as_the_live_lab() {
@@ -26,14 +33,14 @@ fn a_submission_gets_the_same_points_as_the_live_lab() {
     let plays: Vec<u64> = match (only, setting("LABKIT_PLAYS")) {
         (Some(play), _) => vec![play],
         (None, Some(count)) => (0..count).collect(),
-        (None, None) => (0..labs.len() as u64).step_by(SAMPLE_STEP).collect(),
+        (None, None) => (0..labs.len() as u64).step_by(SAMPLE_STEP).chain([FIRST_BREAK]).collect(),
     };
     let (mut differing, mut earned) = (Vec::new(), 0);
     for &play in &plays {
         let lab = &labs[usize::try_from(play).unwrap() % labs.len()];
         let (live, submission) = played(lab, play);
-        let options = GradeOptions { seed: play + 1000, ..GradeOptions::default() };
-        let graded = grade(lab, &submission, &options);
+        let graded =
+            grade_file(lab, &submission.with_shorter_pauses().unwrap_or(submission.clone()), play + 1000);
         eprintln!("play {play} of {}: {:?}", lab.lab.metadata.name, verdicts(&live));
         earned += u32::from(live.points > 0);
         if verdicts(&live) != verdicts(&graded) {
@@ -67,10 +74,12 @@ fn played(lab: &LabFolder, play: u64) -> (Report, Submission) {
             let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
             let session = Session::start(lab, cluster, play).await;
             let mut student = Student { rng: Seed(play).stream("student"), session };
-            for _ in 0..student.rng.gen_range(5..40) {
+            let actions = student.rng.gen_range(5..40);
+            let break_after = (play % BREAK_STEP == FIRST_BREAK).then(|| student.rng.gen_range(0..actions));
+            for action in 0..actions {
                 student.act().await;
-                let pause = student.rng.gen_range(0..5_000);
-                tokio::time::sleep(Duration::from_millis(pause)).await;
+                let pause = Duration::from_millis(student.rng.gen_range(0..5_000));
+                tokio::time::sleep(if break_after == Some(action) { BREAK } else { pause }).await;
             }
             (student.session.check().await, student.session.export().await)
         }
@@ -92,7 +101,7 @@ impl Student {
     }
 
     async fn act(&mut self) {
-        match self.rng.gen_range(0..16) {
+        match self.rng.gen_range(0..20) {
             0..=2 => self.create().await,
             3 => self.delete_a_pod().await,
             4 => self.change().await,
@@ -108,6 +117,9 @@ impl Student {
             }
             10..=13 => self.answer().await,
             14 => drop(self.session.check().await),
+            15..=16 => self.use_a_shell().await,
+            17 => self.try_a_deletion().await,
+            18 => self.run_a_transaction().await,
             _ if self.rng.gen_bool(0.3) => drop(self.session.next().await),
             _ => drop(self.session.hint()),
         }
@@ -162,6 +174,44 @@ impl Student {
             (Method::DELETE, path, None)
         };
         drop(client.raw(method, &path, body).await);
+    }
+
+    /// Sends a deletion as a dry run, in either of the two ways.
+    async fn try_a_deletion(&mut self) {
+        let Some(client) = self.client() else { return };
+        let Some(name) = self.some_pod(&client).await else { return };
+        let options = json!({"apiVersion": "v1", "kind": "DeleteOptions", "dryRun": ["All"]});
+        let (query, body) = if self.rng.gen_bool(0.5) { ("?dryRun=All", None) } else { ("", Some(options)) };
+        drop(
+            client.raw(Method::DELETE, &format!("/api/v1/namespaces/default/pods/{name}{query}"), body).await,
+        );
+    }
+
+    /// Types into a shell in a pod. Some of the commands stop its container or change what it serves.
+    async fn use_a_shell(&mut self) {
+        let Some(client) = self.client().filter(|_| self.allows("create")) else { return };
+        let Some(name) = self.some_pod(&client).await else { return };
+        let target = format!("{name}/exec?command=sh&stdin=true&tty={}", self.rng.gen_bool(0.5));
+        let Some(shell) = open(&client, &target).await else { return };
+        let lines: [&[u8]; 5] =
+            [b"kill 1\n", b"rm -r /usr/share/nginx\n", b"sleep 3\n", b"echo \xff > /tmp/a\n", b"exit\n"];
+        for _ in 0..self.rng.gen_range(1..4) {
+            write(&shell, lines.choose(&mut self.rng).unwrap()).await;
+            tokio::time::sleep(Duration::from_millis(self.rng.gen_range(1..2_000))).await;
+        }
+    }
+
+    /// Reads a key, and writes it if it is unchanged. Sometimes the transaction has a wrong revision.
+    async fn run_a_transaction(&mut self) {
+        if !self.allows("etcdctl") {
+            return;
+        }
+        let etcdctl = self.session.cluster().etcd_client("etcdctl");
+        let key = *["note", "color", "report"].choose(&mut self.rng).unwrap();
+        let Ok(read) = etcdctl.range(RangeRequest::key(key)).await else { return };
+        let revision =
+            read.kvs.first().map_or(0, |found| found.mod_revision) + i64::from(self.rng.gen_bool(0.3));
+        drop(etcdctl.txn(put_if_unchanged(key, key, revision)).await);
     }
 
     async fn change(&mut self) {

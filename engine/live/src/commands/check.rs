@@ -1,11 +1,11 @@
 //! `labkit check`: checks the running lab and explains what is still missing.
 
-use labkit_lab::{Text, Verdict, text};
+use labkit_lab::{Language, Text, Verdict, text};
 
 use super::exam;
 use crate::failure::Outcome;
 use crate::layout::{NO_BREAK, pad};
-use crate::protocol::replies::{CheckResults, CheckView, Question};
+use crate::protocol::replies::{CheckResults, CheckView, LostPoints, Question};
 use crate::protocol::{Client, Request};
 use crate::screen::{Localize, Screen, Style};
 
@@ -45,6 +45,14 @@ pub(super) fn page(screen: &Screen, checked: &CheckResults, detail: Detail) -> V
     page.extend(questions);
     page.extend(bugs(screen, checked));
     page.push(String::new());
+    if !checked.lost.is_empty() {
+        page.extend(lost_points(screen, &checked.lost));
+        // The lab is not done if its points would not count.
+        if checked.current_task.is_none() {
+            return page;
+        }
+        page.push(String::new());
+    }
     page.extend(next(screen, checked));
     page
 }
@@ -110,6 +118,40 @@ pub fn points(screen: &Screen, checked: &CheckResults) -> String {
     let points = format!("{}/{}", checked.points, checked.points_max);
     let style = if checked.points == checked.points_max { Style::Green } else { Style::Yellow };
     format!("{} {}", screen.paint(style, &points), screen.localize(text!("points", "점")))
+}
+
+/// Explains the checks that get fewer points in grading than in the running lab, and how to earn the points.
+pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
+    let Some(first) = lost.first() else { return Vec::new() };
+    let mut lines = Vec::new();
+    for LostPoints { check, title, live, graded, actual, in_korean, .. } in lost {
+        let title = title.for_language(screen.language);
+        let actual = match (in_korean, screen.language) {
+            (Some(korean), Language::Ko) => &korean.actual,
+            _ => actual,
+        };
+        let text = text!(
+            "{title} ({check}) earned {live} points in the running lab, but earns {graded} in grading: {actual}",
+            "{title} ({check}): 실습할 때는 {live}점, 채점하면 {graded}점입니다. 이유: {actual}"
+        );
+        lines.extend(wrapped(screen, Style::Yellow, &text));
+    }
+    lines
+        .extend(first.failed_steps.iter().flat_map(|step| screen.wrap("  ", screen.paint(Style::Dim, step))));
+    let (task, left_out) = (first.check.split('/').next().unwrap_or_default(), first.left_out.join(", "));
+    let advice = if left_out.is_empty() {
+        text!(
+            "Run labkit reset --task {task} and redo the task. If the problem persists, send your instructor the output of labkit timeline.",
+            "과제를 다시 하세요: labkit reset --task {task}. 그래도 같으면 labkit timeline의 출력을 강사에게 보내세요."
+        )
+    } else {
+        text!(
+            "A submission for this lab cannot contain these actions: {left_out}. Run labkit reset --task {task} and redo the task without them.",
+            "이 실습의 제출물에 넣을 수 없는 동작이 있습니다: {left_out}. 이 동작 없이 과제를 다시 하세요: labkit reset --task {task}"
+        )
+    };
+    lines.extend(screen.wrap("", advice));
+    lines
 }
 
 /// Returns the panics of components. Each is a bug in labkit.

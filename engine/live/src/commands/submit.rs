@@ -1,9 +1,10 @@
 //! `labkit submit`: describes a submission that the host has stored.
 
-use labkit_lab::{Language, shell_quoted, text};
+use labkit_lab::{shell_quoted, text};
 
+use super::check::lost_points;
 use crate::layout::counted;
-use crate::protocol::replies::{ExportedSubmission, LostPoints};
+use crate::protocol::replies::ExportedSubmission;
 use crate::screen::{Screen, Style};
 
 /// Prints the content and the points of a submission. `out` is the value of `--out`, and `file` the stored file.
@@ -18,18 +19,13 @@ pub fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>,
         let left_out = left_out.join(", ");
         screen.print_prose(screen.paint(
             Style::Yellow,
-            text!(
-                "Omitted because this lab does not grade them: {left_out}.",
-                "이 실습의 채점에 쓰이지 않아 뺀 것: {left_out}."
-            ),
+            text!("Not included in the submission: {left_out}.", "제출물에 넣지 않은 동작: {left_out}."),
         ));
     }
     if let Some(exam) = &submitted.exam {
         return super::exam::print_submitted(screen, exam, submitted.tasks_left);
     }
-    for lost in &submitted.lost {
-        print_lost(screen, lost);
-    }
+    lost_points(screen, &submitted.lost).into_iter().for_each(|line| screen.print(line));
     print_points(
         screen,
         submitted,
@@ -70,27 +66,4 @@ fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str)
         );
         screen.print_prose(screen.paint(Style::Yellow, &text));
     }
-}
-
-/// Explains a check that gets fewer points in grading than in the running lab.
-fn print_lost(screen: &Screen, lost: &LostPoints) {
-    let (check, live, graded) = (&lost.check, lost.live, lost.graded);
-    let title = lost.title.for_language(screen.language);
-    let actual = match (&lost.in_korean, screen.language) {
-        (Some(korean), Language::Ko) => &korean.actual,
-        _ => &lost.actual,
-    };
-    let text = text!(
-        "{title} ({check}) earned {live} points in the running lab, but earns {graded} in grading: {actual}",
-        "{title} ({check}): 실습할 때는 {live}점, 채점하면 {graded}점입니다. 이유: {actual}"
-    );
-    screen.print_prose(screen.paint(Style::Yellow, &text));
-    for step in &lost.failed_steps {
-        screen.print_indented("  ", screen.paint(Style::Dim, step));
-    }
-    let next = text!(
-        "Redo that part and resubmit. Changes made inside a container with kubectl exec or cp are not replayed. If the problem persists, also send your instructor the output of labkit timeline.",
-        "그 부분을 다시 하고 다시 제출하세요. kubectl exec나 cp로 컨테이너 안을 바꾼 것은 채점할 때 반복되지 않습니다. 그래도 같으면 labkit timeline의 출력을 함께 강사에게 보내세요."
-    );
-    screen.print_prose(screen.paint(Style::Dim, &next));
 }

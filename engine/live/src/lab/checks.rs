@@ -58,6 +58,7 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         is_new_task,
         bugs: report.bugs,
         exam: live.exam(),
+        lost: Vec::new(),
     }
 }
 

@@ -3,6 +3,7 @@
 mod checks;
 mod exam;
 mod faults;
+mod replay;
 mod reset;
 mod submit;
 mod targets;
@@ -57,6 +58,10 @@ struct State {
     shown_task: usize,
     /// The session's count of changes at the last successful write of the journal.
     saved: Option<u64>,
+    /// Points that a replay has confirmed.
+    replayed_points: u32,
+    /// Number of the session's omissions that the student has been warned about.
+    reported_omissions: usize,
 }
 
 /// Receives the replies that precede the result of a request.

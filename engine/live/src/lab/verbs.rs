@@ -7,7 +7,7 @@ use labkit_lab::steps::Raft;
 use labkit_lab::text;
 use serde_json::{Value, json};
 
-use super::{Events, LiveLab, checks, exam, faults, submit};
+use super::{Events, LiveLab, checks, exam, faults, replay, submit};
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
 use crate::inspection;
@@ -20,13 +20,20 @@ const PROGRESS_MESSAGES: u32 = 50;
 
 pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>) -> Result<Value, Failure> {
     let session = &live.session;
+    if matches!(request, Request::Check {} | Request::Next {} | Request::Answer { .. }) {
+        for warning in replay::new_omissions(live) {
+            events(Reply::Warning(warning.for_language(live.options.language).to_owned()));
+        }
+    }
     exam::permit(live, &request)?;
     Ok(match request {
         Request::Status {} => json!(status(live).await),
-        Request::Check {} => json!(checks::check_for_student(live).await?),
+        Request::Check {} => {
+            json!(replay::with_lost_points(live, checks::check_for_student(live).await?).await?)
+        }
         Request::CheckOnChange { after } => json!(checks::check_on_change(live, after).await?),
         Request::Hint {} => json!(checks::hint(live).await),
-        Request::Next {} => json!(checks::next(live).await?),
+        Request::Next {} => json!(replay::with_lost_points(live, checks::next(live).await?).await?),
         Request::Answer { id, value } => json!(checks::answer(live, &id, value).await?),
         Request::Fault { fault } => json!(faults::inject(live, fault).await?),
         Request::Faults {} => {

@@ -124,6 +124,9 @@ pub struct CheckResults {
     pub bugs: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
+    /// Checks that would get fewer points in grading, because the submission leaves out an action.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost: Vec<LostPoints>,
 }
 
 impl CheckResults {
@@ -298,7 +301,7 @@ pub struct ExportedSubmission {
     /// student's name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub points_of_others: Option<u32>,
-    /// Steps that the lab's submissions may not contain: how often each verb was left out.
+    /// Verbs that the lab does not allow, and actions that could not be recorded, with the number of each.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub left_out: BTreeMap<String, usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -324,4 +327,7 @@ pub struct LostPoints {
     /// Steps that succeeded in the running lab but failed in grading, with the error.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub failed_steps: Vec<String>,
+    /// Verbs and actions that the submission leaves out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub left_out: Vec<String>,
 }

@@ -4,6 +4,7 @@ mod exam;
 mod explain;
 mod faults;
 mod no_io;
+mod replay;
 mod reset;
 mod student;
 mod tasks;

@@ -400,6 +400,7 @@ mod tests {
             is_new_task: false,
             bugs: Vec::new(),
             exam: None,
+            lost: Vec::new(),
         };
         CheckUpdate { change_count: 1, took_ms: 1, paused: false, checked }
     }

@@ -1,0 +1,74 @@
+//! Forwards the messages between a client and a process, and shows the client's input to a recorder.
+
+use std::sync::Mutex;
+
+use labkit_cluster::client::{Input, Output, ServerSession, Session};
+use labkit_sim::Component;
+
+/// Keys that make a terminal pass on its input: Ctrl-C, Ctrl-D, and Enter.
+const FINAL_KEYS: [u8; 4] = [0x03, 0x04, b'\n', b'\r'];
+
+/// Turns the input of a session into steps.
+pub(super) trait InputRecorder: Send + 'static {
+    /// `has_more` is set if further input has already arrived.
+    fn receive(&mut self, input: &Input, has_more: bool);
+
+    /// `is_interrupted` is set if the client left before the process ended.
+    fn end(&mut self, is_interrupted: bool);
+}
+
+/// Whether the process in a terminal receives any of these keys now.
+pub(super) fn has_final_key(keys: &[u8]) -> bool {
+    keys.iter().any(|key| FINAL_KEYS.contains(key))
+}
+
+/// Replaces the carriage return of the Enter key by a line feed, which a terminal treats in the same way.
+pub(super) fn with_line_feeds(keys: Vec<u8>) -> Vec<u8> {
+    keys.into_iter().map(|key| if key == b'\r' { b'\n' } else { key }).collect()
+}
+
+/// Returns a session that the client uses instead of `process`.
+pub(super) fn record_input(
+    component: &Component,
+    recorder: Box<dyn InputRecorder>,
+    process: Session,
+) -> Session {
+    let (client, served) = Session::pair();
+    component.spawn(forward(recorder, served, process));
+    client
+}
+
+async fn forward(recorder: Box<dyn InputRecorder>, client: ServerSession, process: Session) {
+    let recorder = Mutex::new(recorder);
+    let locked = || recorder.lock().expect("the lock is not poisoned");
+    let (mut typed, mut printed) = (client.input, process.output);
+    let receiving = async {
+        while let Some(input) = typed.recv().await {
+            locked().receive(&input, !typed.is_empty());
+            if process.input.send(input).await.is_err() {
+                // The process has ended, and its output follows.
+                std::future::pending::<()>().await;
+            }
+        }
+    };
+    let sending = async {
+        while let Some(output) = printed.recv().await {
+            let is_end = matches!(output, Output::End(_));
+            if is_end {
+                locked().end(false);
+            }
+            if client.output.send(output).await.is_err() || is_end {
+                return is_end;
+            }
+        }
+        false
+    };
+    let has_ended = tokio::select! {
+        biased;
+        has_ended = sending => has_ended,
+        () = receiving => false,
+    };
+    if !has_ended {
+        locked().end(true);
+    }
+}

@@ -1,0 +1,104 @@
+//! Events that have expired or were deleted. The cluster keeps an Event for an hour, but checks see all Events of a run.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use labkit_api::{FieldSelector, LabelSelector};
+use labkit_cluster::etcd::{Client, KeyValue, WatchFilter, WatchRequest};
+use serde_json::{Value, json};
+
+use crate::objects::ObjectRef;
+
+const PREFIX: &str = "/registry/events/";
+
+/// The second API version of Events, and the fields that it renames.
+const EVENTS_V1: &str = "events.k8s.io/v1";
+const RENAMED_FIELDS: [(&str, &str); 7] = [
+    ("involvedObject", "regarding"),
+    ("message", "note"),
+    ("reportingComponent", "reportingController"),
+    ("source", "deprecatedSource"),
+    ("count", "deprecatedCount"),
+    ("firstTimestamp", "deprecatedFirstTimestamp"),
+    ("lastTimestamp", "deprecatedLastTimestamp"),
+];
+
+/// Time to wait if etcd is unavailable.
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+
+/// The last state of each removed Event, by the revision of its creation. Clones share them.
+#[derive(Debug, Clone, Default)]
+pub(super) struct RemovedEvents(Arc<Mutex<BTreeMap<i64, Value>>>);
+
+impl RemovedEvents {
+    /// Collects the Events that are removed from etcd, until the future is dropped.
+    pub async fn collect(self, etcd: Client) {
+        let filters = vec![WatchFilter::NoPut];
+        let mut request = WatchRequest { prev_kv: true, filters, ..WatchRequest::prefix(PREFIX) };
+        loop {
+            if let Ok(mut watch) = etcd.watch(request.clone()).await {
+                while let Some(Ok(response)) = watch.next().await {
+                    let removed = response.events.iter().filter_map(|event| event.prev_kv.as_ref());
+                    self.locked().extend(removed.filter_map(parse));
+                    // A watch ends only if its next revision was compacted.
+                    request.start_revision = response.compact_revision;
+                }
+            }
+            tokio::time::sleep(RETRY_DELAY).await;
+        }
+    }
+
+    /// Returns the removed Events that a reference selects, oldest first.
+    pub fn matching(&self, wanted: &ObjectRef) -> Vec<Value> {
+        let fields = FieldSelector::parse(wanted.field_selector.as_deref().unwrap_or_default());
+        let labels = LabelSelector::parse(wanted.label_selector.as_deref().unwrap_or_default());
+        let ("Event", Ok(fields), Ok(labels)) = (wanted.kind.as_str(), fields, labels) else {
+            return Vec::new();
+        };
+        let namespace = wanted.namespace.as_deref().unwrap_or("default");
+        let is_wanted = |event: &&Value| {
+            let metadata = &event["metadata"];
+            (wanted.all_namespaces || metadata["namespace"] == namespace)
+                && wanted.name.as_ref().is_none_or(|name| metadata["name"] == *name)
+                && fields.matches(|path| Some(field(event, path).to_owned()))
+                && labels.matches(&serde_json::from_value(metadata["labels"].clone()).unwrap_or_default())
+        };
+        let version = wanted.api_version.as_deref().unwrap_or("v1");
+        self.locked().values().filter(is_wanted).map(|event| in_version(event.clone(), version)).collect()
+    }
+
+    fn locked(&self) -> MutexGuard<'_, BTreeMap<i64, Value>> {
+        self.0.lock().expect("the lock is not poisoned")
+    }
+}
+
+fn parse(stored: &KeyValue) -> Option<(i64, Value)> {
+    let event: Value = serde_json::from_slice(&stored.value).ok()?;
+    event["metadata"].is_object().then_some((stored.create_revision, event))
+}
+
+/// The value of a field in a field selector. `path` may have the names of either API version.
+fn field<'a>(event: &'a Value, path: &str) -> &'a str {
+    let value = match path {
+        "source" => event.pointer("/source/component").unwrap_or(&event["reportingComponent"]),
+        path => path.split('.').fold(event, |value, name| &value[stored_name(name)]),
+    };
+    value.as_str().unwrap_or_default()
+}
+
+fn stored_name(name: &str) -> &str {
+    RENAMED_FIELDS.iter().find(|(_, new)| *new == name).map_or(name, |(old, _)| old)
+}
+
+fn in_version(mut event: Value, api_version: &str) -> Value {
+    event["apiVersion"] = json!(api_version);
+    event["kind"] = json!("Event");
+    if let Some(fields) = event.as_object_mut().filter(|_| api_version == EVENTS_V1) {
+        for (old, new) in RENAMED_FIELDS {
+            let value = fields.shift_remove(old);
+            fields.extend(value.map(|value| (new.to_owned(), value)));
+        }
+    }
+    event
+}

@@ -1,0 +1,120 @@
+//! Grades the work in a running lab as the instructor will, and reports work that a submission cannot contain.
+
+use labkit_lab::{
+    CheckReport, FILE_BYTES_MAX, GradeOptions, Language, MemoryFiles, Omission, Report, Submission, Text,
+    load_submission, render_plain, text,
+};
+
+use super::LiveLab;
+use crate::failure::Failure;
+use crate::protocol::replies::{CheckResults, LostPoints};
+
+/// Maximum number of failed steps, and of actions that were left out, in a reply.
+const EXAMPLES_MAX: usize = 3;
+
+/// A submission with its result.
+pub(super) struct Replay {
+    pub submission: Submission,
+    /// The submission as a file.
+    pub text: String,
+    pub graded: Report,
+    pub lost: Vec<LostPoints>,
+}
+
+/// Exports the work so far and grades it. Long pauses are shortened, unless that loses points.
+pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
+    let shown = live.session.check().await;
+    let mut submission = live.session.export().await;
+    if let Some(played) = &mut submission.played {
+        played.student.clone_from(&live.options.student);
+    }
+    // An exam has no checks that could show a loss.
+    if let Some(brief) = submission.with_shorter_pauses().filter(|_| live.exam().is_none()) {
+        let replay = compare(live, &shown, brief).await?;
+        if replay.lost.is_empty() {
+            return Ok(replay);
+        }
+    }
+    compare(live, &shown, submission).await
+}
+
+async fn compare(live: &LiveLab, shown: &Report, submission: Submission) -> Result<Replay, Failure> {
+    let text = submission.to_yaml();
+    let graded = grade_text(live, &text, live.options.variants).await?;
+    let lost = lost_points(shown, &graded, left_out(live));
+    Ok(Replay { submission, text, graded, lost })
+}
+
+/// Grades the submission as `labkit run` does.
+pub(super) async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Failure> {
+    let files = MemoryFiles([("submission.yaml".to_owned(), text.as_bytes().to_vec())].into());
+    let submission = load_submission(&files, "", &live.options.lab.lab).map_err(|problems| {
+        Failure::bug(format!("the submission: {}", render_plain(&problems, Language::En)))
+    })?;
+    live.host
+        .grade(live.options.lab.clone(), submission, GradeOptions { seed, ..GradeOptions::default() })
+        .await
+}
+
+/// Adds the checks that would lose points in grading. This takes a replay, so it is done only if the submission leaves
+/// out an action, and only once for the same points.
+pub(super) async fn with_lost_points(live: &LiveLab, checked: CheckResults) -> Result<CheckResults, Failure> {
+    if checked.points == live.state().replayed_points || left_out(live).is_empty() {
+        return Ok(checked);
+    }
+    let lost = replay(live).await?.lost;
+    if lost.is_empty() {
+        live.state().replayed_points = checked.points;
+    }
+    Ok(CheckResults { lost, ..checked })
+}
+
+/// Some of the actions that the submission leaves out. Fast-forwards are not listed, because the times of the steps
+/// include them.
+fn left_out(live: &LiveLab) -> Vec<String> {
+    live.session.left_out().into_keys().filter(|action| action != "fastForward").take(EXAMPLES_MAX).collect()
+}
+
+/// Returns a warning for each action that could not be recorded since the last call.
+pub(super) fn new_omissions(live: &LiveLab) -> Vec<Text> {
+    let omissions = live.session.omissions();
+    let reported = std::mem::replace(&mut live.state().reported_omissions, omissions.len());
+    omissions.iter().skip(reported).take(EXAMPLES_MAX).map(warning).collect()
+}
+
+fn warning(Omission { action, is_too_large, .. }: &Omission) -> Text {
+    let limit = FILE_BYTES_MAX >> 20;
+    if *is_too_large {
+        text!(
+            "not recorded, because a submission is limited to {limit} MiB and 10,000 steps: {action}. If your solution depends on it, run labkit reset --task and redo the task with less data",
+            "제출물은 {limit} MiB, 단계 10,000개까지여서 기록하지 못했습니다: {action}. 풀이에 필요한 동작이라면 labkit reset --task를 실행한 뒤 데이터를 줄여 과제를 다시 하세요"
+        )
+    } else {
+        text!(
+            "not recorded, because grading cannot repeat it: {action}. If your solution depends on it, use kubectl apply or kubectl exec instead",
+            "채점할 때 다시 실행할 수 없어 기록하지 않았습니다: {action}. 풀이에 필요한 동작이라면 kubectl apply나 kubectl exec를 대신 쓰세요"
+        )
+    }
+}
+
+/// Returns the checks that got more points in the running lab.
+fn lost_points(live: &Report, graded: &Report, left_out: Vec<String>) -> Vec<LostPoints> {
+    let failed = graded.steps.iter().filter_map(|step| {
+        let error = step.error.as_ref()?;
+        Some(format!("{}: {error}", step.command))
+    });
+    let failed_steps: Vec<String> = failed.take(EXAMPLES_MAX).collect();
+    let pairs = live.checks().zip(graded.checks());
+    let less = pairs.filter(|((_, live), (_, graded))| graded.points < live.points);
+    less.map(|((task, live), (_, graded)): ((&str, &CheckReport), (&str, &CheckReport))| LostPoints {
+        check: format!("{task}/{}", live.id),
+        title: live.title.clone(),
+        live: live.points,
+        graded: graded.points,
+        actual: graded.actual.clone(),
+        in_korean: graded.in_korean.clone(),
+        failed_steps: failed_steps.clone(),
+        left_out: left_out.clone(),
+    })
+    .collect()
+}
