@@ -105,7 +105,7 @@ impl Follower {
             // The request directly follows this record in the trace.
             Ok(Some(step)) => self.recorder.record_step(request.at, request.id - 1, step),
             Ok(None) => {}
-            Err(action) => self.recorder.record_unsupported(action),
+            Err(action) => self.recorder.record_unsupported(&action),
         }
         true
     }

@@ -60,6 +60,8 @@ pub struct Omission {
     /// Whether the step did not fit into the submission. Otherwise no step can express the action.
     pub is_too_large: bool,
     pub count: usize,
+    /// Index of the task in which the action first occurred.
+    pub task: usize,
 }
 
 /// Maximum number of different omissions that are listed, and of the characters that describe each.
@@ -127,7 +129,7 @@ impl Recorder {
                 Some(_) => "input to a container".to_owned(),
                 None => step.command().lines().next().unwrap_or_default().to_owned(),
             };
-            return self.record_omission(Omission { action, is_too_large: true, count: 1 });
+            return self.omit(&action, true);
         }
         {
             let mut recording = self.locked();
@@ -139,12 +141,17 @@ impl Recorder {
     }
 
     /// Counts an action that cannot be expressed as a step.
-    fn record_unsupported(&self, action: String) {
-        self.record_omission(Omission { action, is_too_large: false, count: 1 });
+    fn record_unsupported(&self, action: &str) {
+        self.omit(action, false);
     }
 
-    pub fn record_omission(&self, omission: Omission) {
-        let new = Omission { action: omission.action.chars().take(ACTION_LENGTH_MAX).collect(), ..omission };
+    fn omit(&self, action: &str, is_too_large: bool) {
+        let (action, task) =
+            (action.chars().take(ACTION_LENGTH_MAX).collect(), self.locked().tasks.len().saturating_sub(1));
+        self.record_omission(Omission { action, is_too_large, count: 1, task });
+    }
+
+    pub fn record_omission(&self, new: Omission) {
         {
             let omissions = &mut self.locked().omissions;
             match omissions.iter().position(|known| known.action == new.action) {

@@ -46,7 +46,8 @@ impl Snapshot {
         let (began, end) = (self.tasks[index], self.ends.get(index).copied().flatten());
         self.ends.truncate(index);
         self.at_ms = began;
-        let mut steps = self.steps.split_off(self.steps.partition_point(|step| step.at_ms < began));
+        let mut steps = self.steps.split_off(self.steps.partition_point(|step| step.task < Some(index)));
+        self.omissions.retain(|omission| omission.task < index);
         steps.retain(|step| end.is_none_or(|end| step.at_ms <= end.at_ms));
         steps.iter_mut().for_each(|step| step.at_ms -= began);
         let is_earlier = |id: &String| lab.tasks[..index].iter().any(|task| lab.asks(task, id));
@@ -140,7 +141,7 @@ impl Session {
         let began = self.inner.run.now();
         let at = |at_ms: u64| began + Duration::from_millis(at_ms);
         let end_ms = work.end.map(|end| end.lasted_ms);
-        for (index, RecordedStep { at_ms, step }) in work.steps.iter().enumerate() {
+        for (index, RecordedStep { at_ms, step, .. }) in work.steps.iter().enumerate() {
             self.sleep_until(at(*at_ms)).await;
             let next_ms = work.steps.get(index + 1).map(|next| next.at_ms).or(end_ms).unwrap_or(*at_ms);
             if let Err(error) = self.repeat(step, Duration::from_millis(next_ms - at_ms)).await {

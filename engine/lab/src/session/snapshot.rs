@@ -13,7 +13,7 @@ use super::reset::LaterWork;
 use super::{AcceptedAnswer, Effort, Session};
 use crate::duration::millis;
 use crate::exam::ExamAttempt;
-use crate::export::{Omission, Recording, TaskRecord};
+use crate::export::{Omission, Recording};
 use crate::play::{StepProgress, perform};
 use crate::report::CheckReport;
 use crate::steps::Step;
@@ -62,7 +62,7 @@ pub struct Snapshot {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamAttempt>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    omissions: Vec<Omission>,
+    pub(super) omissions: Vec<Omission>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
@@ -76,6 +76,10 @@ pub(super) struct RecordedEnd {
 #[serde(rename_all = "camelCase")]
 pub(super) struct RecordedStep {
     pub at_ms: u64,
+    /// Index of the task, which the time does not determine while the clock is stopped. Snapshots of older versions do
+    /// not have it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub task: Option<usize>,
     pub step: Step,
 }
 
@@ -101,10 +105,8 @@ impl Session {
         let began = tasks.first().map_or(Duration::ZERO, |task| task.began);
         let since = |at: Duration| millis(at.saturating_sub(began));
         let recorded = |((at, step), order): ((Duration, Step), (Duration, RecordId))| {
-            // A step at the time when a task began would be restored in that task, even if it ended the task before.
-            let is_before =
-                |task: &TaskRecord| since(task.began) == since(at) && order < (task.began, task.after);
-            RecordedStep { at_ms: since(at).saturating_sub(tasks.iter().any(is_before).into()), step }
+            let task = tasks.iter().rposition(|task| (task.began, task.after) <= order).or(Some(0));
+            RecordedStep { at_ms: since(at), task, step }
         };
         let state = self.locked();
         Snapshot {
@@ -173,22 +175,22 @@ impl Session {
         };
         let last_task = self.lab().tasks.len();
         let tasks = snapshot.tasks.iter().enumerate().skip(1).take(last_task.saturating_sub(1));
-        let tasks = tasks.map(|(index, at_ms)| (*at_ms, ReplayEvent::Task(index)));
-        let ends = (0..snapshot.tasks.len()).filter_map(|index| match snapshot.ends.get(index) {
-            Some(end) => end.map(|end| (end.at_ms, ReplayEvent::End(end.done))),
-            None => snapshot.tasks.get(index + 1).map(|next| (*next, ReplayEvent::End(true))),
+        let tasks = tasks.map(|(index, at_ms)| (*at_ms, index, ReplayEvent::Task(index)));
+        let steps = snapshot.steps.iter().map(|done| {
+            (done.at_ms, done.task.unwrap_or(usize::MAX), ReplayEvent::Step(Box::new(done.step.clone())))
         });
-        let steps =
-            snapshot.steps.iter().map(|done| (done.at_ms, ReplayEvent::Step(Box::new(done.step.clone()))));
-        // The sort is stable. Events at the same time keep this order: a task ends, the next one begins, and its steps
-        // run.
-        let mut all: Vec<(u64, ReplayEvent)> = ends.chain(tasks).chain(steps).collect();
-        all.sort_by_key(|(at_ms, _)| *at_ms);
+        let ends = (0..snapshot.tasks.len()).filter_map(|index| match snapshot.ends.get(index) {
+            Some(end) => end.map(|end| (end.at_ms, index, ReplayEvent::End(end.done))),
+            None => snapshot.tasks.get(index + 1).map(|next| (*next, index, ReplayEvent::End(true))),
+        });
+        // The sort is stable. Events of one task at the same time keep this order: it begins, its steps run, it ends.
+        let mut all: Vec<(u64, usize, ReplayEvent)> = tasks.chain(steps).chain(ends).collect();
+        all.sort_by_key(|(at_ms, task, _)| (*at_ms, *task));
         let mut errors = Vec::new();
         let mut all = all.into_iter().peekable();
-        while let Some((at_ms, next)) = all.next() {
+        while let Some((at_ms, _, next)) = all.next() {
             self.sleep_until(time_of(at_ms)).await;
-            let following = all.peek().map_or(snapshot.at_ms, |(at_ms, _)| *at_ms);
+            let following = all.peek().map_or(snapshot.at_ms, |(at_ms, ..)| *at_ms);
             let timeout = Duration::from_millis(following.saturating_sub(at_ms));
             match next {
                 ReplayEvent::End(done) => self.inner.recorder.end_task(run.now(), done),

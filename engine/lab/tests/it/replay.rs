@@ -328,22 +328,23 @@ fn a_task_that_ends_while_the_clock_is_stopped_keeps_its_last_step() {
             format!("{{id: c, title: {{en: c}}, points: 1, etcd: {{keys: [{{key: {key}, value: x}}]}}}}");
         format!("\n  - id: {key}\n    checks: [{check}]")
     };
-    let lab = crate::lab_from_yaml("{etcd: {members: 1}}", " []", &(task("a") + &task("b")), " []");
-    let (submission, journal) = in_session(&lab, async |session| {
+    let lab = crate::lab_from_yaml("{etcd: {members: 1}}", " []", &["a", "b", "c"].map(task).concat(), " []");
+    let (submission, journal, before_second) = in_session(&lab, async |session| {
         wait(1).await;
         // Virtual time stands still as long as there is work to do.
-        for key in ["a", "b"] {
+        for key in ["a", "b", "c"] {
             session.cluster().etcd_client("etcdctl").put(PutRequest::new(key, "x")).await.unwrap();
             session.check().await;
         }
-        (session.export().await, session.snapshot(1))
+        (session.export().await, session.snapshot(1), session.snapshot_before_task(1, 1).unwrap())
     });
+    assert_eq!((before_second.steps().len(), before_second.later_steps().count()), (1, 1));
     let resubmitted = in_session(&lab, async |session| {
         session.restore(&journal).await;
         wait(1).await;
         session.export().await
     });
     for submission in [submission, resubmitted] {
-        assert_eq!(grade_file(&lab, &submission, 1).points, 2, "{}", submission.to_yaml());
+        assert_eq!(grade_file(&lab, &submission, 1).points, 3, "{}", submission.to_yaml());
     }
 }
