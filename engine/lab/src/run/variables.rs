@@ -145,7 +145,7 @@ impl Run {
 }
 
 fn evaluate(condition: &Condition, variables: &BTreeMap<String, Value>) -> Result<Value, String> {
-    condition.cel.expression().eval(variables).map_err(|error| error.to_string())
+    condition.cel.eval(variables).map_err(|error| error.to_string())
 }
 
 /// Evaluates a condition. Fails if the result is not a boolean.

@@ -85,7 +85,7 @@ struct Scope {
 
 impl Scope {
     fn evaluate(&self, source: &str) -> Option<Value> {
-        Cel::compile(source).ok()?.expression().eval(&self.variables).ok()
+        Cel::compile(source).ok()?.eval(&self.variables).ok()
     }
 
     fn is(&self, source: &str, wanted: bool) -> bool {

@@ -51,7 +51,7 @@ impl CheckVerb for CelCheck {
 impl CelCheck {
     fn judge(&self, variables: &Variables) -> CheckResult {
         let expected = self.0.cel.source();
-        let (holds, error) = match self.0.cel.expression().eval(variables) {
+        let (holds, error) = match self.0.cel.eval(variables) {
             Ok(Value::Bool(holds)) => (holds, None),
             Ok(other) => {
                 let error = format!("the expression evaluates to {other}, not true or false");
