@@ -1,6 +1,7 @@
 //! Tests every lab of the course as `labkit lint` does: start/ does not pass, the solution gets full marks, and each
 //! wrong solution fails exactly the checks that it names. With five or more seeds, as in `just soak`, every mutant of
-//! the solution must also lose points or be declared equivalent, and the same seed must give the same report.
+//! the solution must also lose points or be declared equivalent, the probes must find nothing, and the same seed must
+//! give the same report.
 
 use labkit_lab::{LabFolder, lint_lab, lint_without_mutants};
 use labkit_tests::chaos::seeds;
@@ -17,6 +18,7 @@ fn check_lab(lab: &LabFolder) {
     if lint_seeds > 0 {
         let survivors: Vec<&str> = result.survivors.iter().map(|survivor| survivor.mutant.as_str()).collect();
         assert_eq!(survivors, [""; 0], "{name}: mistakes that cost nothing, and are not declared equivalent");
+        assert_eq!(result.findings, [], "{name}: pauses that cost points, or shortcuts that earn some");
         assert!(result.mutants > 0 && result.mutants > 2 * result.equivalent.len() as u64, "{name}");
         the_same_seed_gives_the_same_report(lab);
     }

@@ -59,8 +59,8 @@ tasks:
         en: "Count the files that `labkit node master -- ls /etc/kubernetes/manifests` lists."
         ko: "`labkit node master -- ls /etc/kubernetes/manifests`가 출력한 줄을 세어 보세요."
       - afterFailed: restarted
-        en: "If you have already killed it, give the kubelet time to report the restart: labkit clock +15s"
-        ko: "이미 죽였다면 kubelet이 보고할 때까지 기다리세요: labkit clock +15s"
+        en: "If you have already killed it, give the kubelet time to restart it: labkit clock +15s"
+        ko: "이미 죽였다면 kubelet이 다시 시작해 줄 때까지 기다리세요: labkit clock +15s"
       - afterFailed: restarted
         en: "Deleting the pod does not stop the process. Kill the process itself: labkit fault kill apiServer"
         ko: "Pod를 지워도 프로그램은 끝나지 않습니다. 프로그램을 직접 죽이세요: labkit fault kill apiServer"
@@ -77,6 +77,5 @@ tasks:
         title: {en: "The API server was killed and is running again", ko: "API 서버가 죽었다가 다시 실행된다"}
         points: 5
         eventually: 60s
-        cel:
-          cel: "server != null && has(server.status.containerStatuses) && server.status.containerStatuses[0].restartCount > 0 && server.status.containerStatuses[0].ready"
-          objects: {server: {kind: Pod, namespace: kube-system, name: kube-apiserver-master}}
+        # The column after the name counts the restarts.
+        exec: {in: {node: master}, command: crictl ps --name kube-apiserver, output: {matches: 'Running +kube-apiserver +[1-9]'}}

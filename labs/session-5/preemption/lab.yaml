@@ -137,7 +137,7 @@ tasks:
         eventually: 30s
         cel:
           # The pods from before the incident had priority 0.
-          cel: "['payments', 'search', 'mail'].all(app, pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && p.spec.priority >= 1000))"
+          cel: "['payments', 'search', 'mail'].all(app, pods.exists(p, p.metadata.labels.app == app && has(p.metadata.ownerReferences) && has(p.spec.nodeName) && p.status.phase == 'Running' && p.spec.priority >= 1000))"
           objects: {pods: &pods {kind: Pod, labelSelector: "app in (payments, search, mail, test)"}}
       - id: waits
         title: {en: "The test pod has a higher priority than the others, but is waiting", ko: "test의 Pod가 우선순위가 더 높은데도 기다린다"}
@@ -145,5 +145,5 @@ tasks:
         after: [back]
         eventually: 30s
         cel:
-          cel: "pods.exists(p, p.metadata.labels.app == 'test' && p.status.phase == 'Pending' && p.spec.preemptionPolicy == 'Never' && pods.exists(other, other.status.phase == 'Running' && other.spec.priority < p.spec.priority))"
+          cel: "pods.exists(p, p.metadata.labels.app == 'test' && !has(p.spec.nodeName) && p.spec.preemptionPolicy == 'Never' && pods.exists(other, other.status.phase == 'Running' && other.spec.priority < p.spec.priority))"
           objects: {pods: *pods}

@@ -113,3 +113,7 @@ equivalent:
     because:
       en: A failed request leaves nothing behind, so no check can tell whether it was sent.
       ko: 실패한 요청은 아무것도 남기지 않으므로, 요청했는지 나중에 알 수 없습니다.
+  - mutants: [decoy.whole-again]
+    because:
+      en: Any Deployment with three ready pods shows that all components are running.
+      ko: Pod 세 개가 준비되기만 하면 어떤 Deployment든 모든 컴포넌트가 동작한다는 증거가 됩니다.
