@@ -1,7 +1,8 @@
 //! `trace`: checks that messages were sent in a given order.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use schemars::JsonSchema;
@@ -58,15 +59,42 @@ pub struct MessagePattern {
     pub fields: Option<Value>,
 }
 
+/// Time within which the API server adds the user of a token to a request's record.
+const AUTHENTICATION_MAX: Duration = Duration::from_secs(5);
+
 /// The search for the messages of a check.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 struct Search {
     matched: Vec<TimelineEntry>,
     dry_runs: BTreeSet<RecordId>,
 }
 
+/// The messages of a task so far.
+#[derive(Debug, Default)]
+struct Messages {
+    searched: Search,
+    /// Records whose user may not be known yet. Each evaluation reads them again.
+    recent: VecDeque<Record>,
+}
+
 impl TraceCheck {
-    fn add(&self, search: &mut Search, record: &Record) {
+    fn add(&self, Messages { searched, recent }: &mut Messages, record: &Record) {
+        let mut fields = self.order.iter().filter_map(|pattern| pattern.fields.as_ref());
+        if !fields.any(|fields| fields.get("user").is_some()) {
+            return self.advance(searched, record);
+        }
+        let settled = recent.partition_point(|old| old.at + AUTHENTICATION_MAX < record.at);
+        recent.drain(..settled).for_each(|old| self.advance(searched, &old));
+        recent.push_back(record.clone());
+    }
+
+    fn matched(&self, messages: &Messages) -> Vec<TimelineEntry> {
+        let mut search = messages.searched.clone();
+        messages.recent.iter().for_each(|record| self.advance(&mut search, record));
+        search.matched
+    }
+
+    fn advance(&self, search: &mut Search, record: &Record) {
         let Some(next) = self.order.get(search.matched.len()) else { return };
         if record.payload_as::<HttpRequest>().is_some_and(is_dry_run) {
             search.dry_runs.insert(record.id);
@@ -79,8 +107,8 @@ impl TraceCheck {
 impl CheckVerb for TraceCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let add = |search: &mut Search, record: &Record| self.add(search, record);
-            let matched = run.trace_folds().fold(self, add, |search| search.matched.clone());
+            let add = |messages: &mut Messages, record: &Record| self.add(messages, record);
+            let matched = run.trace_folds().fold(self, add, |messages| self.matched(messages));
             let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
             let held = u32::try_from(matched.len()).unwrap_or(total);
             let line = |entry: &TimelineEntry| format!("{} → {}: {}", entry.from, entry.to, entry.text);
@@ -136,5 +164,30 @@ impl MessagePattern {
             text.push_str(&format!(" {fields}"));
         }
         text
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use labkit_cluster::client::Caller;
+
+    use super::*;
+
+    #[test]
+    fn a_request_matches_if_its_user_becomes_known_after_an_evaluation() {
+        let check: TraceCheck = serde_yaml::from_str("order: [{fields: {user: robot}}]").unwrap();
+        let record = |id: RecordId, caller: &Caller| {
+            let request = http::Request::get("/api").extension(caller.clone()).body(Default::default());
+            let payload = Arc::new(HttpRequest::of(&request.unwrap(), "system:anonymous"));
+            let (from, to) = ("curl".into(), "apiServer/0".into());
+            Record { id, at: Duration::from_secs(60 * id), from, to, cause: None, payload }
+        };
+        let (mut messages, caller) = (Messages::default(), Caller::default());
+        check.add(&mut messages, &record(1, &caller));
+        assert!(check.matched(&messages).is_empty());
+        caller.set_user("robot");
+        assert_eq!(check.matched(&messages).len(), 1);
+        check.add(&mut messages, &record(2, &Caller::default()));
+        assert_eq!((check.matched(&messages).len(), messages.recent.len()), (1, 1));
     }
 }
