@@ -37,11 +37,13 @@ impl Secrets {
         if self.words.is_empty() {
             return result;
         }
-        // A number by itself is a value that was found. Masking it would show that it equals the variant.
-        let words = || self.words.iter().filter(|(word, _)| word.parse::<i64>().is_err());
-        let mask = |text: &str| {
-            words().fold(text.to_owned(), |text, (word, masked)| replace_word(&text, word, masked))
+        let mask_word = |text: String, (word, masked): &(String, String)| match word.parse::<i64>() {
+            // A number by itself is a value that was found, and masking it would show that it equals the variant. The
+            // key in a path such as `ports[port=8080]` comes from the check.
+            Ok(_) => text.replace(&format!("={word}]"), &format!("={masked}]")),
+            Err(_) => replace_word(&text, word, masked),
         };
+        let mask = |text: &str| self.words.iter().fold(text.to_owned(), mask_word);
         CheckResult {
             expected: Text::new(
                 "not shown, because it differs for each student",
@@ -70,4 +72,19 @@ fn words<'a>(pieces: &[Piece], secret: impl Fn(&str) -> Option<&'a Value>) -> Ve
         Some((format!("{before}{value}{after}"), format!("{before}{MASK}{after}")))
     };
     pieces.iter().enumerate().filter_map(word).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_number_is_masked_as_the_key_of_a_list_item() {
+        let check = json!({"resource": {"object": {"ports": [{"port": "${port}"}]}}});
+        let secrets = Secrets::of(&check, &[], &BTreeMap::from([("port".to_owned(), json!(8080))]));
+        let found = CheckResult::one(false, "", "ports[port=8080]: absent (port: 80); targetPort: 8080");
+        assert_eq!(secrets.hide(found).actual.en, "ports[port=***]: absent (port: 80); targetPort: 8080");
+    }
 }
