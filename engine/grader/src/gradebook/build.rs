@@ -22,7 +22,8 @@ impl Gradebook {
         for (index, lab) in labs.iter_mut().enumerate() {
             let own = rules.labs.get(&lab.class.lab).unwrap_or(&no_rules);
             (lab.weight, lab.due) = (own.weight.unwrap_or(1.0), own.due.as_ref().map(Zoned::timestamp));
-            let mut marker = Marker { lab, rules, own, without_time: 0, warnings: &mut warnings };
+            let mut marker =
+                Marker { lab, rules, own, without_time: 0, marked_late: Vec::new(), warnings: &mut warnings };
             rows.iter_mut().for_each(|row| marker.mark(&row.student.id, &mut row.grades[index]));
             marker.finish();
         }
@@ -78,6 +79,8 @@ struct Marker<'a> {
     own: &'a LabRules,
     /// Number of submissions that have a deadline but no time.
     without_time: usize,
+    /// The students whose penalty depends on Canvas's mark `LATE` alone.
+    marked_late: Vec<String>,
     warnings: &'a mut Vec<Text>,
 }
 
@@ -114,6 +117,10 @@ impl Marker<'_> {
             let is_canvas =
                 graded.source.as_ref().is_some_and(|source| source.platform == Some(Platform::Canvas));
             self.without_time += usize::from(due.is_some() && !is_canvas);
+            let is_overridden = exception.is_excused || exception.points.is_some();
+            if graded.is_marked_late() && late.percent_per_day > 0.0 && !is_overridden {
+                self.marked_late.push(graded.student.clone());
+            }
             // Canvas reports only that a submission is late, and knows nothing of an extension in the policy.
             return u32::from(graded.is_marked_late() && exception.due.is_none());
         };
@@ -141,6 +148,13 @@ impl Marker<'_> {
 
     fn finish(self) {
         let (lab, count) = (&self.lab.class.lab, self.without_time);
+        if !self.marked_late.is_empty() {
+            let students = self.marked_late.join(", ");
+            self.warnings.push(text!(
+                "{lab}: Canvas marks some submissions as late but reports no time ({students}); each counts as one day late, or as on time if the student has an extension. For the exact penalty, add an override with `submitted`",
+                "{lab}: Canvas가 지각으로 표시했지만 제출 시각은 없는 제출물이 있습니다({students}). 하루 지각으로 보고, 마감을 연장받은 학생은 제때 낸 것으로 봅니다. 정확히 감점하려면 조정에 `submitted`를 적으세요"
+            ));
+        }
         if count > 0 {
             self.warnings.push(text!(
                 "{lab}: submissions without a time count as on time ({count}); add the Moodle worksheet or the GitHub Classroom grades, or an override with `submitted`",

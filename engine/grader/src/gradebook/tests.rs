@@ -61,16 +61,22 @@ fn each_started_day_after_the_grace_period_costs_its_percentage() {
     check("", "Tuesday, 6 October 2026, 11:59 PM", 7.2);
     check("", "Wednesday, 7 October 2026, 12:00 AM", 6.4);
     check("", "2026-12-01 00:00", 6.0);
-    check("", "LATE", 7.2);
     assert_eq!(check("", "soon", 8.0)[0].en, "web: cannot read the submission time of 007: \"soon\"");
 }
 
 #[test]
+fn a_penalty_without_a_time_is_reported() {
+    for (overrides, score) in [("", 7.2), ("{student: 7, lab: web, due: 2026-10-07}", 8.0)] {
+        let warnings = check(overrides, "LATE", score);
+        assert!(warnings[0].en.contains("as late but reports no time (007)"), "{warnings:?}");
+    }
+}
+
+#[test]
 fn an_override_sets_the_points_the_deadline_or_the_time() {
-    check("{student: 7, lab: web, points: 9.5}", "LATE", 9.5);
+    assert!(check("{student: 7, lab: web, points: 9.5}", "LATE", 9.5).is_empty());
     check("{student: S@x, lab: web, due: 2026-10-07}", "2026-10-08 09:00", 7.2);
-    check("{student: 7, lab: web, due: 2026-10-07}", "LATE", 8.0);
-    check("{student: 7, lab: web, submitted: 2026-10-07 09:00}", "LATE", 6.4);
+    assert!(check("{student: 7, lab: web, submitted: 2026-10-07 09:00}", "LATE", 6.4).is_empty());
     let unused = check("{student: 8, lab: web, points: 1}", "2026-10-01 09:00", 8.0);
     assert!(unused[0].en.starts_with("web: the override for 8 has no effect"), "{unused:?}");
 }
