@@ -16,6 +16,7 @@ use labkit_lab::{Diagnostic, Text, text};
 use crate::download::{Download, Upload};
 use crate::gradebook::KnownLab;
 use crate::roster::Roster;
+use crate::submission_files::names::readable;
 
 /// The downloads of a course.
 #[derive(Debug, Default)]
@@ -53,13 +54,13 @@ impl CourseDownloads {
         let has_only_students = course.by_lab.is_empty()
             && count(|content| matches!(content, Content::Class(_))) == 0
             && count(|content| matches!(content, Content::OneStudent)) * 2 > others.len();
-        let (mut students, mut extras) = (Vec::new(), Vec::new());
+        let (mut students, mut extras, mut misplaced) = (Vec::new(), Vec::new(), Vec::new());
         for (content, entry) in others {
             match content {
                 Content::OneStudent => students.push(entry),
                 Content::Either(_) if has_only_students => students.push(entry),
                 Content::Class(download) | Content::Either(download) => {
-                    extras.extend(course.add_class(&entry, download, labs))
+                    extras.extend(course.add_class(&entry, download, labs, &mut misplaced))
                 }
             }
         }
@@ -67,6 +68,7 @@ impl CourseDownloads {
         extras.retain(|(lab, _)| !course.by_lab.contains_key(lab));
         extras.into_iter().for_each(|(lab, download)| course.add(&lab, download));
         course.add_students(students, labs);
+        course.report_misplaced(&misplaced);
         Ok(course)
     }
 
@@ -106,12 +108,13 @@ impl CourseDownloads {
     }
 
     /// Adds a download to the lab that most of its submissions are for. Returns the submissions for other labs, of
-    /// students who have uploaded several.
+    /// students who have uploaded several. Uploads that have only other labs are added to `misplaced`, with those labs.
     fn add_class(
         &mut self,
         entry: &Upload,
         download: Download,
         labs: &[KnownLab],
+        misplaced: &mut Vec<(String, PathBuf)>,
     ) -> BTreeMap<String, Download> {
         let contents: Vec<BTreeSet<&str>> =
             download.uploads.iter().map(|upload| labs_in(upload, labs)).collect();
@@ -124,6 +127,9 @@ impl CourseDownloads {
             return extras;
         };
         for (upload, own) in download.uploads.iter().zip(&contents) {
+            if !own.contains(main.as_str()) {
+                misplaced.extend(own.iter().map(|lab| ((*lab).to_owned(), upload.path.clone())));
+            }
             let is_deliberate = own.len() > 1 || upload.source.platform.is_none();
             for lab in own.iter().filter(|lab| is_deliberate && **lab != main.as_str()) {
                 extras.entry((*lab).to_owned()).or_default().uploads.push(upload.clone());
@@ -144,6 +150,24 @@ impl CourseDownloads {
             }
         }
         by_lab.into_iter().for_each(|(lab, download)| self.add(lab, download));
+    }
+
+    /// Warns about the uploads that are not graded for the lab that they contain.
+    fn report_misplaced(&mut self, misplaced: &[(String, PathBuf)]) {
+        let mut graded = BTreeSet::new();
+        for (lab, downloads) in &self.by_lab {
+            let uploads = downloads.iter().flat_map(|download| &download.uploads);
+            graded.extend(uploads.map(|upload| (lab, &upload.path)));
+        }
+        for (lab, path) in misplaced {
+            if !graded.contains(&(lab, path)) {
+                let path = readable(path.as_os_str());
+                self.warnings.push(text!(
+                    "{lab}: {path} was skipped because it is in the download of another lab; to grade it, move it into a folder named {lab}",
+                    "{lab}: {path}: 다른 실습의 제출물 사이에 있어 건너뜁니다. 채점하려면 {lab} 폴더에 넣으세요"
+                ));
+            }
+        }
     }
 
     fn skip(&mut self, entry: &Upload) {
@@ -240,6 +264,14 @@ mod tests {
             "late/han/submission.yaml=web",
         ];
         check(&canvas, &["web:kim", "web:ko", "web:lee", "web:han"]);
+    }
+
+    #[test]
+    fn a_submission_in_the_download_of_another_lab_is_graded_or_reported() {
+        let files = ["late/han.yaml=web", "late/kim.yaml=dns", "late/lee.yaml=web", "dns/ko.yaml=dns"];
+        assert!(check(&files[..3], &["dns:kim", "web:han", "web:kim", "web:lee"]).warnings.is_empty());
+        let course = check(&files, &["dns:ko", "web:han", "web:kim", "web:lee"]);
+        assert!(course.warnings[0].en.contains("late/kim.yaml was skipped"), "{course:?}");
     }
 
     #[test]
