@@ -16,7 +16,7 @@ use labkit_lab::{Diagnostic, Text, text};
 use crate::download::{Download, Upload};
 use crate::gradebook::KnownLab;
 use crate::roster::Roster;
-use crate::submission_files::names::readable;
+use crate::submission_files::names::{readable, student_of_file};
 
 /// The downloads of a course.
 #[derive(Debug, Default)]
@@ -76,6 +76,11 @@ impl CourseDownloads {
     /// the roster.
     pub fn read_receipts(&mut self, roster: &mut Roster) -> Result<(), Vec<Diagnostic>> {
         let enrolls = roster.students().is_empty();
+        // The last file counts, so `grades (1).csv` must follow `grades.csv`.
+        self.ignored.sort_by_cached_key(|path| {
+            let name = readable(path.file_name().unwrap_or_default());
+            (student_of_file(&name).to_owned(), name.len())
+        });
         for path in std::mem::take(&mut self.ignored) {
             let is_csv =
                 path.is_file() && path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("csv"));
@@ -285,6 +290,17 @@ mod tests {
         ];
         let course = check(&files, &["dns:kim", "dns:lee", "web:kim", "web:ko"]);
         assert!(course.warnings[0].en.starts_with("park was skipped"), "{course:?}");
+    }
+
+    #[test]
+    fn the_times_in_a_second_download_replace_those_in_the_first() {
+        let (dir, mut roster) = (tempfile::tempdir().unwrap(), Roster::default());
+        let header = "github_username,student_repository_name,submission_timestamp";
+        for (name, time) in [("grades.csv", "2026-10-05"), ("grades (1).csv", "2026-10-07")] {
+            fs::write(dir.path().join(name), format!("{header}\nkim,web-kim,{time}\n")).unwrap();
+        }
+        CourseDownloads::open(dir.path(), &[], &roster).unwrap().read_receipts(&mut roster).unwrap();
+        assert_eq!(roster.receipt("web-kim").unwrap().submitted.as_deref(), Some("2026-10-07"));
     }
 
     #[test]
