@@ -16,7 +16,7 @@ mod worksheet;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::{Diagnostic, text};
+use labkit_lab::{Diagnostic, Text, text};
 
 pub(crate) use columns::canvas_assignment;
 use file::{CanvasAssignment, PROBLEMS_MAX, RosterEntry, RosterFile};
@@ -80,6 +80,18 @@ impl Roster {
             self.insert(Student { enrollment: Enrollment::ListedEarlier, ..student });
         }
         count
+    }
+
+    /// Returns a warning if the id of a student of an earlier run now belongs to someone else.
+    pub fn reassignment(&self, earlier: &Student) -> Option<Text> {
+        let current = &self.students[self.by_id(&earlier.id)?];
+        let (id, before, now) = (&earlier.id, &earlier.name, &current.name);
+        are_different_people(earlier, current).then(|| {
+            text!(
+                "the id {id} belonged to {before} and now belongs to {now}, so their grades share one row; if they are different students, give them unique ids and grade both groups into a new folder",
+                "{id}: 이전에는 {before}의 id였고 지금은 {now}의 id여서 점수가 한 행에 합쳐집니다. 서로 다른 학생이라면 고유한 id를 주고 두 분반을 새 폴더에 다시 채점하세요"
+            )
+        })
     }
 
     pub fn students(&self) -> &[Student] {

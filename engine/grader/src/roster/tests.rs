@@ -129,6 +129,15 @@ fn several_files_describe_the_same_students_or_another_group() {
 }
 
 #[test]
+fn an_id_that_an_earlier_roster_gave_to_someone_else_is_reported() {
+    let earlier = roster(&["id,name\n1,Sora Han\n2,Min Kim\n"]);
+    let current = roster(&["id,name\n1,Bomi Ko\n2,Kim Min\n"]);
+    let warning = current.reassignment(&earlier.students[0]).unwrap();
+    assert!(warning.en.starts_with("the id 1 belonged to Sora Han and now belongs to Bomi Ko"), "{warning:?}");
+    assert!(current.reassignment(&earlier.students[1]).is_none());
+}
+
+#[test]
 fn a_moodle_worksheet_is_recognized_in_any_language() {
     let worksheet = "ID,Vollständiger Name,E-Mail-Adresse,Status,Bewertung,Bestwertung,Änderbar,Abgabe,Bewertet,Kommentar\n\
         Teilnehmer/in17,Min Kim,a@x,Abgegeben,,\"50,00\",Ja,\"Montag, 5. Oktober 2026, 23:12\",-,- gut\n\
