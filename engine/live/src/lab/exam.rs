@@ -1,6 +1,6 @@
 //! The requests of an exam, which has questions and a time limit, but no checks and no hints.
 
-use labkit_lab::{Lab, Report, Session, text};
+use labkit_lab::{Lab, Report, Session, Text, text};
 
 use super::LiveLab;
 use crate::failure::Failure;
@@ -36,6 +36,28 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
         }
         _ => Ok(()),
     }
+}
+
+/// Returns a warning if the student has used further verbs that the exam does not allow. Without checks, nothing else
+/// shows that they earn no points.
+pub(super) fn new_disallowed_verbs(live: &LiveLab) -> Option<Text> {
+    live.exam()?;
+    let (mut left_out, omissions) = (live.session.left_out(), live.session.omissions());
+    let mut state = live.state();
+    left_out.retain(|verb, _| {
+        verb != "fastForward"
+            && !state.reported_verbs.contains(verb)
+            && omissions.iter().all(|omission| omission.action != *verb)
+    });
+    let verbs: Vec<String> = left_out.into_keys().collect();
+    let list = verbs.join(", ");
+    state.reported_verbs.extend(verbs);
+    (!list.is_empty()).then(|| {
+        text!(
+            "a submission for this exam cannot contain these actions: {list}. If your solution depends on them, run labkit reset --task and redo the task without them",
+            "이 시험의 제출물에 넣을 수 없는 동작이 있습니다: {list}. 풀이에 필요한 동작이라면 labkit reset --task를 실행한 뒤 이 동작 없이 과제를 다시 하세요"
+        )
+    })
 }
 
 /// Returns the questions of an exam up to the current task, with their answers.

@@ -62,6 +62,8 @@ struct State {
     replayed_points: u32,
     /// Number of the session's omissions that the student has been warned about.
     reported_omissions: usize,
+    /// In an exam, the verbs that the lab does not allow and that the student has been warned about.
+    reported_verbs: Vec<String>,
 }
 
 /// Receives the replies that precede the result of a request.

@@ -21,7 +21,7 @@ const PROGRESS_MESSAGES: u32 = 50;
 pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>) -> Result<Value, Failure> {
     let session = &live.session;
     if matches!(request, Request::Check {} | Request::Next {} | Request::Answer { .. }) {
-        for warning in replay::new_omissions(live) {
+        for warning in replay::new_omissions(live).into_iter().chain(exam::new_disallowed_verbs(live)) {
             events(Reply::Warning(warning.for_language(live.options.language).to_owned()));
         }
     }

@@ -1,13 +1,14 @@
 //! Tests the time limit of an exam, and the record of hints and tries.
 
 use std::cell::Cell;
+use std::sync::Mutex;
 
 use jiff::Timestamp;
 use labkit_cluster::etcd::PutRequest;
 use labkit_lab::ExamAttempt;
 use labkit_live::Exit::{Failed, Passed, Usage};
 use labkit_live::commands::{check, clock, hint, next};
-use labkit_live::protocol::Request;
+use labkit_live::protocol::{Reply, Request};
 use serde_json::json;
 
 use crate::student::{Student, play};
@@ -70,6 +71,21 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
         assert_eq!((played.exam, played.lab_version.as_str()), (Some(attempt), "original"));
         let memory = student.memory.lock().unwrap();
         assert_eq!((memory.score, memory.journal.as_ref().unwrap().exam), (None, Some(attempt)));
+    });
+}
+
+#[test]
+fn an_exam_warns_once_about_a_verb_that_is_not_allowed() {
+    play(&HANDOUT.replace("[etcdctl]", "[wait]"), None, async |student| {
+        student.lab.session().limit_time(ExamAttempt::current(None, 30, now()), now);
+        put(student, "a").await;
+        let events = Mutex::new(Vec::new());
+        for request in [Request::Check {}, Request::Next {}] {
+            student.lab.execute(request, &|event| events.lock().unwrap().push(event)).await.unwrap();
+        }
+        let events = events.into_inner().unwrap();
+        let [Reply::Warning(warning)] = &events[..] else { panic!("{events:?}") };
+        assert!(warning.contains("these actions: etcdctl."), "{warning}");
     });
 }
 
