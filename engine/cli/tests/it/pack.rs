@@ -149,6 +149,26 @@ fn a_handout_has_only_the_files_that_its_lab_needs() {
 }
 
 #[test]
+fn a_handout_that_would_not_load_is_not_written() {
+    let home = Home::new();
+    course_with_exam(&home);
+    home.write_lab(
+        "final",
+        "cluster: {etcd: {members: 1}, apiServer: {}}
+setup: [{apply: {file: solution/base.yaml}}]
+tasks:
+  - id: read
+    checks:
+      - {id: code, title: The code, points: 1, answer: {id: code, equals: '7'}}
+",
+    );
+    home.write("final/solution/base.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: base}\n");
+    let refused = home.run(&["pack", "--exam", "--out", "exam"]).exits_with(2);
+    assert!(refused.err.contains("a handout omits"), "{}", refused.err);
+    assert!(!home.path().join("exam").exists());
+}
+
+#[test]
 fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
     let home = Home::new();
     course_with_exam(&home);

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use labkit_lab::solution::without_solution;
-use labkit_lab::{Files, LabFolder, Text, decode, schema_text, schemas, text};
+use labkit_lab::{Files, LabFolder, MemoryFiles, Text, decode, load_lab, schema_text, schemas, text};
 use labkit_live::layout::counted;
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
@@ -30,7 +30,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     }
     let source = course::files(course::folder(global)?.as_deref());
     let Contents { files, left_out } = handout(source.as_ref(), &open_course, &chosen, arguments)?;
-    for (path, bytes) in &files {
+    let files = MemoryFiles(files);
+    require_loadable(&files, &chosen)?;
+    for (path, bytes) in &files.0 {
         write_file(&out.join("labs").join(path), bytes)?;
     }
     let schemas = schemas();
@@ -42,7 +44,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     }
     if screen.json {
         let (names, count): (Vec<&str>, _) =
-            (chosen.iter().map(|lab| lab.name()).collect(), files.len() + schemas.len());
+            (chosen.iter().map(|lab| lab.name()).collect(), files.0.len() + schemas.len());
         screen.print_json(&json!({"out": out, "labs": names, "files": count, "leftOut": left_out}));
         return Ok(Exit::Passed);
     }
@@ -77,6 +79,19 @@ fn handout(
         contents::resolve_links(source, lab, &folders, &mut all.files);
     }
     Ok(all)
+}
+
+/// Fails if students could not start a lab of the handout, because it needs a file that was left out.
+fn require_loadable(handout: &MemoryFiles, labs: &[&LabFolder]) -> Result<(), Failure> {
+    for lab in labs {
+        load_lab(handout, &lab.dir.to_string_lossy()).map_err(|problems| {
+            Failure::diagnostics(problems).next(text!(
+                "a handout omits solution/, right/, wrong/ and backup files; move or rename the files that the lab needs",
+                "학생용 사본에는 solution/, right/, wrong/과 백업 파일이 들어가지 않습니다. 실습에 필요한 파일은 옮기거나 이름을 바꾸세요"
+            ))
+        })?;
+    }
+    Ok(())
 }
 
 /// Returns `lab.yaml` and the pages of a lab as students get them, by file name.
