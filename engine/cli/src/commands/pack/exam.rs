@@ -11,9 +11,12 @@ use crate::files::EmbeddedFiles;
 pub fn page(readme: &str) -> String {
     let mut kept: Vec<&str> = Vec::new();
     // The first section that begins after the latest task.
-    let (mut end, mut is_code) = (None, false);
+    let mut end = None;
+    let mut fence: Option<&str> = None;
     for line in readme.split_inclusive('\n') {
-        is_code ^= line.trim_start().starts_with("```");
+        let mark = ["```", "~~~"].into_iter().find(|mark| line.trim_start().starts_with(*mark));
+        fence = if fence == mark { None } else { fence.or(mark) };
+        let is_code = fence.is_some();
         let directive = line.trim().strip_prefix("{{").filter(|_| !is_code);
         match directive.and_then(|rest| rest.trim_start().split([' ', '}']).next()) {
             Some("task") => end = None,
@@ -67,5 +70,6 @@ mod tests {
         let readme =
             format!("{tasks}\n{{{{hints b}}}}\n\n{{{{ results }}}}\n\n## What happened\n\nx\n\n## End\n");
         assert_eq!(page(&readme), tasks);
+        assert_eq!(page(&readme.replace("```", "~~~")), tasks.replace("```", "~~~"));
     }
 }
