@@ -1,6 +1,7 @@
 //! `labkit reset`: restarts the lab or one of its tasks, with the same ports and files.
 
 use labkit_lab::text;
+use labkit_live::commands::exam;
 use labkit_live::protocol::Request;
 use labkit_live::{Exit, Outcome, Screen};
 
@@ -33,6 +34,10 @@ fn print_lab(screen: &Screen, ready: &Ready) {
         "labkit check shows your progress; labkit timeline --last shows the previous run.",
         "지금 상태: labkit check. 그 전에 일어난 일: labkit timeline --last."
     ));
+    // After the time is up, a reset begins a new attempt.
+    if let Some(limit) = &ready.exam {
+        exam::print_rules(screen, limit);
+    }
 }
 
 fn print_task(screen: &Screen, ready: &Ready) {

@@ -195,7 +195,7 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
     assert_eq!((submitted.get("points"), &submitted["exam"]["minutes"]), (None, &45.into()));
 
     // A reset continues the attempt.
-    home.run(&["reset"]).exits_with(0);
+    assert!(home.run(&["reset"]).exits_with(0).out.contains("Exam: 4"));
     home.run(&["submit", "--out", "again"]).exits_with(0);
     let attempt = |folder: &str| {
         let text = std::fs::read_to_string(home.path().join(folder).join("submission.yaml")).unwrap();
