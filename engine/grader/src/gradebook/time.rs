@@ -43,7 +43,9 @@ impl WrittenTime {
     pub fn parse(text: &str) -> Option<WrittenTime> {
         let text = text.trim().to_lowercase();
         if !text.contains(':') {
-            return Some(WrittenTime { civil: date(&text)?.at(23, 59, 0, 0), offset: None });
+            // A last word may be a zone, which must not be ignored.
+            let day = date(&text).filter(|_| !text.ends_with(|c: char| c.is_ascii_alphabetic()))?;
+            return Some(WrittenTime { civil: day.at(23, 59, 0, 0), offset: None });
         }
         let parts = CLOCK.captures(&text)?;
         let number =
@@ -120,7 +122,7 @@ mod tests {
         }
         assert_eq!(instant("6 October 2026, 12:00 AM"), instant("2026-10-05 24:00"));
         for text in
-            ["10/6/2026 23:59", "2026-10-06 23:59 KST", "2026-02-30", "2026-10-06 25:00", "Friday", ""]
+            ["10/6/2026 23:59", "2026-10-06 23:59 KST", "2026-10-06 UTC", "2026-02-30", "2026-10-06 25:00", "Friday", ""]
         {
             assert_eq!(instant(text), None, "{text}");
         }
