@@ -19,6 +19,12 @@ pub struct Limits {
     pub memory_mib: u64,
 }
 
+impl Limits {
+    pub(crate) fn with_time_multiplied(self, factor: u32) -> Limits {
+        Limits { cpu_seconds: self.cpu_seconds.saturating_mul(factor.into()), ..self }
+    }
+}
+
 /// Sets the limits for the whole life of the process. Returns those that the system refuses, with the reason. For
 /// example, macOS refuses a memory limit below the address space that every process reserves.
 pub fn restrict_process(limits: Limits) -> Vec<String> {

@@ -125,7 +125,12 @@ impl Pool {
                 replay_only: self.replay_only,
                 played: played.clone(),
             };
-            let reply = own.ask(&request, self.answer_timeout, interrupted);
+            let (mut limits, mut timeout) = (self.limits, self.answer_timeout);
+            let mut reply = own.ask(&request, timeout, interrupted);
+            if let WorkerReply::Answer(Answer::Long(factor)) = reply {
+                (limits, timeout) = (limits.with_time_multiplied(factor), timeout.saturating_mul(factor));
+                reply = own.receive(timeout, interrupted);
+            }
             let exit = match reply {
                 WorkerReply::Answer(Answer::Script(script)) if played.is_none() => {
                     *worker = Some(own);
@@ -150,14 +155,14 @@ impl Pool {
                 }
                 WorkerReply::Interrupted => return Ok(None),
                 WorkerReply::TimedOut => {
-                    let seconds = self.answer_timeout.as_secs();
+                    let seconds = timeout.as_secs();
                     let message =
                         text!("no response within {seconds} s", "{seconds}초 안에 응답이 없었습니다");
                     return Ok(Some(self.failed(Outcome::OverLimit, &message)));
                 }
                 WorkerReply::Exited => own.end(),
             };
-            let (outcome, message) = self.explain(&exit);
+            let (outcome, message) = Self::explain(&exit, limits);
             let used_up_its_time = exit.status.signal() == Some(Signal::SIGXCPU as i32);
             if own.graded == 0 || used_up_its_time {
                 return Ok(Some(self.failed(outcome, &message)));
@@ -187,9 +192,9 @@ impl Pool {
         GradeResult::Failed(outcome, vec![problem.for_language(self.language).to_owned()])
     }
 
-    fn explain(&self, exit: &WorkerExit) -> (Outcome, Text) {
+    fn explain(exit: &WorkerExit, limits: Limits) -> (Outcome, Text) {
         let says = |text: &str| exit.stderr_tail.contains(text);
-        let Limits { cpu_seconds: seconds, memory_mib: mib } = self.limits;
+        let Limits { cpu_seconds: seconds, memory_mib: mib } = limits;
         let over = |message: Text| (Outcome::OverLimit, message);
         match exit.status.signal() {
             Some(signal) if signal == Signal::SIGXCPU as i32 => over(text!(
@@ -231,7 +236,7 @@ impl Pool {
                 GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(of_it).collect())
             }
             Answer::Panicked(message) => GradeResult::Failed(Outcome::EngineBug, vec![message]),
-            Answer::Ready(_) | Answer::Script(_) => {
+            Answer::Ready(_) | Answer::Long(_) | Answer::Script(_) => {
                 let message = text!(
                     "the grading process sent an unexpected response",
                     "채점 프로세스가 예상하지 못한 응답을 보냈습니다"

@@ -45,6 +45,8 @@ pub struct Replay {
 pub enum Answer {
     /// The worker has read the lab and accepts requests. It lists the limits that the system has refused.
     Ready(Vec<String>),
+    /// The submission is a long run, so its time limit is multiplied by this number. Another answer follows.
+    Long(u32),
     Report(Box<Replay>),
     /// The student has submitted only other labs, with an explanation.
     Absent(String),

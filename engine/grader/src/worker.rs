@@ -94,6 +94,12 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
     if request.replay_only {
         submission.observed.clear();
     }
+    let half_hours = submission.half_hours();
+    let limits = limits.with_time_multiplied(half_hours);
+    if half_hours > 1 {
+        // A closed pipe is reported when the next answer is sent.
+        let _ = send(&Answer::Long(half_hours)).and(limits::allow_cpu_seconds(limits.cpu_seconds));
+    }
     let notes = files.notes.iter().map(|note| note.for_language(language).to_owned()).collect();
     let mut report = grade(lab, &submission, &options(lab, &submission, &request));
     let mut work = summarize_work(lab, &submission, &report);

@@ -64,7 +64,7 @@ pub struct GradeArguments {
     /// Ignore self-reported observations from the student's own run, and grade only the replayed run.
     #[arg(long)]
     pub replay_only: bool,
-    /// CPU time limit per submission, in seconds.
+    /// CPU time limit per submission, in seconds for each half hour of its run.
     #[arg(long, value_name = "SECONDS", default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub time_limit: u64,
     /// Memory limit per submission, in MiB.

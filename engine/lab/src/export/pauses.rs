@@ -21,10 +21,16 @@ impl Submission {
     /// Returns a copy that is cheaper to grade, if the run had long pauses. The copy earns fewer points if a check
     /// depends on the length of such a pause.
     pub fn with_shorter_pauses(&self) -> Option<Submission> {
-        let lasted: Duration = self.played.as_ref()?.tasks.iter().map(|task| task.lasted.0).sum();
-        let mut brief = (lasted > BRIEF_REPLAY).then(|| self.clone())?;
+        let mut brief = (self.half_hours() > 1).then(|| self.clone())?;
         shorten(&mut brief.steps, &mut brief.played.as_mut()?.tasks, BRIEF_REPLAY);
         Some(brief)
+    }
+
+    /// The duration of the recorded run in half hours, rounded up. It is at least 1, and at most that of the longest replay.
+    pub fn half_hours(&self) -> u32 {
+        let tasks = self.played.iter().flat_map(|played| &played.tasks);
+        let lasted = tasks.fold(Duration::ZERO, |sum, task| sum.saturating_add(task.lasted.0));
+        (lasted.min(REPLAY_MAX).div_duration_f64(BRIEF_REPLAY).ceil() as u32).max(1)
     }
 }
 
