@@ -382,10 +382,12 @@ fn hostile_submissions_have_no_effect() {
 fn the_time_limit_applies_to_each_half_hour_of_a_recorded_run() {
     let home = Home::new();
     vault(&home);
-    let load = |n| format!("  - {{id: l{n}, load: {{rate: 1000/s, total: 100000, etcdctl: 'put ${{n}} x'}}}}\n");
+    let load =
+        |n| format!("  - {{id: l{n}, load: {{rate: 1000/s, total: 100000, etcdctl: 'put ${{n}} x'}}}}\n");
     let steps: String = (0..20).map(load).collect();
     let played = "played: {chance: 1, tasks: [{id: open, lasted: 31m}]}";
     home.write("class/long.yaml", format!("{HEAD}{played}\nsteps:\n{steps}"));
-    let graded = home.run(&["grade", "vault", "class", "--time-limit", "1", "--format", "json"]).exits_with(1);
+    let graded =
+        home.run(&["grade", "vault", "class", "--time-limit", "1", "--format", "json"]).exits_with(1);
     assert!(graded.out.contains("more than 2 s of CPU time"), "{}", graded.out);
 }

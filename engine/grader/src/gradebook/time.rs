@@ -121,9 +121,15 @@ mod tests {
             assert_eq!(instant(text).as_deref(), Some("2026-10-06T14:59:00Z"), "{text}");
         }
         assert_eq!(instant("6 October 2026, 12:00 AM"), instant("2026-10-05 24:00"));
-        for text in
-            ["10/6/2026 23:59", "2026-10-06 23:59 KST", "2026-10-06 UTC", "2026-02-30", "2026-10-06 25:00", "Friday", ""]
-        {
+        for text in [
+            "10/6/2026 23:59",
+            "2026-10-06 23:59 KST",
+            "2026-10-06 UTC",
+            "2026-02-30",
+            "2026-10-06 25:00",
+            "Friday",
+            "",
+        ] {
             assert_eq!(instant(text), None, "{text}");
         }
         assert!(WrittenTime::parse("2026-10-06 23:59").unwrap().in_zone(None).is_none());

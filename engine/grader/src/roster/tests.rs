@@ -133,7 +133,10 @@ fn an_id_that_an_earlier_roster_gave_to_someone_else_is_reported() {
     let earlier = roster(&["id,name\n1,Sora Han\n2,Min Kim\n"]);
     let current = roster(&["id,name\n1,Bomi Ko\n2,Kim Min\n"]);
     let warning = current.reassignment(&earlier.students[0]).unwrap();
-    assert!(warning.en.starts_with("the id 1 belonged to Sora Han and now belongs to Bomi Ko"), "{warning:?}");
+    assert!(
+        warning.en.starts_with("the id 1 belonged to Sora Han and now belongs to Bomi Ko"),
+        "{warning:?}"
+    );
     assert!(current.reassignment(&earlier.students[1]).is_none());
 }
 

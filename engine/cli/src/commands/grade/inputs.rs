@@ -129,7 +129,8 @@ impl Inputs {
         if previous.has_policy && arguments.policy.is_none() {
             return Err(missing_input(out, "--policy"));
         }
-        self.warnings.extend(previous.listed_students().filter_map(|student| self.roster.reassignment(student)));
+        self.warnings
+            .extend(previous.listed_students().filter_map(|student| self.roster.reassignment(student)));
         let count = self.roster.keep_earlier(previous.listed_students());
         if count > 0 {
             self.warnings.push(text!(
