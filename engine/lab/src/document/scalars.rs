@@ -138,14 +138,18 @@ pub(crate) fn read_manifest_as_kubectl(manifest: &mut Value, spellings: &Value) 
 /// Gives the fields of an object the values that kubectl reads. `kind` is `None` for a custom resource.
 ///
 /// A value stays as it is if the API server would refuse kubectl's, such as false for the label `debug: off`. Labs and
-/// submissions for earlier releases have such values.
+/// submissions for earlier releases have such values. The types of a custom resource are not known here, but a single
+/// letter such as `y` is far more likely to be a string.
 pub(crate) fn read_fields_as_kubectl(kind: Option<&GroupVersionKind>, fields: &mut Value, spellings: &Value) {
     let (mut merged, mut spellings) = (fields.clone(), spellings.clone());
     if merge_keys::apply(&mut merged).and_then(|()| merge_keys::apply(&mut spellings)).is_ok() {
         *fields = merged;
     }
     for_each_ambiguous(fields, &spellings, &mut Vec::new(), &mut |path, value, text| {
-        if let Some(read) = yaml_1_1(text).filter(|read| has_type_of_field(kind, path, read)) {
+        let is_custom_letter = kind.is_none() && text.len() == 1;
+        if let Some(read) =
+            yaml_1_1(text).filter(|read| !is_custom_letter && has_type_of_field(kind, path, read))
+        {
             *value = read;
         }
     });
