@@ -281,7 +281,7 @@ mod tests {
             "labs/x/README.md:3: unknown directive {{taks}}; available: course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, objectives, results, schema FILE, solution, task ID, timeline",
             "labs/x/README.md:4: {{hints}} requires a task id: {{hints ID}}",
             "labs/x/README.md:5: {{results}} takes no argument",
-            "labs/x/README.md:6: unknown schema y; available: course.schema.json, lab.schema.json, submission.schema.json",
+            "labs/x/README.md:6: unknown schema y; available: course.schema.json, grading.schema.json, lab.schema.json, submission.schema.json",
         ];
         assert_eq!(errors, expected);
     }

@@ -366,7 +366,11 @@ fn hostile_submissions_have_no_effect() {
     let reports: Vec<(String, Vec<u8>)> = after.extract_if(.., |path, _| path.contains("/grades/")).collect();
     assert!(before == after, "a file outside of the results has changed");
     assert!(!Path::new("/tmp/pwned").exists());
-    assert_eq!(reports.len(), rows.len() * 2 + 4, "a report a student in two forms, and the summaries");
+    assert_eq!(
+        reports.len(),
+        rows.len() * 2 + 5,
+        "two reports for each student, the summaries and the HTML report"
+    );
     for (path, bytes) in &reports {
         let text = String::from_utf8_lossy(bytes);
         assert!(!text.contains(CANARY) && !text.contains("root:x:0"), "{path}");
