@@ -48,9 +48,10 @@ pub(super) fn load_own(
     let mut of = |name: &str| {
         load(files, &join(folder, name), lab, Author::Course).map_err(|of| problems.extend(of)).ok()
     };
-    let others = ["right", "wrong"].map(|kind| (kind, files.list(&join(folder, kind))));
-    let is_students = others.iter().all(|(_, names)| names.is_empty())
-        && is_absent(files, &join(folder, "solution/submission.yaml"));
+    let list = |kind: &str| files.list(&join(folder, kind));
+    // A script that makes a copy for students may remove only these two folders.
+    let is_students = list("wrong").is_empty() && is_absent(files, &join(folder, "solution/submission.yaml"));
+    let others = ["right", "wrong"].map(|kind| (kind, if is_students { Vec::new() } else { list(kind) }));
     let start = of("start");
     let solution = if is_students { Some(None) } else { of("solution").map(Some) };
     let [right, wrong]: [BTreeMap<String, Submission>; 2] = others.map(|(kind, names)| {

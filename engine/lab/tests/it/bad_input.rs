@@ -194,6 +194,9 @@ fn a_shell_variable_in_a_manifest_file_is_reported_with_its_escape() {
 fn a_lab_without_a_solution_is_a_copy_for_students() {
     let mut files = good();
     files.0.retain(|path, _| !path.starts_with("good/solution") && !path.starts_with("good/wrong"));
+    files
+        .0
+        .insert("good/right/other/submission.yaml".to_owned(), files.0["good/start/submission.yaml"].clone());
     let lab = load_lab(&files, "good").unwrap();
     assert!(lab.is_students_copy && lab.solution.steps.is_empty());
     assert!(labkit_lab::lint_lab(&lab, 1).problems[0].en.contains("no solution/"));
