@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{
-    DownwardAPIVolumeFile, ImageVolumeSource, KeyToPath, Pod, Volume, VolumeProjection,
+    DownwardAPIVolumeFile, ImageVolumeSource, KeyToPath, PersistentVolume, PersistentVolumeClaim, Pod,
+    Volume, VolumeProjection,
 };
-use labkit_api::{GroupVersionKind, Resource, Scope};
 use labkit_client::EventType::Warning;
 use tokio::time::Instant;
 
@@ -104,21 +104,27 @@ impl PodWorker {
         Ok(Some(VolumeContent::Empty))
     }
 
-    /// Returns the directory with a claim's data, which lasts as long as the claim's object. The claim of an ephemeral
-    /// volume must belong to the pod.
+    /// Returns the directory with a claim's data: that of a `hostPath` or `local` volume, or else one that lasts as long
+    /// as the claim's object. The claim of an ephemeral volume must belong to the pod.
     async fn claimed_directory(&self, claim: &str, is_ephemeral: bool) -> Result<VolumeContent, String> {
-        let claims = Resource {
-            gvk: GroupVersionKind::new("", "v1", "PersistentVolumeClaim"),
-            plural: "persistentvolumeclaims".to_owned(),
-            scope: Scope::Namespaced,
-        };
+        let client = &self.kubelet.client;
         let (pod, namespace) = (&self.id.key, &self.id.key.namespace);
-        let found =
-            self.kubelet.client.get(&claims, namespace, claim).await.map_err(|error| error.to_string())?;
-        if is_ephemeral && !found.metadata.owner_references.iter().any(|owner| owner.uid == self.id.uid) {
+        let found = client.api::<PersistentVolumeClaim>().get(namespace, claim).await;
+        let PersistentVolumeClaim { metadata, spec, .. } = found.map_err(|error| error.to_string())?;
+        if is_ephemeral && !metadata.owner_references.iter().flatten().any(|owner| owner.uid == self.id.uid) {
             return Err(format!("PVC {namespace}/{claim} was not created for pod {pod} (pod is not owner)"));
         }
-        Ok(VolumeContent::Host(format!("{CLAIMS}/{}", found.metadata.uid)))
+        let volume = match spec.and_then(|spec| spec.volume_name) {
+            Some(name) => {
+                client.api::<PersistentVolume>().get("", &name).await.map_err(|error| error.to_string())?.spec
+            }
+            None => None,
+        };
+        let path = volume
+            .and_then(|spec| spec.host_path.map(|host| host.path).or(spec.local.map(|local| local.path)));
+        Ok(VolumeContent::Host(
+            path.unwrap_or_else(|| format!("{CLAIMS}/{}", metadata.uid.unwrap_or_default())),
+        ))
     }
 
     /// Returns the error for a `subPath` that is not in its image. In other volumes, a missing one is created.

@@ -1,4 +1,4 @@
-//! Tests of pods with CSI volumes. The tests act as the attach-detach controller.
+//! Tests of pods with persistent volumes. The tests act as the attach-detach controller.
 
 use std::time::Duration;
 
@@ -29,6 +29,26 @@ async fn create_pod(cluster: &TestCluster, name: &str) {
     let spec = json!({"nodeName": "worker1", "containers": [{"name": "c", "image": "nginx"}],
         "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": name}}]});
     cluster.pod(name, spec).await;
+}
+
+#[test]
+fn a_claim_on_a_host_path_volume_mounts_the_directory_of_the_node() {
+    run(1, 1, |cluster| async move {
+        let (modes, size) = (["ReadWriteOnce"], json!({"storage": "1Gi"}));
+        let volume = json!({"accessModes": modes, "capacity": size, "hostPath": {"path": "/mnt/data"}});
+        create(&cluster, "v1", "PersistentVolume", "data", volume).await;
+        let claim = json!({"accessModes": modes, "resources": {"requests": size}, "volumeName": "data"});
+        create(&cluster, "v1", "PersistentVolumeClaim", "data", claim).await;
+        let container =
+            json!({"name": "c", "image": "nginx", "volumeMounts": [{"name": "v", "mountPath": "/v"}]});
+        let volumes = json!([{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]);
+        cluster
+            .pod("web", json!({"nodeName": "worker1", "containers": [container], "volumes": volumes}))
+            .await;
+        cluster.until_ready("web").await;
+        cluster.exec("web", &["sh", "-c", "echo kept > /v/file"]).await;
+        assert_eq!(cluster.machine("worker1").read_file("/mnt/data/file").unwrap(), "kept\n");
+    });
 }
 
 #[test]
