@@ -91,8 +91,8 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     result.warnings = kubeadm::in_lab::warnings(&lab.lab.cluster);
     if lab.is_students_copy {
         result.problems.push(Text::new(
-            "this is a student copy with no solution/ or wrong/; lint the original lab instead",
-            "solution/과 wrong/이 없습니다. 학생용 사본으로는 아무것도 증명할 수 없으니, 사본을 만든 원래 실습을 검사하세요",
+            "there is no solution/ or wrong/. In a new lab, create them with labkit record; instead of a student copy, lint the original lab",
+            "solution/과 wrong/이 없습니다. 새 실습이라면 labkit record로 만들고, 학생용 사본이라면 원래 실습을 검사하세요",
         ));
         return result;
     }

@@ -20,6 +20,8 @@ const TRIALS: usize = 3;
 const SEEDS_SEARCHED: u64 = 100;
 /// Maximum number of a variant's occurrences that are tested one by one.
 const OCCURRENCES_MAX: usize = 12;
+/// The units that may follow the value of a variant, as in `${cpu}m`.
+const UNITS: [&str; 10] = ["", "m", "k", "M", "G", "Ki", "Mi", "Gi", "s", "h"];
 
 /// A submission for `solution/`, `right/` or `wrong/`.
 #[derive(Debug)]
@@ -42,9 +44,12 @@ pub fn record(lab: &LabFolder, live: &Submission, seed: u64) -> Recorded {
         seeds.iter().copied().find(differs)
     };
     let timed = Submission { played: None, observed: BTreeMap::new(), ..exact.clone() };
-    let steps = timed.steps.iter().map(|step| Step { at: None, ..step.clone() }).collect();
+    let untimed = |keeps_waits: bool| {
+        let steps = timed.steps.iter().filter(|step| keeps_waits || step.fast_forward.is_none());
+        Submission { steps: steps.map(|step| Step { at: None, ..step.clone() }).collect(), ..timed.clone() }
+    };
     let chances: Vec<u64> = (1..).take(TRIALS).collect();
-    let mut simpler = [Submission { steps, ..timed.clone() }, timed].into_iter();
+    let mut simpler = [untimed(false), untimed(true), timed].into_iter();
     let simplest = simpler.find(|form| differs_on(&same_variants, form, &chances).is_none()).unwrap_or(exact);
 
     let (variants, seeds) = (lab.draw_variants(Seed(seed)).1, other_variants(lab, seed));
@@ -131,8 +136,13 @@ fn template(value: &Value, variants: &BTreeMap<String, Value>) -> Option<String>
     {
         return Some(format!("${{{name}}}"));
     }
-    let replace =
-        |text: String, (name, value)| replace_word(&text, &plain_text(value), &format!("${{{name}}}"));
+    let replace = |text: String, (name, value): (&String, &Value)| {
+        let units = UNITS.iter().filter(|unit| unit.is_empty() || value.is_number());
+        let value = plain_text(value);
+        units.fold(text, |text, unit| {
+            replace_word(&text, &format!("{value}{unit}"), &format!("${{{name}}}{unit}"))
+        })
+    };
     Some(variants.iter().fold(text.clone(), replace)).filter(|new| value.is_string() && *new != text)
 }
 

@@ -23,6 +23,14 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     let folder = arguments.dir.clone().map_or_else(|| find_folder(global, &running.name), Ok)?;
     // The files may have changed since the lab started, and it is their checks that the recording has to pass.
     let lab = course::read_lab(&folder)?;
+    if lab.lab.exam.is_some() {
+        let message =
+            text!("an exam has no checks to record a solution for", "시험에는 답안을 기록할 검사가 없습니다");
+        return Err(Failure::usage(message).next(text!(
+            "to hand in your work, run labkit submit",
+            "제출하려면 labkit submit을 실행하세요"
+        )));
+    }
     let path = folder.join(target(arguments, lab.is_students_copy)?).join(SUBMISSION);
     if path.exists() && !arguments.force {
         let shown = path.display();

@@ -32,7 +32,7 @@ fn packed_labs_work_without_solutions() {
     let none = within(&["run", "kill-the-leader", "--solution"]).exits_with(2);
     assert!(none.err.contains("packed for students"), "{}", none.err);
     let proven = within(&["lint", "labs/session-2/kill-the-leader", "--lang", "ko"]).exits_with(1);
-    assert!(proven.out.contains("학생용 사본"), "{}", proven.out);
+    assert!(proven.out.contains("원래 실습을"), "{}", proven.out);
     within(&["start", "kill-the-leader"]).exits_with(0);
     within(&["stop"]).exits_with(0);
 
