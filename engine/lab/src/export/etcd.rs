@@ -16,7 +16,9 @@ pub(super) fn step_of(run: &Run, record: &Record, response: &Value, is_needed: b
         return is_needed.then(|| Step { etcd_request: Some(watch), ..Step::default() });
     };
     // A change that timed out can still be committed when the cluster has a quorum again.
-    let may_have_changed = is_change(request) && error.is_none_or(|error| error.contains("timed out"));
+    let has_expired = matches!(request, Request::LeaseKeepAlive { .. }) && response["ttl"] == 0;
+    let may_have_changed =
+        is_change(request) && !has_expired && error.is_none_or(|error| error.contains("timed out"));
     if !may_have_changed && !is_needed {
         return None;
     }

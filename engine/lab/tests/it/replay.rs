@@ -175,6 +175,8 @@ fn every_request_to_etcd_is_repeated() {
         let etcdctl = session.cluster().etcd_client("etcdctl");
         let _watch = etcdctl.watch(WatchRequest::key("won")).await.unwrap();
         let lease = etcdctl.lease_grant(0, 600).await.unwrap().id;
+        // A client that renews an expired lease gets no error.
+        drop(etcdctl.send(Request::LeaseKeepAlive { id: lease + 1 }).await);
         // The replay lacks this write, so its revisions differ.
         session.cluster().etcd_client("other").put(PutRequest::new("a", "x")).await.unwrap();
         let put =
