@@ -126,6 +126,7 @@ fn translated(text: &Text, language: Language) -> String {
 }
 
 fn lab_page(path: &str, folder: &LabFolder, report: Option<&Report>, language: Language) -> LabPage {
+    let folder = folder.with_placeholders();
     let lab = &folder.lab;
     LabPage {
         id: folder.name().to_owned(),

@@ -77,6 +77,9 @@ pub struct Ready {
     /// Number of later tasks whose work is repeated when they begin, after the reset of a task.
     #[serde(default)]
     pub later_tasks: usize,
+    /// Seed of the variants. It is a string, because JavaScript and jq round large numbers.
+    #[serde(default)]
+    pub seed_text: String,
 }
 
 /// The point at which an earlier lab continues.
@@ -209,6 +212,7 @@ async fn live(
     let mut shutdown = ShutdownSignals::listen(options.foreground)?;
     let lab = &options.live.lab;
     let warning = before.as_ref().and_then(|before| before.warning.clone());
+    let variants = options.snapshot.as_ref().map_or(options.live.variants, |snapshot| snapshot.seed);
     let booted = async {
         let cluster = Cluster::boot(&world, &lab.lab.cluster).await;
         let cluster = cluster
@@ -220,7 +224,6 @@ async fn live(
         let (served, env) = serve(&cluster, &options, ports).await?;
         let listener = control::listen(&options.place, before.map(|before| before.listener))?;
         let boot_ms = millis(world.clock().elapsed());
-        let variants = options.snapshot.as_ref().map_or(options.live.variants, |snapshot| snapshot.seed);
         let session = Session::start(lab.clone(), cluster.clone(), variants).await;
         let trouble = match &options.snapshot {
             Some(snapshot) => session.restore(snapshot).await,
@@ -254,6 +257,7 @@ async fn live(
         exam: ExamView::of(&session),
         task: lab.lab.tasks.iter().take_while(|task| task.id != session.task().id).count() + 1,
         later_tasks: session.later_tasks(),
+        seed_text: variants.to_string(),
     };
     let status = HostStatus {
         course: options.course.title.clone(),

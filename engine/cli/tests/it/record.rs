@@ -7,6 +7,7 @@ cluster: {etcd: {members: 1}}
 variants: {code: {integer: [1000, 9999]}}
 tasks:
   - id: one
+    title: Find ${code}
     checks: [{id: code, title: {en: 'Answer ${code}'}, points: 1, answer: {id: code, equals: 'int(${code})'}}]
 ";
 
@@ -15,7 +16,8 @@ fn recorded_solutions_pass_lint_with_every_variant() {
     let home = Home::new();
     home.write_lab("mine", LAB);
     std::fs::remove_dir_all(home.path().join("mine/solution")).unwrap();
-    home.run(&["start", "./mine", "--student", "author"]).exits_with(0);
+    home.write("mine/README.md", "# Mine\n\n{{task one}}\n\nType ${code} into ${SHELL}.\n");
+    let started = home.run(&["start", "./mine", "--student", "author"]).exits_with(0).out;
     let refused = |words: &[&str], code: i32, message: &str| {
         let error = home.run(&[&["record"][..], words].concat()).exits_with(code).err;
         assert!(error.contains(message), "{error}");
@@ -23,8 +25,14 @@ fn recorded_solutions_pass_lint_with_every_variant() {
     refused(&[], 1, "fails one/code");
     refused(&["--wrong", "early"], 2, "no solution yet");
 
-    let title = home.json(&["check"])["questions"][0]["title"]["en"].as_str().unwrap().to_owned();
-    home.run(&["answer", "code", title.trim_start_matches("Answer ")]).exits_with(0);
+    let checked = home.json(&["check"]);
+    let code = checked["questions"][0]["title"]["en"].as_str().unwrap().trim_start_matches("Answer ");
+    let task = format!("Type {code} into ${{SHELL}}.");
+    assert!(
+        started.contains(&format!("Find {code}\n{task}")) && checked.to_string().contains(&task),
+        "{started}"
+    );
+    home.run(&["answer", "code", code]).exits_with(0);
     assert_eq!(home.json(&["record"])["warnings"], serde_json::json!([]));
     refused(&[], 2, "already exists");
     refused(&["--wrong", "same"], 1, "passes every check");

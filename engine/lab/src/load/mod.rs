@@ -118,11 +118,38 @@ impl LabFolder {
         (lab, values)
     }
 
-    /// The lab and its solution with the variants of one seed, whichever seed they are graded with.
-    pub(crate) fn with_variants_of(&self, seed: u64) -> LabFolder {
+    /// The lab, its README and its solution with the variants of one seed, whichever seed they are graded with.
+    pub fn with_variants_of(&self, seed: u64) -> LabFolder {
         let (lab, values) = self.draw_variants(Seed(seed));
         let lab = Lab { variants: BTreeMap::new(), ..lab };
-        LabFolder { lab, solution: self.solution.with_variants(&values), ..self.clone() }
+        let (readme, solution) = (self.readme_with(&values), self.solution.with_variants(&values));
+        LabFolder { lab, readme, solution, ..self.clone() }
+    }
+
+    /// The lab for a page that all students read. In its texts, the variant `port` appears as `PORT`.
+    pub fn with_placeholders(&self) -> LabFolder {
+        let placeholder = |name: &String| (name.clone(), Value::from(name.to_uppercase()));
+        let names: BTreeMap<String, Value> = self.lab.variants.keys().map(placeholder).collect();
+        let fill_in = |owner: &mut Value| {
+            for field in ["title", "objectives", "hints"] {
+                owner
+                    .get_mut(field)
+                    .into_iter()
+                    .for_each(|text| template::substitute(text, &names, Pass::First));
+            }
+        };
+        let mut document = self.document.clone();
+        fill_in(&mut document);
+        for task in document["tasks"].as_array_mut().into_iter().flatten() {
+            fill_in(task);
+            task.get_mut("checks").and_then(Value::as_array_mut).into_iter().flatten().for_each(fill_in);
+        }
+        let lab = LabFolder { document, ..self.clone() }.draw_variants(Seed(1)).0;
+        LabFolder { lab, readme: self.readme_with(&names), ..self.clone() }
+    }
+
+    fn readme_with(&self, values: &BTreeMap<String, Value>) -> BTreeMap<Language, String> {
+        self.readme.iter().map(|(language, page)| (*language, variants::fill_in(page, values))).collect()
     }
 
     /// Hash of the lab and the files that it refers to. It changes whenever a grade could change.

@@ -155,6 +155,11 @@ impl Session {
         &self.inner.lab
     }
 
+    /// Fills in the variants in a part of the lab's README.
+    pub fn fill_in_variants(&self, text: &str) -> String {
+        crate::variants::fill_in(text, &self.inner.variants)
+    }
+
     pub fn cluster(&self) -> &Cluster {
         &self.inner.run.cluster
     }

@@ -17,6 +17,7 @@ use serde_json::Value;
 use unicode_normalization::UnicodeNormalization;
 
 use crate::duration::{LabDuration, millis};
+use crate::template::plain_text;
 
 pub use secrets::Secrets;
 pub(crate) use templates::{template_names, template_values};
@@ -97,6 +98,13 @@ pub(crate) fn parse_valid(lab: &Value) -> BTreeMap<String, Variant> {
 pub fn student_seed(lab: &str, student: &str) -> u64 {
     let name: String = format!("{lab}/{student}").nfc().collect();
     labkit_sim::seed::fnv1a(name.as_bytes())
+}
+
+/// Fills in the variants in a README. Any other `${...}` stays, because the page may contain shell commands.
+pub(crate) fn fill_in(page: &str, values: &BTreeMap<String, Value>) -> String {
+    values.iter().fold(page.to_owned(), |page, (name, value)| {
+        page.replace(&format!("${{{name}}}"), &plain_text(value))
+    })
 }
 
 /// Replaces `word` wherever it is not part of a longer word or number.

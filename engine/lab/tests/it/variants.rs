@@ -92,3 +92,22 @@ fn a_value_that_is_computed_from_a_variant_is_reported() {
         record(&lab, &submission(json!([create("ConfigMap", "m", json!({"n": twice.to_string()}))])), 1);
     assert!(recorded.report.passed() && recorded.differs_on_seed.is_some());
 }
+
+#[test]
+fn a_recording_refers_to_a_variant_with_a_unit_and_omits_needless_waits() {
+    let lab = lab("
+      - {id: size, title: S, points: 1, resource: {of: {kind: ConfigMap, name: m}, object: {data: {size: '${code}Mi'}}}}");
+    let map = create("ConfigMap", "m", json!({"size": variants(&lab).0 + "Mi"}));
+    let recorded = record(&lab, &submission(json!([map, {"fastForward": "62ms"}])), 1);
+    assert_eq!((recorded.differs_on_seed, recorded.submission.steps.len()), (None, 1));
+}
+
+#[test]
+fn a_page_for_all_students_has_placeholders() {
+    let mut lab = lab("
+      - {id: a, title: 'Create ${color}', points: 1, count: {of: {kind: ConfigMap}, is: '${code}'}}");
+    lab.readme.values_mut().for_each(|page| *page = "${code} ${HOME}".to_owned());
+    let page = lab.with_placeholders();
+    assert_eq!(page.lab.tasks[0].checks[0].title.en, "Create COLOR");
+    assert!(page.readme.values().all(|text| text == "CODE ${HOME}"));
+}

@@ -114,8 +114,13 @@ pub(super) async fn points(live: &LiveLab) -> Option<u32> {
 }
 
 fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -> TaskView {
-    let text =
-        |language: Language| live.options.lab.readme.get(&language).map(|page| readme::task(page, &task.id));
+    let text = |language: Language| {
+        live.options
+            .lab
+            .readme
+            .get(&language)
+            .map(|page| live.session.fill_in_variants(&readme::task(page, &task.id)))
+    };
     TaskView {
         id: task.id.clone(),
         title: task.title.clone(),

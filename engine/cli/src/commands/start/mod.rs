@@ -181,9 +181,10 @@ fn say_ready(screen: &Screen, lab: &LabFolder, ready: &Ready, start: &StartPoint
         screen.print_json(&Ready { resumed: start.resumed(), ..ready.clone() });
         return;
     }
-    let language = screen.language;
+    let (language, lab) =
+        (screen.language, &lab.with_variants_of(ready.seed_text.parse().unwrap_or_default()));
     let page = lab.readme.get(&language).map(String::as_str).unwrap_or_default();
-    screen.print_prose(screen.paint(Style::Bold, ready.title.for_language(language)));
+    screen.print_prose(screen.paint(Style::Bold, lab.lab.title.for_language(language)));
     for message in &start.messages {
         screen.print("");
         screen.print_prose(screen.paint(Style::Cyan, message));
