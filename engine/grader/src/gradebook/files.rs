@@ -139,8 +139,12 @@ impl Gradebook {
         let is_stranger = row.student.enrollment == Enrollment::Unlisted && self.has_roster();
         let enrollment = is_stranger.then(|| language.pick("not on the roster", "명단에 없음").to_owned());
         let grades = self.labs.iter().zip(&row.grades).filter_map(|(lab, grade)| {
-            let as_played = grade.submission.and_then(|index| lab.class.submissions[index].points_as_played);
-            let remarks = grade.remarks(as_played, language);
+            let graded = grade.submission.map(|index| &lab.class.submissions[index]);
+            let as_played = graded.and_then(|graded| graded.points_as_played);
+            let mut remarks = grade.remarks(as_played, language);
+            if as_played.is_none() && graded.is_some_and(|graded| graded.notes(language).next().is_some()) {
+                remarks.push(language.pick("see the warning in the report", "보고서의 경고 참고").to_owned());
+            }
             (!remarks.is_empty()).then(|| format!("{}: {}", lab.class.lab, remarks.join(", ")))
         });
         enrollment.into_iter().chain(grades).collect()

@@ -65,7 +65,7 @@ impl Gradebook {
             "title": page.localize(title),
             "isCourse": page.is_course(),
             "overview": page.overview(),
-            "warnings": self.warnings.iter().map(|warning| page.localize(warning)).collect::<Vec<_>>(),
+            "warnings": self.warnings.iter().map(|warning| page.localize(warning).replace('`', "")).collect::<Vec<_>>(),
             "copies": page.copies(),
             "labs": labs,
             "students": students,

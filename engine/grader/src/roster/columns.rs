@@ -102,13 +102,17 @@ impl Columns {
         let is_test_student = self.name(row) == "Student, Test" || self.name(row) == "Test Student";
         let is_about_assignments = row.cell(Some(0)) == "Points Possible" || row.cell(Some(0)).is_empty();
         let is_canvas_own = is_test_student || (is_about_assignments && row.cell(self.canvas_id).is_empty());
-        !(is_staff || (self.canvas_id.is_some() && is_canvas_own))
+        let has_words = row.cells.iter().any(|cell| cell.contains(char::is_alphanumeric));
+        has_words && !(is_staff || (self.canvas_id.is_some() && is_canvas_own))
     }
 
     pub fn student(&self, row: &Record) -> Student {
         let id = |column| match row.cell(column).trim_start_matches('\'') {
             "-" | "N/A" | "n/a" => String::new(),
-            id => readable(id.as_ref()),
+            // A program that has read the ids as numbers may write 1001.0.
+            id => {
+                readable(id.strip_suffix(".0").filter(|id| id.parse::<u64>().is_ok()).unwrap_or(id).as_ref())
+            }
         };
         let student = Student {
             id: String::new(),

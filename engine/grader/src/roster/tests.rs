@@ -26,6 +26,11 @@ fn check_problem(bytes: impl AsRef<[u8]>, expected: &str) {
 }
 
 #[test]
+fn an_id_may_be_written_as_a_fraction_and_a_row_without_words_is_no_student() {
+    check("id,name\n1001.0,Sora Han\n---,---\nv1.0,Bomi Ko\n", &["1001=Sora Han", "v1.0=Bomi Ko"]);
+}
+
+#[test]
 fn the_exports_of_the_platforms_are_rosters() {
     check(
         "Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (41),Current Score\n,,,,,Manual Posting,\n    \
