@@ -108,7 +108,8 @@ tasks:
       - id: caught-up
         title: {en: Three pods are running, ko: Pod 세 개가 실행된다}
         points: 1
-        eventually: 60s
+        # If the cut also interrupts the watch on the nodes' leases, the nodes are NotReady until their next report.
+        eventually: 6m
         cel:
           cel: "web != null && web.status.observedGeneration == web.metadata.generation && has(web.status.readyReplicas) && web.status.readyReplicas == 3 && pods.size() >= 3"
           objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod}}

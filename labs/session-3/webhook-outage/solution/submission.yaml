@@ -14,7 +14,8 @@ steps:
         webhooks:
           - name: hand.club.example
             namespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: NotIn, values: [club]}]}
-  - wait: 30s
+  # The longer the outage has lasted, the longer the ReplicaSet controller waits before it tries again.
+  - wait: {until: {cel: doormen.size() > 0, objects: {doormen: {kind: Pod, namespace: club}}}, atMost: 20m}
   - delete: {kind: Pod, namespace: club, labelSelector: app=doorman}
   - wait: 10s
   - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: cleo}, spec: {containers: [{name: cleo, image: nginx}]}}}

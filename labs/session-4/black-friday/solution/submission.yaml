@@ -29,3 +29,7 @@ equivalent:
     because:
       en: Creating a pod by hand is the technique that this lab teaches.
       ko: Pod를 직접 만드는 것이 이 실습에서 배우는 방법입니다.
+  - mutants: [pause.queue, pause.jump]
+    because:
+      en: The lab is a race against the controller's queue. Its page tells students to stop the clock for a break.
+      ko: 컨트롤러의 큐와 경주하는 실습입니다. 쉬려면 시계를 멈추라고 본문에서 안내합니다.

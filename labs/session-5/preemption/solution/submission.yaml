@@ -19,3 +19,7 @@ equivalent:
     because:
       en: Only the order of the priorities matters, not the numbers.
       ko: 숫자 자체가 아니라 어느 쪽이 더 높은지만 중요합니다.
+  - mutants: [decoy.patient]
+    because:
+      en: Deleting the pods also makes room for payments, search and mail.
+      ko: Pod를 삭제해도 payments, search, mail이 들어갈 자리가 생깁니다.
