@@ -136,7 +136,7 @@ struct SharedState {
 enum WorldEnd {
     Exited(Exit),
     /// The lab restarts.
-    Reset(ResetState),
+    Reset(Box<ResetState>),
 }
 
 /// State that survives a reset.
@@ -185,7 +185,7 @@ pub fn run(
         });
         match played {
             Ok(WorldEnd::Exited(exit)) => break Ok(exit),
-            Ok(WorldEnd::Reset(then)) => before = Some(then),
+            Ok(WorldEnd::Reset(then)) => before = Some(*then),
             Err(failure) => {
                 if let Some(caller) = caller {
                     let _ = reply(&caller, &Reply::of(Err(failure.clone()), language));
@@ -401,7 +401,7 @@ impl Daemon {
             listener.map_err(|error| Failure::failed(format!("cannot reuse the lab's socket: {error}")))?;
         let mut shared = self.shared();
         let (caller, snapshot) = (shared.reset_for.take(), shared.restore.take());
-        Ok(WorldEnd::Reset(ResetState { listener, served, caller, snapshot, warning }))
+        Ok(WorldEnd::Reset(Box::new(ResetState { listener, served, caller, snapshot, warning })))
     }
 
     fn shared(&self) -> std::sync::MutexGuard<'_, SharedState> {
