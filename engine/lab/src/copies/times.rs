@@ -16,6 +16,8 @@ const STEPS_MAX: usize = 48;
 const PAUSE_MIN_MS: u64 = 1000;
 /// Shorter intervals lie between the requests of one command, and hardly vary.
 const COMMAND_MIN_MS: u64 = 30;
+/// A `sleep` of whole seconds and a command take up to this much longer than the `sleep`.
+const COMMAND_MAX_MS: u64 = 250;
 /// Randomness of the time that a command takes.
 const COMMAND_BITS: f64 = 3.0;
 /// The intervals of a pasted script vary by about this much.
@@ -64,6 +66,11 @@ impl Times {
             if interval >= PAUSE_MIN_MS && !is_round(interval) && !is_skipped && !recurs {
                 times.pauses.push(interval);
             }
+        }
+        // A small class cannot reveal a script, but the lengths of its pauses do.
+        let is_sleep = |pause: &u64| pause % 1000 < COMMAND_MAX_MS;
+        if times.pauses.iter().filter(|pause| is_sleep(pause)).count() * 4 >= times.pauses.len() * 3 {
+            times.pauses.retain(|pause| !is_sleep(pause));
         }
         times
     }
