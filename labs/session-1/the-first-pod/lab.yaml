@@ -77,5 +77,8 @@ tasks:
         title: {en: "The API server was killed and is running again", ko: "API 서버가 죽었다가 다시 실행된다"}
         points: 5
         eventually: 60s
-        # The column after the name counts the restarts.
-        exec: {in: {node: master}, command: crictl ps --name kube-apiserver, output: {matches: 'Running +kube-apiserver +[1-9]'}}
+        exec:
+          in: {node: master}
+          # The column ATTEMPT counts the restarts. Without its padding, the table fits into the report.
+          command: "crictl ps --name kube-apiserver | tr -s ' '"
+          output: {matches: "Running kube-apiserver [1-9]"}
