@@ -253,9 +253,9 @@ fn a_snapshot_of_the_first_release_can_be_restored() {
     home.write(".local/share/labkit/snapshots/tiny/sample.json", released);
     let ready = home.json(&["start", "./tiny", "--snapshot", "sample"]);
     assert_eq!((ready.get("trouble"), ready.get("resumed")), (None, None), "{ready}");
-    assert_eq!(home.json(&["check"])["points"], 2);
-    let questions = home.json(&["answer"]);
-    assert_eq!((&questions[0]["id"], &questions[0]["answer"]), (&json!("leader"), &json!("etcd1")));
+    // The snapshot ends with a restart of etcd. Its answer earns the third point once the member is the leader again.
+    home.run(&["clock", "+10s"]).exits_with(0);
+    assert_eq!(home.json(&["check"])["points"], 3);
     assert_eq!(home.json(&["fault"])["faults"].as_array().unwrap().len(), 1);
 }
 
