@@ -197,7 +197,7 @@ pub(crate) mod tests {
         let find = |image: &str, name: &str| of(image, &[], &[], false).find(name);
         assert!(matches!(find("nginx", "/usr/sbin/nginx"), Some(ImageProgram::Own)));
         assert!(find("nginx", "slep").is_none());
-        assert!(matches!(find("busybox", "httpd"), Some(ImageProgram::Tool(_))));
+        assert!(matches!(find("busybox", "crond"), Some(ImageProgram::Tool(_))));
         assert!(matches!(find("busybox", "free"), Some(ImageProgram::Tool(_))));
         assert!(matches!(find("registry.example/shop:1", "./shop"), Some(ImageProgram::Own)));
     }

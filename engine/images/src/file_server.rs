@@ -8,6 +8,8 @@ use crate::web_server::{not_found, text};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Directories {
     Forbidden,
+    /// As for a missing file.
+    Hidden,
     /// A page with the names in the directory.
     Listed,
 }
@@ -23,6 +25,7 @@ pub(crate) fn serve_file(files: &Files, root: &str, path: &str, directories: Dir
         Some(true) if directories == Directories::Forbidden => {
             return page(403, "403 Forbidden\n");
         }
+        Some(true) if directories == Directories::Hidden => return not_found(),
         Some(true) => {
             let names = files.list(&path).unwrap_or_default();
             let links = names.iter().map(|name| format!("<a href=\"{name}\">{name}</a>\n"));

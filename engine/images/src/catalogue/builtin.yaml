@@ -31,6 +31,7 @@ redis:
     logs: [Ready to accept connections tcp]
   contents:
     newest: [8, 6]
+    entrypoint: redis
     programs: [redis-server, redis-cli, docker-entrypoint.sh, bash]
 
 postgres:
@@ -40,6 +41,7 @@ postgres:
     logs: [database system is ready to accept connections]
   contents:
     newest: [18, 4]
+    entrypoint: postgres
     programs: [postgres, psql, pg_isready, docker-entrypoint.sh, bash]
     environment: {LANG: en_US.utf8, PGDATA: /var/lib/postgresql/data}
 
@@ -50,13 +52,14 @@ mysql:
     logs: ["mysqld: ready for connections."]
   contents:
     newest: [9, 7]
+    entrypoint: mysql
     programs: [mysqld, mysql, mysqladmin, docker-entrypoint.sh, bash]
 
 # Shell images. `exits: {}` means that their containers exit at once without a command or a stdin.
 
 busybox:
   image: {sizeBytes: 2160000, uses: {cpu: "0", memory: 1Mi}, exits: {}}
-  contents: {newest: [1, 37]}
+  contents: {newest: [1, 37], entrypoint: busybox, programs: [httpd]}
 
 alpine:
   image: {sizeBytes: 3640000, uses: {cpu: "0", memory: 1Mi}, exits: {}}

@@ -1,6 +1,8 @@
 //! The programs of images that need code, by the name that `entrypoint` has in the catalogue.
 
+mod database;
 mod echoserver;
+mod httpd;
 pub(crate) mod serve_hostname;
 
 use crate::entrypoint::{Entrypoint, Launch};
@@ -11,7 +13,11 @@ type Start = fn(&mut Entrypoint, &Launch);
 
 const PROGRAMS: &[(&str, Start)] = &[
     ("agnhost", agnhost::start),
+    ("busybox", httpd::start),
     ("echoserver", echoserver::start),
+    ("mysql", database::mysql),
+    ("postgres", database::postgres),
+    ("redis", database::redis),
     ("serve_hostname", serve_hostname::start),
 ];
 

@@ -1,10 +1,11 @@
 //! Image pulls and their failures.
 
+use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use serde_json::json;
 
-use crate::test_cluster;
+use crate::test_cluster::{self, TestCluster};
 
 #[test]
 fn the_pull_of_a_missing_image_backs_off() {
@@ -81,5 +82,58 @@ fn a_shell_image_without_a_command_ends_at_once() {
         cluster.pod("job", spec).await;
         let pod = cluster.until_phase("job", "Succeeded").await;
         assert_eq!(pod["status"]["containerStatuses"][0]["state"]["terminated"]["exitCode"], 0);
+    });
+}
+
+async fn address(cluster: &TestCluster, pod: &str) -> Ipv4Addr {
+    cluster.get(pod).await["status"]["podIP"].as_str().unwrap().parse().unwrap()
+}
+
+#[test]
+fn a_database_needs_its_password_and_opens_its_port() {
+    test_cluster::run(1, 1, |cluster| async move {
+        for (image, variable, port) in [
+            ("postgres", "POSTGRES_PASSWORD", 5432),
+            ("mysql", "MYSQL_ROOT_PASSWORD", 3306),
+            ("redis", "ANY", 6379),
+        ] {
+            let probe = json!({"tcpSocket": {"port": port}});
+            let settings = json!({"env": [{"name": variable, "value": "x"}], "readinessProbe": probe});
+            cluster.container(image, image, settings).await;
+            cluster.until_ready(image).await;
+            assert_eq!(
+                cluster.machine("worker1").http_get(address(&cluster, image).await, port, "/").await,
+                None
+            );
+            assert!(cluster.log(image).contains("the database protocol is not simulated"), "{image}");
+        }
+        for image in ["postgres", "mysql"] {
+            let pod = format!("{image}-without");
+            cluster.container(&pod, image, json!({})).await;
+            cluster.until_waiting(&pod, "CrashLoopBackOff").await;
+            assert!(cluster.log(&pod).contains("Database is uninitialized"), "{image}");
+        }
+    });
+}
+
+#[test]
+fn httpd_of_busybox_serves_a_directory() {
+    test_cluster::run(1, 1, |cluster| async move {
+        let prepare = "mkdir -p /www/empty; echo hello > /www/index.html";
+        for (pod, start) in
+            [("foreground", "httpd -f -p 8080 -h /www"), ("daemon", "cd /www; httpd -p 8080; sleep 3600")]
+        {
+            let probe = json!({"httpGet": {"port": 8080}});
+            let settings =
+                json!({"command": ["sh", "-c", format!("{prepare}; {start}")], "readinessProbe": probe});
+            cluster.container(pod, "busybox", settings).await;
+            cluster.until_ready(pod).await;
+            let (machine, address) = (cluster.machine("worker1"), address(&cluster, pod).await);
+            assert_eq!(machine.http_get(address, 8080, "/").await, Some((200, "hello\n".to_owned())));
+            assert_eq!(machine.http_get(address, 8080, "/empty/").await.unwrap().0, 404);
+        }
+        cluster.container("lost", "busybox", json!({"command": ["httpd", "-f", "-h", "/www"]})).await;
+        cluster.until_waiting("lost", "CrashLoopBackOff").await;
+        assert!(cluster.log("lost").contains("httpd: can't change directory to '/www'"));
     });
 }

@@ -1,0 +1,69 @@
+//! BusyBox's `httpd`, which serves the files of a directory.
+
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use futures::future::{BoxFuture, pending, ready};
+use labkit_shell::{
+    Call, CommandResult, ConnectError, Connection, Message, OptionSpec, Options, Port, Program, ServeResult,
+};
+
+use crate::entrypoint::{Entrypoint, Launch};
+use crate::file_server::{Directories, serve_file};
+use crate::web_server::answer_http;
+
+const OPTIONS: &[OptionSpec] = &[("f", "", false), ("v", "", false), ("p", "", true), ("h", "", true)];
+
+struct Httpd {
+    /// The port and the directory, once the server has started.
+    site: OnceLock<(u16, String)>,
+    /// The program of a container without a command.
+    declared: Arc<dyn Program>,
+}
+
+pub(super) fn start(entrypoint: &mut Entrypoint, _: &Launch) {
+    entrypoint.program = Arc::new(Httpd { site: OnceLock::new(), declared: entrypoint.program.clone() });
+    entrypoint.handles_sigterm = false;
+}
+
+impl Httpd {
+    /// Opens the port. Returns whether the server stays in the foreground.
+    fn listen(&self, call: &Call<'_>) -> Result<bool, String> {
+        let options = Options::parse(OPTIONS, call.arguments())
+            .map_err(|_| "labkit supports only the options -f, -v, -p PORT and -h DIRECTORY")?;
+        let address = options.value("p").unwrap_or("80");
+        let port = address.rsplit(':').next().and_then(|port| port.parse().ok());
+        let port = port.ok_or_else(|| format!("bad address '{address}'"))?;
+        let home = options.value("h").unwrap_or(".");
+        let root = call.path(home);
+        if call.files().is_directory(&root) != Some(true) {
+            return Err(format!("can't change directory to '{home}': No such file or directory"));
+        }
+        self.site.set((port, root)).map_err(|_| "labkit supports only one httpd per container")?;
+        Ok(options.has("f"))
+    }
+}
+
+impl Program for Httpd {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        if call.words.is_empty() {
+            return self.declared.run(call);
+        }
+        match self.listen(call) {
+            Ok(true) => Box::pin(pending()),
+            Ok(false) => Box::pin(ready(Ok(0))),
+            Err(message) => Box::pin(call.print_error(message)),
+        }
+    }
+
+    fn ports(&self, _: Duration) -> Vec<Port> {
+        self.site.get().map(|(port, _)| Port::tcp(*port)).into_iter().collect()
+    }
+
+    fn serve<'a>(&'a self, message: Message, connection: Connection<'a>) -> BoxFuture<'a, ServeResult> {
+        let files = &connection.context.files;
+        Box::pin(ready(self.site.get().ok_or(ConnectError::Refused).and_then(|(_, root)| {
+            answer_http(message, |request| serve_file(files, root, request.uri().path(), Directories::Hidden))
+        })))
+    }
+}
