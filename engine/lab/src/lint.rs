@@ -309,7 +309,7 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
         {
             problems.extend(line.map(|line| {
                 text!(
-                    "{file} is missing a command that the other README has {place}: {line}",
+                    "{file} is missing a command that appears {place} in the other README: {line}",
                     "{file}: 다른 언어의 README에 있는 명령이 {place} 없습니다: {line}",
                     place
                 )

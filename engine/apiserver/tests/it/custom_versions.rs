@@ -57,7 +57,7 @@ fn an_update_migrates_an_object_to_the_storage_version() {
         assert_eq!(code, 200, "{same}");
         assert_ne!(
             same["metadata"]["resourceVersion"], old["metadata"]["resourceVersion"],
-            "it is written anew"
+            "it is rewritten"
         );
         assert_eq!(stored_in(&cluster, "a").await, "stable.example.com/v2");
         let status = json!({"status": {"storedVersions": ["v2"]}});

@@ -311,7 +311,7 @@ pub struct PackArguments {
     /// Write a copy for practice, in which students can check their work.
     #[arg(long, required_unless_present = "exam")]
     pub student: bool,
-    /// Write a copy for an exam: without checks and hints, and with a time limit.
+    /// Write a copy for an exam: without checks or hints, and with a time limit.
     #[arg(long)]
     pub exam: bool,
     /// Time limit for each lab of the exam [default: the lab's expected working time].
@@ -462,7 +462,7 @@ pub struct StopArguments {
     /// Stop every running lab.
     #[arg(long, conflicts_with = "name")]
     pub all: bool,
-    /// Stop even if a full disk prevents saving your latest work.
+    /// Stop the lab even if your latest work cannot be saved because the disk is full.
     #[arg(long)]
     pub force: bool,
     #[command(flatten)]

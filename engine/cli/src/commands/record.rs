@@ -26,10 +26,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     if lab.lab.exam.is_some() {
         let message =
             text!("an exam has no checks to record a solution for", "시험에는 답안을 기록할 검사가 없습니다");
-        return Err(Failure::usage(message).next(text!(
-            "to hand in your work, run labkit submit",
-            "제출하려면 labkit submit을 실행하세요"
-        )));
+        return Err(Failure::usage(message)
+            .next(text!("to submit your work, run labkit submit", "제출하려면 labkit submit을 실행하세요")));
     }
     let path = folder.join(target(arguments, lab.is_students_copy)?).join(SUBMISSION);
     if path.exists() && !arguments.force {

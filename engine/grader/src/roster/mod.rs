@@ -70,7 +70,7 @@ impl Roster {
         }
     }
 
-    /// Adds the students of an earlier run whom no file lists. Returns their number.
+    /// Adds the students of an earlier run who are not listed in any file. Returns their number.
     pub fn keep_earlier<'a>(&mut self, students: impl Iterator<Item = &'a Student>) -> usize {
         let is_missing =
             |student: &&Student| self.by_id(&student.id).is_none() && self.find(student).index().is_none();

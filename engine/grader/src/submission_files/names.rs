@@ -236,7 +236,7 @@ mod tests {
         let near = |name| match_name("submission.yaml", name);
         assert!(near("submission.yaml") > near("submission (1).yaml"));
         assert!(near("submission (2).yaml") > near("submission (1).yaml"));
-        assert!(near("submission-1.yaml") > near("submission.yaml"), "handed in again");
+        assert!(near("submission-1.yaml") > near("submission.yaml"), "resubmitted");
         assert!(
             match_name("pod-1.yaml", "Pod-1.yml").is_some()
                 && match_name("pod-1.yaml", "pod-2.yaml").is_none()

@@ -98,7 +98,7 @@ fn both_readmes_must_have_the_same_commands() {
     lab.readme.insert(Language::Ko, readme("etcdctl put a b  # 쓰기"));
     check(
         &lint_lab(&lab, 1),
-        "README.ko.md is missing a command that the other README has in task one: etcdctl get a",
+        "README.ko.md is missing a command that appears in task one in the other README: etcdctl get a",
     );
     lab.readme.insert(Language::Ko, readme("# 읽기\netcdctl put a b\netcdctl get a"));
     assert_eq!(lint_without_mutants(&lab, 1).problems, []);

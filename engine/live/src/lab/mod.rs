@@ -26,7 +26,7 @@ use crate::protocol::{Client, Reply, Request};
 /// Real time after which a request fails while the lab's time is paused.
 const PAUSED_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// Which lab runs, and for whom.
+/// The running lab and its student.
 #[derive(Debug, Clone)]
 pub struct LiveOptions {
     pub lab: LabFolder,

@@ -79,7 +79,7 @@ impl CourseRun {
         }
         if let (GradeFormat::Text, Ok(Some(report))) = (format, &self.report) {
             let report = report.display();
-            screen.print(text!("To open in a browser: {report}", "브라우저로 볼 보고서: {report}"));
+            screen.print(text!("HTML report: {report}", "브라우저로 볼 보고서: {report}"));
         }
         let labs: Vec<&str> = self.classes.iter().map(|(class, ..)| class.lab.as_str()).collect();
         match (copies::lines(screen, &self.gradebook, &labs).join("\n"), format) {

@@ -98,7 +98,7 @@ fn canvas(uploads: &[Upload<'_>]) -> Vec<(String, String)> {
     uploads.iter().map(file).collect()
 }
 
-/// Moodle numbers the participants anew for each assignment.
+/// Moodle assigns new participant numbers for each assignment.
 fn participant(lab: usize, student: usize) -> usize {
     10_000 * (lab + 1) + student
 }
