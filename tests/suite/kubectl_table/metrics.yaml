@@ -42,7 +42,7 @@ rows:
   err: |
     error: metrics not available yet
 - forward: 40
-  before: kubectl run pair --image=redis:7 --overrides='{"spec":{"containers":[{"name":"pair","image":"redis:7"},{"name":"db","image":"postgres:17"}]}}' && kubectl wait --for=condition=Ready pod pair --timeout=30s
+  before: kubectl run pair --image=redis:7 --overrides='{"spec":{"containers":[{"name":"pair","image":"redis:7"},{"name":"db","image":"postgres:17","env":[{"name":"POSTGRES_PASSWORD","value":"secret"}]}]}}' && kubectl wait --for=condition=Ready pod pair --timeout=30s
   run: kubectl top pods
   out: |
     NAME  CPU(cores)  MEMORY(bytes)
