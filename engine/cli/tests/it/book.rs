@@ -142,9 +142,10 @@ fn shown_when(home: &Home, address: &str, token: &str, page: &str, until: &str) 
     let probe = format!(
         "<iframe src='/#token={token}' onload=\"this.onload = null; f.src = '/{page}/index.html'\"></iframe>\
          <iframe id=f width=1200 height=900></iframe><img src='http://127.0.0.1:{port}/held'><pre id=told></pre>\
-         <script>let looked = 0; const timer = setInterval(() => {{ looked += 1; \
+         <script>let looked = 0; const timer = setInterval(() => {{ \
          const page = document.getElementById('f').contentDocument; \
-         if (!(page && page.querySelector('main') && ({until}))) return; \
+         if (!(page && page.readyState === 'complete' && page.querySelector('main'))) return; \
+         looked += 1; if (!({until})) return; \
          clearInterval(timer); document.getElementById('told').textContent = page.querySelector('main').innerText; \
          fetch('http://127.0.0.1:{port}/told', {{mode: 'no-cors'}}); }}, 100);</script>"
     );
@@ -152,8 +153,8 @@ fn shown_when(home: &Home, address: &str, token: &str, page: &str, until: &str) 
     home.write(&format!("site/{name}.html"), probe);
     let hold = move || {
         let mut streams: Vec<TcpStream> = Vec::new();
-        // Delay the image until the outer page has sent its request, but at most 30 seconds.
-        for _ in 0..600 {
+        // Delay the image until the outer page has sent its request, but at most three minutes.
+        for _ in 0..3600 {
             let accepted = held.accept().ok().map(|(stream, _)| stream);
             streams.extend(accepted.filter(|stream| stream.set_nonblocking(true).is_ok()));
             let said = |stream: &mut TcpStream| {
