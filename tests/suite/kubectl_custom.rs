@@ -217,10 +217,10 @@ fn kubectl_manages_a_custom_resource_definition() {
                 printed.code
             );
         }
-        let mut lines = live.kubectl_lines("get ct --watch-only -o name");
-        tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+        let mut lines = live.kubectl_lines("get ct --watch --output-watch-events");
+        lines.line_with("ADDED").await;
         live.kubectl_ok("label ct pruned watched=yes").await;
-        lines.line_with("crontab.stable.example.com/pruned").await;
+        lines.line_with("MODIFIED").await;
         live.kubectl_ok("delete crd crontabs.stable.example.com --timeout=30s").await;
         assert_eq!(live.kubectl("get crontabs").await.code, 1);
         assert_eq!(live.kubectl_ok("api-resources --api-group=stable.example.com --no-headers").await, "");

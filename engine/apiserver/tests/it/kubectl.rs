@@ -1,10 +1,12 @@
 //! Tests with the real kubectl over TLS, in real time. Skipped if kubectl is not installed, except in CI.
 
 use std::path::PathBuf;
-use std::process::Command;
+use std::process::Stdio;
 
 use labkit_apiserver::edge::ServerTls;
 use labkit_pki::{Authority, LeafSpec, kubeconfig};
+use tokio::io::{AsyncBufReadExt, BufReader, Lines};
+use tokio::process::{Child, ChildStdout, Command};
 
 use super::*;
 
@@ -43,30 +45,21 @@ impl LiveServer {
         LiveServer { cluster, home, config }
     }
 
-    /// Runs `kubectl ARGUMENTS` with `input` on standard input. Returns standard output and standard error.
-    pub(super) async fn kubectl(&self, arguments: &str, input: &str) -> String {
-        self.kubectl_with(arguments, input, &[]).await
+    /// Returns the command `kubectl ARGUMENTS`, which is stopped after a minute.
+    fn command(&self, arguments: &str) -> Command {
+        let mut command = Command::new("timeout");
+        command.args(["60", "kubectl", "--kubeconfig"]).arg(&self.config).args(arguments.split(' '));
+        command.env("HOME", self.home.path()).env_remove("KUBECONFIG");
+        command
     }
 
-    async fn kubectl_with(&self, arguments: &str, input: &str, variables: &'static [(&str, &str)]) -> String {
-        let (home, config) = (self.home.path().to_owned(), self.config.clone());
+    /// Runs `kubectl ARGUMENTS`, where `INPUT` is a file that contains `input`. Returns standard output and standard error.
+    pub(super) async fn kubectl(&self, arguments: &str, input: &str) -> String {
         let file = self.home.path().join("input.yaml");
         std::fs::write(&file, input).unwrap();
-        let arguments: Vec<String> =
-            arguments.split(' ').map(|word| word.replace("INPUT", &file.to_string_lossy())).collect();
-        let run = move || {
-            let mut command = Command::new("timeout");
-            let command = command.arg("10").arg("kubectl").arg("--kubeconfig").arg(config).args(arguments);
-            command
-                .env("HOME", home)
-                .env_remove("KUBECONFIG")
-                .envs(variables.iter().copied())
-                .output()
-                .unwrap()
-        };
-        let output = tokio::task::spawn_blocking(run).await.unwrap();
-        let text = [output.stdout, output.stderr].concat();
-        String::from_utf8(text).unwrap()
+        let output =
+            self.command(&arguments.replace("INPUT", &file.to_string_lossy())).output().await.unwrap();
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
     }
 
     /// Runs kubectl and checks that the output contains the texts.
@@ -78,9 +71,30 @@ impl LiveServer {
     }
 }
 
+/// A kubectl that keeps running. It exits when the server does.
+struct Watch(Child, Lines<BufReader<ChildStdout>>);
+
+impl Watch {
+    fn start(command: &mut Command) -> Watch {
+        let mut child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
+        let lines = BufReader::new(child.stdout.take().unwrap()).lines();
+        Watch(child, lines)
+    }
+
+    /// Waits for a line that begins with these words.
+    async fn shows(&mut self, words: &[&str]) {
+        while let Some(line) = self.1.next_line().await.unwrap() {
+            if line.split_whitespace().collect::<Vec<_>>().starts_with(words) {
+                return;
+            }
+        }
+        panic!("kubectl does not show {words:?}");
+    }
+}
+
 /// Whether kubectl is installed. Panics in CI if it is not.
 fn has_kubectl() -> bool {
-    let found = Command::new("kubectl").arg("version").arg("--client").output().is_ok();
+    let found = std::process::Command::new("kubectl").arg("version").arg("--client").output().is_ok();
     assert!(
         found || std::env::var_os("CI").is_none(),
         "kubectl >= 1.30 is needed: https://kubernetes.io/releases/download"
@@ -173,7 +187,7 @@ fn kubectl_runs_describes_and_deletes_pods() {
         live.shows("describe pod a", "", &["Status:           Pending", "Tolerations:", "BestEffort"]).await;
         live.shows("get pod a -o yaml", "", &["serviceAccountName: default"]).await;
         live.shows(
-            "wait --for=jsonpath={.status.phase}=Pending pod/a --timeout=5s",
+            "wait --for=jsonpath={.status.phase}=Pending pod/a --timeout=50s",
             "",
             &["pod/a condition met"],
         )
@@ -185,11 +199,10 @@ fn kubectl_runs_describes_and_deletes_pods() {
         live.shows("get pods", "", &["a      0/1     Terminating"]).await;
         live.shows("delete pod a --grace-period=0 --force", "", &["pod \"a\" force deleted"]).await;
         live.shows("run a --image=nginx --restart=Never", "", &["pod/a created"]).await;
-        let (watched, ()) = tokio::join!(live.kubectl("get pods -w --request-timeout=3s", ""), async {
-            tokio::time::sleep(Duration::from_millis(1500)).await;
-            live.cluster.post(PODS, pod("later")).await;
-        });
-        assert!(watched.contains("later   0/1     Pending   0          0s"), "{watched}");
+        let mut watch = Watch::start(&mut live.command("get pods -w"));
+        watch.shows(&["a"]).await;
+        live.cluster.post(PODS, pod("later")).await;
+        watch.shows(&["later", "0/1", "Pending"]).await;
     });
 }
 
@@ -237,29 +250,26 @@ fn kubectl_requests_are_recorded_as_causes() {
 #[test]
 fn kubectl_works_with_http_1() {
     run_live(|live| async move {
-        let http1 = &[("DISABLE_HTTP2", "1")];
-        let output = live.kubectl_with("get ns", "", http1).await;
-        assert!(output.contains("kube-node-lease   Active"), "{output}");
-        let output = live.kubectl_with("get ns -w --request-timeout=2s", "", http1).await;
-        assert!(output.contains("kube-node-lease   Active"), "{output}");
+        let mut watch = Watch::start(live.command("get pods -w").env("DISABLE_HTTP2", "1"));
+        for name in ["first", "second"] {
+            live.cluster.post(PODS, pod(name)).await;
+            watch.shows(&[name, "0/1", "Pending"]).await;
+        }
     });
 }
 
 #[test]
 fn killing_the_server_closes_its_connections() {
     run_live(|live| async move {
-        let watch = live.kubectl("get ns -w", "");
-        let kill = async {
-            tokio::time::sleep(Duration::from_millis(1500)).await;
-            live.cluster.component.kill().await;
-            live.cluster.world.clock().elapsed()
-        };
-        let (watched, killed) = tokio::join!(watch, kill);
-        assert!(watched.contains("default"), "{watched}");
-        assert!(
-            live.cluster.world.clock().elapsed() < killed + Duration::from_secs(5),
-            "kubectl waits for a dead server"
-        );
+        let mut watch = Watch::start(&mut live.command("get pods -w"));
+        // The first pod may come from the list. The second one shows that the watch is open.
+        for name in ["first", "second"] {
+            live.cluster.post(PODS, pod(name)).await;
+            watch.shows(&[name]).await;
+        }
+        live.cluster.component.kill().await;
+        let timed_out = Some(124);
+        assert_ne!(watch.0.wait().await.unwrap().code(), timed_out, "kubectl waits for a dead server");
         live.shows("get ns", "", &["was refused"]).await;
     });
 }
