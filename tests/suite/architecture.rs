@@ -18,6 +18,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("scheduler", &["api", "sim", "client"]),
     ("network", &["api", "sim", "client"]),
     ("shell", &["sim", "network"]),
+    ("kubectl", &["sim", "api", "client", "pki", "shell"]),
     ("images", &["api", "sim", "pki", "shell"]),
     ("node", &["api", "sim", "client", "pki", "network", "shell", "images"]),
     (
@@ -33,6 +34,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "scheduler",
             "network",
             "shell",
+            "kubectl",
             "images",
             "node",
         ],
@@ -41,7 +43,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("book", &["lab"]),
     ("live", &["lab", "cluster", "sim"]),
     ("grader", &["lab", "sim"]),
-    ("cli", &["book", "live", "grader", "lab", "cluster", "sim"]),
+    ("cli", &["book", "live", "grader", "lab", "cluster", "kubectl", "sim"]),
 ];
 
 fn dependencies(manifest: &str) -> BTreeSet<String> {

@@ -1,0 +1,147 @@
+//! The declaration of a flag, and the values of the flags on a command line.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use labkit_api::duration::parse_duration;
+
+use super::Command;
+
+/// A flag of a command: `Flag::int("replicas", "The number of Pods.").letter('r').default("1")`.
+#[derive(Clone, Copy)]
+pub(crate) struct Flag {
+    pub(super) name: &'static str,
+    pub(super) letter: Option<char>,
+    pub(super) kind: Kind,
+    pub(super) default: &'static str,
+    pub(super) bare: Option<&'static str>,
+    /// A sentence. A flag without one is hidden from help and completion.
+    pub(super) help: &'static str,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    Bool,
+    String,
+    Int,
+    Duration,
+    Array,
+    Slice,
+    Refused,
+}
+
+impl Flag {
+    const fn new(name: &'static str, kind: Kind, help: &'static str) -> Flag {
+        Flag { name, letter: None, kind, default: "", bare: None, help }
+    }
+
+    pub const fn bool(name: &'static str, help: &'static str) -> Flag {
+        Flag::new(name, Kind::Bool, help).bare("true")
+    }
+
+    pub const fn string(name: &'static str, help: &'static str) -> Flag {
+        Flag::new(name, Kind::String, help)
+    }
+
+    pub const fn int(name: &'static str, help: &'static str) -> Flag {
+        Flag::new(name, Kind::Int, help)
+    }
+
+    pub const fn duration(name: &'static str, help: &'static str) -> Flag {
+        Flag::new(name, Kind::Duration, help)
+    }
+
+    /// A flag that can be repeated. Counterpart: `StringArray`.
+    pub const fn array(name: &'static str, help: &'static str) -> Flag {
+        Flag::new(name, Kind::Array, help)
+    }
+
+    /// A flag that can be repeated, and whose values are split at commas. Counterpart: `StringSlice`.
+    pub const fn slice(name: &'static str, help: &'static str) -> Flag {
+        Flag::new(name, Kind::Slice, help)
+    }
+
+    /// A flag that only the real kubectl supports.
+    pub const fn refused(name: &'static str) -> Flag {
+        Flag::new(name, Kind::Refused, "")
+    }
+
+    pub const fn letter(self, letter: char) -> Flag {
+        Flag { letter: Some(letter), ..self }
+    }
+
+    /// Sets the default, as it would be written on a command line.
+    pub const fn default(self, default: &'static str) -> Flag {
+        Flag { default, ..self }
+    }
+
+    /// Sets the value that the flag has without `=VALUE`. Such a flag never takes the next word as its value.
+    pub const fn bare(self, value: &'static str) -> Flag {
+        Flag { bare: Some(value), ..self }
+    }
+}
+
+/// The flags of a command line, which the parser has validated. A flag that was not given has its default. A flag that
+/// the command does not declare has the zero value, so that several commands can share code.
+#[derive(Clone)]
+pub(crate) struct Flags {
+    pub(super) command: &'static Command,
+    pub(super) given: BTreeMap<&'static str, Vec<String>>,
+}
+
+impl Flags {
+    /// Whether the flag is on the command line.
+    pub fn is_set(&self, name: &str) -> bool {
+        self.given.contains_key(name)
+    }
+
+    /// Whether the command has this flag.
+    pub fn declares(&self, name: &str) -> bool {
+        self.command.flag(name).is_some()
+    }
+
+    /// Returns the last value of a flag of any kind.
+    pub fn string(&self, name: &str) -> &str {
+        match self.given.get(name).and_then(|values| values.last()) {
+            Some(value) => value,
+            None => self.command.flag(name).map_or("", |flag| flag.default),
+        }
+    }
+
+    pub fn bool(&self, name: &str) -> bool {
+        parse_bool(self.string(name)).unwrap_or_default()
+    }
+
+    pub fn int(&self, name: &str) -> i64 {
+        parse_int(self.string(name)).unwrap_or_default()
+    }
+
+    /// Returns a duration. A negative one counts as zero; [`Flags::string`] shows its sign.
+    pub fn duration(&self, name: &str) -> Duration {
+        parse_duration(self.string(name)).unwrap_or_default()
+    }
+
+    /// Returns the values of an array or a slice.
+    pub fn strings(&self, name: &str) -> Vec<String> {
+        let default = || self.string(name).split_terminator(',').map(str::to_owned).collect();
+        self.given.get(name).cloned().unwrap_or_else(default)
+    }
+}
+
+/// Parses a boolean like Go's `strconv.ParseBool`.
+pub(crate) fn parse_bool(text: &str) -> Option<bool> {
+    match text {
+        "1" | "t" | "T" | "true" | "True" | "TRUE" => Some(true),
+        "0" | "f" | "F" | "false" | "False" | "FALSE" => Some(false),
+        _ => None,
+    }
+}
+
+/// Parses an integer like Go, in which a prefix selects the base.
+pub(super) fn parse_int(text: &str) -> Result<i64, std::num::ParseIntError> {
+    let prefixed =
+        |(prefix, radix)| Some((text.strip_prefix(prefix).filter(|rest| !rest.is_empty())?, radix));
+    let bases: [(&str, u32); 4] = [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8)];
+    let (digits, radix) = bases.into_iter().find_map(prefixed).unwrap_or((text, 10));
+    i64::from_str_radix(digits, radix)
+}

@@ -1,0 +1,16 @@
+//! Communication with the API server. Each file adds methods to `Kubectl`. Counterpart: client-go.
+//!
+//! - `request`: [`Request`], which `kubectl.get(path)`, `post`, `put`, `patch` and `delete` return.
+//! - `response`: bodies, errors and warnings. `log`: the output of `-v`.
+//! - `watch`: [`Watch`], the events of one request, and [`Observer`], the states of one object.
+//! - `discovery`: [`Discovery`], the server's resources and their names.
+
+mod discovery;
+mod log;
+mod request;
+mod response;
+mod watch;
+
+pub(crate) use self::discovery::{ApiResource, Discovery, resource};
+pub(crate) use self::request::{PatchType, Request, TABLE, user_agent};
+pub(crate) use self::watch::{Observer, Watch, WatchEvent};
