@@ -73,7 +73,6 @@ macro_rules! expect_response {
         }
     };
 }
-#[cfg(feature = "grpc")]
 pub(crate) use expect_response;
 
 impl Client {
@@ -269,7 +268,7 @@ impl Client {
         }
     }
 
-    fn call(&self, request: Request) -> BoxFuture<'_, Answer> {
+    pub(crate) fn call(&self, request: Request) -> BoxFuture<'_, Answer> {
         Box::pin(async move {
             let attempts = self.attempts(request);
             match tokio::time::timeout(self.deadline, attempts).await {
@@ -320,7 +319,7 @@ impl Client {
 }
 
 /// Whether a request can be sent twice without harm.
-fn is_repeatable(request: &Request) -> bool {
+pub(crate) fn is_repeatable(request: &Request) -> bool {
     match request {
         Request::Range(_)
         | Request::LeaseKeepAlive { .. }

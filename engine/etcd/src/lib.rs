@@ -22,8 +22,8 @@
 //! - [`process`]: a member in its own process (feature `grpc`).
 //!
 //! Invariants: only entries that Raft committed change a store. A write is acknowledged after a quorum has written it
-//! to disk. Members communicate only over links. Only `grpc` and `process` open sockets, and only `wal::directory` and
-//! `restore::directory` open files.
+//! to disk. Members communicate only over links. Only `grpc` and `process` open sockets, and only `wal::directory`,
+//! `restore::directory` and etcdctl as a process open files.
 
 pub mod admin;
 pub mod api;

@@ -1,11 +1,10 @@
 //! `member add|remove|promote|update`, `move-leader`, `alarm`, `defrag` and `endpoint hashkv`.
 
 use super::args::{Args, Flag, Format};
-use super::members::endpoints;
+use super::connection::Connection;
 use super::output::Failure;
 use super::print;
 use crate::admin::{AlarmRequest, AlarmResponse, MemberChange, MemberChangeResponse};
-use crate::client::Client;
 
 pub(super) const ADD_FLAGS: &[Flag] = &[Flag::value("peer-urls"), Flag::switch("learner")];
 pub(super) const UPDATE_FLAGS: &[Flag] = &[Flag::value("peer-urls")];
@@ -38,7 +37,7 @@ fn done(response: &MemberChangeResponse, what: &str) -> String {
     format!("Member {:16x} {what} cluster {:16x}\n", response.id, response.header.cluster_id)
 }
 
-pub(super) async fn member_add(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn member_add(client: &Connection, args: &Args) -> Result<String, Failure> {
     args.format(&[Format::Simple])?;
     let [name] = args.positional.as_slice() else {
         return Err(Failure::bad_args("member name not provided"));
@@ -63,31 +62,31 @@ pub(super) async fn member_add(client: &Client, args: &Args) -> Result<String, F
     ))
 }
 
-pub(super) async fn member_remove(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn member_remove(client: &Connection, args: &Args) -> Result<String, Failure> {
     let id = one_member(args)?;
     Ok(done(&client.change_members(MemberChange::Remove { id }).await?, "removed from"))
 }
 
-pub(super) async fn member_promote(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn member_promote(client: &Connection, args: &Args) -> Result<String, Failure> {
     let id = one_member(args)?;
     Ok(done(&client.change_members(MemberChange::Promote { id }).await?, "promoted in"))
 }
 
-pub(super) async fn member_update(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn member_update(client: &Connection, args: &Args) -> Result<String, Failure> {
     let id = one_member(args)?;
     let peer_urls = peer_urls(args)?;
     Ok(done(&client.change_members(MemberChange::Update { id, peer_urls }).await?, "updated in"))
 }
 
 /// Only the leader accepts a transfer, so the command first finds the leader among the endpoints.
-pub(super) async fn move_leader(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn move_leader(client: &Connection, args: &Args) -> Result<String, Failure> {
     args.format(&[Format::Simple])?;
     let [target] = args.positional.as_slice() else {
         return Err(Failure::bad_args("move-leader command needs 1 argument"));
     };
     let target = member_id(target)?;
     let mut names = Vec::new();
-    for (endpoint, client) in endpoints(client, args) {
+    for (endpoint, client) in client.endpoints(args).await? {
         let status = client.status().await?;
         if status.leader == status.header.member_id {
             client.move_leader(target).await?;
@@ -98,12 +97,12 @@ pub(super) async fn move_leader(client: &Client, args: &Args) -> Result<String, 
     Err(Failure::bad_args(format!("no leader endpoint given at [{}]", names.join(" "))))
 }
 
-pub(super) async fn alarm_list(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn alarm_list(client: &Connection, args: &Args) -> Result<String, Failure> {
     args.format(&[Format::Simple])?;
     Ok(lines(client.alarm(AlarmRequest::List { member_id: 0, kind: None }).await?))
 }
 
-pub(super) async fn alarm_disarm(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn alarm_disarm(client: &Connection, args: &Args) -> Result<String, Failure> {
     args.format(&[Format::Simple])?;
     Ok(lines(client.alarm(AlarmRequest::Disarm { member_id: 0, kind: None }).await?))
 }
@@ -112,10 +111,10 @@ fn lines(response: AlarmResponse) -> String {
     response.alarms.iter().map(|alarm| format!("{alarm}\n")).collect()
 }
 
-pub(super) async fn defrag(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn defrag(client: &Connection, args: &Args) -> Result<String, Failure> {
     args.format(&[Format::Simple])?;
     let (mut stdout, mut stderr) = (String::new(), String::new());
-    for (endpoint, client) in endpoints(client, args) {
+    for (endpoint, client) in client.endpoints(args).await? {
         match client.defragment().await {
             Ok(_) => stdout.push_str(&format!("Finished defragmenting etcd member[{endpoint}]\n")),
             Err(error) => {
@@ -126,11 +125,11 @@ pub(super) async fn defrag(client: &Client, args: &Args) -> Result<String, Failu
     if stderr.is_empty() { Ok(stdout) } else { Err(Failure { stdout, stderr, ..Failure::new("") }) }
 }
 
-pub(super) async fn hash_kv(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn hash_kv(client: &Connection, args: &Args) -> Result<String, Failure> {
     let format = args.format(&[Format::Simple, Format::Table])?;
     let revision = args.number("rev")?;
     let mut rows = Vec::new();
-    for (endpoint, client) in endpoints(client, args) {
+    for (endpoint, client) in client.endpoints(args).await? {
         let hash = client.hash_kv(revision).await?.hash;
         rows.push(vec![endpoint, hash.to_string()]);
     }

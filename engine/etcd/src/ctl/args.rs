@@ -2,6 +2,7 @@
 //! the flags.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use labkit_sim::duration::parse_duration;
 
@@ -35,11 +36,23 @@ impl Flag {
 pub(super) const GLOBAL_FLAGS: &[Flag] = &[
     Flag::value("endpoints"),
     Flag::value("command-timeout"),
+    Flag::value("dial-timeout"),
     Flag::value("write-out"),
     Flag::value("cacert"),
     Flag::value("cert"),
     Flag::value("key"),
 ];
+
+/// Switches that some commands accept as one letter.
+const SHORT_SWITCHES: [(&str, &str); 2] = [("-i", "interactive"), ("-l", "listen")];
+
+impl Command {
+    /// Returns the switch that a word such as `-i` stands for.
+    pub fn short_switch(&self, word: &str) -> Option<&'static str> {
+        let (_, name) = SHORT_SWITCHES.into_iter().find(|(short, _)| *short == word)?;
+        self.flags.iter().any(|flag| flag.name == name).then_some(name)
+    }
+}
 
 /// Output format of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,7 +65,7 @@ pub(super) enum Format {
 
 #[derive(Debug)]
 pub(super) struct Args {
-    flags: BTreeMap<&'static str, String>,
+    pub flags: BTreeMap<&'static str, String>,
     pub positional: Vec<String>,
 }
 
@@ -74,7 +87,10 @@ impl Args {
             } else if let Some(flag) = word.strip_prefix("--") {
                 parsed.flag(command, flag, &mut rest)?;
             } else if let Some(value) = word.strip_prefix("-w") {
-                parsed.flag(command, &format!("write-out{value}"), &mut rest)?;
+                let equals = if value.is_empty() || value.starts_with('=') { "" } else { "=" };
+                parsed.flag(command, &format!("write-out{equals}{value}"), &mut rest)?;
+            } else if let Some(switch) = command.short_switch(word) {
+                parsed.flag(command, switch, &mut rest)?;
             } else {
                 parsed.positional.push(word.to_owned());
             }
@@ -122,6 +138,13 @@ impl Args {
         })
     }
 
+    pub fn duration(&self, flag: &str) -> Result<Option<Duration>, Failure> {
+        let Some(value) = self.text(flag) else { return Ok(None) };
+        let duration = parse_duration(value).map(Some);
+        duration
+            .map_err(|why| Failure::new(format!("invalid argument {value:?} for \"--{flag}\" flag: {why}")))
+    }
+
     /// Returns the output format. Fails if the command does not support it.
     pub fn format(&self, known: &[Format]) -> Result<Format, Failure> {
         let name = self.text("write-out").unwrap_or("simple");
@@ -152,10 +175,7 @@ impl Args {
                 .collect();
             client = client.at(members?);
         }
-        if let Some(timeout) = self.text("command-timeout") {
-            let deadline = parse_duration(timeout).map_err(|why| {
-                Failure::new(format!("invalid argument {timeout:?} for \"--command-timeout\" flag: {why}"))
-            })?;
+        if let Some(deadline) = self.duration("command-timeout")? {
             client = client.with_deadline(deadline);
         }
         Ok(client)

@@ -5,23 +5,20 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures::StreamExt;
 use futures::future::BoxFuture;
 use labkit_sim::Disk;
 
-use super::args::{Args, Command, Flag, without_flags};
+use super::args::{Args, Command, Format, without_flags};
+use super::connection::Connection;
 use super::output::{CtlOutput, Failure};
-use super::print;
+use super::{COMMANDS, print};
 use crate::api::{
-    Compare, DeleteRangeRequest, EventKind, PutRequest, RangeRequest, RequestOp, ResponseOp, SortOrder,
-    SortTarget, TxnRequest, WatchRequest,
+    Compare, DeleteRangeRequest, EventKind, KeyValue, PutRequest, RangeRequest, RequestOp, ResponseOp,
+    SortOrder, SortTarget, TxnRequest, WatchRequest,
 };
 use crate::client::Client;
 use crate::error::EtcdError;
-
-const COMMANDS: &[Command] = &[
-    Command { words: &["lock"], flags: &[Flag::value("ttl")] },
-    Command { words: &["elect"], flags: &[Flag::switch("listen")] },
-];
 
 /// TTL of a lock's lease in seconds, unless `--ttl` sets it.
 const LOCK_TTL: i64 = 10;
@@ -31,13 +28,13 @@ const ELECT_TTL: i64 = 60;
 /// Whether a command line is `lock` or `elect`, which run until they are stopped.
 pub fn is_lock_or_elect(args: &[&str]) -> bool {
     let args = args.strip_prefix(&["etcdctl"]).unwrap_or(args);
-    without_flags(args).first().is_some_and(|word| COMMANDS.iter().any(|command| command.words == [*word]))
+    matches!(without_flags(args).first().copied(), Some("lock" | "elect"))
 }
 
 /// A client that waits for a lock or an election, or has won it.
 #[derive(Debug, Clone)]
 pub struct Contender {
-    client: Client,
+    client: Connection,
     prefix: String,
     key: String,
     lease: i64,
@@ -51,15 +48,25 @@ pub struct Contender {
 impl Contender {
     /// Starts `lock NAME` or `elect NAME PROPOSAL` by creating the contender's key.
     pub fn start<'a>(client: &'a Client, args: &'a [&'a str]) -> BoxFuture<'a, Result<Contender, CtlOutput>> {
-        Box::pin(async move { Contender::begin(client, args).await.map_err(CtlOutput::from) })
+        let start = async move {
+            let (command, args) = Args::parse(COMMANDS, args.strip_prefix(&["etcdctl"]).unwrap_or(args))?;
+            if command.words == ["lock"] && args.positional.len() > 1 {
+                return Err(Failure::bad_args("lock cannot run a command, because there is no shell"));
+            }
+            let client = Connection::Simulated(args.client(client, &BTreeMap::new())?);
+            Contender::begin(client, command, &args).await
+        };
+        Box::pin(async move { start.await.map_err(CtlOutput::from) })
     }
 
-    async fn begin(client: &Client, args: &[&str]) -> Result<Contender, Failure> {
-        let args = args.strip_prefix(&["etcdctl"]).unwrap_or(args);
-        let (command, args) = Args::parse(COMMANDS, args)?;
-        let client = args.client(client, &BTreeMap::new())?;
+    pub(super) async fn begin(
+        client: Connection,
+        command: &Command,
+        args: &Args,
+    ) -> Result<Contender, Failure> {
+        args.format(&[Format::Simple])?;
         let (name, proposal, ttl) = match (command.words, args.positional.as_slice()) {
-            (["lock"], [name]) => {
+            (["lock"], [name, ..]) => {
                 let ttl = if args.text("ttl").is_some() { args.number("ttl")? } else { LOCK_TTL };
                 (name, "", ttl)
             }
@@ -67,9 +74,6 @@ impl Contender {
                 return Err(Failure::bad_args(
                     "lock takes a lock name argument and an optional command to execute",
                 ));
-            }
-            (["lock"], _) => {
-                return Err(Failure::bad_args("lock cannot run a command, because there is no shell"));
             }
             (_, [name, proposal]) if !args.is_set("listen") => (name, proposal.as_str(), ELECT_TTL),
             (_, [_]) if !args.is_set("listen") => {
@@ -114,16 +118,26 @@ impl Contender {
     /// Waits until all older keys are deleted. Returns the output that etcdctl then prints: the key and its value.
     pub fn win(&self) -> BoxFuture<'_, CtlOutput> {
         Box::pin(async move {
-            let won = async {
-                self.wait().await?;
-                let own = self.client.range(RangeRequest::key(self.key.clone())).await?;
-                let own = own.kvs.first().ok_or_else(|| Failure::new("lock lost on init"))?;
-                let mut stdout = String::new();
-                print::simple(&mut stdout, own, false);
-                Ok(CtlOutput { stdout, ..CtlOutput::default() })
-            };
-            won.await.unwrap_or_else(|failure: Failure| failure.into())
+            self.acquire().await.map_or_else(CtlOutput::from, |(own, _)| {
+                let mut stdout = Vec::new();
+                print::simple(&mut stdout, &own, false);
+                CtlOutput { stdout: String::from_utf8_lossy(&stdout).into_owned(), ..CtlOutput::default() }
+            })
         })
+    }
+
+    /// Waits until all older keys are deleted. Returns the contender's key and the current revision.
+    pub(super) async fn acquire(&self) -> Result<(KeyValue, i64), Failure> {
+        self.wait().await?;
+        let found = self.client.range(RangeRequest::key(self.key.clone())).await?;
+        let own = found.kvs.into_iter().next().ok_or_else(|| Failure::new("lock lost on init"))?;
+        Ok((own, found.header.revision))
+    }
+
+    /// Deletes the contender's key. The lease expires later.
+    #[cfg(feature = "grpc")]
+    pub(super) async fn release(&self) -> Result<(), EtcdError> {
+        self.client.delete_range(DeleteRangeRequest::key(self.key.clone())).await.map(drop)
     }
 
     async fn wait(&self) -> Result<(), EtcdError> {

@@ -3,13 +3,13 @@
 use bytes::Bytes;
 
 use super::args::{Args, Flag, Format};
+use super::connection::Connection;
 use super::output::Failure;
 use super::print;
 use crate::api::{
     DeleteRangeRequest, DeleteRangeResponse, PutRequest, PutResponse, RangeRequest, SortOrder, SortTarget,
     prefix_range,
 };
-use crate::client::Client;
 
 const FORMATS: &[Format] = &[Format::Simple, Format::Fields, Format::Json];
 
@@ -36,11 +36,13 @@ pub(super) const GET_FLAGS: &[Flag] = &[
 pub(super) const DEL_FLAGS: &[Flag] =
     &[Flag::switch("from-key"), Flag::switch("prefix"), Flag::switch("prev-kv")];
 
-pub(super) fn put_request(args: &Args) -> Result<PutRequest, Failure> {
+/// `input` is the value if the command line has none.
+pub(super) fn put_request(args: &Args, input: &[u8]) -> Result<PutRequest, Failure> {
     let ignore_value = args.is_set("ignore-value");
     let (key, value) = match args.positional.as_slice() {
-        [key] if ignore_value => (key, String::new()),
-        [key, value] if !ignore_value => (key, value.clone()),
+        [key] if ignore_value => (key, Bytes::new()),
+        [key] if !input.is_empty() => (key, Bytes::copy_from_slice(input)),
+        [key, value] if !ignore_value => (key, Bytes::from(value.clone())),
         _ => {
             return Err(Failure::bad_args(
                 "put command requires 1 argument and input from stdin or 2 arguments.",
@@ -60,39 +62,39 @@ pub(super) fn put_request(args: &Args) -> Result<PutRequest, Failure> {
     })
 }
 
-pub(super) async fn put(client: &Client, args: &Args) -> Result<String, Failure> {
-    let request = put_request(args)?;
+pub(super) async fn put(client: &Connection, args: &Args, input: &[u8]) -> Result<Vec<u8>, Failure> {
+    let request = put_request(args, input)?;
     let format = args.format(FORMATS)?;
     let response = client.put(request).await?;
-    let mut out = String::new();
+    let mut out = Vec::new();
     match format {
         Format::Json => {
             let prev_kv = response.prev_kv.as_ref().map(print::key_value);
             let object =
                 print::object([("header", print::header(&response.header)), ("prev_kv", prev_kv.into())]);
-            out = format!("{object}\n");
+            print::line(&mut out, object.to_string());
         }
         Format::Fields => {
             print::header_fields(&mut out, &response.header);
-            response.prev_kv.iter().for_each(|kv| print::key_value_fields(&mut out, kv));
+            response.prev_kv.iter().for_each(|kv| print::key_value_fields(&mut out, "Prev", kv));
         }
         Format::Simple | Format::Table => print_put(&mut out, &response),
     }
     Ok(out)
 }
 
-pub(super) fn print_put(out: &mut String, response: &PutResponse) {
-    out.push_str("OK\n");
+pub(super) fn print_put(out: &mut Vec<u8>, response: &PutResponse) {
+    print::line(out, "OK");
     response.prev_kv.iter().for_each(|kv| print::simple(out, kv, false));
 }
 
-pub(super) async fn get(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn get(client: &Connection, args: &Args) -> Result<Vec<u8>, Failure> {
     let format = args.format(FORMATS)?;
     if args.is_set("count-only") && !matches!(format, Format::Fields | Format::Json) {
         return Err(Failure::bad_args("--count-only is only for `--write-out=fields`"));
     }
     let response = client.range(get_request(args)?).await?;
-    let mut out = String::new();
+    let mut out = Vec::new();
     match format {
         Format::Json => {
             let kvs: Vec<_> = response.kvs.iter().map(print::key_value).collect();
@@ -102,11 +104,11 @@ pub(super) async fn get(client: &Client, args: &Args) -> Result<String, Failure>
                 ("more", response.more.into()),
                 ("count", response.count.into()),
             ]);
-            out = format!("{object}\n");
+            print::line(&mut out, object.to_string());
         }
         Format::Fields => {
             print::header_fields(&mut out, &response.header);
-            response.kvs.iter().for_each(|kv| print::key_value_fields(&mut out, kv));
+            response.kvs.iter().for_each(|kv| print::key_value_fields(&mut out, "", kv));
             print::field(&mut out, "More", response.more);
             print::field(&mut out, "Count", response.count);
         }
@@ -160,11 +162,11 @@ pub(super) fn del_request(args: &Args) -> Result<DeleteRangeRequest, Failure> {
     Ok(DeleteRangeRequest { key, range_end, prev_kv: args.is_set("prev-kv") })
 }
 
-pub(super) async fn del(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn del(client: &Connection, args: &Args) -> Result<Vec<u8>, Failure> {
     let request = del_request(args)?;
     let format = args.format(FORMATS)?;
     let response = client.delete_range(request).await?;
-    let mut out = String::new();
+    let mut out = Vec::new();
     match format {
         Format::Json => {
             let prev_kvs: Vec<_> = response.prev_kvs.iter().map(print::key_value).collect();
@@ -173,20 +175,20 @@ pub(super) async fn del(client: &Client, args: &Args) -> Result<String, Failure>
                 ("deleted", response.deleted.into()),
                 ("prev_kvs", prev_kvs.into()),
             ]);
-            out = format!("{object}\n");
+            print::line(&mut out, object.to_string());
         }
         Format::Fields => {
             print::header_fields(&mut out, &response.header);
             print::field(&mut out, "Deleted", response.deleted);
-            response.prev_kvs.iter().for_each(|kv| print::key_value_fields(&mut out, kv));
+            response.prev_kvs.iter().for_each(|kv| print::key_value_fields(&mut out, "Prev", kv));
         }
         Format::Simple | Format::Table => print_del(&mut out, &response),
     }
     Ok(out)
 }
 
-pub(super) fn print_del(out: &mut String, response: &DeleteRangeResponse) {
-    out.push_str(&format!("{}\n", response.deleted));
+pub(super) fn print_del(out: &mut Vec<u8>, response: &DeleteRangeResponse) {
+    print::line(out, response.deleted.to_string());
     response.prev_kvs.iter().for_each(|kv| print::simple(out, kv, false));
 }
 
@@ -211,7 +213,7 @@ pub(super) fn keys(args: &Args, usage: &str) -> Result<(Bytes, Bytes), Failure> 
     }
 }
 
-pub(super) async fn compaction(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn compaction(client: &Connection, args: &Args) -> Result<String, Failure> {
     args.format(&[Format::Simple])?;
     let [revision] = args.positional.as_slice() else {
         return Err(Failure::bad_args("compaction command needs 1 argument"));

@@ -1,9 +1,10 @@
 //! `lease grant`, `revoke`, `timetolive`, `keep-alive --once` and `list`.
 
 use super::args::{Args, Flag, Format};
+use super::connection::Connection;
 use super::output::Failure;
 use super::print;
-use crate::client::Client;
+use crate::api::LeaseKeepAliveResponse;
 use crate::payload::lease_id;
 
 /// etcdctl has no `--id`. A replay uses it to grant a lease with its original id.
@@ -26,7 +27,7 @@ fn one_id(args: &Args, usage: &str) -> Result<i64, Failure> {
     }
 }
 
-pub(super) async fn grant(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn grant(client: &Connection, args: &Args) -> Result<String, Failure> {
     args.format(&[Format::Simple])?;
     let [ttl] = args.positional.as_slice() else {
         return Err(Failure::bad_args("lease grant command needs TTL argument"));
@@ -42,7 +43,7 @@ pub(super) async fn grant(client: &Client, args: &Args) -> Result<String, Failur
     Ok(format!("lease {} granted with TTL({}s)\n", lease_id(lease.id), lease.ttl))
 }
 
-pub(super) async fn revoke(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn revoke(client: &Connection, args: &Args) -> Result<String, Failure> {
     let id = one_id(args, "lease revoke command needs 1 argument")?;
     client
         .lease_revoke(id)
@@ -51,7 +52,7 @@ pub(super) async fn revoke(client: &Client, args: &Args) -> Result<String, Failu
     Ok(format!("lease {} revoked\n", lease_id(id)))
 }
 
-pub(super) async fn time_to_live(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn time_to_live(client: &Connection, args: &Args) -> Result<String, Failure> {
     let id = one_id(args, "lease timetolive command needs lease ID as argument")?;
     let keys = args.is_set("keys");
     let lease = client.lease_time_to_live(id, keys).await?;
@@ -68,19 +69,27 @@ pub(super) async fn time_to_live(client: &Client, args: &Args) -> Result<String,
     Ok(out)
 }
 
-pub(super) async fn keep_alive(client: &Client, args: &Args) -> Result<String, Failure> {
-    let id = one_id(args, "lease keep-alive command needs lease ID as argument")?;
+pub(super) fn id_to_renew(args: &Args) -> Result<i64, Failure> {
+    one_id(args, "lease keep-alive command needs lease ID as argument")
+}
+
+pub(super) fn renewed(lease: &LeaseKeepAliveResponse) -> String {
+    format!("lease {} keepalived with TTL({})\n", lease_id(lease.id), lease.ttl)
+}
+
+pub(super) async fn keep_alive(client: &Connection, args: &Args) -> Result<String, Failure> {
+    let id = id_to_renew(args)?;
     if !args.is_set("once") {
         return Err(Failure::bad_args("lease keep-alive is only supported with --once"));
     }
     let lease = client.lease_keep_alive(id).await?;
     if lease.ttl == 0 {
-        return Err(Failure::new("etcdserver: requested lease not found"));
+        return Err(Failure { code: 2, ..Failure::new("etcdserver: requested lease not found") });
     }
-    Ok(format!("lease {} keepalived with TTL({})\n", lease_id(id), lease.ttl))
+    Ok(renewed(&lease))
 }
 
-pub(super) async fn list(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn list(client: &Connection, args: &Args) -> Result<String, Failure> {
     args.format(&[Format::Simple])?;
     let leases = client.leases().await?.leases;
     let mut out = format!("found {} leases\n", leases.len());

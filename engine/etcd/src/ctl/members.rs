@@ -4,29 +4,11 @@ use labkit_sim::duration::format_duration;
 use serde_json::{Value, json};
 
 use super::args::{Args, Format};
+use super::connection::Connection;
 use super::output::Failure;
 use super::print;
 use crate::api::{MemberInfo, RangeRequest, StatusResponse};
-use crate::client::Client;
 use crate::error::EtcdError;
-
-/// Returns the endpoints that a command uses: their names, and a client for each.
-pub(super) fn endpoints(client: &Client, args: &Args) -> Vec<(String, Client)> {
-    let cluster = client.cluster();
-    let ids: Vec<u64> = if args.is_set("cluster") {
-        cluster.peers().iter().map(|peer| peer.id).collect()
-    } else {
-        client.endpoints().to_vec()
-    };
-    let given = args.text("endpoints").filter(|_| !args.is_set("cluster"));
-    let mut given = given.into_iter().flat_map(|given| given.split(','));
-    ids.into_iter()
-        .map(|id| {
-            let name = given.next().map_or_else(|| format!("{}:2379", cluster.name_of(id)), str::to_owned);
-            (name, client.at(vec![id]))
-        })
-        .collect()
-}
 
 const FORMATS: &[Format] = &[Format::Simple, Format::Json, Format::Table];
 
@@ -43,11 +25,11 @@ const STATUS_HEADINGS: [&str; 10] = [
     "ERRORS",
 ];
 
-pub(super) async fn status(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn status(client: &Connection, args: &Args) -> Result<String, Failure> {
     let format = args.format(FORMATS)?;
     let mut found = Vec::new();
     let mut failed = String::new();
-    for (endpoint, client) in endpoints(client, args) {
+    for (endpoint, client) in client.endpoints(args).await? {
         match client.status().await {
             Ok(status) => found.push((endpoint, status)),
             Err(error) => {
@@ -103,16 +85,16 @@ fn status_row(endpoint: &str, status: &StatusResponse) -> Vec<String> {
     ]
 }
 
-pub(super) async fn health(client: &Client, args: &Args) -> Result<String, Failure> {
-    args.format(&[Format::Simple])?;
-    let mut stdout = String::new();
+pub(super) async fn health(client: &Connection, args: &Args) -> Result<String, Failure> {
+    let format = args.format(&[Format::Simple, Format::Table])?;
+    let (mut stdout, mut rows) = (String::new(), Vec::new());
     let mut healthy = true;
-    for (endpoint, client) in endpoints(client, args) {
-        let began = client.cluster().world.clock().elapsed();
+    for (endpoint, client) in client.endpoints(args).await? {
+        let began = client.now();
         // As in upstream, any response to a linearizable read proves that the member can reach a quorum.
         let read: Result<_, EtcdError> = client.range(RangeRequest::key("health")).await;
-        let took = format_duration(client.cluster().world.clock().elapsed() - began);
-        let line = match read {
+        let took = format_duration(client.now() - began);
+        let line = match &read {
             Ok(_) => format!("{endpoint} is healthy: successfully committed proposal: took = {took}\n"),
             Err(error) => {
                 healthy = false;
@@ -120,13 +102,18 @@ pub(super) async fn health(client: &Client, args: &Args) -> Result<String, Failu
             }
         };
         stdout.push_str(&line);
+        let error = read.err().map(|error| error.to_string());
+        rows.push(vec![endpoint, error.is_none().to_string(), took, error.unwrap_or_default()]);
+    }
+    if format == Format::Table {
+        stdout = print::table(&["ENDPOINT", "HEALTH", "TOOK", "ERROR"], &rows);
     }
     if healthy { Ok(stdout) } else { Err(Failure { stdout, ..Failure::new("unhealthy cluster") }) }
 }
 
 const MEMBER_HEADINGS: [&str; 6] = ["ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"];
 
-pub(super) async fn list(client: &Client, args: &Args) -> Result<String, Failure> {
+pub(super) async fn list(client: &Connection, args: &Args) -> Result<String, Failure> {
     let format = args.format(FORMATS)?;
     let response = client.member_list().await?;
     let rows: Vec<Vec<String>> = response.members.iter().map(member_row).collect();

@@ -1,20 +1,27 @@
-//! etcdctl's commands for an in-process [`Client`], with etcdctl's output. Counterpart of `etcdctl/ctlv3`.
+//! etcdctl's commands with etcdctl's output, for an in-process [`Client`] or over gRPC. Counterpart of `etcdctl/ctlv3`.
 //!
 //! - [`args`]: flags and positional arguments.
 //! - [`kv`], [`txn`], [`lease`], [`members`], [`admin`], [`snapshot`]: the commands.
 //! - [`contend`]: `lock` and `elect`, which run until they are stopped. So does [`watch`](mod@watch).
+//! - `connection`: the two kinds of clients. `remote`: endpoints and certificates for gRPC.
+//! - `process`: etcdctl as a process of the computer (feature `grpc`).
 //! - [`output`]: a command's output, or the reason of its failure.
 //! - [`print`]: output formats that several commands use.
 //! - [`usage`]: the version, the usage, and errors in flags, which need no connection.
 
 mod admin;
 mod args;
+mod connection;
 mod contend;
 mod kv;
 mod lease;
 mod members;
 mod output;
 mod print;
+#[cfg(feature = "grpc")]
+mod process;
+#[cfg(feature = "grpc")]
+mod remote;
 mod snapshot;
 mod txn;
 mod usage;
@@ -27,10 +34,13 @@ use futures::future::BoxFuture;
 use labkit_sim::Disk;
 
 use crate::client::Client;
+use connection::Connection;
 use output::Failure;
 
 pub use contend::{Contender, is_lock_or_elect};
 pub use output::CtlOutput;
+#[cfg(feature = "grpc")]
+pub use process::run_process;
 pub use usage::run_unconnected;
 pub use watch::{is_watch, watch};
 
@@ -62,6 +72,10 @@ const COMMANDS: &[Command] = &[
     Command { words: &["txn"], flags: txn::FLAGS },
     Command { words: &["snapshot", "save"], flags: &[] },
     Command { words: &["snapshot", "restore"], flags: snapshot::RESTORE_FLAGS },
+    Command { words: &["snapshot", "status"], flags: &[] },
+    Command { words: &["watch"], flags: watch::FLAGS },
+    Command { words: &["lock"], flags: &[Flag::value("ttl")] },
+    Command { words: &["elect"], flags: &[Flag::switch("listen")] },
     Command { words: &["lease", "grant"], flags: lease::GRANT_FLAGS },
     Command { words: &["lease", "revoke"], flags: &[] },
     Command { words: &["lease", "timetolive"], flags: &[Flag::switch("keys")] },
@@ -85,42 +99,63 @@ pub fn run_in_terminal<'a>(
     args: &'a [&'a str],
 ) -> BoxFuture<'a, CtlOutput> {
     Box::pin(async move {
-        match dispatch(terminal, client, args).await {
+        match run_simulated(terminal, client, args).await {
             Ok(stdout) => CtlOutput { stdout, stderr: String::new(), code: 0 },
             Err(failure) => failure.into(),
         }
     })
 }
 
-async fn dispatch(terminal: &Terminal, client: &Client, args: &[&str]) -> Result<String, Failure> {
+async fn run_simulated(terminal: &Terminal, client: &Client, args: &[&str]) -> Result<String, Failure> {
     let args = args.strip_prefix(&["etcdctl"]).unwrap_or(args);
     let (command, args) = Args::parse(COMMANDS, args)?;
     let client = args.client(client, &terminal.hosts)?;
+    let files = &terminal.files;
     match command.words {
-        ["put"] => kv::put(&client, &args).await,
-        ["get"] => kv::get(&client, &args).await,
-        ["del"] => kv::del(&client, &args).await,
-        ["compaction"] => kv::compaction(&client, &args).await,
-        ["txn"] => txn::txn(&client, &args, &terminal.input).await,
-        ["snapshot", "save"] => snapshot::save(&client, &args, &terminal.files).await,
-        ["snapshot", "restore"] => snapshot::restore(&client, &args, &terminal.files).await,
-        ["lease", "grant"] => lease::grant(&client, &args).await,
-        ["lease", "revoke"] => lease::revoke(&client, &args).await,
-        ["lease", "timetolive"] => lease::time_to_live(&client, &args).await,
-        ["lease", "keep-alive"] => lease::keep_alive(&client, &args).await,
-        ["lease", "list"] => lease::list(&client, &args).await,
-        ["endpoint", "status"] => members::status(&client, &args).await,
-        ["endpoint", "health"] => members::health(&client, &args).await,
-        ["member", "list"] => members::list(&client, &args).await,
-        ["member", "add"] => admin::member_add(&client, &args).await,
-        ["member", "remove"] => admin::member_remove(&client, &args).await,
-        ["member", "promote"] => admin::member_promote(&client, &args).await,
-        ["member", "update"] => admin::member_update(&client, &args).await,
-        ["move-leader"] => admin::move_leader(&client, &args).await,
-        ["alarm", "list"] => admin::alarm_list(&client, &args).await,
-        ["alarm", "disarm"] => admin::alarm_disarm(&client, &args).await,
-        ["defrag"] => admin::defrag(&client, &args).await,
-        ["endpoint", "hashkv"] => admin::hash_kv(&client, &args).await,
-        words => unreachable!("{words:?} is in the list of commands"),
+        ["snapshot", "save"] => snapshot::save(&Connection::Simulated(client), &args, files).await,
+        ["snapshot", "status"] => snapshot::status(&args, |file| snapshot::read(files, file)),
+        ["snapshot", "restore"] => snapshot::restore(&client, &args, files).await,
+        _ => {
+            let client = Connection::Simulated(client);
+            let stdout = dispatch(&client, command, &args, terminal.input.as_bytes()).await?;
+            Ok(String::from_utf8_lossy(&stdout).into_owned())
+        }
     }
+}
+
+/// Runs a command that uses no files and ends by itself. `input` is the content of its standard input.
+async fn dispatch(
+    client: &Connection,
+    command: &Command,
+    args: &Args,
+    input: &[u8],
+) -> Result<Vec<u8>, Failure> {
+    let text = match command.words {
+        ["put"] => return kv::put(client, args, input).await,
+        ["get"] => return kv::get(client, args).await,
+        ["del"] => return kv::del(client, args).await,
+        ["txn"] => return txn::txn(client, args, &String::from_utf8_lossy(input)).await,
+        ["compaction"] => kv::compaction(client, args).await,
+        ["lease", "grant"] => lease::grant(client, args).await,
+        ["lease", "revoke"] => lease::revoke(client, args).await,
+        ["lease", "timetolive"] => lease::time_to_live(client, args).await,
+        ["lease", "keep-alive"] => lease::keep_alive(client, args).await,
+        ["lease", "list"] => lease::list(client, args).await,
+        ["endpoint", "status"] => members::status(client, args).await,
+        ["endpoint", "health"] => members::health(client, args).await,
+        ["member", "list"] => members::list(client, args).await,
+        ["member", "add"] => admin::member_add(client, args).await,
+        ["member", "remove"] => admin::member_remove(client, args).await,
+        ["member", "promote"] => admin::member_promote(client, args).await,
+        ["member", "update"] => admin::member_update(client, args).await,
+        ["move-leader"] => admin::move_leader(client, args).await,
+        ["alarm", "list"] => admin::alarm_list(client, args).await,
+        ["alarm", "disarm"] => admin::alarm_disarm(client, args).await,
+        ["defrag"] => admin::defrag(client, args).await,
+        ["endpoint", "hashkv"] => admin::hash_kv(client, args).await,
+        words => {
+            Err(Failure::unsupported(&format!("{} here, because it runs until it is stopped", words[0])))
+        }
+    };
+    text.map(String::into_bytes)
 }

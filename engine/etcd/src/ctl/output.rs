@@ -7,8 +7,8 @@ use crate::error::EtcdError;
 pub struct CtlOutput {
     pub stdout: String,
     pub stderr: String,
-    /// 0 for success, 1 for an error, 3 for invalid input, 4 for an unsupported output format, 5 if a snapshot could
-    /// not be saved, 128 for invalid arguments.
+    /// 0 for success, 1 for an error, 2 if a lease could not be renewed, 3 for invalid input, 4 for an unsupported
+    /// feature, 5 if a snapshot could not be saved, 128 for invalid arguments.
     pub code: i32,
 }
 
@@ -36,6 +36,11 @@ impl Failure {
     /// Exit code `ExitBadFeature`.
     pub fn bad_feature(message: impl Into<String>) -> Failure {
         Failure { code: 4, ..Failure::new(message) }
+    }
+
+    /// Refuses a command, a flag or a value that only the real etcdctl has.
+    pub fn unsupported(what: &str) -> Failure {
+        Failure::bad_feature(format!("labkit's etcdctl does not support {what}"))
     }
 
     /// Exit code `ExitBadArgs`.

@@ -1,7 +1,5 @@
 //! Output formats that several commands use.
 
-use std::fmt::Write;
-
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
@@ -14,13 +12,16 @@ pub(super) fn text(bytes: &Bytes) -> String {
 }
 
 /// Prints the key and the value on a line each.
-pub(super) fn simple(out: &mut String, kv: &KeyValue, values_only: bool) {
+pub(super) fn simple(out: &mut Vec<u8>, kv: &KeyValue, values_only: bool) {
     if !values_only {
-        out.push_str(&text(&kv.key));
-        out.push('\n');
+        line(out, &kv.key);
     }
-    out.push_str(&text(&kv.value));
-    out.push('\n');
+    line(out, &kv.value);
+}
+
+pub(super) fn line(out: &mut Vec<u8>, content: impl AsRef<[u8]>) {
+    out.extend_from_slice(content.as_ref());
+    out.push(b'\n');
 }
 
 /// Creates a JSON object without the fields that are zero, empty or false, because Go omits them.
@@ -57,24 +58,41 @@ pub(super) fn key_value(kv: &KeyValue) -> Value {
     ])
 }
 
-pub(super) fn header_fields(out: &mut String, header: &ResponseHeader) {
+pub(super) fn header_fields(out: &mut Vec<u8>, header: &ResponseHeader) {
     field(out, "ClusterID", header.cluster_id);
     field(out, "MemberID", header.member_id);
     field(out, "Revision", header.revision);
     field(out, "RaftTerm", header.raft_term);
 }
 
-pub(super) fn key_value_fields(out: &mut String, kv: &KeyValue) {
-    field(out, "Key", format!("{:?}", text(&kv.key)));
-    field(out, "CreateRevision", kv.create_revision);
-    field(out, "ModRevision", kv.mod_revision);
-    field(out, "Version", kv.version);
-    field(out, "Value", format!("{:?}", text(&kv.value)));
-    field(out, "Lease", kv.lease);
+/// Prints a version of a key. `prefix` is `Prev` for the version before a change, and otherwise empty.
+pub(super) fn key_value_fields(out: &mut Vec<u8>, prefix: &str, kv: &KeyValue) {
+    field(out, &format!("{prefix}Key"), quoted(&kv.key));
+    field(out, &format!("{prefix}CreateRevision"), kv.create_revision);
+    field(out, &format!("{prefix}ModRevision"), kv.mod_revision);
+    field(out, &format!("{prefix}Version"), kv.version);
+    field(out, &format!("{prefix}Value"), quoted(&kv.value));
+    field(out, &format!("{prefix}Lease"), kv.lease);
 }
 
-pub(super) fn field(out: &mut String, name: &str, value: impl std::fmt::Display) {
-    writeln!(out, "\"{name}\" : {value}").expect("a string takes any text");
+pub(super) fn field(out: &mut Vec<u8>, name: &str, value: impl std::fmt::Display) {
+    line(out, format!("\"{name}\" : {value}"));
+}
+
+/// Quotes bytes like Go's `%q`.
+fn quoted(bytes: &[u8]) -> String {
+    let mut out = String::from('"');
+    for chunk in bytes.utf8_chunks() {
+        for letter in chunk.valid().chars() {
+            match letter {
+                '"' | '\\' | '\n' | '\r' | '\t' => out.extend(letter.escape_default()),
+                _ if letter.is_ascii_control() => out.push_str(&format!("\\x{:02x}", u32::from(letter))),
+                _ => out.push(letter),
+            }
+        }
+        out.extend(chunk.invalid().iter().map(|byte| format!("\\x{byte:02x}")));
+    }
+    out + "\""
 }
 
 /// Prints a table with borders, centered headings and right-aligned cells.

@@ -4,10 +4,10 @@
 use bytes::Bytes;
 
 use super::args::{Args, Command, Flag, Format};
+use super::connection::Connection;
 use super::output::Failure;
 use super::{kv, lease, print};
 use crate::api::{Compare, CompareResult, CompareTarget, RequestOp, ResponseOp, TxnRequest, TxnResponse};
-use crate::client::Client;
 
 pub(super) const FLAGS: &[Flag] = &[Flag::switch("interactive")];
 
@@ -18,15 +18,29 @@ const OPERATIONS: &[Command] = &[
 ];
 
 /// Prompts for the three parts, printed with `-i`.
-const PROMPTS: &str = "compares:\nsuccess requests (get, put, del):\nfailure requests (get, put, del):\n";
+pub(super) const PROMPTS: &str =
+    "compares:\nsuccess requests (get, put, del):\nfailure requests (get, put, del):\n";
 
-pub(super) async fn txn(client: &Client, args: &Args, input: &str) -> Result<String, Failure> {
+pub(super) async fn txn(client: &Connection, args: &Args, input: &str) -> Result<Vec<u8>, Failure> {
+    check(args)?;
+    let prompts = if args.is_set("interactive") { PROMPTS } else { "" };
+    let mut out = prompts.as_bytes().to_vec();
+    out.extend(execute(client, input).await?);
+    Ok(out)
+}
+
+/// Checks the command line.
+pub(super) fn check(args: &Args) -> Result<(), Failure> {
     args.format(&[Format::Simple])?;
-    let interactive = args.is_set("interactive") || args.positional == ["-i"];
-    if !args.positional.is_empty() && !interactive {
-        return Err(Failure::bad_args("txn command does not accept argument"));
+    if args.positional.is_empty() {
+        Ok(())
+    } else {
+        Err(Failure::bad_args("txn command does not accept argument"))
     }
-    let mut out = if interactive { PROMPTS.to_owned() } else { String::new() };
+}
+
+pub(super) async fn execute(client: &Connection, input: &str) -> Result<Vec<u8>, Failure> {
+    let mut out = Vec::new();
     print_txn(&mut out, &client.txn(read(input)?).await?);
     Ok(out)
 }
@@ -42,10 +56,10 @@ fn read(input: &str) -> Result<TxnRequest, Failure> {
     })
 }
 
-fn print_txn(out: &mut String, response: &TxnResponse) {
-    out.push_str(if response.succeeded { "SUCCESS\n" } else { "FAILURE\n" });
+fn print_txn(out: &mut Vec<u8>, response: &TxnResponse) {
+    print::line(out, if response.succeeded { "SUCCESS" } else { "FAILURE" });
     for response in &response.responses {
-        out.push('\n');
+        out.push(b'\n');
         match response {
             ResponseOp::Put(put) => kv::print_put(out, put),
             ResponseOp::Range(range) => range.kvs.iter().for_each(|kv| print::simple(out, kv, false)),
@@ -66,7 +80,7 @@ fn operation(line: &str) -> Result<RequestOp, Failure> {
     let (command, args) =
         parsed.map_err(|_| Failure::invalid_input(format!("invalid txn request: {line}")))?;
     match command.words {
-        ["put"] => kv::put_request(&args).map(RequestOp::Put),
+        ["put"] => kv::put_request(&args, &[]).map(RequestOp::Put),
         ["get"] => kv::get_request(&args).map(RequestOp::Range),
         _ => kv::del_request(&args).map(RequestOp::DeleteRange),
     }

@@ -4,12 +4,32 @@ use std::fmt::Write as _;
 
 use super::COMMANDS;
 use super::args::{Args, Command, Flag, GLOBAL_FLAGS, without_flags};
-use super::output::CtlOutput;
-use super::watch::{WATCH, is_watch};
+use super::output::{CtlOutput, Failure};
 use crate::server::VERSION;
 
-/// Letters of flags that all commands have: `-d`, `-h` and `-w`.
-const SHORTHANDS: &str = "dhw";
+/// Letters of flags that all commands have: `-h` and `-w`.
+const SHORTHANDS: &str = "hw";
+
+/// Commands that only the real etcdctl has.
+const UNSUPPORTED_COMMANDS: &[&str] =
+    &["auth", "check", "completion", "make-mirror", "migrate", "role", "user"];
+
+/// Flags that only the real etcdctl has.
+pub(super) const UNSUPPORTED_FLAGS: &[&str] = &[
+    "debug",
+    "discovery-srv",
+    "discovery-srv-name",
+    "hex",
+    "insecure-discovery",
+    "insecure-skip-tls-verify",
+    "insecure-transport",
+    "keepalive-time",
+    "keepalive-timeout",
+    "password",
+    "progress-notify",
+    "user",
+    "wal-dir",
+];
 
 /// The arguments of each command, and its purpose.
 const ABOUT: &[(&str, &str, &str)] = &[
@@ -18,6 +38,7 @@ const ABOUT: &[(&str, &str, &str)] = &[
     ("compaction", "[options] <revision>", "Deletes the history before a revision"),
     ("defrag", "", "Frees the unused space of the members' databases"),
     ("del", "[options] <key> [range_end]", "Deletes a key or a range of keys"),
+    ("elect", "<election-name> <proposal>", "Takes part in an election until it is interrupted"),
     ("endpoint hashkv", "", "Prints a hash of each member's data"),
     ("endpoint health", "", "Checks whether the members are healthy"),
     ("endpoint status", "", "Prints the status of the members"),
@@ -27,6 +48,7 @@ const ABOUT: &[(&str, &str, &str)] = &[
     ("lease list", "", "Lists the active leases"),
     ("lease revoke", "<leaseID>", "Revokes a lease"),
     ("lease timetolive", "<leaseID> [options]", "Prints the remaining time of a lease"),
+    ("lock", "<lockname> [command...]", "Holds a lock while a command runs, or until it is interrupted"),
     ("member add", "<memberName> [options]", "Adds a member to the cluster"),
     ("member list", "", "Lists the members of the cluster"),
     ("member promote", "<memberID>", "Makes a learner a voting member"),
@@ -36,6 +58,7 @@ const ABOUT: &[(&str, &str, &str)] = &[
     ("put", "[options] <key> <value>", "Stores a value under a key"),
     ("snapshot restore", "<filename> [options]", "Creates a member's data from a snapshot"),
     ("snapshot save", "<filename>", "Stores a snapshot in a file"),
+    ("snapshot status", "<filename>", "Prints the hash, revision and size of a snapshot"),
     ("txn", "[options]", "Executes several requests in one transaction"),
     ("version", "", "Prints the version of etcdctl"),
     ("watch", "[options] <key> [range_end]", "Prints the changes of a key or a range of keys"),
@@ -47,26 +70,53 @@ pub fn run_unconnected(args: &[&str]) -> Option<CtlOutput> {
     let words = without_flags(args);
     let wants_help = words.first() == Some(&"help");
     let words = if wants_help { &words[1..] } else { &words[..] };
-    let command = COMMANDS.iter().chain(WATCH).find(|command| words.starts_with(command.words));
+    let command = COMMANDS.iter().find(|command| words.starts_with(command.words));
     let flags = args.iter().copied().take_while(|word| *word != "--");
     let printed = |stdout: String| Some(CtlOutput { stdout, ..CtlOutput::default() });
+    if let Some(what) = unsupported(args, words) {
+        return Some(Failure::unsupported(&what).into());
+    }
     if let Some(error) = flags.clone().find_map(|word| unknown_shorthand(command, word)) {
         return Some(refused(&error, &usage(command, words)));
     }
     if let Some(flag) = flags.clone().find_map(unknown_global_flag).filter(|_| words.is_empty()) {
         return Some(refused(&format!("unknown flag: --{flag}"), &usage(None, words)));
     }
-    if wants_help || words.is_empty() || flags.clone().any(|word| ["-h", "--help"].contains(&word)) {
+    let is_group = COMMANDS.iter().any(|command| command.words.len() > 1 && command.words[..1] == *words);
+    if wants_help
+        || words.is_empty()
+        || is_group
+        || flags.clone().any(|word| ["-h", "--help"].contains(&word))
+    {
         return printed(usage(command, words));
     }
     if words == ["version"] {
         return printed(format!("etcdctl version: {VERSION}\nAPI version: {}\n", api_version()));
     }
-    let error = Args::parse(if is_watch(args) { WATCH } else { COMMANDS }, args).err()?.message;
+    let error = Args::parse(COMMANDS, args).err()?.message;
     Some(match command {
         Some(_) => refused(&error, &usage(command, words)),
         None => refused(&(error + &suggestions(words[0])), ""),
     })
+}
+
+/// Names the part of a command line that only the real etcdctl has.
+fn unsupported(args: &[&str], words: &[&str]) -> Option<String> {
+    let dashes = args.iter().position(|word| *word == "--");
+    let before = &args[..dashes.unwrap_or(args.len())];
+    let mut names = before.iter().filter_map(|word| word.strip_prefix("--")?.split('=').next());
+    if let Some(name) = names.find(|name| UNSUPPORTED_FLAGS.contains(name)) {
+        return Some(format!("the flag --{name}"));
+    }
+    match *words.first()? {
+        "watch" if dashes.is_some() && without_flags(before).len() > 1 => {
+            Some("watch with a command".to_owned())
+        }
+        "watch" if before.contains(&"-i") || before.contains(&"--interactive") => {
+            Some("watch --interactive".to_owned())
+        }
+        word => UNSUPPORTED_COMMANDS.contains(&word).then(|| format!("the command {word:?}")),
+    }
 }
 
 fn unknown_global_flag(word: &str) -> Option<&str> {
@@ -76,7 +126,7 @@ fn unknown_global_flag(word: &str) -> Option<&str> {
 
 /// Lists the commands that begin with a word or differ from it in at most two letters.
 fn suggestions(word: &str) -> String {
-    let mut names: Vec<&str> = COMMANDS.iter().chain(WATCH).map(|command| command.words[0]).collect();
+    let mut names: Vec<&str> = COMMANDS.iter().map(|command| command.words[0]).collect();
     names.retain(|name| *name != word && (name.starts_with(word) || strsim::levenshtein(name, word) <= 2));
     names.sort_unstable();
     names.dedup();
@@ -90,8 +140,8 @@ fn suggestions(word: &str) -> String {
 /// Returns the error for a word such as `-keys-only`. With a single dash, etcdctl reads its letters as short flags.
 fn unknown_shorthand(command: Option<&Command>, word: &str) -> Option<String> {
     let letter = word.strip_prefix('-')?.chars().next().filter(|letter| *letter != '-')?;
-    let is_interactive = letter == 'i' && command.is_some_and(|command| command.words == ["txn"]);
-    let is_known = is_interactive || SHORTHANDS.contains(letter);
+    let is_known =
+        SHORTHANDS.contains(letter) || command.is_some_and(|command| command.short_switch(word).is_some());
     (!is_known).then(|| format!("unknown shorthand flag: {letter:?} in {word}"))
 }
 
@@ -171,6 +221,18 @@ mod tests {
         check("help lease grant", "NAME:\n\tlease grant - ", "");
         for connected in ["get a", "txn -i", "get -w json a", "put -- a -5"] {
             assert_eq!(run_unconnected(&connected.split(' ').collect::<Vec<_>>()), None, "{connected}");
+        }
+    }
+
+    #[test]
+    fn features_of_the_real_etcdctl_are_refused_by_name() {
+        for (line, what) in [
+            ("auth enable", "the command \"auth\""),
+            ("get a --user=root", "the flag --user"),
+            ("watch a -- date", "watch with a command"),
+        ] {
+            let output = run_unconnected(&line.split(' ').collect::<Vec<_>>()).unwrap();
+            assert_eq!(output.stderr, format!("Error: labkit's etcdctl does not support {what}\n"));
         }
     }
 

@@ -2,19 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use futures::StreamExt;
 use futures::future::BoxFuture;
+use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
-use super::args::{Args, Command, Flag, Format, without_flags};
+use super::args::{Args, Flag, Format, without_flags};
+use super::connection::{Connection, Responses};
 use super::output::{CtlOutput, Failure};
-use super::{kv, print};
-use crate::api::{Event, EventKind, WatchRequest};
+use super::{COMMANDS, kv, print};
+use crate::api::{Event, EventKind, WatchRequest, WatchResponse};
 use crate::client::Client;
 
-pub(super) const WATCH: &[Command] = &[Command {
-    words: &["watch"],
-    flags: &[Flag::switch("prefix"), Flag::switch("prev-kv"), Flag::value("rev")],
-}];
+pub(super) const FLAGS: &[Flag] = &[Flag::switch("prefix"), Flag::switch("prev-kv"), Flag::value("rev")];
 
 const COMPACTED: &str = "etcdserver: mvcc: required revision has been compacted";
 
@@ -41,28 +41,81 @@ async fn follow(
     args: &[&str],
     stdout: mpsc::Sender<String>,
 ) -> Result<(), Failure> {
-    let (_, args) = Args::parse(WATCH, args)?;
-    args.format(&[Format::Simple])?;
-    let (key, range_end) = kv::keys(&args, "bad number of arguments")?;
-    let (start_revision, prev_kv) = (args.number("rev")?, args.is_set("prev-kv"));
-    let request = WatchRequest { key, range_end, start_revision, prev_kv, ..WatchRequest::default() };
-    let mut watcher = args.client(client, hosts)?.watch(request).await?;
-    let canceled =
-        |stderr: String| Failure { code: 5, stderr, ..Failure::new("watch is canceled by the server") };
-    while let Some(response) = watcher.next().await {
-        let response = response.map_err(|error| canceled(format!("watch was canceled ({error})\n")))?;
-        if response.compact_revision > 0 {
-            return Err(canceled(format!("watch was canceled ({COMPACTED})\n")));
-        }
-        if stdout.send(response.events.iter().map(text).collect()).await.is_err() {
+    let (_, args) = Args::parse(COMMANDS, args)?;
+    let client = Connection::Simulated(args.client(client, hosts)?);
+    let mut watch = Watch::begin(&client, &args).await?;
+    loop {
+        let changes = String::from_utf8_lossy(&watch.changes().await?).into_owned();
+        if stdout.send(changes).await.is_err() {
             return Ok(());
         }
     }
-    Err(canceled(String::new()))
 }
 
-fn text(event: &Event) -> String {
-    let mut out = if event.kind == EventKind::Put { "PUT\n" } else { "DELETE\n" }.to_owned();
-    event.prev_kv.iter().chain([&event.kv]).for_each(|kv| print::simple(&mut out, kv, false));
+/// A running `watch` command.
+pub(super) struct Watch {
+    responses: Responses,
+    format: Format,
+}
+
+impl Watch {
+    pub async fn begin(client: &Connection, args: &Args) -> Result<Watch, Failure> {
+        let format = args.format(&[Format::Simple, Format::Fields, Format::Json])?;
+        let (key, range_end) = kv::keys(args, "bad number of arguments")?;
+        let (start_revision, prev_kv) = (args.number("rev")?, args.is_set("prev-kv"));
+        let request = WatchRequest { key, range_end, start_revision, prev_kv, ..WatchRequest::default() };
+        Ok(Watch { responses: client.watch(request).await?, format })
+    }
+
+    /// Waits for the next changes, and returns their output.
+    pub async fn changes(&mut self) -> Result<Vec<u8>, Failure> {
+        let canceled =
+            |stderr: String| Failure { code: 5, stderr, ..Failure::new("watch is canceled by the server") };
+        while let Some(response) = self.responses.next().await {
+            let response = response.map_err(|error| canceled(format!("watch was canceled ({error})\n")))?;
+            if response.compact_revision > 0 {
+                return Err(canceled(format!("watch was canceled ({COMPACTED})\n")));
+            }
+            if !response.events.is_empty() {
+                return Ok(output(&response, self.format));
+            }
+        }
+        Err(canceled(String::new()))
+    }
+}
+
+fn output(response: &WatchResponse, format: Format) -> Vec<u8> {
+    let kind = |event: &Event| if event.kind == EventKind::Put { "PUT" } else { "DELETE" };
+    let mut out = Vec::new();
+    match format {
+        Format::Json => {
+            let events: Vec<Value> = response.events.iter().map(event_json).collect();
+            let header = print::header(&response.header);
+            let object = json!({"Header": header, "Events": events, "CompactRevision": 0, "Canceled": false, "Created": false});
+            print::line(&mut out, object.to_string());
+        }
+        Format::Fields => {
+            print::header_fields(&mut out, &response.header);
+            for event in &response.events {
+                print::field(&mut out, "Type", kind(event));
+                event.prev_kv.iter().for_each(|kv| print::key_value_fields(&mut out, "Prev", kv));
+                print::key_value_fields(&mut out, "", &event.kv);
+            }
+        }
+        Format::Simple | Format::Table => {
+            for event in &response.events {
+                print::line(&mut out, kind(event));
+                event.prev_kv.iter().chain([&event.kv]).for_each(|kv| print::simple(&mut out, kv, false));
+            }
+        }
+    }
     out
+}
+
+fn event_json(event: &Event) -> Value {
+    print::object([
+        ("type", u8::from(event.kind == EventKind::Delete).into()),
+        ("kv", print::key_value(&event.kv)),
+        ("prev_kv", event.prev_kv.as_ref().map(print::key_value).into()),
+    ])
 }

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::{BoxFuture, ready};
+use futures::future::{BoxFuture, ready, select_ok};
 use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt};
 use hyper::http::uri::PathAndQuery;
@@ -22,8 +22,9 @@ use tonic::{ConnectError, Status, Streaming};
 
 use super::codec::{BytesCodec, decode, encode};
 use super::etcdserverpb::{self as pb, watch_request::RequestUnion};
+use super::send::send;
 use crate::api::*;
-use crate::client::{BackOff, DEADLINE, expect_response};
+use crate::client::{BackOff, DEADLINE, expect_response, is_repeatable};
 use crate::error::{Code, EtcdError};
 use crate::payload;
 use crate::watch::{KEEPALIVE_TIME, KEEPALIVE_TIMEOUT};
@@ -69,9 +70,10 @@ pub struct Client {
 }
 
 /// An endpoint. The client connects when it first needs it.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 struct Remote {
     url: String,
+    dial: Dial,
     channel: Channel,
 }
 
@@ -131,7 +133,7 @@ impl Client {
         let remote = |url: &String| {
             let dial = endpoints.dial(url)?.executor(InComponent(component.clone()));
             let name = url.split_once("://").map_or(&url[..], |(_, name)| name).to_owned();
-            Ok(Remote { url: name, channel: dial.connect_lazy() })
+            Ok(Remote { url: name, channel: dial.connect_lazy(), dial })
         };
         let members = endpoints.urls.iter().map(remote).collect::<Result<_, _>>()?;
         Ok(Client { component: component.clone(), members, switches: Arc::default(), deadline: DEADLINE })
@@ -140,6 +142,26 @@ impl Client {
     /// Returns the client with another deadline per request.
     pub fn with_deadline(self, deadline: Duration) -> Client {
         Client { deadline, ..self }
+    }
+
+    /// Connects to all members at once, and selects the one that responds first. The error says why none did.
+    pub(crate) async fn connect(&mut self, within: Duration) -> Result<(), String> {
+        let mut members = self.members.to_vec();
+        let attempts = members.clone().into_iter().enumerate().map(|(index, member)| {
+            Box::pin(async move {
+                member.dial.connect().await.map(|channel| (index, channel)).map_err(|error| {
+                    let reason = causes(&error).last().map_or_else(String::new, ToString::to_string);
+                    format!("cannot connect to {}: {reason}", member.url)
+                })
+            })
+        });
+        let first = tokio::time::timeout(within, select_ok(attempts)).await;
+        let ((index, channel), _) =
+            first.map_err(|_elapsed| "no endpoint responded in time".to_owned())??;
+        members[index].channel = channel;
+        self.members = members.into();
+        self.switches.store(index, Ordering::Relaxed);
+        Ok(())
     }
 
     pub async fn range(&self, r: RangeRequest) -> Result<RangeResponse, EtcdError> {
@@ -193,7 +215,7 @@ impl Client {
         }
     }
 
-    fn call(&self, request: Request) -> BoxFuture<'_, Answer> {
+    pub(crate) fn call(&self, request: Request) -> BoxFuture<'_, Answer> {
         Box::pin(async move {
             let _in_flight = self.component.world().clock().external_request();
             match tokio::time::timeout(self.deadline, self.attempts(request)).await {
@@ -209,7 +231,7 @@ impl Client {
     async fn attempts(&self, request: Request) -> Answer {
         let trace = self.component.world().trace();
         let (_, response) = payload::names(&request);
-        let is_read = matches!(request, Request::Range(_));
+        let repeatable = is_repeatable(&request);
         let mut back_off = BackOff::default();
         loop {
             let (switches, member) = self.member();
@@ -226,7 +248,7 @@ impl Client {
             match answer {
                 Err(error) if error.code() == Code::Unavailable => {
                     self.next_member(switches, &mut back_off).await;
-                    if was_sent && !is_read && error != EtcdError::NoLeader {
+                    if was_sent && !repeatable && error != EtcdError::NoLeader {
                         return Err(error);
                     }
                 }
@@ -234,48 +256,6 @@ impl Client {
             }
         }
     }
-}
-
-async fn send(channel: Channel, request: Request) -> Result<Response, Status> {
-    Ok(match request {
-        Request::Range(r) => {
-            let response =
-                unary(channel, "/etcdserverpb.KV/Range", encode(&pb::RangeRequest::from(r))).await?;
-            Response::Range(decode::<pb::RangeResponse>(response)?.into())
-        }
-        Request::Put(r) => {
-            let response = unary(channel, "/etcdserverpb.KV/Put", encode(&pb::PutRequest::from(r))).await?;
-            Response::Put(decode::<pb::PutResponse>(response)?.into())
-        }
-        Request::DeleteRange(r) => {
-            let request = encode(&pb::DeleteRangeRequest::from(r));
-            let response = unary(channel, "/etcdserverpb.KV/DeleteRange", request).await?;
-            Response::DeleteRange(decode::<pb::DeleteRangeResponse>(response)?.into())
-        }
-        Request::Txn(r) => {
-            let response = unary(channel, "/etcdserverpb.KV/Txn", encode(&pb::TxnRequest::from(r))).await?;
-            Response::Txn(decode::<pb::TxnResponse>(response)?.into())
-        }
-        Request::Compact { revision } => {
-            let request = encode(&pb::CompactionRequest { revision, physical: false });
-            let response = unary(channel, "/etcdserverpb.KV/Compact", request).await?;
-            Response::Compact(decode::<pb::CompactionResponse>(response)?.into())
-        }
-        Request::LeaseGrant { id, ttl } => {
-            let request = encode(&pb::LeaseGrantRequest { id, ttl });
-            let response = unary(channel, "/etcdserverpb.Lease/LeaseGrant", request).await?;
-            Response::LeaseGrant(decode::<pb::LeaseGrantResponse>(response)?.into())
-        }
-        Request::LeaseKeepAlive { id } => {
-            let requests = futures::stream::iter([encode(&pb::LeaseKeepAliveRequest { id })]).boxed();
-            let path = "/etcdserverpb.Lease/LeaseKeepAlive";
-            let mut renewals = streaming(channel, path, tonic::Request::new(requests)).await?;
-            let ended = || Status::unavailable("the stream of renewals ended");
-            let response = renewals.message().await?.ok_or_else(ended)?;
-            Response::LeaseKeepAlive(decode::<pb::LeaseKeepAliveResponse>(response)?.into())
-        }
-        other => unreachable!("this client does not ask for {other:?}"),
-    })
 }
 
 /// Waits until the channel can take a call.

@@ -11,7 +11,7 @@
 //! - [`wire`]: conversion between protobuf messages and [`crate::api`] on the server.
 //! - [`authority`]: support for old clients.
 //! - [`fuzz`]: entry point for the fuzz target.
-//! - [`client`]: client for external clusters; `wire_out` converts its messages.
+//! - [`client`]: client for external clusters; `send` calls the methods for it, `wire_out` converts its messages.
 
 mod auth;
 mod authority;
@@ -29,6 +29,7 @@ mod maintenance;
 mod methods;
 mod metrics;
 mod observe;
+mod send;
 mod session;
 mod watch;
 mod wire;

@@ -38,6 +38,34 @@ pub(crate) fn read(file: &[u8], lease_ttl_min: i64, skip_hash_check: bool) -> Re
     read_pages(pages, lease_ttl_min)
 }
 
+/// The figures that `etcdctl snapshot status` prints.
+#[derive(Debug, Default)]
+pub(crate) struct Summary {
+    /// Checksum of the names, keys and values of all buckets.
+    pub hash: u32,
+    pub revision: i64,
+    /// Number of keys in all buckets.
+    pub keys: usize,
+    pub bytes: i64,
+}
+
+pub(crate) fn summary(file: &[u8]) -> Result<Summary, &'static str> {
+    let file = File::open(file).ok_or(UNREADABLE)?;
+    let bytes = file.page_count.saturating_mul(file.page_bytes as u64).cast_signed();
+    let mut summary = Summary { bytes, ..Summary::default() };
+    for (name, bucket) in file.root().ok_or(UNREADABLE)? {
+        summary.hash = crc32c::crc32c_append(summary.hash, name);
+        for (key, value) in file.items(bucket).ok_or(UNREADABLE)? {
+            summary.hash = crc32c::crc32c_append(crc32c::crc32c_append(summary.hash, key), value);
+            summary.keys += 1;
+            if name == b"key" {
+                summary.revision = i64_at(key, 0).ok_or(UNREADABLE)?;
+            }
+        }
+    }
+    Ok(summary)
+}
+
 /// Reads the store from etcd's bbolt file.
 pub(super) fn read_pages(pages: &[u8], lease_ttl_min: i64) -> Result<Dump, String> {
     let file = File::open(pages).ok_or(UNREADABLE)?;
@@ -120,6 +148,7 @@ type Items<'a> = Vec<(&'a [u8], &'a [u8])>;
 struct File<'a> {
     pages: &'a [u8],
     page_bytes: usize,
+    page_count: u64,
     /// Page number of the root bucket.
     root: u64,
     /// Number of pages that may still be read. In a valid file, no page is reached twice.
@@ -134,10 +163,10 @@ impl<'a> File<'a> {
             let meta = pages.get(at + PAGE_HEADER_BYTES..)?.first_chunk::<META_BYTES>()?;
             let (fields, checksum) = meta.split_last_chunk::<8>()?;
             let is_whole = backend::meta_checksum(fields) == u64::from_le_bytes(*checksum);
-            is_whole.then_some((u64_at(meta, 48)?, u64_at(meta, 16)?))
+            is_whole.then_some((u64_at(meta, 48)?, u64_at(meta, 16)?, u64_at(meta, 40)?))
         };
-        let (_, root) = [0, page_bytes].into_iter().filter_map(meta).max()?;
-        Some(File { pages, page_bytes, root, unread: Cell::new(pages.len() / page_bytes) })
+        let (_, root, page_count) = [0, page_bytes].into_iter().filter_map(meta).max()?;
+        Some(File { pages, page_bytes, page_count, root, unread: Cell::new(pages.len() / page_bytes) })
     }
 
     /// Returns the buckets by name.

@@ -1,5 +1,6 @@
-//! Converts a data directory that `etcdctl snapshot restore` (or `etcdutl`) created. Its log contains the members, its
-//! bbolt file the store. The original files are kept, so that etcd can still be started with them.
+//! Creates a data directory from a backup, or converts one that the real `etcdctl snapshot restore` (or `etcdutl`)
+//! created. The log of such a directory contains the members, its bbolt file the store. The original files are kept, so
+//! that etcd can still be started with them.
 //!
 //! The new files are written to `taking-over/member`. Then `member` is renamed to `member.etcd`, and
 //! `taking-over/member` to `member`. A member that is killed in between continues with this at its next start.
@@ -14,6 +15,8 @@ use serde::Deserialize;
 
 use super::backup::{self, Message};
 use crate::entry::Node;
+use crate::ids;
+use crate::mvcc::store::Dump;
 use crate::wal::directory::Directory;
 use crate::wal::{Disk, Identity, WalError};
 
@@ -37,6 +40,48 @@ pub enum RestoredError {
 
 fn unreadable(file: &Path, what: impl ToString) -> RestoredError {
     RestoredError::Unreadable { file: file.to_owned(), what: what.to_string() }
+}
+
+/// A member of a new cluster, with the values of etcd's flags.
+pub(crate) struct Founder<'a> {
+    pub name: &'a str,
+    /// URLs, separated by commas.
+    pub peer_urls: &'a str,
+    /// Pairs `NAME=URL` of all members, separated by commas.
+    pub cluster: &'a str,
+    pub token: &'a str,
+}
+
+/// Creates the data directory of a member that starts with the store in `dump`.
+pub(crate) async fn create(root: &Path, founder: &Founder<'_>, dump: &Dump) -> Result<(), String> {
+    let Founder { name, peer_urls, cluster, token } = *founder;
+    let mut urls: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for pair in cluster.split(',') {
+        let member = pair.split_once('=').filter(|(_, url)| url.contains("://"));
+        let (member, url) = member.ok_or_else(|| format!("--initial-cluster has {pair:?}, want NAME=URL"))?;
+        urls.entry(member).or_default().push(url.to_owned());
+    }
+    let own = urls.get(name);
+    let own =
+        own.ok_or_else(|| format!("couldn't find local name {name:?} in the initial cluster configuration"))?;
+    let advertised: Vec<String> = peer_urls.split(',').map(str::to_owned).collect();
+    let resolved = |urls: &[String]| ids::urls_text(urls).replace("localhost", "127.0.0.1");
+    if resolved(own) != resolved(&advertised) {
+        let own = own.join(",");
+        return Err(format!(
+            "--initial-cluster has {name}={own} but missing from --initial-advertise-peer-urls={peer_urls}"
+        ));
+    }
+    let member_id = ids::member_id(own, token, None);
+    let members: BTreeMap<u64, Node> = urls
+        .into_iter()
+        .map(|(name, peer_urls)| {
+            (ids::member_id(&peer_urls, token, None), Node { name: name.to_owned(), peer_urls })
+        })
+        .collect();
+    let identity = Identity { member_id, cluster_id: ids::cluster_id(members.keys().copied()) };
+    let disk = Disk::Directory(Directory::open(root).map_err(|error| error.to_string())?);
+    super::create_member(disk, identity, &members, dump).await.map_err(|error| error.to_string())
 }
 
 /// Converts the directory if `etcdctl snapshot restore` created it, and returns the path of the original files.

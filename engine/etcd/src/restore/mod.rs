@@ -1,7 +1,7 @@
 //! Creates a member's data directory from a backup. Counterpart of `etcdutl/snapshot/v3_snapshot.go`.
 //!
 //! - [`backup`]: reads a snapshot file.
-//! - [`directory`]: converts a data directory that `etcdctl snapshot restore` created.
+//! - [`directory`]: creates a data directory, or converts one that the real etcdctl created.
 
 pub(crate) mod backup;
 #[cfg(feature = "grpc")]
