@@ -93,15 +93,25 @@ impl SigningRequest {
 
     /// Whether the request has a subject alternative name of this type.
     pub fn has_name(&self, name_type: NameType) -> bool {
-        self.names.iter().any(|name| {
-            matches!(
-                (name, name_type),
-                (SanType::DnsName(_), NameType::Dns)
-                    | (SanType::Rfc822Name(_), NameType::Email)
-                    | (SanType::IpAddress(_), NameType::Ip)
-                    | (SanType::URI(_), NameType::Uri)
-            )
-        })
+        !self.names_of(name_type).is_empty()
+    }
+
+    /// Returns the subject alternative names of this type.
+    pub fn names_of(&self, name_type: NameType) -> Vec<String> {
+        let names = self.names.iter().filter_map(|name| match (name, name_type) {
+            (SanType::DnsName(name), NameType::Dns)
+            | (SanType::Rfc822Name(name), NameType::Email)
+            | (SanType::URI(name), NameType::Uri) => Some(name.as_str().to_owned()),
+            (SanType::IpAddress(address), NameType::Ip) => Some(address.to_string()),
+            _ => None,
+        });
+        names.collect()
+    }
+
+    /// Returns the subject's values for the attribute with the object identifier `2.5.4.NUMBER`.
+    pub fn attribute(&self, number: u8) -> Vec<String> {
+        let values = self.subject.iter().filter(|(kind, _)| kind.last() == Some(&number));
+        values.map(|(_, value)| value.clone()).collect()
     }
 }
 
