@@ -150,7 +150,9 @@ impl Authority {
         let issuer = Issuer::from_params(&self.params, &self.key);
         let certificate = params
             .signed_by(&request.key, &issuer)
-            .and_then(|certificate| der::with_subject(certificate.der(), &request.subject, &self.key))
+            .and_then(|certificate| {
+                der::with_subject(certificate.der(), der::CERTIFICATE_SUBJECT, &request.subject, &self.key)
+            })
             .map_err(|error| error.to_string())?;
         pem::encode_string("CERTIFICATE", LineEnding::LF, &certificate).map_err(|error| error.to_string())
     }

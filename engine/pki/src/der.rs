@@ -11,12 +11,15 @@ const SEQUENCE: u8 = 0x30;
 const SET: u8 = 0x31;
 
 /// Position of the subject in a certificate: after version, serial number, algorithm, issuer and validity.
-const SUBJECT: usize = 5;
+pub(crate) const CERTIFICATE_SUBJECT: usize = 5;
+/// Position of the subject in a signing request: after the version.
+pub(crate) const REQUEST_SUBJECT: usize = 1;
 
-/// Returns a certificate that rcgen has encoded with another subject, signed again. An attribute of the subject has
-/// its encoded object identifier and its value.
+/// Replaces the subject of a certificate or a request that rcgen has encoded, and signs it again. An attribute of the
+/// subject has its encoded object identifier and its value.
 pub(crate) fn with_subject(
     certificate: &[u8],
+    position: usize,
     subject: &[(&[u8], String)],
     key: &Key,
 ) -> Result<Vec<u8>, rcgen::Error> {
@@ -27,7 +30,7 @@ pub(crate) fn with_subject(
     let subject = encode(SEQUENCE, &attributes.collect::<Vec<u8>>());
     let parts = elements(certificate);
     let (mut fields, algorithm) = (elements(parts[0]), parts[1]);
-    fields[SUBJECT] = &subject;
+    fields[position] = &subject;
     let signed = encode(SEQUENCE, &fields.concat());
     // A bit string starts with the number of unused bits.
     let signature = encode(BIT_STRING, &[vec![0], key.sign(&signed)?].concat());

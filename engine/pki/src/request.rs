@@ -3,10 +3,14 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rcgen::{SanType, SignatureAlgorithm};
+use p256::pkcs8::LineEnding;
+use p256::pkcs8::der::pem;
+use rcgen::{CertificateParams, SanType, SignatureAlgorithm};
 use x509_parser::prelude::{FromDer, GeneralName, ParsedExtension, X509CertificationRequest, X509Name};
 
 use crate::certificate::ip_address;
+use crate::der;
+use crate::key::Key;
 
 /// The attributes of a subject that Go copies into a certificate, in its order: country, province, locality, street,
 /// postal code, organization, unit, common name and serial number. These are their encoded object identifiers.
@@ -21,6 +25,9 @@ static ATTRIBUTES: [[u8; 3]; 9] = [
     [85, 4, 3],
     [85, 4, 5],
 ];
+
+/// The short names of [`ATTRIBUTES`].
+const ATTRIBUTE_NAMES: [&str; 9] = ["C", "ST", "L", "street", "postalCode", "O", "OU", "CN", "serialNumber"];
 
 /// A parsed request.
 #[derive(Debug, Clone)]
@@ -59,6 +66,21 @@ impl rcgen::PublicKeyData for PublicKey {
 }
 
 impl SigningRequest {
+    /// Returns a new request as PEM. The subject has attributes such as `("CN", "jane")`.
+    pub fn create(key: &Key, subject: &[(&str, &str)]) -> Result<String, String> {
+        let mut attributes: Vec<(&[u8], String)> = Vec::new();
+        for (name, value) in subject {
+            let index = ATTRIBUTE_NAMES.iter().position(|known| known == name);
+            let index = index.ok_or_else(|| format!("unknown subject attribute {name:?}"))?;
+            attributes.push((ATTRIBUTES[index].as_slice(), (*value).to_owned()));
+        }
+        let request = CertificateParams::default()
+            .serialize_request(key)
+            .and_then(|request| der::with_subject(request.der(), der::REQUEST_SUBJECT, &attributes, key))
+            .map_err(|error| error.to_string())?;
+        pem::encode_string("CERTIFICATE REQUEST", LineEnding::LF, &request).map_err(|error| error.to_string())
+    }
+
     /// Parses the first PEM block, which must be a `CERTIFICATE REQUEST`.
     pub fn parse(pem: &str) -> Result<SigningRequest, String> {
         const LABEL: &str = "PEM block type must be CERTIFICATE REQUEST";
