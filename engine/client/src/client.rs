@@ -13,7 +13,7 @@ use labkit_sim::World;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::link::{ApiServers, Link};
+use crate::link::{ApiServers, Caller, Link};
 use crate::metrics::Metrics;
 use crate::service::{Body, RemoteAddress, Response};
 use crate::session::Pipe;
@@ -359,6 +359,13 @@ impl Client {
         let response = self.send(method, target, body, content_type).await?;
         let code = response.status().as_u16();
         Ok((code, read_to_end(response.into_body()).await))
+    }
+
+    /// Sends a request of another program as it is. The server authenticates it by its own credentials: a [`UserInfo`]
+    /// extension or a token.
+    pub fn forward(&self, mut request: crate::Request) -> BoxFuture<'_, Result<Response, Error>> {
+        request.extensions_mut().insert(Caller::default());
+        self.link.send(request)
     }
 
     /// Opens a WebSocket connection with the subprotocol `protocol`, such as for a pod's `exec`. Its messages are not

@@ -65,6 +65,8 @@ pub struct HttpRequest {
     /// The user agent up to the first slash: `kubectl`, `deployment-controller`.
     pub user_agent: Arc<str>,
     caller: Caller,
+    /// The body of a deletion or an eviction, which can ask for a dry run.
+    pub delete_options: Option<Arc<[u8]>>,
     /// The full request. Present only if the trace keeps bodies and the client is not a component of the simulation.
     pub full_request: Option<Arc<FullRequest>>,
 }
@@ -165,12 +167,14 @@ impl HttpRequest {
         let agent = request.headers().get(http::header::USER_AGENT).and_then(|agent| agent.to_str().ok());
         let agent = agent.unwrap_or_default().split('/').next().unwrap_or_default();
         let target = request.uri().path_and_query().map_or("/", |target| target.as_str());
+        let deletes = request.method() == Method::DELETE || request.uri().path().ends_with("/eviction");
         HttpRequest {
             method: request.method().clone(),
             target: target.into(),
             user: user.into(),
             user_agent: agent.into(),
             caller: request.extensions().get::<Caller>().cloned().unwrap_or_default(),
+            delete_options: deletes.then(|| request.body().as_ref().into()),
             full_request: None,
         }
     }
@@ -226,9 +230,13 @@ impl Link {
 
     async fn exchange(&self, mut request: Request) -> Result<Response, Error> {
         let (server, transport) = self.servers.pick().map_err(Error::Unreachable)?;
-        request.extensions_mut().insert((*self.user).clone());
+        // A request with a caller has its own credentials.
+        if request.extensions().get::<Caller>().is_none() {
+            request.extensions_mut().insert((*self.user).clone());
+        }
         request.extensions_mut().insert(self.address);
-        let mut sent = HttpRequest::of(&request, &self.user.name);
+        let user = request.extensions().get::<UserInfo>().unwrap_or(&*self.user);
+        let mut sent = HttpRequest::of(&request, &user.name);
         if self.world.trace().keeps_bodies() && self.world.find(&self.from).is_none() {
             sent = sent.with_full_request(&request);
         }
