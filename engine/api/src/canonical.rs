@@ -16,6 +16,12 @@ pub fn sorted(value: &Value) -> Value {
     }
 }
 
+/// Escapes the characters that Go's JSON encoder escapes for HTML and JavaScript.
+pub fn escape_html(json: &str) -> String {
+    let escape = |json: String, c: char| json.replace(c, &format!("\\u{:04x}", u32::from(c)));
+    ['<', '>', '&', '\u{2028}', '\u{2029}'].into_iter().fold(json.to_owned(), escape)
+}
+
 /// Formats a value like Go's `%v`: `map[image:nginx name:c]`. Upstream's messages contain values in this format.
 pub fn go_text(value: &Value) -> String {
     match value {

@@ -20,14 +20,17 @@
 //! - [`cidr`]: address ranges.
 //! - [`names`]: generated names and pod template hashes.
 //! - [`validation`]: validation of names, labels and ports, with upstream's messages.
-//! - [`merge_keys`]: `<<` in YAML.
+//! - [`merge_keys`]: `<<` in YAML. [`yaml_scalar`]: unquoted scalars in YAML 1.1.
+//! - [`go_json`]: Go's JSON syntax errors. [`json_path`]: JSONPath in the dialect of kubectl.
 //! - [`version`]: the Kubernetes version of the control plane.
 
 pub mod canonical;
 pub mod cidr;
 pub mod cron_schedule;
 pub mod duration;
+pub mod go_json;
 pub mod int_or_string;
+pub mod json_path;
 pub mod managed_fields;
 pub mod merge_keys;
 pub mod meta;
@@ -46,6 +49,7 @@ pub mod status;
 pub mod user;
 pub mod validation;
 pub mod version;
+pub mod yaml_scalar;
 
 pub use cron_schedule::CronSchedule;
 pub use managed_fields::ManagedFields;

@@ -83,7 +83,7 @@ impl Certificate {
         blocks.iter().map(|der| Certificate::from_der(der)).collect()
     }
 
-    fn from_der(der: &[u8]) -> Result<Certificate, String> {
+    pub fn from_der(der: &[u8]) -> Result<Certificate, String> {
         let (_, parsed) =
             X509Certificate::from_der(der).map_err(|_| "x509: malformed certificate".to_owned())?;
         let date = |seconds: i64| Timestamp::from_second(seconds).map_err(|error| error.to_string());

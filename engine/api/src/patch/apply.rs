@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 use super::keys::{Schema, Strategy};
 use super::list::{holds_objects, identity, sort_by_order, without_duplicates};
 use super::strategic::{DELETE_FROM_LIST, Mode, PATCH, RETAIN_KEYS, SET_ORDER, merge_map};
-use crate::canonical::{go_text, sorted};
+use crate::canonical::{escape_html, go_text, sorted};
 use crate::resource::GroupVersionKind;
 use crate::status::Status;
 
@@ -30,11 +30,6 @@ pub fn with_last_applied(object: &Value) -> Value {
 /// Returns the last applied configuration of a live object, if it has one.
 pub fn last_applied(live: &Value) -> Option<Value> {
     serde_json::from_str(live.get("metadata")?.get("annotations")?.get(LAST_APPLIED)?.as_str()?).ok()
-}
-
-/// Escapes the characters that Go's JSON encoder escapes for HTML.
-fn escape_html(json: &str) -> String {
-    json.replace('<', "\\u003c").replace('>', "\\u003e").replace('&', "\\u0026")
 }
 
 /// Returns the strategic merge patch that changes `live` to the values in `modified`, and deletes fields that are in

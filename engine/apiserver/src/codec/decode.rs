@@ -4,11 +4,10 @@
 use bytes::Bytes;
 use http::HeaderMap;
 use labkit_api::protobuf::TypeError;
-use labkit_api::{GroupVersionKind, Object, Status};
+use labkit_api::{GroupVersionKind, Object, Status, go_json};
 use labkit_kinds::kind::Strategy;
 use serde_json::Value;
 
-use super::go_json;
 use super::strict_errors::{self, StrictErrors};
 use super::strict_json::{self, ParseReport};
 use crate::endpoints::query::Query;

@@ -6,11 +6,11 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::fmt;
 
-use labkit_api::merge_keys;
+use labkit_api::{go_json, merge_keys};
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 
-use super::{go_json, yaml_duplicates};
+use super::yaml_duplicates;
 
 /// Maximum number of duplicate fields reported.
 const REPORTED_MAX: usize = 100;

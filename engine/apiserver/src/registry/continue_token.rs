@@ -4,9 +4,8 @@
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use base64::{DecodeError, Engine};
 use labkit_api::Status;
+use labkit_api::go_json;
 use serde::{Deserialize, Serialize};
-
-use crate::codec::go_json;
 
 const VERSION: &str = "meta.k8s.io/v1";
 

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_api::{GroupVersionKind, merge_keys, protobuf};
+use labkit_api::{GroupVersionKind, merge_keys, protobuf, yaml_scalar};
 use saphyr::Scalar;
 use saphyr_parser::{Event, Parser, ScalarStyle};
 use serde::Serialize;
@@ -12,29 +12,6 @@ use serde_json::{Value, json};
 
 /// Maximum length of the name of a field in the Kubernetes API. Longer keys belong to maps.
 const FIELD_NAME_MAX: usize = 64;
-
-/// Returns the boolean or the number that kubectl reads for an unquoted scalar.
-fn yaml_1_1(text: &str) -> Option<Value> {
-    match text {
-        "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" => return Some(Value::Bool(true)),
-        "n" | "N" | "no" | "No" | "NO" | "off" | "Off" | "OFF" => return Some(Value::Bool(false)),
-        _ if !text.starts_with(|c: char| c.is_ascii_digit() || "+-.".contains(c)) => return None,
-        _ => {}
-    }
-    let number = text.replace('_', "").to_ascii_lowercase();
-    let (sign, unsigned) = number.split_at(usize::from(number.starts_with(['+', '-'])));
-    let prefixed = |(prefix, radix): (&str, u32)| Some((unsigned.strip_prefix(prefix)?, radix));
-    let prefixes = [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8)];
-    let (digits, radix) = prefixes.into_iter().find_map(prefixed).unwrap_or((unsigned, 10));
-    if let Ok(integer) = i64::from_str_radix(&format!("{sign}{digits}"), radix)
-        && !digits.starts_with(['+', '-'])
-    {
-        return Some(Value::from(integer));
-    }
-    let float: f64 = number.parse().ok().filter(|float: &f64| float.is_finite())?;
-    // Go writes 2.0 as 2, so the API server accepts it as an integer.
-    Some(float.to_string().parse::<i64>().map_or_else(|_| Value::from(float), Value::from))
-}
 
 /// Returns a tree of the same shape for each document. It has the source text of the ambiguous scalars, and null for
 /// all others. The text must have been parsed before, because this function does not limit aliases.
@@ -58,7 +35,7 @@ pub(crate) fn spellings(text: &str) -> Vec<Value> {
                     .is_some_and(|(_, is_mapping, nodes)| *is_mapping && nodes.len().is_multiple_of(2));
                 let is_ambiguous = style == ScalarStyle::Plain
                     && tag.is_none()
-                    && yaml_1_1(&text).is_some_and(|value| !is_written_as(&value, &text));
+                    && yaml_scalar::resolve(&text).is_some_and(|value| !is_written_as(&value, &text));
                 (anchor, if is_key || is_ambiguous { Value::from(text) } else { Value::Null })
             }
             Event::Alias(anchor) => (0, anchors.get(&anchor).cloned().unwrap_or_default()),
@@ -148,7 +125,7 @@ pub(crate) fn read_fields_as_kubectl(kind: Option<&GroupVersionKind>, fields: &m
     for_each_ambiguous(fields, &spellings, &mut Vec::new(), &mut |path, value, text| {
         let is_custom_letter = kind.is_none() && text.len() == 1;
         if let Some(read) =
-            yaml_1_1(text).filter(|read| !is_custom_letter && has_type_of_field(kind, path, read))
+            yaml_scalar::resolve(text).filter(|read| !is_custom_letter && has_type_of_field(kind, path, read))
         {
             *value = read;
         }
@@ -184,7 +161,8 @@ pub fn to_yaml(value: &impl Serialize) -> String {
         return serde_json::to_string_pretty(value).expect("the value is plain data") + "\n";
     }
     let is_ambiguous = |text: &str| {
-        yaml_1_1(text).is_some() && matches!(Scalar::parse_from_cow(text.into()), Scalar::String(_))
+        yaml_scalar::resolve(text).is_some()
+            && matches!(Scalar::parse_from_cow(text.into()), Scalar::String(_))
     };
     let events = Parser::new_from_str(&yaml).map_while(Result::ok);
     let unquoted = events.filter_map(|(event, span)| match event {
@@ -205,17 +183,6 @@ pub fn to_yaml(value: &impl Serialize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    /// The expected values are those of `kubectl label --local -o json`.
-    #[test]
-    fn scalars_have_the_values_that_kubectl_reads() {
-        let texts = "no Y OFF 0400 -0644 0o17 0x1F 0b11 1_000 08 0 +7 2.0 1e3 1.20 .5";
-        let expected = json!([false, true, false, 256, -420, 15, 31, 3, 1000, 8, 0, 7, 2, 1000, 1.2, 0.5]);
-        assert_eq!(json!(texts.split(' ').map(yaml_1_1).collect::<Vec<_>>()), expected);
-        for text in "oN none 1:30 1.2.3 2026-01-01 0x 0-1 --1 - _1 -inf 68e1234567 100Mi".split(' ') {
-            assert_eq!(yaml_1_1(text), None, "{text}");
-        }
-    }
 
     #[test]
     fn written_yaml_quotes_the_strings_that_kubectl_would_convert() {

@@ -7,13 +7,13 @@ const DEPTH_MAX: usize = 10_000;
 const TRUNCATED: &str = "\u{0}cut";
 
 /// Checks that the text is a single JSON value. Errors have Go's text.
-pub(crate) fn check(text: &[u8]) -> Result<(), String> {
+pub fn check(text: &[u8]) -> Result<(), String> {
     Scanner { text, at: 0, open: Vec::new() }.document()
 }
 
 /// Replaces everything nested deeper than `levels` by a placeholder, for a decoder with a lower limit. The text must be
 /// valid JSON.
-pub(crate) fn truncate_depth(text: &str, levels: usize) -> String {
+pub fn truncate_depth(text: &str, levels: usize) -> String {
     let mut shallow = String::with_capacity(text.len());
     let (mut depth, mut kept, mut is_quoted, mut is_escaped) = (0_usize, 0, false, false);
     for (at, byte) in text.bytes().enumerate() {
@@ -42,7 +42,7 @@ pub(crate) fn truncate_depth(text: &str, levels: usize) -> String {
 }
 
 /// Whether the value contains a placeholder of [`truncate_depth`].
-pub(crate) fn is_truncated(value: &serde_json::Value) -> bool {
+pub fn is_truncated(value: &serde_json::Value) -> bool {
     match value {
         serde_json::Value::String(text) => text == TRUNCATED,
         serde_json::Value::Array(items) => items.iter().any(is_truncated),
