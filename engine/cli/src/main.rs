@@ -40,7 +40,11 @@ use std::process::ExitCode;
 use labkit_live::Failure;
 
 fn main() -> ExitCode {
-    let (arguments, screen) = match help::parse(std::env::args_os().collect()) {
+    let command_line: Vec<_> = std::env::args_os().collect();
+    if let Some(arguments) = commands::kubectl::arguments(&command_line) {
+        commands::kubectl::run(arguments);
+    }
+    let (arguments, screen) = match help::parse(command_line) {
         Ok(parsed) => parsed,
         Err(exit) => return ExitCode::from(exit as u8),
     };

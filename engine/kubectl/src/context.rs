@@ -166,7 +166,7 @@ impl Kubectl {
     }
 
     pub(crate) fn connection(&self) -> Result<Arc<dyn Connection>> {
-        self.connection.get_or_init(|| Ok(self.host.connect(&self.settings()?.endpoint)?)).clone()
+        self.connection.get_or_init(|| Ok(self.host.connect(&self.settings()?.endpoint.clone()?)?)).clone()
     }
 
     /// Returns the namespace of `-n`, or else that of the context, or else `default`. It ignores `-A`.
@@ -176,7 +176,7 @@ impl Kubectl {
 
     /// Whether the command line has `-n`.
     pub fn has_explicit_namespace(&self) -> bool {
-        !self.flags.string("namespace").is_empty()
+        !self.flags.global("namespace").is_empty()
     }
 
     /// Writes to the standard output. If that fails, for example because a pipe is closed, the command ends here.

@@ -40,6 +40,12 @@ pub trait Host: Send + Sync {
     fn sleep(&self, duration: Duration) -> BoxFuture<'_, ()>;
     fn random(&self) -> u32;
 
+    /// Returns the kubeconfig to use if neither `--kubeconfig` nor `$KUBECONFIG` names one. The error explains why there
+    /// is none, and is shown instead of trying `localhost:8080`.
+    fn default_kubeconfig(&self) -> Result<String, String> {
+        Ok(format!("{}/.kube/config", self.variable("HOME").unwrap_or_default()))
+    }
+
     /// Returns an absolute path.
     fn working_directory(&self) -> String;
     fn read(&self, path: &str) -> io::Result<Vec<u8>>;

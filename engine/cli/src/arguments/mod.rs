@@ -148,6 +148,15 @@ pub enum Command {
     /// usual file utilities. Exits with the exit code of the command. Available in a lab, or with `labkit up` in a
     /// terminal where the cluster's environment variables are set.
     Node(NodeArguments),
+    /// Run labkit's built-in kubectl.
+    ///
+    /// It has the commands, flags and output of kubectl 1.36, and names those that it does not support. It uses
+    /// $KUBECONFIG, or else the running lab, and never changes ~/.kube/config. Run `labkit kubectl --help` to list its
+    /// commands.
+    Kubectl {
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
+        arguments: Vec<std::ffi::OsString>,
+    },
     /// Check or renew the control plane certificates.
     ///
     /// Runs `kubeadm certs` on the control plane nodes, in the same way as `labkit node`. Available in a lab that has

@@ -7,6 +7,7 @@ mod etcd;
 mod fault;
 mod grade;
 mod home;
+pub mod kubectl;
 mod lint;
 mod new;
 mod node;
@@ -76,6 +77,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Snapshot(arguments) => snapshot::run(screen, &arguments),
         Command::Restore(arguments) => restore::run(screen, &arguments),
         Command::Node(arguments) => node::run(screen, arguments),
+        Command::Kubectl { arguments } => kubectl::run(&arguments),
         Command::Certs(arguments) => certs::run(screen, &arguments),
         Command::Status(arguments) => {
             block_on(status::run(screen, &lab(&arguments.selector), progress::best_scores_in_course_of))

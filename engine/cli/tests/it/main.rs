@@ -20,6 +20,9 @@ mod linearizability;
 mod live;
 #[cfg(feature = "book")]
 mod new_course;
+// It finds out from /proc whether a process waits.
+#[cfg(target_os = "linux")]
+mod own_kubectl;
 mod pack;
 mod playground;
 mod raft;

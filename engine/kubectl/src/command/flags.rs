@@ -108,6 +108,11 @@ impl Flags {
         }
     }
 
+    /// Returns the value of a global flag. It is empty if the command has its own flag with that name.
+    pub fn global(&self, name: &str) -> &str {
+        if self.command.own_flags().any(|flag| flag.name == name) { "" } else { self.string(name) }
+    }
+
     pub fn bool(&self, name: &str) -> bool {
         parse_bool(self.string(name)).unwrap_or_default()
     }

@@ -8,7 +8,8 @@ mod settings;
 
 use std::time::Duration;
 
-pub(crate) use self::files::{Kubeconfig, Section};
+pub(crate) use self::files::{File, Kubeconfig, Section};
+use crate::error::Result;
 use crate::host::Endpoint;
 
 /// The current context with the overrides of the command line.
@@ -17,7 +18,8 @@ pub(crate) struct Settings {
     pub server: String,
     /// The path in that URL, without a slash at the end.
     pub path_prefix: String,
-    pub endpoint: Endpoint,
+    /// An error here concerns only the commands that send requests.
+    pub endpoint: Result<Endpoint>,
     /// The headers for the token and for impersonation.
     pub headers: Vec<(&'static str, String)>,
     pub namespace: String,

@@ -10,7 +10,7 @@ mod yaml;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use labkit_api::canonical::sorted;
+use labkit_api::canonical::{escape_html, sorted};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -169,9 +169,4 @@ pub(crate) fn indented_json(value: &Value, indent: usize) -> String {
         .serialize(&mut serde_json::Serializer::with_formatter(&mut bytes, formatter))
         .expect("a value is JSON");
     escape_html(&String::from_utf8_lossy(&bytes))
-}
-
-fn escape_html(json: &str) -> String {
-    let escape = |json: String, c: char| json.replace(c, &format!("\\u{:04x}", u32::from(c)));
-    ['<', '>', '&', '\u{2028}', '\u{2029}'].into_iter().fold(json.to_owned(), escape)
 }

@@ -13,4 +13,5 @@ mod watch;
 
 pub(crate) use self::discovery::{ApiResource, Discovery, resource};
 pub(crate) use self::request::{PatchType, Request, TABLE, user_agent};
+pub(crate) use self::response::into_items;
 pub(crate) use self::watch::{Observer, Watch, WatchEvent};

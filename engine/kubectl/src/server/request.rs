@@ -234,7 +234,7 @@ impl<'a> Request<'a> {
                         let (parts, body) = response.into_parts();
                         let body = response::collect(body).await;
                         log::body(kubectl, "Response Body", &body).await;
-                        return Err(response::failure(&self.method, &self.uri, &parts, &body).into());
+                        return Err(response::failure(&self.method, &parts, &body).into());
                     }
                 }
                 retries += 1;

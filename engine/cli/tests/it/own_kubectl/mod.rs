@@ -3,9 +3,11 @@
 //! requests must be equal.
 //!
 //! A script is run by `sh` in an empty folder, so it can use here-documents, pipes, variables and loops. It continues
-//! after a command fails. Its standard input is empty. The output of other programs, such as `cat`, is compared too.
+//! after a command fails. The output of other programs, such as `cat`, is compared too. The output of `kubectl` is
+//! passed on when it exits, so it cannot run in the background.
 //!
 //! ```sh
+//! # up: --nodes=2 --metrics-server
 //! kubectl create deployment web --image=nginx --replicas=2
 //! advance 30s
 //! pod=$(kubectl get pods -o name | head -n 1)
@@ -13,8 +15,10 @@
 //! differs "the real kubectl prints a stack trace" kubectl get pods -o 'go-template={{'
 //! ```
 //!
-//! The clusters have the nodes of `labkit up`, and their clocks are stopped, so names, UIDs, times and ages agree.
-//! Controllers finish their immediate work after each call. A script has these additional commands:
+//! The optional line `# up:` has flags of `labkit up`: `--nodes=N`, `--metrics-server`, `--network`, `--storage` and
+//! `--authorization-mode=MODES`. The cluster's clock is stopped, so names, UIDs and times agree. Its date is 30 days ago,
+//! so the ages that kubectl computes agree too. Controllers finish their immediate work after each request. Each session
+//! with a container takes five seconds. A script has these additional commands:
 //!
 //! - `advance DURATION` lets time pass on the cluster, for example until Pods run.
 //! - `waiting kubectl ...` runs a command that needs the cluster's time to pass, such as `wait`, `rollout status`,
@@ -24,7 +28,66 @@
 //!   stopped after it has printed that many lines.
 //! - `unordered kubectl ...` compares the lines and the requests of a command in any order.
 //! - `differs REASON kubectl ...` declares a known difference, which the book's page on fidelity must list.
-//! - `since MINOR kubectl ...` compares a command only if the real kubectl has at least the version 1.MINOR.
+//! - `since MINOR kubectl ...` compares a command only if the real kubectl has at least the version 1.MINOR. Otherwise
+//!   labkit's kubectl runs on both clusters.
 //!
-//! These prefixes can be combined. Requests for discovery and OpenAPI are not compared. Ages, ports, the folder, times of
-//! the client, the headers of log lines and the random names of debug containers and temporary files are masked.
+//! These prefixes can be combined. Requests for discovery and OpenAPI are not compared. `masks.txt` lists the text that
+//! is masked, and the differences of older versions of kubectl.
+//!
+//! - `cluster`: the cluster with its stopped clock. `script`: runs a script and records its calls. `requests`: their
+//!   requests as text. `compare`: masks and reports.
+
+mod cluster;
+mod compare;
+mod requests;
+mod script;
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use self::script::Side;
+
+fn data(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/own_kubectl").join(name)
+}
+
+/// Returns the path and the minor version of the real kubectl.
+fn real_kubectl() -> (PathBuf, u32) {
+    let folders = std::env::var_os("PATH").unwrap();
+    let mut paths = std::env::split_paths(&folders).map(|folder| folder.join("kubectl"));
+    let path = paths.find(|path| path.is_file()).unwrap();
+    let output =
+        Command::new(&path).args(["version", "--client"]).env("KUBECONFIG", "/dev/null").output().unwrap();
+    let minor = String::from_utf8(output.stdout).unwrap().split('.').nth(1).unwrap().parse().unwrap();
+    (path, minor)
+}
+
+fn check(name: &str) {
+    if !crate::live::has("kubectl") {
+        return;
+    }
+    let (script, (real, minor)) = (data(&format!("scripts/{name}.sh")), real_kubectl());
+    let start = cluster::start_date();
+    let [real, own] = std::thread::scope(|scope| {
+        let sides = [Side { real: Some(&real), minor }, Side { real: None, minor }];
+        let script = &script;
+        sides.map(|side| scope.spawn(move || script::run(script, side, start))).map(|run| run.join().unwrap())
+    });
+    let differences = compare::differences(&real, &own, minor, start);
+    let declared = own.iter().filter(|call| call.has("differs")).count();
+    println!("{name}: {} commands, {declared} declared as different, with kubectl 1.{minor}", own.len());
+    assert!(!own.is_empty(), "the script calls kubectl");
+    let count = differences.len();
+    assert!(count == 0, "{count} commands differ (- real, + labkit):\n\n{}", differences.join("\n"));
+}
+
+macro_rules! scripts {
+    ($($name:ident)*) => {$(
+        #[test]
+        fn $name() {
+            check(stringify!($name));
+        }
+    )*};
+}
+
+scripts!(access apply change course create describe get outputs rollout streams);

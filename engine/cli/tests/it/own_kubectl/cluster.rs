@@ -1,0 +1,126 @@
+//! A cluster on a real port whose time passes only on request, so that two runs of a script reach the same states.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, mpsc};
+use std::time::Duration;
+
+use jiff::{SignedDuration, Timestamp};
+use labkit_cluster::{Cluster, ClusterSpec, ServeOptions};
+use labkit_sim::{Pace, World};
+use serde_json::json;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Mutex;
+
+/// Half a day more than 30 days, so that an age of `30d` does not change while a test runs.
+pub const AGE: SignedDuration = SignedDuration::from_hours(30 * 24 + 12);
+
+/// The world, the gate and the traffic of a [`SteppedCluster`].
+type Shared = (World, Arc<Mutex<()>>, Arc<AtomicUsize>);
+
+pub struct SteppedCluster {
+    pub world: World,
+    pub kubeconfig: String,
+    /// The port of [`relay`].
+    pub port: u16,
+    /// Counts the chunks that clients have sent and received.
+    pub traffic: Arc<AtomicUsize>,
+    /// Held while the cluster works, so that no request arrives in the meantime.
+    gate: Arc<Mutex<()>>,
+    brake: Option<mpsc::Sender<()>>,
+    _cluster: Cluster,
+}
+
+/// Returns the date at which the clusters of a test start.
+pub fn start_date() -> Timestamp {
+    let now = labkit_sim::run(Pace::Wall, 0, |world| async move { world.clock().now() });
+    Timestamp::from_second(now.as_second() / 3600 * 3600).unwrap() - AGE
+}
+
+/// Tokio's paused clock jumps to the next timer unless a blocking task runs. This one runs until the result is dropped.
+fn brake() -> Option<mpsc::Sender<()>> {
+    let (brake, released) = mpsc::channel();
+    tokio::task::spawn_blocking(move || released.recv());
+    Some(brake)
+}
+
+fn spec(flags: &str) -> ClusterSpec {
+    let mut spec =
+        json!({"etcd": {}, "apiServer": {}, "controllerManager": {}, "scheduler": {}, "nodes": {"count": 1}});
+    for flag in flags.split_whitespace() {
+        match flag.split_once('=').unwrap_or((flag, "")) {
+            ("--nodes", count) => spec["nodes"]["count"] = count.parse::<u16>().unwrap().into(),
+            ("--metrics-server", "") => spec["metricsServer"] = json!({}),
+            ("--network", "") => spec["network"] = json!({}),
+            ("--storage", "") => {
+                spec["controllerManager"]["flags"]["enable-hostpath-provisioner"] = "true".into()
+            }
+            ("--authorization-mode", modes) => {
+                spec["apiServer"]["flags"]["authorization-mode"] = modes.into()
+            }
+            _ => panic!("a script cannot use the flag {flag}"),
+        }
+    }
+    serde_json::from_value(spec).unwrap()
+}
+
+impl SteppedCluster {
+    /// Must be called on a runtime whose clock is paused. `flags` are those of `labkit up`.
+    pub async fn boot(world: World, flags: &str, start: Timestamp) -> SteppedCluster {
+        world.clock().shift_date(start.duration_since(world.clock().now()));
+        world.trace().keep_bodies();
+        let cluster = Cluster::boot(&world, &spec(flags)).await.unwrap();
+        if flags.contains("--storage") {
+            cluster.install_storage_class().await.unwrap();
+        }
+        tokio::time::sleep(Duration::from_secs(2)).await;
+        let brake = brake();
+        let served = cluster.serve(&ServeOptions::default()).await.unwrap();
+        let server = served.api_server_url.unwrap().replace("https://", "");
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        let kubeconfig = served.kubeconfig.unwrap().replace(&server, &address.to_string());
+        let (gate, traffic) = (Arc::default(), Arc::default());
+        let shared = (world.clone(), Arc::clone(&gate), Arc::clone(&traffic));
+        labkit_sim::spawn(async move {
+            while let Ok((client, _)) = listener.accept().await {
+                labkit_sim::spawn(relay(client, TcpStream::connect(&server).await.unwrap(), shared.clone()));
+            }
+        });
+        SteppedCluster { world, kubeconfig, port: address.port(), traffic, gate, brake, _cluster: cluster }
+    }
+
+    /// Lets time pass, and waits until no component can run.
+    pub async fn advance(&mut self, by: Duration) {
+        let _gate = self.gate.lock().await;
+        self.world.settle().await;
+        if !by.is_zero() {
+            // The timer must be set before the brake is released, or the clock would jump past it.
+            tokio::join!(biased; tokio::time::sleep(by), async { self.brake = None });
+            self.brake = brake();
+            self.world.settle().await;
+        }
+    }
+}
+
+/// Passes the bytes of a connection on. Those of the client wait until no component can run, so the speed of a client
+/// does not affect the order of events.
+async fn relay(client: TcpStream, server: TcpStream, shared: Shared) {
+    client.set_nodelay(true).and_then(|()| server.set_nodelay(true)).unwrap();
+    let (client, server) = (client.into_split(), server.into_split());
+    tokio::join!(copy(client.0, server.1, &shared, true), copy(server.0, client.1, &shared, false));
+}
+
+async fn copy(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, (world, gate, traffic): &Shared, waits: bool) {
+    let mut buffer = vec![0; 1 << 16];
+    while let Ok(length @ 1..) = from.read(&mut buffer).await {
+        if waits {
+            let _gate = gate.lock().await;
+            world.settle().await;
+        }
+        traffic.fetch_add(1, Ordering::Relaxed);
+        // After an error, the rest is read and dropped, so that the other direction is not reset.
+        let _ = to.write_all(&buffer[..length]).await;
+    }
+}

@@ -1,0 +1,1 @@
+# Compares: the commands of the course.

@@ -1,0 +1,144 @@
+//! TLS with the certificates of a kubeconfig, and with Go's error messages. The authorities of the operating system are
+//! not used.
+
+use std::io;
+use std::sync::Arc;
+
+use labkit_pki::Certificate;
+use labkit_sim::Clock;
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
+use rustls::{ClientConfig, DigitallySignedStruct, Error, InconsistentKeys, SignatureScheme};
+use tokio::net::TcpStream;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
+
+use crate::error::os_message;
+use crate::host::Endpoint;
+
+pub(super) struct Tls {
+    connector: TlsConnector,
+    name: ServerName<'static>,
+}
+
+impl Tls {
+    pub fn new(endpoint: &Endpoint, clock: &Clock) -> Result<Tls, String> {
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let name = endpoint.server_name.clone().unwrap_or_else(|| endpoint.host.clone());
+        let authorities = match String::from_utf8_lossy(&endpoint.authority_pem) {
+            pem if pem.is_empty() => Vec::new(),
+            pem => Certificate::parse_all(&pem)
+                .map_err(|_| "unable to load root certificates: unable to parse bytes as PEM block")?,
+        };
+        let authorities = (!endpoint.skips_verification).then_some(authorities);
+        let verifier =
+            Verifier { name: name.clone(), authorities, clock: clock.clone(), provider: provider.clone() };
+        let builder =
+            ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
+        let builder = builder.expect("ring has the default versions").dangerous();
+        let builder = builder.with_custom_certificate_verifier(Arc::new(verifier));
+        let config = if endpoint.certificate_pem.is_empty() {
+            builder.with_no_client_auth()
+        } else {
+            builder
+                .with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity(endpoint, &provider)?)))
+        };
+        let name = ServerName::try_from(name.clone()).map_err(|_| format!("invalid server name {name:?}"))?;
+        Ok(Tls { connector: Arc::new(config).into(), name })
+    }
+
+    pub async fn connect(&self, stream: TcpStream) -> Result<TlsStream<TcpStream>, String> {
+        self.connector.connect(self.name.clone(), stream).await.map_err(|error| message(&error))
+    }
+}
+
+fn identity(endpoint: &Endpoint, provider: &CryptoProvider) -> Result<CertifiedKey, &'static str> {
+    let chain: Vec<_> = CertificateDer::pem_slice_iter(&endpoint.certificate_pem).flatten().collect();
+    if chain.is_empty() {
+        return Err("tls: failed to find any PEM data in certificate input");
+    }
+    let key = PrivateKeyDer::from_pem_slice(&endpoint.key_pem);
+    let key = key.map_err(|_| "tls: failed to find any PEM data in key input")?;
+    let key = provider.key_provider.load_private_key(key).map_err(|_| "tls: failed to parse private key")?;
+    let identity = CertifiedKey::new(chain, key);
+    match identity.keys_match() {
+        Err(Error::InconsistentKeys(InconsistentKeys::KeyMismatch)) => {
+            Err("tls: private key does not match public key")
+        }
+        // The server judges the certificate.
+        _ => Ok(identity),
+    }
+}
+
+/// Returns Go's text for an error of a connection.
+pub(super) fn message(error: &io::Error) -> String {
+    match error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) {
+        Some(Error::General(text)) => format!("tls: failed to verify certificate: {text}"),
+        Some(Error::InvalidMessage(_)) => "http: server gave HTTP response to HTTPS client".to_owned(),
+        Some(other) => format!("remote error: tls: {other}"),
+        None if error.kind() == io::ErrorKind::UnexpectedEof => "EOF".to_owned(),
+        None => format!("read: {}", os_message(error)),
+    }
+}
+
+#[derive(Debug)]
+struct Verifier {
+    name: String,
+    /// `None` with `insecure-skip-tls-verify`.
+    authorities: Option<Vec<Certificate>>,
+    clock: Clock,
+    provider: Arc<CryptoProvider>,
+}
+
+impl ServerCertVerifier for Verifier {
+    fn verify_server_cert(
+        &self,
+        certificate: &CertificateDer<'_>,
+        _intermediates: &[CertificateDer<'_>],
+        _: &ServerName<'_>,
+        _: &[u8],
+        _: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        if let Some(authorities) = &self.authorities {
+            let certificate = Certificate::from_der(certificate).map_err(Error::General)?;
+            let verified = certificate.verify_server(&self.name, authorities, self.clock.now());
+            verified.map_err(|error| Error::General(error.to_string()))?;
+        }
+        Ok(ServerCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls12_signature(
+            message,
+            certificate,
+            signature,
+            &self.provider.signature_verification_algorithms,
+        )
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls13_signature(
+            message,
+            certificate,
+            signature,
+            &self.provider.signature_verification_algorithms,
+        )
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.provider.signature_verification_algorithms.supported_schemes()
+    }
+}
