@@ -9,7 +9,7 @@ use futures::future::BoxFuture;
 use labkit_apiserver::edge::ServerTls;
 use labkit_client::ApiServers;
 use labkit_pki::{Authority, Certificate, ClientAuth, Leaf, LeafSpec, kubeconfig, server_config};
-use labkit_sim::{Pace, SignedDuration, World};
+use labkit_sim::{SignedDuration, World};
 use rustls::ServerConfig as TlsConfig;
 use tokio::net::{TcpListener, TcpSocket};
 
@@ -61,8 +61,6 @@ pub struct ServedEndpoints {
 /// The reason why no port was opened.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
-    #[error("sockets need wall pace")]
-    VirtualPace,
     #[error("the authorities of clients: {0}")]
     ClientCa(String),
     #[error(transparent)]
@@ -84,15 +82,13 @@ pub(crate) struct Serving {
 }
 
 impl Cluster {
-    /// Opens the ports of all API servers and etcd members.
+    /// Opens the ports of all API servers and etcd members. The runtime needs an I/O driver, which `labkit_sim::run`
+    /// provides only in wall pace.
     pub fn serve<'a>(
         &'a self,
         options: &'a ServeOptions,
     ) -> BoxFuture<'a, Result<ServedEndpoints, ServeError>> {
         Box::pin(async move {
-            if self.world().clock().pace() != Pace::Wall {
-                return Err(ServeError::VirtualPace);
-            }
             let world = self.world();
             let names = |more: &[&str]| -> Vec<String> {
                 let address = options.address.to_string();

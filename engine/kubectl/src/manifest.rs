@@ -26,21 +26,32 @@ pub(crate) fn decode_text(bytes: &[u8]) -> String {
 pub(crate) fn documents(bytes: &[u8]) -> (Vec<Value>, Option<String>) {
     let text = decode_text(bytes);
     let is_json = text.trim_start().starts_with('{');
-    if is_json && let Ok(values) = serde_json::Deserializer::from_str(&text).into_iter().collect() {
-        return (values, None);
-    }
+    let json_error = match is_json.then(|| serde_json::Deserializer::from_str(&text).into_iter().collect()) {
+        Some(Ok(values)) => return (values, None),
+        Some(Err(cause)) => Some(json_message(&text, &cause)),
+        None => None,
+    };
     let mut values = Vec::new();
     for document in split(&text) {
         match parse_yaml(document) {
             Ok(Value::Null) => {}
             Ok(value) => values.push(value),
             Err(cause) => {
-                let as_json = go_json::check(text.as_bytes()).err().filter(|_| is_json && values.is_empty());
+                let as_json = json_error.filter(|_| values.is_empty());
                 return (values, Some(as_json.unwrap_or(format!("error converting YAML to JSON: {cause}"))));
             }
         }
     }
     (values, None)
+}
+
+fn json_message(text: &str, error: &serde_json::Error) -> String {
+    let line_start: usize =
+        text.split_inclusive('\n').take(error.line().saturating_sub(1)).map(str::len).sum();
+    match go_json::check(text.as_bytes()) {
+        Err(problem) if !error.is_eof() => format!("json: offset {}: {problem}", line_start + error.column()),
+        _ => "unexpected EOF".to_owned(),
+    }
 }
 
 /// Splits a text at the lines with `---`. Line numbers in errors count from the start of a document.

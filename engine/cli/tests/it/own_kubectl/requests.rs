@@ -30,6 +30,7 @@ fn line(request: &HttpRequest) -> String {
     let mut parts = vec![request.method.to_string(), path.to_owned(), query.join("&")];
     if let Some(full) = &request.full_request {
         parts.extend(full.impersonation.iter().map(|(name, value)| format!("{name}={value}")));
+        parts[3..].sort();
         parts.push(body(full));
     }
     parts.retain(|part| !part.is_empty());

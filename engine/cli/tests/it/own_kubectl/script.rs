@@ -87,7 +87,7 @@ pub fn run(script: &Path, side: Side<'_>, start: Timestamp) -> Vec<Call> {
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build().unwrap();
     runtime.block_on(async {
-        let world = World::new(Pace::Wall, 1);
+        let world = World::new(Pace::Virtual, 1);
         let work = async {
             let cluster = SteppedCluster::boot(world.clone(), flags, start).await;
             let (folder, calls, running) = (folder.path().canonicalize().unwrap(), Vec::new(), Vec::new());

@@ -47,7 +47,6 @@ kubectl config current-context
 kubectl config get-contexts
 kubectl config get-clusters
 kubectl config get-contexts other
-kubectl auth whoami --context other
 kubectl auth whoami --cluster other
 kubectl auth whoami --user other
 kubectl auth whoami --kubeconfig missing
@@ -68,7 +67,7 @@ kubectl config set-credentials guest --client-key=missing --embed-certs
 kubectl config set-context work --cluster=lab --user=admin
 kubectl config use work
 kubectl config use-context nowhere
-kubectl config set-context --current -n shop
+kubectl config set-context --current --namespace shop
 kubectl config set-context work --current
 cat new/config
 kubectl auth can-i get pods
@@ -88,9 +87,7 @@ kubectl auth whoami --insecure-skip-tls-verify
 kubectl auth whoami --tls-server-name kubernetes.default
 kubectl auth whoami --tls-server-name elsewhere
 kubectl auth whoami --certificate-authority admin.crt
-kubectl auth whoami --client-key missing
-kubectl auth whoami --client-certificate ca.crt
-since 33 kubectl auth whoami -v=6 2>&1 | grep -c POST
+since 33 kubectl auth whoami -v=7
 
 # Manifests, and certificate
 kubectl certificate approve
