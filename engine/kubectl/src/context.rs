@@ -160,6 +160,16 @@ impl Kubectl {
         Err(error!("unknown command {first:?} for {:?}", self.path))
     }
 
+    /// Fails with cobra's message unless the command line has all of these flags.
+    pub fn require_flags(&self, names: &[&str]) -> Result {
+        let missing: Vec<&str> = names.iter().copied().filter(|name| !self.flags.is_set(name)).collect();
+        if missing.is_empty() {
+            Ok(())
+        } else {
+            Err(error!("required flag(s) \"{}\" not set", missing.join("\", \"")))
+        }
+    }
+
     /// Returns the server, credentials and namespace that the kubeconfig and the flags select.
     pub fn settings(&self) -> Result<&Settings> {
         self.settings.get_or_init(|| Settings::load(self)).as_ref().map_err(Error::clone)

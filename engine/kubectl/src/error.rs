@@ -43,6 +43,12 @@ impl Error {
         error!("{operation} {path}: {}", os_message(cause))
     }
 
+    /// Reports an unknown type as the commands do that look it up themselves: without `error: `.
+    pub fn unknown_type(name: &str, group: &str) -> Error {
+        let group = if group.is_empty() { String::new() } else { format!(" in group {group:?}") };
+        Error::Exit { text: format!("the server doesn't have a resource type {name:?}{group}"), code: 1 }
+    }
+
     /// Combines the errors of several objects. Returns `Ok` if there are none.
     pub fn all(errors: Vec<Error>) -> Result {
         let flatten = |error| if let Error::Many(errors) = error { errors } else { vec![error] };

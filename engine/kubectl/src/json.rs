@@ -57,3 +57,21 @@ impl Json for Value {
 pub(crate) fn kind_of(object: &Value) -> labkit_api::GroupVersionKind {
     labkit_api::GroupVersionKind::parse(object["apiVersion"].text(), object["kind"].text())
 }
+
+/// Returns the Go type of a built-in object, as in upstream's messages: `*v1.Pod`.
+pub(crate) fn go_type(object: &Value) -> String {
+    let gvk = kind_of(object);
+    format!("*{}.{}", gvk.version, gvk.kind)
+}
+
+/// Returns the JSON pointer to the spec of a Pod, or to that of a workload's Pod template.
+pub(crate) fn pod_spec_pointer(object: &Value) -> Option<&'static str> {
+    match object["kind"].text() {
+        "Pod" => Some("/spec"),
+        "CronJob" => Some("/spec/jobTemplate/spec/template/spec"),
+        "DaemonSet" | "Deployment" | "Job" | "ReplicaSet" | "ReplicationController" | "StatefulSet" => {
+            Some("/spec/template/spec")
+        }
+        _ => None,
+    }
+}

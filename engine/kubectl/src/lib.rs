@@ -9,16 +9,19 @@
 //! - `selection`: finds the objects that operands, selectors and files refer to. `manifest`: reads YAML and JSON.
 //! - `output`: the formats of `--output`, and aligned columns.
 //! - `json`: reads fields of objects. `patches`: the patch between two versions of an object.
+//! - `generate`: builds objects from flags. `changes`: operands of the form `KEY=VALUE`.
 //! - `verbs`: one file or folder for each verb.
 //!
 //! Invariants: only `computer` performs I/O; all other code uses the [`Host`], so it also runs in a simulated node. A
 //! verb, flag or value that only the real kubectl supports is refused by name, never ignored.
 
+mod changes;
 mod command;
 #[cfg(feature = "edge")]
 pub mod computer;
 mod context;
 mod error;
+mod generate;
 pub mod host;
 mod json;
 mod kubeconfig;

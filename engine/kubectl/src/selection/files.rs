@@ -175,6 +175,12 @@ fn decoding_problem(object: &Value) -> Option<String> {
             go_json(&labkit_api::canonical::sorted(object))
         ));
     }
+    if !object["metadata"].is_object() && !object["metadata"].is_null() {
+        let found = labkit_api::protobuf::go_name(&object["metadata"]);
+        return Some(format!(
+            "json: cannot unmarshal {found} into Go struct field metadataOnlyObject.metadata of type v1.ObjectMeta"
+        ));
+    }
     let is_text = |value: &Value| value.is_string() || value.is_null();
     object["metadata"].entries().into_iter().find_map(|(field, value)| match field {
         "name" | "namespace" if !is_text(value) => Some(mismatch(value, field, "string")),
