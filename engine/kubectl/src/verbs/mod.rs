@@ -8,6 +8,7 @@ mod certificate;
 mod completion;
 mod config;
 mod create;
+pub(crate) mod describe;
 mod expose;
 mod label;
 mod scale;
@@ -29,5 +30,6 @@ pub(crate) const VERBS: &[&Command] = &[
     &scale::COMMAND,
     &set::COMMAND,
     &taint::COMMAND,
+    &describe::COMMAND,
     &version::COMMAND,
 ];
