@@ -46,6 +46,19 @@ impl Item {
         if self.subresource.is_empty() { path } else { format!("{path}/{}", self.subresource) }
     }
 
+    /// Like [`Item::path`], but fails for a name that would select something else, such as the whole collection.
+    pub fn checked_path(&self) -> Result<String> {
+        let name = self.name.as_str();
+        match (name, name.chars().find(|c| "/%".contains(*c))) {
+            ("", _) => Err(error!("resource name may not be empty")),
+            ("." | "..", _) => Err(error!("invalid resource name {name:?}: [may not be '{name}']")),
+            (_, Some(illegal)) => {
+                Err(error!("invalid resource name {name:?}: [may not contain '{illegal}']"))
+            }
+            _ => Ok(self.path()),
+        }
+    }
+
     /// Returns the path at which objects of this type are listed and created.
     pub fn collection_path(&self) -> String {
         self.resource.path(&self.namespace, None)
@@ -68,17 +81,7 @@ impl Item {
     }
 
     async fn fetch_with(&self, kubectl: &Kubectl, request: Request<'_>) -> Result<Value> {
-        match self.name.as_str() {
-            "" => return Err(error!("resource name may not be empty")),
-            name @ ("." | "..") => {
-                return Err(error!("invalid resource name {name:?}: [may not be '{name}']"));
-            }
-            name => {
-                if let Some(illegal) = name.chars().find(|c| "/%".contains(*c)) {
-                    return Err(error!("invalid resource name {name:?}: [may not contain '{illegal}']"));
-                }
-            }
-        }
+        self.checked_path()?;
         let result = request.json().await;
         if result.as_ref().is_err_and(Error::is_not_found)
             && !["", "default"].contains(&self.namespace.as_str())

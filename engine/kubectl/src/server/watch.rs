@@ -89,7 +89,7 @@ impl Observer<'_> {
     }
 
     async fn list(&mut self) -> Result<Option<Value>> {
-        let page = self.request.clone().pages(0).await?.swap_remove(0);
+        let page = self.request.clone().param("resourceVersion", 0).pages(500).await?.swap_remove(0);
         self.version = page["metadata"]["resourceVersion"].text().to_owned();
         Ok(response::into_items(page).pop())
     }
@@ -99,11 +99,15 @@ impl Observer<'_> {
             let watch = match &mut self.watch {
                 Some(watch) => watch,
                 none => {
-                    none.insert(self.request.clone().param("resourceVersion", &self.version).watch().await?)
+                    let request = self.request.clone().param("allowWatchBookmarks", true);
+                    none.insert(request.param("resourceVersion", &self.version).watch().await?)
                 }
             };
             if let Some(WatchEvent { kind, object }) = watch.next().await? {
                 self.version = object["metadata"]["resourceVersion"].text().to_owned();
+                if kind == "BOOKMARK" {
+                    continue;
+                }
                 return Ok((kind != "DELETED").then_some(object));
             }
             self.watch = None;

@@ -19,7 +19,7 @@ use crate::generate::{SAVE_CONFIG, typed, with_saved_config};
 use crate::json::Json;
 use crate::output::Printer;
 use crate::selection::{Item, Selection};
-use crate::server::resource;
+use crate::server::{Request, resource};
 
 const WRITE: &[Flag] = &[DRY_RUN, SAVE_CONFIG, VALIDATE, field_manager("kubectl-create")];
 
@@ -67,7 +67,7 @@ async fn create(kubectl: &Kubectl) -> Result {
         return Err(error!("must specify one of -f and -k"));
     }
     if !kubectl.flags.string("raw").is_empty() {
-        return post_raw(kubectl, &selection).await;
+        return super::raw::send(kubectl, Method::POST).await;
     }
     let mut is_empty = true;
     let create = |item| {
@@ -79,37 +79,27 @@ async fn create(kubectl: &Kubectl) -> Result {
 }
 
 async fn create_item(kubectl: &Kubectl, printer: &Printer<'_>, item: Item) -> Result {
-    let has_saved_config = !item.object["metadata"]["annotations"][LAST_APPLIED].text().is_empty();
-    let saves_config = has_saved_config || kubectl.flags.bool("save-config");
-    let mut object = if saves_config { with_last_applied(&item.object) } else { item.object.clone() };
+    let mut object = with_current_config(kubectl, &item.object);
     if kubectl.dry_run() != DryRun::Client {
-        // The output of `get` has a resource version, which the server rejects in a new object.
-        object.get_mut("metadata").and_then(|metadata| metadata.remove("resourceVersion"));
-        let created = kubectl.post(item.collection_path(), &object).write_options().json().await;
+        let created = creation(kubectl, &item, &object).json().await;
         object = created.map_err(|error| error.when("creating", &item.source))?;
     }
     printer.print(&object, "created").await
 }
 
-async fn post_raw(kubectl: &Kubectl, selection: &Selection) -> Result {
-    let uri = kubectl.flags.string("raw");
-    let [file] = selection.files.as_slice() else {
-        return Err(error!("--raw can only use a single local file or stdin"));
-    };
-    let conflicts = [
-        ("--recursive", selection.recursive),
-        ("--selector (-l)", !selection.selector.is_empty()),
-        ("--output", !kubectl.flags.string("output").is_empty()),
-    ];
-    if let Some((flag, _)) = conflicts.iter().find(|(_, is_set)| *is_set) {
-        return Err(error!("--raw and {flag} are mutually exclusive"));
-    }
-    if !uri.starts_with('/') {
-        return Err(error!("--raw must be a valid URL path: parse {uri:?}: invalid URI for request"));
-    }
-    let body = if file == "-" { kubectl.read_stdin().await? } else { kubectl.read_file(file)? };
-    kubectl.print(kubectl.raw(Method::POST, uri).body("", body).bytes().await?).await;
-    Ok(())
+/// Records a manifest as its last applied configuration, if it has an older one or if `--save-config` is set.
+pub(super) fn with_current_config(kubectl: &Kubectl, manifest: &Value) -> Value {
+    let has_saved_config = !manifest["metadata"]["annotations"][LAST_APPLIED].text().is_empty();
+    let saves_config = has_saved_config || kubectl.flags.bool("save-config");
+    if saves_config { with_last_applied(manifest) } else { manifest.clone() }
+}
+
+/// Returns the request that creates an object.
+pub(super) fn creation<'a>(kubectl: &'a Kubectl, item: &Item, object: &Value) -> Request<'a> {
+    // The output of `get` has a resource version, which the server rejects in a new object.
+    let mut object = object.clone();
+    object.get_mut("metadata").and_then(|metadata| metadata.remove("resourceVersion"));
+    kubectl.post(item.collection_path(), &object).write_options()
 }
 
 /// Returns the only operand before `--`.
