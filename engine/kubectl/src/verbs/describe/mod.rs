@@ -175,9 +175,9 @@ async fn fill_without_events(
     Ok(())
 }
 
-/// Describes a Pod template, as `rollout history --revision` prints it.
+/// Describes a Pod template, as `rollout history --revision` prints it: with tabs instead of aligned columns.
 pub(crate) fn pod_template(template: &Value) -> String {
     let mut page = Page::default();
     pods::template(&mut page, template);
-    page.finish()
+    page.unaligned()
 }

@@ -174,9 +174,14 @@ impl Page {
         }
     }
 
-    /// Returns the aligned text. Characters that could control a terminal are escaped.
+    /// Returns the aligned text.
     pub fn finish(self) -> String {
-        Columns::new(0, 2).align(&self.text.replace('\x1b', "^[").replace('\r', "\\r"))
+        Columns::new(0, 2).align(&self.unaligned())
+    }
+
+    /// Returns the text with its tabs. Characters that could control a terminal are escaped.
+    pub fn unaligned(self) -> String {
+        self.text.replace('\x1b', "^[").replace('\r', "\\r")
     }
 }
 
