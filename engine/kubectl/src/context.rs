@@ -244,6 +244,15 @@ impl Kubectl {
         read.map_err(|_| error!("the standard input exceeds the limit of {} MiB", STDIN_BYTES_MAX >> 20))
     }
 
+    /// Runs a watch. Ctrl-C ends it with the exit code 1 and without a message.
+    pub async fn until_interrupted<T>(&self, watch: impl Future<Output = Result<T>>) -> Result<T> {
+        tokio::select! {
+            biased;
+            () = self.host.interrupted() => Err(Error::exit(1)),
+            result = watch => result,
+        }
+    }
+
     /// Returns the five random characters of a generated name.
     pub fn random_suffix(&self) -> String {
         labkit_api::names::random_suffix(|| self.host.random(), 5)

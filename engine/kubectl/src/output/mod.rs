@@ -2,9 +2,11 @@
 //!
 //! - [`Printer`]: `pod/web created`, or the object in the requested format.
 //! - [`go_json`], [`indented_json`], [`yaml`]: the bytes that Go's encoders produce.
-//! - `template`: JSONPath and Go templates. `columns`: aligns text at tabs.
+//! - `template`, `go_template`: JSONPath and Go templates. `columns`: aligns text at tabs. `cells`: ages and escapes.
 
+mod cells;
 mod columns;
+mod go_template;
 mod template;
 mod yaml;
 
@@ -14,8 +16,10 @@ use labkit_api::canonical::{escape_html, sorted};
 use serde::Serialize;
 use serde_json::Value;
 
+pub(crate) use self::cells::{age, escape_terminal};
 pub(crate) use self::columns::Columns;
 use self::template::Template;
+pub(crate) use self::template::{complete_path, split_format};
 pub(crate) use self::yaml::yaml;
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
@@ -81,6 +85,13 @@ impl<'a> Printer<'a> {
     /// Prints an object or a list. Without `--output`, the line is `pod/web OPERATION`, followed by `(dry run)` or
     /// `(server dry run)` where that applies. YAML documents are separated by `---`.
     pub async fn print(&self, object: &Value, operation: &str) -> Result {
+        if let Format::Template(template) = &self.format {
+            // A template can print binary data, and fail after a part of its output.
+            let mut bytes = Vec::new();
+            let result = template.render(object, &mut bytes);
+            self.kubectl.print(bytes).await;
+            return result;
+        }
         let text = self.format(object, operation)?;
         self.kubectl.print(text).await;
         Ok(())
@@ -104,7 +115,11 @@ impl<'a> Printer<'a> {
                 let separator = if self.has_printed.swap(true, Ordering::Relaxed) { "---\n" } else { "" };
                 format!("{separator}{}", yaml(&self.visible(object)))
             }
-            Format::Template(template) => template.render(object)?,
+            Format::Template(template) => {
+                let mut bytes = Vec::new();
+                template.render(object, &mut bytes)?;
+                String::from_utf8_lossy(&bytes).into_owned()
+            }
         })
     }
 

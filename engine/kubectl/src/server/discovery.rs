@@ -6,7 +6,7 @@ use labkit_api::{GroupVersionKind, Resource, Scope};
 use serde_json::Value;
 
 use crate::context::Kubectl;
-use crate::error::{Result, distinct, error};
+use crate::error::{Error, Result, distinct, error};
 use crate::json::Json;
 
 const AGGREGATED: &str =
@@ -82,6 +82,12 @@ impl Kubectl {
         Ok(found.resource.clone())
     }
 
+    /// Like [`Kubectl::resource`], for the commands that report an unknown type without `error: `.
+    pub async fn bare_resource(&self, name: &str) -> Result<Resource> {
+        self.discovery().await?;
+        self.resource(name).await.map_err(|error| Error::Exit { text: error.to_string(), code: 1 })
+    }
+
     /// Returns the resource of a kind. The error is `no matches for kind "Pod" in version "v2"`.
     pub async fn resource_of(&self, gvk: &GroupVersionKind) -> Result<Resource> {
         let found = self.discovery().await?.of_kind(gvk).map(|found| found.resource.clone());
@@ -92,7 +98,7 @@ impl Kubectl {
 impl Discovery {
     fn add(&mut self, document: &Value) -> Result {
         if document["kind"] != "APIGroupDiscoveryList" {
-            return Err(crate::error::Error::unsupported("servers without aggregated discovery"));
+            return Err(Error::unsupported("servers without aggregated discovery"));
         }
         for group in document["items"].items() {
             for version in group["versions"].items() {

@@ -20,7 +20,7 @@ use http::Method;
 use labkit_api::KUBERNETES_VERSION;
 use labkit_api::duration::format_duration;
 use labkit_client::{Body, Pipe, Response};
-use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
+use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use serde_json::Value;
 
 use super::watch::Watch;
@@ -71,9 +71,9 @@ impl PatchType {
 pub(crate) struct Request<'a> {
     kubectl: &'a Kubectl,
     method: Method,
-    /// The escaped path. It can have a query.
+    /// The escaped path.
     uri: String,
-    query: Vec<(&'static str, String)>,
+    query: Vec<(String, String)>,
     headers: Vec<(&'static str, String)>,
     body: Bytes,
 }
@@ -81,9 +81,14 @@ pub(crate) struct Request<'a> {
 impl Kubectl {
     /// Starts a request for a URI that the user wrote, which can have a query.
     pub fn raw(&self, method: Method, uri: &str) -> Request<'_> {
-        let uri = format!("/{}", utf8_percent_encode(uri.trim_start_matches('/'), ESCAPED_IN_URI));
+        let (path, query) = uri.split_once('?').unwrap_or((uri, ""));
+        let uri = format!("/{}", utf8_percent_encode(path.trim_start_matches('/'), ESCAPED_IN_URI));
+        let decode =
+            |text: &str| percent_decode_str(&text.replace('+', " ")).decode_utf8_lossy().into_owned();
+        let pairs = query.split_terminator('&').map(|pair| pair.split_once('=').unwrap_or((pair, "")));
+        let query = pairs.map(|(name, value)| (decode(name), decode(value))).collect();
         let headers = vec![("accept", "application/json, */*".to_owned())];
-        Request { kubectl: self, method, uri, query: Vec::new(), headers, body: Bytes::new() }
+        Request { kubectl: self, method, uri, query, headers, body: Bytes::new() }
     }
 
     /// Starts a request for a path, which is escaped.
@@ -117,13 +122,13 @@ impl<'a> Request<'a> {
     /// Sets a query parameter. An empty value removes it.
     pub fn param(mut self, name: &'static str, value: impl fmt::Display) -> Self {
         self.query.retain(|(other, _)| *other != name);
-        self.query.extend(Some((name, value.to_string())).filter(|(_, value)| !value.is_empty()));
+        self.query.extend(Some((name.to_owned(), value.to_string())).filter(|(_, value)| !value.is_empty()));
         self
     }
 
     /// Adds a query parameter once for each value.
     pub fn params(mut self, name: &'static str, values: &[String]) -> Self {
-        self.query.extend(values.iter().map(|value| (name, value.clone())));
+        self.query.extend(values.iter().map(|value| (name.to_owned(), value.clone())));
         self
     }
 
@@ -273,12 +278,13 @@ impl<'a> Request<'a> {
     /// Returns the path with the query, whose parameters are sorted by name.
     fn target(&self, timeout: Duration) -> String {
         let mut query = self.query.clone();
-        query.extend((!timeout.is_zero()).then(|| ("timeout", format_duration(timeout))));
-        query.sort_by_key(|(name, _)| *name);
+        query.extend((!timeout.is_zero()).then(|| ("timeout".to_owned(), format_duration(timeout))));
+        query.sort_by(|(left, _), (right, _)| left.cmp(right));
         let mut target = self.uri.clone();
         for (name, value) in query {
             let separator = if target.contains('?') { '&' } else { '?' };
-            let value = utf8_percent_encode(&value, ESCAPED_IN_QUERY).to_string().replace("%20", "+");
+            let [name, value] = [name, value]
+                .map(|text| utf8_percent_encode(&text, ESCAPED_IN_QUERY).to_string().replace("%20", "+"));
             target += &format!("{separator}{name}={value}");
         }
         target

@@ -2,10 +2,13 @@
 
 use crate::command::Command;
 
+mod api_resources;
+mod api_versions;
 mod apply;
 mod auth;
 mod autoscale;
 mod certificate;
+mod cluster_info;
 mod completion;
 mod config;
 mod cordon;
@@ -15,7 +18,10 @@ pub(crate) mod describe;
 mod diff;
 mod drain;
 mod edit;
+mod events;
+mod explain;
 mod expose;
+mod get;
 mod label;
 mod patch;
 mod raw;
@@ -24,15 +30,20 @@ mod rollout;
 mod scale;
 mod set;
 mod taint;
+mod top;
 mod version;
+mod wait;
 
 pub(crate) const VERBS: &[&Command] = &[
     // One line for each verb.
     &label::ANNOTATE,
+    &api_resources::COMMAND,
+    &api_versions::COMMAND,
     &apply::COMMAND,
     &auth::COMMAND,
     &autoscale::COMMAND,
     &certificate::COMMAND,
+    &cluster_info::COMMAND,
     &completion::COMMAND,
     &config::COMMAND,
     &cordon::COMMAND,
@@ -42,7 +53,10 @@ pub(crate) const VERBS: &[&Command] = &[
     &diff::COMMAND,
     &drain::COMMAND,
     &edit::COMMAND,
+    &events::COMMAND,
+    &explain::COMMAND,
     &expose::COMMAND,
+    &get::COMMAND,
     &label::LABEL,
     &patch::COMMAND,
     &replace::COMMAND,
@@ -50,6 +64,8 @@ pub(crate) const VERBS: &[&Command] = &[
     &scale::COMMAND,
     &set::COMMAND,
     &taint::COMMAND,
+    &top::COMMAND,
     &cordon::UNCORDON,
     &version::COMMAND,
+    &wait::COMMAND,
 ];

@@ -85,7 +85,9 @@ async fn verdict(kubectl: &Kubectl, pod: &Value) -> Verdict {
                 return Verdict::Keep { warning: Some("ignoring DaemonSet-managed Pods") };
             }
             Ok(_) => {
-                return Verdict::Obstacle("DaemonSet-managed Pods (use --ignore-daemonsets to ignore)".into());
+                return Verdict::Obstacle(
+                    "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)".into(),
+                );
             }
             Err(error) if error.is_not_found() && flags.bool("force") => {}
             Err(error) => return Verdict::Obstacle(error.to_string()),
