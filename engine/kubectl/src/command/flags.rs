@@ -24,6 +24,7 @@ pub(super) enum Kind {
     Bool,
     String,
     Int,
+    Int32,
     Duration,
     Array,
     Slice,
@@ -45,6 +46,11 @@ impl Flag {
 
     pub const fn int(name: &'static str, help: &'static str) -> Flag {
         Flag::new(name, Kind::Int, help)
+    }
+
+    /// An integer for a field that has 32 bits.
+    pub const fn int32(name: &'static str, help: &'static str) -> Flag {
+        Flag::new(name, Kind::Int32, help)
     }
 
     pub const fn duration(name: &'static str, help: &'static str) -> Flag {

@@ -64,7 +64,7 @@ fn flag_lines(flags: impl Iterator<Item = &'static Flag>) -> Vec<String> {
         let letter = flag.letter.map_or("    ".to_owned(), |letter| format!("-{letter}, "));
         let value = match flag.kind {
             Kind::Bool => "",
-            Kind::Int => "=NUMBER",
+            Kind::Int | Kind::Int32 => "=NUMBER",
             Kind::Duration => "=DURATION",
             _ => "=VALUE",
         };

@@ -191,7 +191,10 @@ fn problem(kind: Kind, value: &str) -> Option<String> {
         Kind::Bool if parse_bool(value).is_none() => {
             Some(format!("strconv.ParseBool: parsing {value:?}: invalid syntax"))
         }
-        Kind::Int => parse_int(value).err().map(|error| {
+        Kind::Int32 if parse_int(value).is_ok_and(|number| i32::try_from(number).is_err()) => {
+            Some(format!("strconv.ParseInt: parsing {value:?}: value out of range"))
+        }
+        Kind::Int | Kind::Int32 => parse_int(value).err().map(|error| {
             let overflows = matches!(error.kind(), IntErrorKind::PosOverflow | IntErrorKind::NegOverflow);
             let cause = if overflows { "value out of range" } else { "invalid syntax" };
             format!("strconv.ParseInt: parsing {value:?}: {cause}")

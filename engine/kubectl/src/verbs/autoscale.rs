@@ -22,10 +22,10 @@ pub(super) static COMMAND: Command = Command {
     flags: &[
         &[
             Flag::string("cpu", "The average CPU usage to aim for, such as 70% or 500m."),
-            Flag::int("cpu-percent", ""),
-            Flag::int("max", "The maximum number of Pods."),
+            Flag::int32("cpu-percent", ""),
+            Flag::int32("max", "The maximum number of Pods."),
             Flag::string("memory", "The average memory usage to aim for, such as 70% or 200Mi."),
-            Flag::int("min", "The minimum number of Pods."),
+            Flag::int32("min", "The minimum number of Pods."),
             Flag::string("name", "The name of the autoscaler. By default, that of the workload."),
         ],
         &[DRY_RUN, SAVE_CONFIG, field_manager("kubectl-autoscale")],

@@ -87,7 +87,14 @@ pub(super) static CLUSTER_ROLE: Command = Command {
 async fn cluster_role(kubectl: &Kubectl) -> Result {
     name(kubectl)?;
     let flags = &kubectl.flags;
-    let labels = parse_labels(&flags.strings("aggregation-rule").join(","))?;
+    let text = flags.strings("aggregation-rule").join(",");
+    let labels = parse_labels(&text).map_err(|_| {
+        error!(
+            "invalid argument {text:?} for \"--aggregation-rule\" flag: malformed pair, expect string=string\n\
+             See '{} --help' for usage.",
+            kubectl.path
+        )
+    })?;
     let fields = if labels.is_null() {
         let (verbs, urls) = (verbs(kubectl)?, distinct(flags.strings("non-resource-url")));
         let mut rules = Vec::new();

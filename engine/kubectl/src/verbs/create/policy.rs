@@ -99,7 +99,7 @@ pub(super) static PRIORITY_CLASS: Command = Command {
             Flag::bool("global-default", "Use this class for Pods that name none."),
             Flag::string("preemption-policy", "PreemptLowerPriority or Never.")
                 .default("PreemptLowerPriority"),
-            Flag::int("value", "The priority."),
+            Flag::int32("value", "The priority."),
         ],
         WRITE,
         OUTPUT,

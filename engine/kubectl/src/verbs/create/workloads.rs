@@ -21,8 +21,8 @@ pub(super) static DEPLOYMENT: Command = Command {
     flags: &[
         &[
             Flag::slice("image", "The image of a container. Can be repeated."),
-            Flag::int("port", "The port of the first container."),
-            Flag::int("replicas", "The number of Pods.").letter('r').default("1"),
+            Flag::int32("port", "The port of the first container."),
+            Flag::int32("replicas", "The number of Pods.").letter('r').default("1"),
         ],
         WRITE,
         OUTPUT,

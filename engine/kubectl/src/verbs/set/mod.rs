@@ -13,7 +13,7 @@ use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
 use crate::generate::typed;
 use crate::json::{Json, go_type, pod_spec_pointer};
-use crate::output::Printer;
+use crate::output::{Printer, qualified_name};
 use crate::patches::strategic_diff;
 use crate::selection::{Item, Selection};
 use crate::server::PatchType;
@@ -103,8 +103,10 @@ impl Setter {
 }
 
 fn object_name(item: &Item) -> String {
-    let type_name = Some(&item.resource.plural).filter(|plural| !plural.is_empty());
-    format!("{}/{}", type_name.cloned().unwrap_or_else(|| item.kind().to_lowercase()), item.name)
+    match item.resource.plural.as_str() {
+        "" => qualified_name(&item.object),
+        plural => format!("{plural}/{}", item.name),
+    }
 }
 
 /// Returns the selected objects in their current state, as [`typed`] objects.

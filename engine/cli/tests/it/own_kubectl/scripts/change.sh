@@ -39,6 +39,7 @@ END
 kubectl create -f shop.yaml -f others.yaml
 kubectl create deployment web --image=nginx --replicas=0
 kubectl create cronjob clock --image=busybox --schedule='0 3 1 6 *'
+advance 30s
 
 # scale
 kubectl scale deployment web --replicas=2
@@ -52,7 +53,7 @@ kubectl scale deployment web missing --replicas=0
 since 36 kubectl scale deployment missing --replicas=1
 kubectl scale deployment -l app=missing --replicas=1
 kubectl scale configmap settings --replicas=1
-kubectl scale deployment web
+since 34 kubectl scale deployment web
 kubectl scale deployment web --replicas=-1
 
 # label and annotate
@@ -68,7 +69,7 @@ kubectl label deployments --all -A checked=yes --dry-run=server
 kubectl label namespace default pod-security.kubernetes.io/warn=baseline
 kubectl label deployment shop web --list
 kubectl label --local -f shop.yaml stage=test app- -o yaml
-echo '{apiVersion: v1, kind: Pod, metadata: web}' | kubectl label --local -f - a=b
+printf 'apiVersion: v1\nkind: Pod\nmetadata: web\n' | kubectl label --local -f - a=b
 kubectl label configmap settings 'tier=not valid'
 kubectl label configmap settings 'not valid=1'
 kubectl label configmap settings a=b a-
@@ -109,7 +110,7 @@ kubectl set image configmap settings a=b
 kubectl set image deployment web nginx=
 kubectl set image deployment web
 kubectl set resources deployment web --requests=cpu=3900m
-kubectl set resources deployment shop -c 'web*' --limits=memory=0.5Gi --requests=cpu=100m $dry
+since 34 kubectl set resources deployment shop -c 'web*' --limits=memory=0.5Gi --requests=cpu=100m $dry
 kubectl set resources deployment web --limits=cpu=1
 kubectl set resources deployment web -c wrong --limits=cpu=4
 kubectl set resources deployment web --limits=cpu
@@ -142,8 +143,18 @@ kubectl set selector service public version=green,app=web
 kubectl set selector service public 'app in (a,b)'
 kubectl set selector deployment web app=web
 
+# Pods
+kubectl create -f - <<'END'
+{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "solo"}, "spec": {"containers": [{"name": "main", "image": "nginx"}]}}
+END
+kubectl expose pod solo --port=80
+kubectl label pods --field-selector=metadata.name=solo app=solo
+since 34 kubectl expose pod solo --port=80 --save-config -o yaml
+kubectl set image pod solo main=nginx:1.27
+kubectl set env pod solo A=b
+
 # autoscale
-kubectl autoscale deployment web
+since 34 kubectl autoscale deployment web
 kubectl autoscale deployment web --min=5 --max=2
 kubectl autoscale configmap settings --max=2
 since 34 kubectl autoscale deployment web --min=2 --max=10 --cpu=70% --memory=200 $dry

@@ -1,4 +1,5 @@
 # Compares: create, with files and with each generator.
+# up: --authorization-mode=Node,RBAC
 dry='--dry-run=client -o yaml'
 
 # Files
@@ -54,7 +55,8 @@ differs "in JSON, generators can print fields in another order" kubectl create d
 kubectl create deploy pair -n team --image=nginx,redis@sha256:0a --dry-run=client -o json
 since 34 kubectl create deployment sleeper --image=busybox --save-config $dry -- sh -c 'sleep 5 && echo "<done>"'
 kubectl create deployment web --image=nginx --request-timeout=10s
-kubectl create deployment web
+since 34 kubectl create deployment web
+since 34 kubectl create deployment web --image=nginx --replicas=99999999999
 kubectl create deployment web --image=nginx --image=redis -- date
 kubectl create deployment web --image=nginx --as=jane
 kubectl create job hello --image=busybox $dry -- echo hello
@@ -62,7 +64,7 @@ kubectl create job hello
 kubectl create cronjob clock --image=busybox --schedule='*/5 * * * *' --restart=Never $dry -- date
 kubectl create cj clock --image=busybox --schedule='0 3 * * *' -- date
 kubectl create cronjob broken --image=busybox --schedule=often
-kubectl create cronjob clock
+since 34 kubectl create cronjob clock
 kubectl create job manual --from=cronjob/clock $dry
 kubectl create job manual --from=cj/clock
 kubectl create job manual --from=deployment/web
@@ -84,7 +86,7 @@ kubectl create configmap bad --from-file=key=settings
 kubectl create configmap bad --from-env-file=settings/logo.bin
 kubectl create configmap bad --from-env-file=settings/app.conf
 kubectl create secret generic database --from-literal=password='a&b' --from-file=settings/logo.bin --append-hash -o yaml
-kubectl create secret generic login --type=kubernetes.io/basic-auth
+kubectl create secret generic database --type=example.com/login
 kubectl create secret docker-registry pull --docker-username=bot --docker-password='<x>' --docker-email=bot@mail.example $dry
 kubectl create secret docker-registry pull --docker-username=bot
 sed -n 's/^ *client-certificate-data: //p' "$KUBECONFIG" | head -n 1 | base64 -d > client.crt
@@ -121,6 +123,7 @@ kubectl create role bad --resource=pods
 kubectl create clusterrole actor --verb=impersonate --resource=users,sa $dry
 kubectl create clusterrole monitor --verb=get --resource=nodes --non-resource-url='/logs/*' -o json
 kubectl create clusterrole combined --aggregation-rule=team=a $dry
+since 34 kubectl create clusterrole bad --aggregation-rule=team
 kubectl create clusterrole bad --verb=list --non-resource-url=/metrics
 kubectl create rolebinding bot-reads --role=reader --serviceaccount=default:ci-bot --user=jane --group=staff -o yaml
 kubectl create rolebinding jane --role=all --user=jane --as jane
