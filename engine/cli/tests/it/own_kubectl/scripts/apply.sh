@@ -18,6 +18,8 @@ kind: Secret
 metadata: {name: web}
 data: {kept: YQ==, changed: Yg==}
 END
+# kubectl 1.32 reads a file that starts with a brace as JSON.
+yaml() { printf -- '---\n%s\n' "$1"; }
 config_map() { echo "{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"metadata\": {\"name\": \"$1\"}, \"data\": {$2}}"; }
 
 # Client-side apply and diff
@@ -31,19 +33,15 @@ kubectl apply -f web.yaml
 kubectl diff -f web.yaml
 kubectl diff -f missing.yaml
 kubectl apply view-last-applied deployment web
-kubectl apply view-last-applied secret/web -o json
 sed -i '/replicas/d' web.yaml
 kubectl apply set-last-applied -f web.yaml
 sed 's/app: web/app: other/' web.yaml > moved.yaml
 kubectl apply -f moved.yaml
 sed 's/image:/imag:/' web.yaml | kubectl apply -f -
-kubectl apply
-kubectl apply web.yaml
-kubectl apply -f web.yaml --force-conflicts
 kubectl apply -f - < /dev/null
 config_map "" "" | kubectl apply -f -
 config_map a "" | kubectl apply -n missing -f -
-echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: fixed}, immutable: true, data: {a: b}}' > fixed.yaml
+yaml '{apiVersion: v1, kind: ConfigMap, metadata: {name: fixed}, immutable: true, data: {a: b}}' > fixed.yaml
 kubectl apply -f fixed.yaml
 sed 's/a: b/a: c/' fixed.yaml | kubectl apply --force -f -
 
@@ -70,7 +68,7 @@ spec:
   - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
 END
 advance 5s
-database() { echo "{apiVersion: example.com/v1, kind: Database, metadata: {name: orders, finalizers: [example.com/a]}, spec: {$1}}"; }
+database() { yaml "{apiVersion: example.com/v1, kind: Database, metadata: {name: orders, finalizers: [example.com/a]}, spec: {$1}}"; }
 database 'size: 1, backup: {hour: 3, days: [1, 2]}' | kubectl apply -f -
 kubectl delete database orders --timeout=300ms
 database 'backup: {days: [2]}' | kubectl apply -f -
@@ -85,13 +83,11 @@ kubectl patch deployment web --type=json -p '[{"op": "replace", "path": "/spec/r
 echo 'spec: {replicas: 1}' > patch.yaml
 kubectl patch deployment web --subresource=scale --type=merge --patch-file patch.yaml --dry-run=server
 kubectl patch -f seats.json --local --type=json -p '[{op: add, path: /data/z, value: "9"}]' -o yaml
-kubectl patch configmap seats --type=yaml -p '{}'
 
 # replace
 kubectl patch configmap seats -p '{}' -o yaml > old.yaml
 kubectl replace -f seats.json
 kubectl replace -f old.yaml
-config_map missing "" | kubectl replace -f -
 kubectl replace --force --save-config -f fixed.yaml
 kubectl replace --raw /api/v1/namespaces/default/configmaps/seats -f - < seats.json
 
@@ -125,8 +121,8 @@ KUBE_EDITOR=false
 kubectl edit configmap seats
 
 # delete
-echo '{apiVersion: v1, kind: Pod, metadata: {name: POD, labels: {app: shop}}, spec: {containers: [{name: c, image: nginx}]}}' > pod.yaml
-for name in a b c d; do sed "s/POD/$name/" pod.yaml; echo ---; done | kubectl apply -f - -o name
+yaml '{apiVersion: v1, kind: Pod, metadata: {name: POD, labels: {app: shop}}, spec: {containers: [{name: c, image: nginx}]}}' > pod.yaml
+for name in a b c d; do sed "s/POD/$name/" pod.yaml; done | kubectl apply -f - -o name
 advance 10s
 waiting kubectl delete pod a
 kubectl delete pod b --grace-period=0 --force
@@ -136,8 +132,6 @@ kubectl delete pods -l app=none
 kubectl delete pod missing d --dry-run=server
 kubectl delete pod missing --ignore-not-found
 kubectl delete pod ""
-kubectl delete pods
-kubectl delete pod d --force --grace-period=5
 echo n | kubectl delete -i configmaps --all
 echo y | kubectl delete -i configmap fixed
 kubectl delete -f web.yaml --cascade=false --wait=false

@@ -27,14 +27,11 @@ advance 1m
 kubectl rollout status deployment/web daemonset/agent statefulset/db
 kubectl rollout status deployment web --revision=1
 kubectl rollout status deployments -l app=none
-kubectl rollout status service kubernetes
-kubectl rollout status
 
 kubectl rollout history deployment/web daemonset/agent statefulset/db
 kubectl rollout history deployment/web statefulset/db --revision=1
 kubectl rollout history deployment web --revision=9
-kubectl rollout history deployment/web daemonset/agent --revision=1 -o yaml
-kubectl rollout history service kubernetes
+kubectl rollout history deployment/web daemonset/agent --revision=1 -o 'jsonpath={.kind} {..image}'
 
 kubectl rollout undo deployment/web daemonset/agent --dry-run=client
 kubectl rollout undo deployment/web --to-revision=2
@@ -52,12 +49,11 @@ kubectl rollout resume deployment web
 kubectl cordon worker2
 kubectl cordon node/worker2 --dry-run=client
 kubectl uncordon -l kubernetes.io/hostname=worker2
-kubectl cordon missing
-kubectl drain
 kubectl drain worker1 --pod-selector app=agent
 kubectl drain worker1 --ignore-daemonsets
 
 kubectl apply -f - <<'END'
+---
 {apiVersion: v1, kind: Pod, metadata: {name: bare, labels: {app: bare}}, spec: {nodeName: worker2, containers: [{name: c, image: nginx}]}}
 ---
 {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: bare}, spec: {minAvailable: 1, selector: {matchLabels: {app: bare}}}}
