@@ -88,23 +88,7 @@ async fn wait(kubectl: &Kubectl) -> Result {
     if conditions.iter().any(|condition| matches!(condition, Condition::Created)) {
         waiter.until_created(&selection).await?;
     }
-
-    let may_be_absent = conditions.iter().any(|condition| matches!(condition, Condition::Deleted));
-    let mut objects = selection.resolve(kubectl).await?;
-    let (mut errors, mut is_empty) = (Vec::new(), true);
-    while let Some(item) = objects.next().await {
-        is_empty = false;
-        let meet_all = async {
-            let item = item?;
-            for condition in &conditions {
-                printer.print(&waiter.until_met(&item, condition).await?, "condition met").await?;
-            }
-            Ok(())
-        };
-        let result = kubectl.until_interrupted(async { Ok::<Result, _>(meet_all.await) }).await?;
-        errors.extend(result.err().filter(|error| !(may_be_absent && error.is_not_found())));
-    }
-    if is_empty && !may_be_absent { Err(error!("no matching resources found")) } else { Error::all(errors) }
+    kubectl.until_interrupted(waiter.until_all_met(selection, &conditions, &printer)).await
 }
 
 impl Waiter<'_> {
@@ -125,6 +109,33 @@ impl Waiter<'_> {
             if self.remaining().is_zero() {
                 return Err(TIMED_OUT.into());
             }
+        }
+    }
+
+    async fn until_all_met(
+        &self,
+        selection: Selection,
+        conditions: &[Condition],
+        printer: &Printer<'_>,
+    ) -> Result {
+        let may_be_absent = conditions.iter().any(|condition| matches!(condition, Condition::Deleted));
+        let mut objects = selection.resolve(self.kubectl).await?;
+        let (mut errors, mut is_empty) = (Vec::new(), true);
+        while let Some(item) = objects.next().await {
+            is_empty = false;
+            let meet_all = async {
+                let item = item?;
+                for condition in conditions {
+                    printer.print(&self.until_met(&item, condition).await?, "condition met").await?;
+                }
+                Ok::<(), Error>(())
+            };
+            errors.extend(meet_all.await.err().filter(|error| !(may_be_absent && error.is_not_found())));
+        }
+        if is_empty && !may_be_absent {
+            Err(error!("no matching resources found"))
+        } else {
+            Error::all(errors)
         }
     }
 
