@@ -34,15 +34,20 @@ mod suspended;
 mod terminal;
 mod unfinished;
 
+use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::Path;
 use std::process::ExitCode;
 
 use labkit_live::Failure;
 
 fn main() -> ExitCode {
     let command_line: Vec<_> = std::env::args_os().collect();
-    if let Some(arguments) = commands::kubectl::arguments(&command_line) {
+    if let Some(arguments) = arguments_of("kubectl", &command_line) {
         commands::kubectl::run(arguments);
+    }
+    if let Some(arguments) = arguments_of("etcdctl", &command_line) {
+        commands::etcdctl::run(arguments);
     }
     let (arguments, screen) = match help::parse(command_line) {
         Ok(parsed) => parsed,
@@ -59,4 +64,14 @@ fn main() -> ExitCode {
         failure.exit
     });
     ExitCode::from(exit as u8)
+}
+
+/// Returns the arguments of a built-in client if the command line is for it. clap must not see them, because it would
+/// take `--help`.
+fn arguments_of<'a>(client: &str, command_line: &'a [OsString]) -> Option<&'a [OsString]> {
+    match command_line {
+        [program, rest @ ..] if Path::new(program).ends_with(client) => Some(rest),
+        [_, command, rest @ ..] if command == client => Some(rest),
+        _ => None,
+    }
 }

@@ -157,6 +157,15 @@ pub enum Command {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
         arguments: Vec<std::ffi::OsString>,
     },
+    /// Run labkit's built-in etcdctl.
+    ///
+    /// It has the commands, flags and output of etcdctl 3.5, and names those that it does not support. It uses
+    /// --endpoints or $ETCDCTL_ENDPOINTS, or else the running lab, or else 127.0.0.1:2379. Run `labkit etcdctl --help`
+    /// to list its commands.
+    Etcdctl {
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
+        arguments: Vec<std::ffi::OsString>,
+    },
     /// Check or renew the control plane certificates.
     ///
     /// Runs `kubeadm certs` on the control plane nodes, in the same way as `labkit node`. Available in a lab that has

@@ -1,24 +1,12 @@
 //! `labkit kubectl`: the built-in kubectl. It also runs if labkit is called through a link named `kubectl`.
 
 use std::ffi::OsString;
-use std::path::Path;
 
 use labkit_lab::Language;
 
 use crate::arguments::LabSelector;
 use crate::control::select_cluster;
 use crate::terminal::variable;
-
-const NAME: &str = "kubectl";
-
-/// Returns kubectl's arguments if the command line is for it. clap must not see them, because it would take `--help`.
-pub fn arguments(command_line: &[OsString]) -> Option<&[OsString]> {
-    match command_line {
-        [program, rest @ ..] if Path::new(program).ends_with(NAME) => Some(rest),
-        [_, command, rest @ ..] if command == NAME => Some(rest),
-        _ => None,
-    }
-}
 
 pub fn run(arguments: &[OsString]) -> ! {
     let arguments: Vec<String> = arguments.iter().map(|word| word.to_string_lossy().into_owned()).collect();

@@ -4,6 +4,7 @@
 mod book;
 mod certs;
 mod etcd;
+pub mod etcdctl;
 mod fault;
 mod grade;
 mod home;
@@ -78,6 +79,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Restore(arguments) => restore::run(screen, &arguments),
         Command::Node(arguments) => node::run(screen, arguments),
         Command::Kubectl { arguments } => kubectl::run(&arguments),
+        Command::Etcdctl { arguments } => etcdctl::run(&arguments),
         Command::Certs(arguments) => certs::run(screen, &arguments),
         Command::Status(arguments) => {
             block_on(status::run(screen, &lab(&arguments.selector), progress::best_scores_in_course_of))

@@ -148,6 +148,13 @@ const COMMANDS: &[(&str, &str, &str)] = &[
          실행 중인 실습에 연결합니다. ~/.kube/config는 바꾸지 않습니다. 명령 목록은 `labkit kubectl --help`로 볼 수 있습니다.",
     ),
     (
+        "etcdctl",
+        "labkit에 내장된 etcdctl 실행하기.",
+        "명령, 플래그, 출력은 etcdctl 3.5와 같고, 지원하지 않는 것은 이름을 들어 알려 줍니다. --endpoints나 \
+         $ETCDCTL_ENDPOINTS를 사용하며, 없으면 실행 중인 실습에, 실습도 없으면 127.0.0.1:2379에 연결합니다. 명령 목록은 \
+         `labkit etcdctl --help`로 볼 수 있습니다.",
+    ),
+    (
         "certs",
         "컨트롤 플레인의 인증서를 확인하거나 갱신하기.",
         "`labkit node`처럼 컨트롤 플레인 노드에서 `kubeadm certs`를 실행합니다. 그런 노드가 있는 실습에서 쓸 수 있고, \

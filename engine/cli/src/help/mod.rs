@@ -22,8 +22,8 @@ const GROUPS: &[(&str, &str, &[&str])] = &[
         "학생",
         &[
             "tour", "start", "check", "watch", "next", "hint", "answer", "fault", "clock", "pause", "step",
-            "resume", "raft", "timeline", "explain", "node", "kubectl", "certs", "status", "snapshot",
-            "restore", "reset", "submit", "stop",
+            "resume", "raft", "timeline", "explain", "node", "kubectl", "etcdctl", "certs", "status",
+            "snapshot", "restore", "reset", "submit", "stop",
         ],
     ),
     ("Instructors", "강사", &["run", "grade", "lint", "record", "new", "pack", "schema"]),
@@ -111,6 +111,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
             "labkit node worker1 -- 'ps aux | grep kubelet'",
         ],
     ),
+    ("etcdctl", &["labkit etcdctl put color blue", "labkit etcdctl endpoint status -w table"]),
     ("kubectl", &["labkit kubectl get pods", "labkit kubectl apply -f web.yaml"]),
     (
         "certs",
