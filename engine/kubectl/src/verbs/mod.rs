@@ -5,6 +5,7 @@ use crate::command::Command;
 mod api_resources;
 mod api_versions;
 mod apply;
+mod attach;
 mod auth;
 mod autoscale;
 mod certificate;
@@ -12,21 +13,27 @@ mod cluster_info;
 mod completion;
 mod config;
 mod cordon;
+mod cp;
 mod create;
+mod debug;
 mod delete;
 pub(crate) mod describe;
 mod diff;
 mod drain;
 mod edit;
 mod events;
+mod exec;
 mod explain;
 mod expose;
 mod get;
 mod label;
+mod logs;
 mod patch;
+mod port_forward;
 mod raw;
 mod replace;
 mod rollout;
+mod run;
 mod scale;
 mod set;
 mod taint;
@@ -40,6 +47,7 @@ pub(crate) const VERBS: &[&Command] = &[
     &api_resources::COMMAND,
     &api_versions::COMMAND,
     &apply::COMMAND,
+    &attach::COMMAND,
     &auth::COMMAND,
     &autoscale::COMMAND,
     &certificate::COMMAND,
@@ -47,20 +55,26 @@ pub(crate) const VERBS: &[&Command] = &[
     &completion::COMMAND,
     &config::COMMAND,
     &cordon::COMMAND,
+    &cp::COMMAND,
     &create::COMMAND,
+    &debug::COMMAND,
     &delete::COMMAND,
     &describe::COMMAND,
     &diff::COMMAND,
     &drain::COMMAND,
     &edit::COMMAND,
     &events::COMMAND,
+    &exec::COMMAND,
     &explain::COMMAND,
     &expose::COMMAND,
     &get::COMMAND,
     &label::LABEL,
+    &logs::COMMAND,
     &patch::COMMAND,
+    &port_forward::COMMAND,
     &replace::COMMAND,
     &rollout::COMMAND,
+    &run::COMMAND,
     &scale::COMMAND,
     &set::COMMAND,
     &taint::COMMAND,
