@@ -106,6 +106,11 @@ impl Balancer {
         self.locked().running.get(&index).map(|(_, transport)| transport.clone())
     }
 
+    /// Selects the server for a new connection, and returns its index.
+    pub(crate) fn pick_index(&self) -> Option<u8> {
+        self.pick().ok().map(|_| self.locked().last)
+    }
+
     /// Checks the servers' health. Never returns. Unhealthy servers get no new connections, unless all are unhealthy.
     pub async fn check_health(self) {
         let mut known: BTreeMap<u8, Health> = BTreeMap::new();

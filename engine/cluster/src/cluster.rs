@@ -23,7 +23,7 @@ use crate::kubelet_ports::SessionObserver;
 use crate::layout::node_configs;
 use crate::pod_network::PodNetwork;
 use crate::process;
-use crate::programs::PodStores;
+use crate::programs::{KubectlFiles, PodStores};
 use crate::serve::{Serving, admin_certificate};
 use crate::spec::{ClusterSpec, SpecProblem};
 use crate::target::Target;
@@ -82,6 +82,7 @@ pub(crate) struct Inner {
     pub pod_stores: PodStores,
     /// The kubeconfig of `kubectl` on this computer, if there are certificates to check.
     pub kubectl: Option<Caller>,
+    pub kubectl_files: KubectlFiles,
     /// Components that were started with the cluster.
     pub booted: Vec<Target>,
     pub serving: Mutex<Option<Serving>>,
@@ -122,6 +123,7 @@ impl Cluster {
                 etcd,
                 authority,
                 kubectl,
+                kubectl_files: KubectlFiles::default(),
                 balancer: Balancer::default(),
                 machines,
                 decisions: Decisions::default(),
@@ -379,9 +381,13 @@ fn administrator() -> UserInfo {
 
 /// Returns the [`Caller`] for `kubectl` on this computer.
 fn kubectl(authority: &Authority, world: &World) -> Caller {
+    Caller::from_kubeconfig(&admin_kubeconfig(authority, world)).expect("the kubeconfig is complete")
+}
+
+/// Issues a kubeconfig for the administrator's clients in this process.
+pub(crate) fn admin_kubeconfig(authority: &Authority, world: &World) -> String {
     let leaf = admin_certificate(authority, world);
-    let config = kubeconfig("labkit", "https://127.0.0.1:6443", authority.cert_pem(), "admin", &leaf);
-    Caller::from_kubeconfig(&config).expect("the kubeconfig is complete")
+    kubeconfig("labkit", "https://127.0.0.1:6443", authority.cert_pem(), "kubernetes-admin", &leaf)
 }
 
 fn etcd_config(spec: &ClusterSpec) -> EtcdConfig {

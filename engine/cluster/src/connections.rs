@@ -27,7 +27,7 @@ use crate::target::Target;
 const TCP_ATTEMPTS: u32 = 7;
 /// Time until Linux reports that an address on the local network is unreachable.
 const ARP_TIMEOUT: Duration = Duration::from_secs(3);
-const API_SERVER_PORT: u16 = 6443;
+pub(crate) const API_SERVER_PORT: u16 = 6443;
 
 /// A message of a container in the trace.
 #[derive(Debug)]
@@ -116,27 +116,7 @@ impl Inner {
     ) -> Result<Reply, ConnectError> {
         let protocol = message.protocol();
         let packet = Packet { protocol, source: sender.address, destination: address, port };
-        let way = route(&*self, &sender, packet, self.world.clock().now());
-        let mut path: Vec<String> =
-            way.hops.iter().map(|hop| Target::Node(hop.node.clone()).component()).collect();
-        let place = match way.end {
-            // An API server on a node of the control plane has the node's address.
-            End::Arrived(Place::Node(_)) if self.is_for_api_server(&way.packet) => Place::ApiServer,
-            End::Arrived(place) => place,
-            End::Refused => {
-                return round_trip(&self.world, &path, protocol).await.and(Err(ConnectError::Refused));
-            }
-            End::NoRoute => {
-                tokio::time::sleep(ARP_TIMEOUT).await;
-                return Err(ConnectError::NoRoute);
-            }
-            End::Dropped | End::Lost => return lost(protocol).await,
-        };
-        let packet = way.packet;
-        if place == Place::ApiServer {
-            let index = self.api_server_at(packet.destination).ok_or(ConnectError::NoRoute)?;
-            path.push(Target::ApiServer(index).component());
-        }
+        let (place, packet, path) = self.find_receiver(&sender, packet).await?;
         let (Some(first), Some(last)) = (path.first(), path.last()) else {
             return Err(ConnectError::NoRoute);
         };
@@ -150,8 +130,57 @@ impl Inner {
             Some(Ok(Reply::Pong { .. })) => Ok(Reply::Pong { ttl }),
             Some(reply) => reply,
             // The machine lost its power before it could answer.
-            None => lost(protocol).await,
+            None => Err(lost(protocol).await),
         }
+    }
+
+    /// Opens a TCP connection to an API server. Returns the server's index, and the client's address as the server sees
+    /// it. All other destinations count as refusing.
+    pub(crate) async fn connect_to_api_server(
+        &self,
+        sender: &Sender,
+        destination: Ipv4Addr,
+        port: u16,
+    ) -> Result<(u8, Ipv4Addr), ConnectError> {
+        // The rules of the node do not apply within a pod.
+        if destination.is_loopback() && !sender.has_host_network {
+            return Err(ConnectError::Refused);
+        }
+        let packet = Packet { protocol: Protocol::Tcp, source: sender.address, destination, port };
+        let (_, packet, path) = self.find_receiver(sender, packet).await?;
+        round_trip(&self.world, &path, Protocol::Tcp).await?;
+        let index = self.api_server_at(packet.destination).filter(|_| self.is_for_api_server(&packet));
+        Ok((index.ok_or(ConnectError::Refused)?, packet.source))
+    }
+
+    /// Returns the place where a packet arrives, the packet as it arrives, and the components that it passes.
+    async fn find_receiver(
+        &self,
+        sender: &Sender,
+        packet: Packet,
+    ) -> Result<(Place, Packet, Vec<String>), ConnectError> {
+        let (protocol, way) = (packet.protocol, route(self, sender, packet, self.world.clock().now()));
+        let mut path: Vec<String> =
+            way.hops.iter().map(|hop| Target::Node(hop.node.clone()).component()).collect();
+        let place = match way.end {
+            // An API server on a node of the control plane has the node's address.
+            End::Arrived(Place::Node(_)) if self.is_for_api_server(&way.packet) => Place::ApiServer,
+            End::Arrived(place) => place,
+            End::Refused => {
+                return round_trip(&self.world, &path, protocol).await.and(Err(ConnectError::Refused));
+            }
+            End::NoRoute => {
+                tokio::time::sleep(ARP_TIMEOUT).await;
+                return Err(ConnectError::NoRoute);
+            }
+            End::Dropped | End::Lost => return Err(lost(protocol).await),
+        };
+        let packet = way.packet;
+        if place == Place::ApiServer {
+            let index = self.api_server_at(packet.destination).ok_or(ConnectError::NoRoute)?;
+            path.push(Target::ApiServer(index).component());
+        }
+        Ok((place, packet, path))
     }
 
     /// Opens a TCP connection from this computer to a port of the first of these nodes whose rules let it through. Returns
@@ -170,7 +199,10 @@ impl Inner {
         let way = way?;
         let node = match way.end {
             End::Arrived(Place::Pod(node) | Place::Node(node)) => node,
-            End::Dropped | End::Lost => return lost(Protocol::Tcp).await.ok().and(None),
+            End::Dropped | End::Lost => {
+                lost(Protocol::Tcp).await;
+                return None;
+            }
             _ => return None,
         };
         let path: Vec<String> =
@@ -282,10 +314,10 @@ async fn pass(world: &World, path: &[String]) -> Result<(), ConnectError> {
 }
 
 /// Waits for an answer that never comes.
-async fn lost(protocol: Protocol) -> Result<Reply, ConnectError> {
+async fn lost(protocol: Protocol) -> ConnectError {
     if protocol != Protocol::Tcp {
         return std::future::pending().await;
     }
     tokio::time::sleep(Duration::from_secs((1 << TCP_ATTEMPTS) - 1)).await;
-    Err(ConnectError::TimedOut)
+    ConnectError::TimedOut
 }

@@ -7,7 +7,8 @@
 //! - [`process`]: starts and stops single components.
 //! - `kubelet_ports`: connections from an API server to a kubelet, for logs, sessions and ports. `pod_network`:
 //!   connections from and to pods. `connections`: messages between containers.
-//! - `programs`: the list of the programs that need the cluster, such as CoreDNS and `etcdctl`.
+//! - `programs`: the list of the programs that need the cluster, such as CoreDNS and `kubectl`.
+//!   `api_connection`: the connection from such a program to an API server.
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
 //! - `dns`: creates the objects of CoreDNS for `network: {}`. `add_on`: creates the objects of a manifest.
@@ -24,6 +25,7 @@
 //! passes it in as a trait object.
 
 mod add_on;
+mod api_connection;
 pub mod balancer;
 pub mod cluster;
 mod connections;

@@ -10,7 +10,7 @@ use labkit_shell::{Files, Program, program_fn};
 
 use crate::catalogue::{AddOn, Contents, Exits, Image, OnSigterm};
 use crate::declared::Declared;
-use crate::programs;
+use crate::programs::{self, kubectl};
 use crate::uses::Uses;
 
 /// Usual programs that the shell does not have: those that end, and those that run until they are stopped.
@@ -54,7 +54,7 @@ pub struct Entrypoint {
 pub enum ImageProgram {
     /// The image's own program.
     Own,
-    /// A usual program of Linux. It says that it is not simulated, and succeeds.
+    /// A program that only says that it is not simulated.
     Tool(Arc<dyn Program>),
 }
 
@@ -93,6 +93,7 @@ impl Entrypoint {
                 Some(ImageProgram::Tool(not_simulated(SERVERS.contains(&name))))
             }
             Some(_) => None,
+            None if name == kubectl::NAME => Some(ImageProgram::Tool(kubectl::in_unknown_image())),
             None => (!name.is_empty()).then_some(ImageProgram::Own),
         }
     }
@@ -174,6 +175,15 @@ pub(crate) mod tests {
         assert_eq!(of("nginx", &[], &[], true).command, [""; 0]);
         assert!(!of("nginx", &[], &["x"], false).replaces_entrypoint);
         assert!(of("busybox", &[], &["x"], false).replaces_entrypoint);
+    }
+
+    #[test]
+    fn kubectl_is_the_entrypoint_of_images_with_its_name() {
+        for image in ["bitnami/kubectl:1.33", "rancher/kubectl:v1.34.1", "registry.example/k8s-kubectl"] {
+            assert_eq!(of(image, &[], &["get", "pods"], false).command, ["kubectl", "get", "pods"]);
+            assert_eq!(of(image, &["sleep"], &["1"], false).command, ["sleep", "1"]);
+        }
+        assert_eq!(of("alpine/k8s:1.34.1", &[], &[], false).tools().collect::<Vec<_>>(), ["kubectl"]);
     }
 
     #[test]

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_api::duration::human_duration;
+use labkit_apiserver::AuthorizationMode;
 use labkit_client::{Client, Error};
 use labkit_node::Machine;
 use labkit_shell::{Call, CommandResult, Program, columns, program_fn};
@@ -17,7 +18,7 @@ use super::certificates::{Expiration, Renewal, expirations, renew, renewable};
 use super::manifests::NAMESPACE;
 use crate::add_on;
 use crate::cluster::Cluster;
-use crate::layout::{kubernetes_service_range, pod_range};
+use crate::layout::{has_authorization_mode, kubernetes_service_range, pod_range};
 use crate::programs::Placement;
 use crate::spec::ClusterSpec;
 
@@ -180,7 +181,7 @@ fn left(now: Timestamp, expires: Timestamp) -> String {
     }
 }
 
-/// Stores the configuration of the cluster, as `kubeadm init` does.
+/// Stores the configuration of the cluster and the permissions of its administrators, as `kubeadm init` does.
 pub(crate) async fn upload_config(client: &Client, spec: &ClusterSpec) -> Result<(), Error> {
     let more = spec.api_server.iter().flat_map(|spec| &spec.certificate_names).map(String::as_str);
     let names: Vec<&str> = ["localhost", "127.0.0.1"].into_iter().chain(more).collect();
@@ -207,7 +208,18 @@ pub(crate) async fn upload_config(client: &Client, spec: &ClusterSpec) -> Result
         "apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": CONFIG, "namespace": NAMESPACE},
         "data": {"ClusterConfiguration": config},
     });
-    add_on::create(client, vec![config_map]).await
+    let binding = has_authorization_mode(spec, AuthorizationMode::Rbac).then(administrators_binding);
+    add_on::create(client, [config_map].into_iter().chain(binding).collect()).await
+}
+
+/// Returns the binding that gives the user of `admin.conf` all permissions.
+fn administrators_binding() -> Value {
+    let (rbac, group) = ("rbac.authorization.k8s.io", "kubeadm:cluster-admins");
+    json!({
+        "apiVersion": format!("{rbac}/v1"), "kind": "ClusterRoleBinding", "metadata": {"name": group},
+        "roleRef": {"apiGroup": rbac, "kind": "ClusterRole", "name": "cluster-admin"},
+        "subjects": [{"apiGroup": rbac, "kind": "Group", "name": group}],
+    })
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The programs that need the cluster: clients of its API, and its own components. An image names them in the catalogue.
 //!
-//! - `core_dns`, `metrics_server`: the add-ons. `etcdctl`: the client of the control plane's etcd.
+//! - `core_dns`, `metrics_server`: the add-ons. `etcdctl`, `kubectl`: the clients of the control plane.
 //! - `etcd`: an etcd with one member, for the other containers of its pod. `sample_api_server`: an extension API server
 //!   that keeps its objects there. `flags`: the command lines of both.
 //! - `pod_program`: what the programs in ordinary pods have in common.
@@ -9,6 +9,7 @@ mod core_dns;
 mod etcd;
 mod etcdctl;
 mod flags;
+mod kubectl;
 mod metrics_server;
 mod pod_program;
 mod sample_api_server;
@@ -20,6 +21,7 @@ use labkit_node::ContainerInfo;
 use labkit_shell::{Program, program_fn};
 
 pub(crate) use self::etcd::PodStores;
+pub(crate) use self::kubectl::KubectlFiles;
 use self::pod_program::{Created, InPod, fail};
 use crate::cluster::{Cluster, Inner};
 use crate::control_plane::{self, component};
@@ -51,6 +53,7 @@ pub(crate) fn create(name: &str, placement: Placement) -> Option<Arc<dyn Program
         "kube-proxy" => component(placement, SystemComponent::KubeProxy),
         "kube-scheduler" => component(placement, SystemComponent::Scheduler),
         "kubeadm" => control_plane::kubeadm(placement),
+        "kubectl" => Some(kubectl::program(placement)),
         "metrics-server" => in_pod(name, placement, |pod| {
             let kubelets = KubeletPorts { cluster: Arc::downgrade(&inner) };
             metrics_server::program(pod, Box::new(move |node| kubelets.resource_metrics(node)))

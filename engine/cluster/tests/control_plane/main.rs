@@ -3,6 +3,7 @@
 mod access;
 mod certificates;
 mod host_programs;
+mod kubectl;
 mod metrics;
 
 use std::time::Duration;

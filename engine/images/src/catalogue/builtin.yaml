@@ -96,6 +96,20 @@ registry.k8s.io/serve_hostname:
   image: {sizeBytes: 20000000, uses: {cpu: "0", memory: 4Mi}}
   contents: {entrypoint: serve_hostname}
 
+# Images with kubectl. The first one also stands for unknown images whose name ends with `kubectl`.
+
+registry.k8s.io/kubectl:
+  image: {sizeBytes: 20000000, uses: {cpu: 1m, memory: 15Mi}}
+  contents: {entrypoint: kubectl, programs: [bash], tools: [kubectl]}
+
+bitnami/kubectl:
+  image: {sizeBytes: 110000000, uses: {cpu: 1m, memory: 15Mi}}
+  contents: {user: 1001, entrypoint: kubectl, programs: [bash], tools: [kubectl]}
+
+alpine/k8s:
+  image: {sizeBytes: 300000000, uses: {cpu: 1m, memory: 15Mi}, exits: {}}
+  contents: {programs: [bash], tools: [kubectl]}
+
 # The components of a cluster.
 
 registry.k8s.io/pause:

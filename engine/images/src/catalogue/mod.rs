@@ -13,6 +13,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::image_name::ImageName;
+use crate::programs::kubectl;
 use crate::uses::Uses;
 pub(crate) use contents::Contents;
 
@@ -231,6 +232,8 @@ impl Catalogue {
             |key: &str| parsed(key).is_some_and(|known| names::original(&known.repository) == repository);
         let declared = similar.filter(|(key, _)| same_repository(key));
         let of_any_tag = declared.clone().find(|(key, _)| !with_tag(key)).map(|(_, image)| image);
+        let of_any_tag =
+            of_any_tag.or_else(|| self.0.get(kubectl::IMAGE).filter(|_| last_part.ends_with(kubectl::NAME)));
         let has_tag = |image: &Image| {
             image.contents.is_none_or(|contents| name.tag().is_none_or(|tag| contents.has_tag(tag)))
         };

@@ -3,6 +3,7 @@
 mod database;
 mod echoserver;
 mod httpd;
+pub(crate) mod kubectl;
 pub(crate) mod serve_hostname;
 
 use crate::entrypoint::{Entrypoint, Launch};
@@ -15,6 +16,7 @@ const PROGRAMS: &[(&str, Start)] = &[
     ("agnhost", agnhost::start),
     ("busybox", httpd::start),
     ("echoserver", echoserver::start),
+    ("kubectl", kubectl::start),
     ("mysql", database::mysql),
     ("postgres", database::postgres),
     ("redis", database::redis),

@@ -77,7 +77,7 @@ pub(crate) fn is_dry_run(request: &HttpRequest) -> bool {
         names.any(|name| percent_decode_str(name).eq(*b"dryRun"))
     };
     let in_body = |pointer: &str| {
-        let body = request.full_request.as_ref().and_then(|full| parse_body(&full.body));
+        let body = request.delete_options.as_deref().and_then(parse_body);
         body.is_some_and(|body| body.pointer(pointer).is_some())
     };
     match request.method {
@@ -122,7 +122,7 @@ mod tests {
             ("GET", "/pods?dryRun=All", "", false),
         ] {
             let request = http::Request::builder().method(method).uri(target).body(body.into()).unwrap();
-            let sent = HttpRequest::of(&request, "bob").with_full_request(&request);
+            let sent = HttpRequest::of(&request, "bob");
             assert_eq!(is_dry_run(&sent), expected, "{method} {target} {body}");
         }
     }

@@ -15,6 +15,8 @@ use crate::layout::{control_plane_nodes, kubernetes_service_ip};
 const CLUSTER: &str = "kubernetes";
 /// The kubeconfig that only `kubeadm init` writes, and not `kubeadm join`.
 const ON_FIRST_NODE: &str = "super-admin.conf";
+/// The copy of `admin.conf` that kubeadm tells the administrator to make.
+const ROOT_KUBECONFIG: &str = "/root/.kube/config";
 
 /// Writes the certificates of all nodes.
 pub(in crate::control_plane) fn install(inner: &Inner) {
@@ -53,6 +55,9 @@ pub(in crate::control_plane) fn install(inner: &Inner) {
                     let server = format!("https://{}:6443", names.address);
                     let text = kubeconfig(CLUSTER, &server, authority.cert_pem(), &spec.common_name, &leaf);
                     put(machine, &entry.path(), &text);
+                    if entry.name == "admin.conf" {
+                        put(machine, ROOT_KUBECONFIG, &text);
+                    }
                 }
             }
         }

@@ -2,7 +2,7 @@
 //!
 //! - `list`: the certificates with kubeadm's names. `install`: writes them to new nodes.
 //! - `renewal`: their expiry dates, and new ones. `credentials`: reads them when a component starts.
-//! - `to_api_servers`, `to_etcd`, `to_kubelets`: the connections that they protect.
+//! - `to_api_servers`, `to_etcd`, `to_kubelets`: the connections that they protect. `of_programs`: those of kubectl.
 //! - `replacement`: wrong certificates, for faults.
 //! - `edge`: TLS for clients outside of the lab. `rotation`: kubelets renew their own certificate.
 //!
@@ -13,6 +13,7 @@ mod credentials;
 mod edge;
 mod install;
 pub(super) mod list;
+mod of_programs;
 mod renewal;
 mod replacement;
 mod rotation;
@@ -29,9 +30,10 @@ use labkit_pki::{Certificate, VerifyError};
 use self::credentials::{ClientIdentity, Credentials};
 pub(crate) use self::edge::server_tls;
 pub(super) use self::install::install;
+pub(crate) use self::of_programs::{user_of, verify_api_server};
 pub(super) use self::renewal::{Expiration, Renewal, expirations, renew, renewable};
 pub(crate) use self::replacement::{SavedFile, expire, readers, restore, set_wrong_names, swap_authority};
-pub(crate) use self::to_api_servers::{Caller, SecuredServers};
+pub(crate) use self::to_api_servers::{Caller, SecuredServers, unauthorized};
 pub(crate) use self::to_etcd::{EtcdHandshake, EtcdPeers};
 pub(crate) use self::to_kubelets::authenticate as authenticate_at_kubelet;
 use crate::cluster::Inner;

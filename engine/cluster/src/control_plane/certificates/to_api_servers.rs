@@ -92,37 +92,31 @@ impl Connection {
         Transport::new(tower::service_fn(move |request: Request| {
             let connection = self.clone();
             async move {
-                if connection.is_authentic(&request) {
-                    connection.transport.oneshot(request).await
-                } else {
-                    Ok(unauthorized())
+                match connection.authenticate(&request) {
+                    Ok(()) => connection.transport.oneshot(request).await,
+                    Err(why) => Ok(unauthorized(&why)),
                 }
             }
         }))
     }
 
-    /// Whether the server accepts the client's certificate. Runs in the server's component, so that the reason for a
-    /// rejection goes to the server's log.
-    fn is_authentic(&self, request: &Request) -> bool {
+    /// Checks the client's certificate, as the server does.
+    fn authenticate(&self, request: &Request) -> Result<(), String> {
         let user = request.extensions().get::<UserInfo>();
         if user.is_some_and(|user| user.name.starts_with(SERVICE_ACCOUNT)) {
-            return true;
+            return Ok(());
         }
-        let Some(inner) = self.cluster.upgrade() else { return false };
+        let inner = self.cluster.upgrade().ok_or(CONNECTION_REFUSED)?;
         let (certificates, now) = (&inner.control_plane.certificates, inner.world.clock().now());
         let certificate = &self.identity.certificate;
         let checked = certificates.check_client(&self.client, certificate, &self.server, now);
-        if let Err(error) = &checked {
-            log_error(|| {
-                let why = refusal(certificate, error);
-                format!("\"Unable to authenticate the request\" err={why:?}")
-            });
-        }
-        checked.is_ok()
+        checked.map_err(|error| refusal(certificate, &error))
     }
 }
 
-fn unauthorized() -> Response {
+/// Rejects a request. It must run in the server's component, so that the reason goes to the server's log.
+pub(crate) fn unauthorized(why: &str) -> Response {
+    log_error(|| format!("\"Unable to authenticate the request\" err={why:?}"));
     let status = Status::failure(401, "Unauthorized", "Unauthorized");
     let body = serde_json::to_vec(&status).expect("a status is plain data");
     let response = http::Response::builder().status(401).header(CONTENT_TYPE, "application/json");

@@ -1,0 +1,128 @@
+//! A process of the simulated shell as the host of kubectl.
+
+use std::io;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use jiff::Timestamp;
+use labkit_kubectl::{Connection, Endpoint, FileInfo, Host};
+use labkit_shell::{FileError, Io, ProcessContext, Sink, Stdin};
+use rand::RngCore;
+
+use crate::api_connection::{ApiConnection, Origin};
+use crate::cluster::Inner;
+
+pub(super) struct ShellHost {
+    pub cluster: Weak<Inner>,
+    pub origin: Origin,
+    pub context: ProcessContext,
+    pub io: Io,
+}
+
+impl Host for ShellHost {
+    fn stdin(&self) -> Stdin {
+        self.io.stdin.clone()
+    }
+
+    fn stdout(&self) -> Sink {
+        self.io.stdout.clone()
+    }
+
+    fn stderr(&self) -> Sink {
+        self.io.stderr.clone()
+    }
+
+    fn terminal_size(&self) -> Option<(u16, u16)> {
+        None
+    }
+
+    fn raw_mode(&self) -> Box<dyn Send + Sync> {
+        Box::new(())
+    }
+
+    fn variable(&self, name: &str) -> Option<String> {
+        self.context.variable(name).map(str::to_owned)
+    }
+
+    fn now(&self) -> Timestamp {
+        self.context.now()
+    }
+
+    fn sleep(&self, duration: Duration) -> BoxFuture<'_, ()> {
+        Box::pin(tokio::time::sleep(duration))
+    }
+
+    fn random(&self) -> u32 {
+        let series = match &self.origin {
+            Origin::Node { name, .. } => format!("kubectl/{name}"),
+            // A restored lab has not repeated the earlier draws, so a single series would give the same names again.
+            Origin::External { .. } => format!("kubectl/{}", self.now()),
+        };
+        self.context.component.world().draw(&series).rng.next_u32()
+    }
+
+    fn working_directory(&self) -> String {
+        self.context.working_directory.clone()
+    }
+
+    fn read(&self, path: &str) -> io::Result<Vec<u8>> {
+        self.context.files.read(&self.context.path(path)).map_err(io_error)
+    }
+
+    fn write(&self, path: &str, content: &[u8], mode: u32) -> io::Result<()> {
+        const UMASK: u32 = 0o022;
+        let (files, path) = (&self.context.files, self.context.path(path));
+        let is_new = files.is_directory(&path).is_none();
+        files.write(&path, content, false, self.now()).map_err(io_error)?;
+        if is_new { files.set_mode(&path, mode & !UMASK).map_err(io_error) } else { Ok(()) }
+    }
+
+    fn list(&self, path: &str) -> io::Result<Vec<String>> {
+        self.context.files.list(&self.context.path(path)).map_err(io_error)
+    }
+
+    fn metadata(&self, path: &str) -> io::Result<FileInfo> {
+        let node = self.context.files.node(&self.context.path(path)).ok_or(io::ErrorKind::NotFound)?;
+        Ok(FileInfo { is_directory: node.is_directory(), mode: node.mode, modified: node.modified })
+    }
+
+    fn create_directories(&self, path: &str) -> io::Result<()> {
+        self.context.files.make_directories(&self.context.path(path), self.now()).map_err(io_error)
+    }
+
+    fn temporary_file(&self, prefix: &str, suffix: &str) -> io::Result<String> {
+        let path = format!("/tmp/{prefix}{}{suffix}", self.random());
+        self.write(&path, b"", 0o600).map(|()| path)
+    }
+
+    fn remove(&self, path: &str) -> io::Result<()> {
+        self.context.files.remove(&self.context.path(path), false).map_err(io_error)
+    }
+
+    fn edit<'a>(&'a self, path: &'a str) -> BoxFuture<'a, Result<(), String>> {
+        let chosen = |name| self.context.variable(name).filter(|editor| !editor.is_empty());
+        let editor = chosen("KUBE_EDITOR").or(chosen("EDITOR")).unwrap_or("vi");
+        let words = ["sh", "-c", &format!("{editor} \"$1\""), "sh", path].map(str::to_owned);
+        Box::pin(async move {
+            match labkit_shell::run(&words, self.context.clone(), self.io.clone()).await {
+                Ok(0) => Ok(()),
+                _ => Err(format!("there was a problem with the editor {editor:?}")),
+            }
+        })
+    }
+
+    fn connect(&self, endpoint: &Endpoint) -> Result<Arc<dyn Connection>, String> {
+        let (cluster, origin) = (self.cluster.clone(), self.origin.clone());
+        Ok(Arc::new(ApiConnection::new(cluster, origin, self.context.clone(), endpoint.clone())?))
+    }
+}
+
+fn io_error(error: FileError) -> io::Error {
+    let kind = match error {
+        FileError::NotFound => io::ErrorKind::NotFound,
+        FileError::IsADirectory => io::ErrorKind::IsADirectory,
+        _ => io::ErrorKind::Other,
+    };
+    io::Error::new(kind, error)
+}
