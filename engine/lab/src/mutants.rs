@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use crate::steps::Step;
+use crate::steps::{Kubectl, Step};
 use crate::submission::Submission;
 use crate::template::escaped;
 use crate::text::{Text, text};
@@ -95,6 +95,7 @@ fn with_tasks(steps: &[Step]) -> Vec<Step> {
 fn only_reads(step: &Step) -> bool {
     let line = step.etcdctl.as_ref().map(|etcdctl| etcdctl.0.trim());
     line.is_some_and(|line| READ_ONLY_COMMANDS.iter().any(|reading| line.starts_with(reading)))
+        || step.kubectl.as_ref().is_some_and(Kubectl::only_reads)
 }
 
 /// Returns one copy of the step for each value that can be changed, with the path, the old value and the new value.
@@ -144,8 +145,19 @@ fn mutated(scalar: &Value, pointer: &str) -> Option<Value> {
             let writes = words.first() == Some(&"put") && words.len() >= 3 && !text.contains(['"', '\'']);
             writes.then(|| json!(format!("{text}-mutant")))
         }
+        Value::String(text) if pointer == "/kubectl" => mutated_flag(text).map(Value::String),
         _ => None,
     }
+}
+
+/// Changes the value of `--replicas` or `--image` in a command.
+fn mutated_flag(command: &str) -> Option<String> {
+    let changed = |word: &str| match word.split_once('=')? {
+        ("--replicas", count) => Some(format!("--replicas={}", count.parse::<u16>().ok()?.checked_add(1)?)),
+        ("--image", _) => Some(format!("{word}-mutant")),
+        _ => None,
+    };
+    command.split_whitespace().find_map(|word| Some(command.replacen(word, &changed(word)?, 1)))
 }
 
 #[cfg(test)]
@@ -189,6 +201,15 @@ mod tests {
         assert!(
             generate(&solution)[0].submission.steps.iter().all(|step| step.task.as_deref() == Some("one"))
         );
+    }
+
+    #[test]
+    fn kubectl_steps_are_mutated_unless_they_only_read() {
+        let solution =
+            solution(json!([{"kubectl": "scale deploy/web --replicas=3"}, {"kubectl": "get pods"}]));
+        let descriptions = descriptions(&solution);
+        assert_eq!(descriptions.len(), 2, "{descriptions:?}");
+        assert!(descriptions[1].contains("to \"scale deploy/web --replicas=4\""), "{descriptions:?}");
     }
 
     #[test]

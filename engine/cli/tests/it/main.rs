@@ -25,6 +25,7 @@ mod new_course;
 mod own_kubectl;
 mod pack;
 mod playground;
+mod port_forward;
 mod raft;
 mod readmes;
 mod record;

@@ -4,12 +4,15 @@ use serde_json::{Value, json};
 
 use super::only_waits;
 use crate::objects::{namespace, resource};
-use crate::steps::{Request, RequestMethod, Step, documents};
+use crate::steps::{Kubectl, Request, RequestMethod, Step, documents};
 
 /// A step's writes to objects of built-in kinds, as dry runs. Waits are kept, and all other steps are dropped.
 pub(super) fn dry_runs(step: &Step) -> Vec<Step> {
     if only_waits(step) {
         return vec![step.clone()];
+    }
+    if let Some(kubectl) = step.kubectl.as_ref().and_then(Kubectl::dry_run) {
+        return vec![Step { kubectl: Some(kubectl), ..step.clone() }];
     }
     let dry_run = |mut request: Request| {
         request.path += if request.path.contains('?') { "&dryRun=All" } else { "?dryRun=All" };

@@ -17,7 +17,7 @@ use crate::verbs::{RequestTarget, StepContext, StepResult, StepVerb, Validator};
 const CONTAINER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Verbs that allow commands in containers. Anyone who can create or change a pod can already run commands in it.
-const EQUIVALENT_VERBS: [&str; 6] = ["exec", "create", "apply", "replace", "patch", "request"];
+const EQUIVALENT_VERBS: [&str; 7] = ["exec", "create", "apply", "replace", "patch", "request", "kubectl"];
 
 /// Characters that are escaped in a URL.
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');

@@ -11,6 +11,7 @@ mod exec;
 mod fast_forward;
 mod fault;
 mod heal;
+mod kubectl;
 mod load;
 mod lock_and_elect;
 mod manifest;
@@ -44,6 +45,7 @@ pub use etcd_request::EtcdRequest;
 pub use etcdctl::Etcdctl;
 pub use exec::{ExecStep, InputStep, SessionPart};
 pub use heal::Heal;
+pub use kubectl::Kubectl;
 pub use load::LoadStep;
 pub use manifest::Manifest;
 pub(crate) use manifest::documents;
@@ -94,6 +96,9 @@ verbs! {
         "scale" scale: Scale,
         /// Sends a request to the API server.
         "request" request: request::Request,
+        /// Runs the built-in kubectl with these arguments: create deployment web --image=nginx. The lines after the first
+        /// are its standard input, for example a manifest for apply -f -.
+        "kubectl" kubectl: Kubectl,
         /// Runs etcdctl with these arguments: put foo bar. For txn, the lines after the first are its standard input.
         /// lock and elect run in the background until `stop: etcdctl/ID`, where ID is the step's id. snapshot restore
         /// restores all members at once from a file written by snapshot save; stop them first. lease grant also accepts

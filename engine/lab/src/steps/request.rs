@@ -176,6 +176,7 @@ impl StepVerb for Request {
         let any = |these: &[&str]| these.iter().any(|verb| verbs.contains(verb));
         match self.method {
             RequestMethod::Get => true,
+            _ if any(&["kubectl"]) => true,
             RequestMethod::Post if self.path().ends_with("/eviction") => any(&["delete", "create"]),
             RequestMethod::Post => any(&["create", "apply"]),
             RequestMethod::Put | RequestMethod::Patch if self.path().ends_with("/scale") => {
@@ -240,5 +241,6 @@ mod tests {
         check(RequestMethod::Patch, "/apis/apps/v1/namespaces/x/deployments/web/scale", &["scale"], true);
         check(RequestMethod::Patch, "/apis/apps/v1/namespaces/x/deployments/web", &["scale"], false);
         check(RequestMethod::Delete, pods, &["request"], true);
+        check(RequestMethod::Delete, pods, &["kubectl"], true);
     }
 }

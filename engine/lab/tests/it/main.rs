@@ -6,6 +6,7 @@ mod containers;
 mod copies;
 mod course;
 mod digests;
+mod kubectl;
 mod lint;
 mod live;
 mod nodes;
@@ -61,7 +62,7 @@ fn labs() -> Vec<LabFolder> {
 /// Creates a lab from its cluster, setup, tasks and solution, all in YAML.
 fn lab_from_yaml(cluster: &str, setup: &str, tasks: &str, steps: &str) -> LabFolder {
     let head = "apiVersion: labkit.dev/v1alpha1\n";
-    let verbs = "apply, create, replace, patch, delete, scale, etcdctl, node, fault, heal, stop, start, wait, fastForward, raft, answer";
+    let verbs = "apply, create, replace, patch, delete, scale, kubectl, etcdctl, node, fault, heal, stop, start, wait, fastForward, raft, answer";
     let lab = format!(
         "{head}kind: Lab\nmetadata: {{name: made}}\ntitle: {{en: Made, ko: 만든 실습}}\nminutes: 1\n\
          cluster: {cluster}\nsubmission: {{allow: [{verbs}]}}\nsetup:{setup}\ntasks:{tasks}\n"
