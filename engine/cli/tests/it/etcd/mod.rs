@@ -1,5 +1,6 @@
 //! Tests `labkit etcd` with the standard etcdctl: SIGKILL at random times, and damaged files.
 
+mod own_etcdctl;
 mod writers;
 
 use std::collections::BTreeMap;
