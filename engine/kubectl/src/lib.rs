@@ -32,6 +32,8 @@ mod output;
 mod patches;
 mod selection;
 mod server;
+#[cfg(test)]
+mod tests;
 mod verbs;
 
 pub use command::{Candidate, complete};

@@ -175,3 +175,24 @@ impl<'de> Visitor<'de> for Reader<'de> {
         Ok(Value::Object(fields))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_unquoted_scalars_are_read_as_yaml_1_1() {
+        let text = "a: &x [no, 'no', \"0400\", 0400, !!str on, 1.0, 1_0]\r\nb: *x\r\ny: |\r\n  off\r\n---\n# nothing\n";
+        let list = json!([false, "no", "0400", 256, "on", 1, 10]);
+        assert_eq!(documents(text.as_bytes()), (vec![json!({"a": list, "b": list, "true": "off\n"})], None));
+    }
+
+    #[test]
+    fn deep_nesting_and_repeated_aliases_are_refused() {
+        let alias = |level: usize| format!("a{}: &a{0} [{}]\n", level + 1, format!("*a{level},").repeat(9));
+        assert!(parse_yaml(&format!("a0: &a0 x\n{}", (0..9).map(alias).collect::<String>())).is_err());
+        assert!(parse_yaml(&"[".repeat(1000)).is_err());
+    }
+}
