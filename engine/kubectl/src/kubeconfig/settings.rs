@@ -102,7 +102,6 @@ impl<'a> Fields<'a> {
         }
         for field in OVERRIDABLE.into_iter().filter(|field| !flags.global(field).is_empty()) {
             values[field] = flags.global(field).into();
-            values.remove(&format!("{field}-data"));
         }
         if flags.bool("insecure-skip-tls-verify") || flags.is_set("certificate-authority") {
             values["insecure-skip-tls-verify"] = flags.bool("insecure-skip-tls-verify").into();
@@ -196,9 +195,11 @@ impl<'a> Fields<'a> {
                 .kubectl
                 .read_file(path)
                 .map_err(|cause| format!("unable to read {label} {path} for {owner} due to {cause}")),
-            _ => Err(format!(
-                "{label}-data and {label} are both specified for {owner}. {label}-data will override."
-            )),
+            _ => {
+                let (separator, end) = if label == "client-key" { (";", "") } else { (".", ".") };
+                let both = format!("{label}-data and {label} are both specified for {owner}");
+                Err(format!("{both}{separator} {label}-data will override{end}"))
+            }
         }
     }
 

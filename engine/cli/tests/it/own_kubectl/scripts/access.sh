@@ -112,3 +112,48 @@ kubectl config view --minify
 kubectl config unset current-context
 kubectl config unset contexts.a.b
 cat new/config
+
+# YAML and JSON, read and written again
+cat >values.yaml <<'END'
+apiVersion: example.com/v1
+kind: Values
+metadata: {name: values}
+keys: {a10: 1, a9: 1, a_b: 1, aB: 1, a-b: 1, a: 1, A: 1, "10": 1, "9": 1, "": 1, "k:{\"a\":1}": {.: {}}, "yes": 1, 키: 1}
+long: {? a-key-of-more-than-128-bytes-is-written-after-a-question-mark-because-a-parser-does-not-look-that-far-ahead-for-the-colon-that-ends-it : [a, b]}
+scalars: [on, "on", 0644, "0644", 1_000, 1e3, "1e3", 1.5, 0.00001, 1234567.5, 1e30, ~, "~", "", "1:30", 2026-01-01, "2026-01-01T00:00:00Z", 100Mi, 1.2.3]
+indicators: ["- a", "-a", "a: b", "a:b", "a #b", "a#b", "*", "it's: x", " a", "a ", "---", "<a> & b", "a\tb", "\e", "😀", "=", "<<", "a:"]
+lines: ["a\nb", "a\nb\n", "a\n\n", "\n", " a\n\nb\n", "a \nb", "a\r\nb", {nested: [["a\nb"], {}, []]}]
+folded:
+- plain: A line that is longer than eighty columns is folded at the first space after that column, and so is the next  one if it is long enough for that.
+- "single: A line that is longer than eighty columns is folded at the first space after that column, but not  at  two  spaces."
+- "double\t A line that is longer than eighty columns is folded at the first space after   that column, even  at  two  spaces."
+END
+kubectl label --local -f values.yaml a=b -o yaml
+kubectl label --local -f values.yaml a=b -o json
+printf 'kind: List\napiVersion: v1\nitems:\n- {apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: shop}}\n' | kubectl create -n default -f -
+printf 'metadata: {name: a}\n' | kubectl create -f -
+printf -- '- a\n' | kubectl create -f -
+printf '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}} {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}}' >two.json
+kubectl create -f 'tw?.json'
+kubectl label cm,secret a a=b --context other
+kubectl label cm,secret a a=b --client-key admin.key --client-certificate admin.crt
+kubectl label cm,secret a a=b --dry-run
+kubectl label cm a a=b -n nowhere
+kubectl label cm a b=c --as kim
+kubectl label cm cm/a a=b
+kubectl label cm a -l a=b b=c
+kubectl label cm --field-selector size=1 b=c
+kubectl label cm b=c
+cat >csr.yaml <<END
+apiVersion: certificates.k8s.io/v1
+kind: CertificateSigningRequest
+metadata: {name: kim}
+spec:
+  signerName: kubernetes.io/kube-apiserver-client
+  usages: [client auth]
+  request: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlISk1IQUNBUUF3RGpFTU1Bb0dBMVVFQXd3RGEybHRNRmt3RXdZSEtvWkl6ajBDQVFZSUtvWkl6ajBEQVFjRApRZ0FFZzlBNnJkc1l1RXFhUXc3U0RCVytDT3FvT3l5VlJ5eTIyTis1WDNnKzRZRVk2THoweEtFQWNiTGJtWk52Ckh6a1pWMmxMTjJWcmNDeTUybVA2cU1GNmRLQUFNQW9HQ0NxR1NNNDlCQU1DQTBrQU1FWUNJUUQxL2VRZ29GSjAKc0xDblRuQkxDTjhYVjhWWWVkZHNENXlCblFheWw0S1J4QUloQU9oSmhmTk5TcDdJa1kxQVBub01QcmdPaElGago5QzE3ZXIvQmc5dnZETEQyCi0tLS0tRU5EIENFUlRJRklDQVRFIFJFUVVFU1QtLS0tLQo=
+END
+kubectl create -f csr.yaml
+kubectl certificate approve kim
+kubectl certificate approve -f csr.yaml -o name
+kubectl certificate deny kim
