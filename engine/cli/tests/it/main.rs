@@ -14,6 +14,7 @@ mod home;
 // Other systems do not limit memory, and their file systems refuse some of the names.
 #[cfg(target_os = "linux")]
 mod hostile_submissions;
+mod kubectl;
 mod lecture_commands;
 #[path = "../../../../tests/linearizability.rs"]
 mod linearizability;
