@@ -6,12 +6,15 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_cluster::{Cluster, ClusterSpec, ServeOptions};
+use labkit_lab::{Files, Session, load_lab};
 use labkit_sim::{Pace, World};
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Mutex;
+
+use super::book::repository;
 
 /// Half a day more than 30 days, so that an age of `30d` does not change while a test runs.
 pub const AGE: SignedDuration = SignedDuration::from_hours(30 * 24 + 12);
@@ -29,6 +32,7 @@ pub struct SteppedCluster {
     /// Held while the cluster works, so that no request arrives in the meantime.
     gate: Arc<Mutex<()>>,
     brake: Option<mpsc::Sender<()>>,
+    lab: Option<Session>,
     _cluster: Cluster,
 }
 
@@ -66,14 +70,22 @@ fn spec(flags: &str) -> ClusterSpec {
 }
 
 impl SteppedCluster {
-    /// Must be called on a runtime whose clock is paused. `flags` are those of `labkit up`.
-    pub async fn boot(world: World, flags: &str, start: Timestamp) -> SteppedCluster {
+    /// Must be called on a runtime whose clock is paused. The script's line `# up:` or `# lab:` selects the cluster.
+    pub async fn boot(world: World, script: &str, start: Timestamp) -> SteppedCluster {
+        let setting = |name| script.lines().find_map(|line| line.strip_prefix(name));
+        let flags = setting("# up:").unwrap_or_default();
+        let lab = setting("# lab: ").map(|folder| load_lab(&Course, folder).unwrap());
+        let spec = lab.as_ref().map_or_else(|| spec(flags), |lab| lab.lab.cluster.clone());
         world.clock().shift_date(start.duration_since(world.clock().now()));
         world.trace().keep_bodies();
-        let cluster = Cluster::boot(&world, &spec(flags)).await.unwrap();
+        let cluster = Cluster::boot(&world, &spec).await.unwrap();
         if flags.contains("--storage") {
             cluster.install_storage_class().await.unwrap();
         }
+        let lab = match lab {
+            Some(lab) => Some(Session::start(lab, cluster.clone(), 1).await),
+            None => None,
+        };
         tokio::time::sleep(Duration::from_secs(2)).await;
         let brake = brake();
         let served = cluster.serve(&ServeOptions::default()).await.unwrap();
@@ -85,22 +97,81 @@ impl SteppedCluster {
         let shared = (world.clone(), Arc::clone(&gate), Arc::clone(&traffic));
         labkit_sim::spawn(async move {
             while let Ok((client, _)) = listener.accept().await {
-                labkit_sim::spawn(relay(client, TcpStream::connect(&server).await.unwrap(), shared.clone()));
+                if let Ok(server) = TcpStream::connect(&server).await {
+                    labkit_sim::spawn(relay(client, server, shared.clone()));
+                }
             }
         });
-        SteppedCluster { world, kubeconfig, port: address.port(), traffic, gate, brake, _cluster: cluster }
+        SteppedCluster {
+            world,
+            kubeconfig,
+            port: address.port(),
+            traffic,
+            gate,
+            brake,
+            lab,
+            _cluster: cluster,
+        }
     }
 
-    /// Lets time pass, and waits until no component can run.
     pub async fn advance(&mut self, by: Duration) {
+        let clock = self.world.clock().clone();
+        self.with_running_clock(async {
+            if !by.is_zero() {
+                clock.fast_forward(by).await
+            }
+        })
+        .await;
+    }
+
+    /// Runs `labkit fault VERB TARGET` in the lab.
+    pub async fn fault(&mut self, verb: &str, target: &str) {
+        let lab = self.lab.clone().unwrap();
+        let work = async {
+            match verb {
+                "stop" => _ = lab.stop(target).await.unwrap(),
+                "start" => _ = lab.start_component(target).await.unwrap(),
+                // Some of the faults have been healed already.
+                "heal" => {
+                    for fault in lab.faults() {
+                        let _ = lab.heal(&fault.id).await;
+                    }
+                }
+                _ => {
+                    let fault = serde_json::from_value(json!({verb.replace("-off", "Off"): target})).unwrap();
+                    lab.fault(fault).await.unwrap();
+                }
+            }
+        };
+        self.with_running_clock(work).await;
+    }
+
+    /// Lets time pass until the work has ended, and then waits until no component can run.
+    async fn with_running_clock(&mut self, work: impl Future<Output = ()>) {
         let _gate = self.gate.lock().await;
         self.world.settle().await;
-        if !by.is_zero() {
-            // The timer must be set before the brake is released, or the clock would jump past it.
-            tokio::join!(biased; tokio::time::sleep(by), async { self.brake = None });
-            self.brake = brake();
-            self.world.settle().await;
-        }
+        // The work must set its timer before the brake is released, or the clock would jump past it.
+        tokio::join!(biased; work, async { self.brake = None });
+        self.brake = brake();
+        self.world.settle().await;
+    }
+}
+
+/// The folder with the labs.
+struct Course;
+
+impl Files for Course {
+    fn read(&self, path: &str) -> std::io::Result<Vec<u8>> {
+        std::fs::read(repository().join("labs").join(path))
+    }
+
+    fn list(&self, folder: &str) -> Vec<String> {
+        let entries =
+            std::fs::read_dir(repository().join("labs").join(folder)).into_iter().flatten().flatten();
+        let mut names: Vec<String> =
+            entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
+        names.sort();
+        names
     }
 }
 

@@ -35,8 +35,9 @@
 //! is masked, and the differences of older versions of kubectl.
 //!
 //! - `cluster`: the cluster with its stopped clock. `script`: runs a script and records its calls. `requests`: their
-//!   requests as text. `compare`: masks and reports.
+//!   requests as text. `compare`: masks and reports. `book`: scripts from the commands in the book.
 
+mod book;
 mod cluster;
 mod compare;
 mod requests;
@@ -62,32 +63,51 @@ fn real_kubectl() -> (PathBuf, u32) {
     (path, minor)
 }
 
-fn check(name: &str) {
-    if !crate::live::has("kubectl") {
-        return;
-    }
-    let (script, (real, minor)) = (data(&format!("scripts/{name}.sh")), real_kubectl());
-    let start = cluster::start_date();
+/// Runs a script with both programs. Returns the number of its commands, and a report if some of them differ.
+fn compare(name: &str, script: &str) -> (usize, Option<String>) {
+    let ((real, minor), start) = (real_kubectl(), cluster::start_date());
     let [real, own] = std::thread::scope(|scope| {
         let sides = [Side { real: Some(&real), minor }, Side { real: None, minor }];
-        let script = &script;
         sides.map(|side| scope.spawn(move || script::run(script, side, start))).map(|run| run.join().unwrap())
     });
     let differences = compare::differences(&real, &own, minor, start);
     let declared = own.iter().filter(|call| call.has("differs")).count();
     println!("{name}: {} commands, {declared} declared as different, with kubectl 1.{minor}", own.len());
-    assert!(!own.is_empty(), "the script calls kubectl");
     let count = differences.len();
-    assert!(count == 0, "{count} commands differ (- real, + labkit):\n\n{}", differences.join("\n"));
+    let report = format!("{name}: {count} commands differ (- real, + labkit):\n\n{}", differences.join("\n"));
+    (own.len(), (count > 0).then_some(report))
+}
+
+fn check(scripts: impl Iterator<Item = (String, String)>) {
+    if crate::live::has("kubectl") {
+        let (counts, reports): (Vec<_>, Vec<_>) =
+            scripts.map(|(name, script)| compare(&name, &script)).unzip();
+        let reports: Vec<String> = reports.into_iter().flatten().collect();
+        assert!(reports.is_empty(), "{}", reports.join("\n"));
+        assert!(counts.iter().sum::<usize>() > 0, "the scripts call kubectl");
+    }
 }
 
 macro_rules! scripts {
     ($($name:ident)*) => {$(
         #[test]
         fn $name() {
-            check(stringify!($name));
+            let path = data(concat!("scripts/", stringify!($name), ".sh"));
+            check([(stringify!($name).to_owned(), std::fs::read_to_string(path).unwrap())].into_iter());
         }
     )*};
 }
 
-scripts!(access apply change course create describe get outputs rollout streams);
+scripts!(access apply change create describe get outputs rollout streams);
+
+/// `LABKIT_PAGES` selects labs and tables by name, separated by commas, or is `all`.
+#[test]
+fn commands_of_the_book() {
+    let labs = crate::readmes::sessions().into_iter().flat_map(|(_, labs)| labs);
+    let labs = labs.map(|lab| (lab.clone(), book::lab(&lab)));
+    let tables = ["reads", "writes", "workloads", "nodes", "access", "streams", "metrics"];
+    let scripts = labs.chain(tables.into_iter().map(|name| (name.to_owned(), book::table(name))));
+    let pages = std::env::var("LABKIT_PAGES").unwrap_or("apply-twice".to_owned());
+    let is_selected = |name: &str| pages.split(',').any(|page| page == "all" || name.ends_with(page));
+    check(scripts.filter(|(name, script)| is_selected(name) && script.contains("kubectl ")));
+}

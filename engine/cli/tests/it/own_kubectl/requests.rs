@@ -8,8 +8,9 @@ use serde_json::Value;
 
 /// Returns one line for each request: the method, the path, the sorted query, the impersonated user and the body.
 pub fn as_text(records: &[Record]) -> Vec<String> {
-    let requests = records.iter().filter_map(|record| record.payload_as::<HttpRequest>());
-    requests.filter(|request| &*request.user_agent == "kubectl" && is_compared(request)).map(line).collect()
+    let records = records.iter().filter(|record| &*record.from == "kubectl");
+    let requests = records.filter_map(|record| record.payload_as::<HttpRequest>());
+    requests.filter(|request| is_compared(request)).map(line).collect()
 }
 
 fn is_compared(request: &HttpRequest) -> bool {

@@ -19,11 +19,11 @@ use super::cluster::SteppedCluster;
 use super::{data, requests};
 
 /// The real time between two looks at a running kubectl.
-const TICK: Duration = Duration::from_millis(10);
+const TICK: Duration = Duration::from_millis(25);
 /// The number of consecutive ticks without any activity after which kubectl is considered to wait.
-const QUIET_TICKS: u32 = 4;
+const QUIET_TICKS: u32 = 3;
 /// The number of ticks without activity after which kubectl is stopped, because it would wait forever.
-const QUIET_TICKS_MAX: u32 = 1500;
+const QUIET_TICKS_MAX: u32 = 600;
 const WAIT: Duration = Duration::from_secs(60);
 const SESSION: Duration = Duration::from_secs(5);
 
@@ -80,18 +80,17 @@ struct Runner {
     sessions_seen: RecordId,
 }
 
-pub fn run(script: &Path, side: Side<'_>, start: Timestamp) -> Vec<Call> {
-    let text = fs::read_to_string(script).unwrap();
-    let flags = text.lines().find_map(|line| line.strip_prefix("# up:")).unwrap_or_default();
+pub fn run(script: &str, side: Side<'_>, start: Timestamp) -> Vec<Call> {
     let folder = tempfile::tempdir().unwrap();
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build().unwrap();
     runtime.block_on(async {
         let world = World::new(Pace::Virtual, 1);
         let work = async {
-            let cluster = SteppedCluster::boot(world.clone(), flags, start).await;
+            let cluster = SteppedCluster::boot(world.clone(), script, start).await;
             let (folder, calls, running) = (folder.path().canonicalize().unwrap(), Vec::new(), Vec::new());
-            let runner = Runner { cluster, folder, calls, running, requests_seen: 0, sessions_seen: 0 };
+            let seen = world.trace().last_id();
+            let runner = Runner { cluster, folder, calls, running, requests_seen: seen, sessions_seen: seen };
             let shell = runner.start_shell(script, side);
             runner.follow(shell).await
         };
@@ -100,12 +99,13 @@ pub fn run(script: &Path, side: Side<'_>, start: Timestamp) -> Vec<Call> {
 }
 
 impl Runner {
-    fn start_shell(&self, script: &Path, side: Side<'_>) -> Child {
+    fn start_shell(&self, script: &str, side: Side<'_>) -> Child {
         let path = |name: &str| self.folder.join(name);
         ["calls", "work", "tmp"].iter().for_each(|name| fs::create_dir(path(name)).unwrap());
         fs::write(path("kubeconfig"), &self.cluster.kubeconfig).unwrap();
+        fs::write(path("script"), script).unwrap();
         let mut shell = Command::new("sh");
-        shell.args(["-c", r#"exec 8<&0 9>&1 </dev/null >>"$CALLS/rest" 2>&1; . "$0""#]).arg(script);
+        shell.args(["-c", r#"exec 8<&0 9>&1 </dev/null >>"$CALLS/rest" 2>&1; . "$0""#]).arg(path("script"));
         shell.current_dir(path("work")).env_clear().stdin(Stdio::piped()).stdout(Stdio::piped());
         shell.env("PATH", format!("{}:{}", data("bin").display(), std::env::var("PATH").unwrap()));
         shell.env("HOME", &self.folder).env("KUBECONFIG", path("kubeconfig")).env("TMPDIR", path("tmp"));
@@ -135,7 +135,8 @@ impl Runner {
                     continue;
                 }
                 ["end", code] => self.end(code).await,
-                ["advance", duration] => self.cluster.advance(parse_duration(duration).unwrap()).await,
+                ["advance", duration] => self.cluster.advance(duration_of(duration)).await,
+                ["fault", verb, target @ ..] => self.cluster.fault(verb, &target.join(" ")).await,
                 _ => panic!("unknown report: {report}"),
             }
             answers.write_all(b"\n").await.unwrap();
@@ -240,6 +241,14 @@ impl Runner {
 
     fn has_requests(&self) -> bool {
         !requests::as_text(&self.cluster.world.trace().since(self.requests_seen)).is_empty()
+    }
+}
+
+/// Parses a duration in Go's format, or a number of days.
+fn duration_of(text: &str) -> Duration {
+    match text.strip_suffix('d') {
+        Some(days) => Duration::from_secs(days.parse::<u64>().unwrap() * 24 * 3600),
+        None => parse_duration(text).unwrap(),
     }
 }
 

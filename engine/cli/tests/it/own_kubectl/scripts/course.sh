@@ -1,1 +1,0 @@
-# Compares: the commands of the course.
