@@ -10,9 +10,10 @@ use crate::page::{AuthorPage, CoursePage};
 use crate::templates::Templates;
 
 /// The chapters that students of any course need: installation, the student guide and references.
-const STUDENT_CHAPTERS: [&str; 5] = [
+const STUDENT_CHAPTERS: [&str; 6] = [
     "using/install.md",
     "using/student.md",
+    "using/kubectl.md",
     "labs/index.md",
     "reference/submission.md",
     "reference/kubectl.md",
