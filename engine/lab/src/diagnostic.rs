@@ -79,9 +79,9 @@ impl Diagnostic {
         out
     }
 
-    /// Formats the diagnostic with miette, in colours and `width` columns wide.
-    pub fn render_fancy(&self, language: Language, width: usize) -> String {
-        let handler = GraphicalReportHandler::new_themed(GraphicalTheme::unicode()).with_width(width);
+    /// Formats the diagnostic with miette, in colours. Lines are not wrapped, because they contain paths and commands.
+    pub fn render_fancy(&self, language: Language) -> String {
+        let handler = GraphicalReportHandler::new_themed(GraphicalTheme::unicode()).with_wrap_lines(false);
         let mut out = String::new();
         match handler.render_report(&mut out, &MietteDiagnostic::of(self, language)) {
             Ok(()) => out,
@@ -199,7 +199,7 @@ mod tests {
         let diagnostic = Diagnostic::new("lab.yaml", &source, start..start + 3, "unknown field `enn`");
         let expected = "lab.yaml:1:17: unknown field `enn`\n 1 | title: {ko: 리더, enn: x}\n   |                   ^^^\n";
         assert_eq!(diagnostic.render_plain(Language::En), expected);
-        assert!(diagnostic.render_fancy(Language::En, 80).contains("unknown field"));
+        assert!(diagnostic.render_fancy(Language::En).contains("unknown field"));
     }
 
     #[test]
@@ -207,6 +207,6 @@ mod tests {
         let source: Arc<str> = "리".into();
         assert_eq!(Diagnostic::new("a", &source, 1..2, "x").column, 1);
         assert_eq!(Diagnostic::new("a", &source, 99..100, "x").column, 2);
-        assert!(Diagnostic::of_file("a", "x").render_fancy(Language::Ko, 80).contains("a: x"));
+        assert!(Diagnostic::of_file("a", "x").render_fancy(Language::Ko).contains("a: x"));
     }
 }

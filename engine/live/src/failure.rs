@@ -79,7 +79,7 @@ impl Failure {
         }
         for diagnostic in &self.diagnostics {
             screen.print_error(if screen.color_errors {
-                diagnostic.render_fancy(screen.language, screen.width)
+                diagnostic.render_fancy(screen.language)
             } else {
                 diagnostic.render_plain(screen.language)
             });

@@ -4,13 +4,19 @@ pub use textwrap::core::display_width as columns;
 use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 
 /// A non-breaking space. It is printed as an ordinary space.
-pub(crate) const NO_BREAK: &str = "\u{a0}";
+pub const NO_BREAK: &str = "\u{a0}";
 
-/// Programs whose command lines are kept on one line when text is wrapped.
-const PROGRAMS: [&str; 3] = ["labkit ", "kubectl ", "etcdctl "];
+/// The words with which a command begins in a message. `.` is the shell's command that reads a file.
+const PROGRAMS: [&str; 6] = ["labkit", "kubectl", "etcdctl", "export", "cd", "."];
 
-/// Wraps paragraphs at blanks to lines of at most `width` columns, including `indent`. Lines that begin with a blank
-/// are code and stay as they are.
+/// The words with which an English sentence continues after a command.
+const AFTER_COMMAND: [&str; 21] = [
+    "and", "are", "as", "at", "for", "from", "if", "in", "is", "lists", "not", "on", "or", "shows", "that",
+    "the", "to", "was", "when", "which", "with",
+];
+
+/// Wraps paragraphs at blanks to lines of `width` columns, including `indent`. Lines that begin with a blank are code and
+/// stay as they are. Commands and paths are never wrapped, even if they are wider, so that they can be copied.
 pub fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
     let room = width.saturating_sub(columns(indent)).max(10);
     let mut lines = Vec::new();
@@ -22,55 +28,53 @@ pub fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
         let hanging = if line.starts_with("- ") { "  " } else { "" };
         let options = Options::new(room)
             .subsequent_indent(hanging)
+            .break_words(false)
             .word_separator(WordSeparator::AsciiSpace)
             .word_splitter(WordSplitter::NoHyphenation)
             .wrap_algorithm(WrapAlgorithm::FirstFit);
-        let line = join_commands(line, room - hanging.len());
-        lines.extend(textwrap::wrap(&line, options).into_iter().map(String::from));
+        lines.extend(textwrap::wrap(&protect_commands(line), options).into_iter().map(String::from));
     }
     let indented =
         |line: String| if line.is_empty() { line } else { format!("{indent}{line}").replace(NO_BREAK, " ") };
     lines.into_iter().map(indented).collect()
 }
 
-/// Makes the blanks of commands non-breaking, so that they can be copied. A command follows a colon or is in
-/// backticks, and must fit into `room`.
-fn join_commands(line: &str, room: usize) -> String {
-    let (mut joined, mut rest) = (String::new(), line);
-    while !rest.is_empty() {
-        // The shell's `. FILE` is one word.
-        let from = if rest.starts_with(". ") { 2 } else { 0 };
-        let word_end = rest[from..].find(' ').map_or(rest.len(), |end| from + end);
-        let command_end =
-            command_end(rest, joined.ends_with(": ")).filter(|end| columns(&rest[..*end]) <= room);
-        let (word, after) = rest.split_at(command_end.unwrap_or(word_end));
-        rest = after.trim_start_matches(' ');
-        joined += &word.replace(' ', NO_BREAK);
-        joined += &after[..after.len() - rest.len()];
+/// Replaces the blanks in commands, in paths and between backticks with [`NO_BREAK`].
+pub fn protect_commands(text: &str) -> String {
+    let (mut protected, mut rest, mut in_command) = (String::new(), text, false);
+    loop {
+        let (word, after) = rest.split_at(word_length(rest, if in_command { "`'\"" } else { "`" }));
+        protected += &word.replace(' ', NO_BREAK);
+        let Some(after) = after.strip_prefix(' ') else { return protected };
+        let (word, next) = (without_style(word), after.split(' ').next().unwrap_or_default());
+        // Korean attaches the next part of the sentence to the last word of a command.
+        let is_last = word.ends_with(['.', ',', ';', ':', ')']) || !word.ends_with(|c: char| c.is_ascii());
+        let is_argument =
+            next.starts_with(|c: char| c.is_ascii() && c != '(') && !AFTER_COMMAND.contains(&next);
+        in_command =
+            (PROGRAMS.contains(&word.trim_start_matches('(')) || in_command && !is_last) && is_argument;
+        let in_path = word.contains('/') && !is_last && next.find('/').is_some_and(|at| at > 0);
+        protected += if in_command || in_path { NO_BREAK } else { " " };
+        rest = after;
     }
-    joined
 }
 
-/// Returns the end of the command that the text begins with: at the first blank after the closing backtick, or after a
-/// punctuation mark that is not in quotes.
-fn command_end(text: &str, is_after_colon: bool) -> Option<usize> {
-    let marked = text.strip_prefix('`').and_then(|inner| inner.find('`'));
-    if marked.is_none() && !(is_after_colon && PROGRAMS.iter().any(|program| text.starts_with(program))) {
-        return None;
-    }
-    let (mut is_quoted, mut last) = (false, ' ');
-    for (at, c) in text.char_indices() {
-        let is_end = match marked {
-            Some(marked) => at > marked + 1,
-            None => !is_quoted && matches!(last, '.' | ',' | ';' | ':' | ')'),
-        };
-        if c == ' ' && is_end {
-            return Some(at);
+/// Returns the length of the text up to the first blank that is not between a pair of `quotes`.
+fn word_length(text: &str, quotes: &str) -> usize {
+    let mut at = 0;
+    while let Some(c) = text[at..].chars().next().filter(|c| *c != ' ') {
+        let is_apostrophe = c == '\'' && text[..at].ends_with(char::is_alphanumeric);
+        at += c.len_utf8();
+        if quotes.contains(c) && !is_apostrophe {
+            at += text[at..].find(c).map_or(0, |end| end + 1);
         }
-        is_quoted ^= c == '"';
-        last = c;
     }
-    Some(text.len())
+    at
+}
+
+/// Removes the escape sequence that begins a coloured word.
+fn without_style(word: &str) -> &str {
+    word.strip_prefix('\u{1b}').and_then(|rest| rest.split_once('m')).map_or(word, |(_, word)| word)
 }
 
 /// Pads a text with blanks to `width` columns.
@@ -143,16 +147,35 @@ mod tests {
         let expected = "> one two\n> three four\n>   $ a line of code that is longer than the rest\n";
         assert_eq!(wrap(text, 14, "> "), expected);
         assert_eq!(wrap("- one two three", 9, ""), "- one two\n  three\n");
-        assert_eq!(wrap("one abcdefghijklmnop two", 10, ""), "one\nabcdefghij\nklmnop two\n");
-        assert_eq!(wrap("가나다라마바사", 10, ""), "가나다라마\n바사\n");
-        assert_eq!(wrap("type this: . /lab/env here", 13, ""), "type this:\n. /lab/env\nhere\n");
-        assert_eq!(
-            wrap("Type this: labkit fault partition \"a | b, c\". Then look again.", 36, ""),
-            "Type this:\nlabkit fault partition \"a | b, c\".\nThen look again.\n"
-        );
-        assert_eq!(wrap("Type `labkit up` now", 12, ""), "Type\n`labkit up`\nnow\n");
         assert_eq!(wrap("one two 0/2\u{a0}not\u{a0}yet", 14, ""), "one two\n0/2 not yet\n");
         assert_eq!(wrap("\u{1b}[1mone\u{1b}[0m two", 10, ""), "\u{1b}[1mone\u{1b}[0m two\n");
+    }
+
+    /// Checks that the parts of a text in brackets stay on one line at any width, and that all other blanks can break.
+    #[track_caller]
+    fn check_unbroken(marked: &str) {
+        let text = marked.replace(['«', '»'], "");
+        let parts = marked.split(['«', '»']).enumerate();
+        let expected: String = parts
+            .map(|(index, part)| part.replace(' ', if index % 2 == 0 { " " } else { NO_BREAK }))
+            .collect();
+        assert_eq!(protect_commands(&text), expected);
+        let wrapped = wrap(&text, 10, "");
+        assert!(marked.split(['«', '»']).skip(1).step_by(2).all(|part| wrapped.contains(part)), "{wrapped}");
+    }
+
+    #[test]
+    fn commands_and_paths_are_never_wrapped() {
+        check_unbroken("run «labkit stop --lab a-node-dies» to stop it, or «labkit status». Then look again");
+        check_unbroken("Type this: «labkit fault partition \"a | b, c\"». Then look");
+        check_unbroken("try «kubectl get pods -l 'app in (a, b)'» and «`crictl ps | grep web`» next");
+        check_unbroken("type «. '/home/a b/lab/env'», or «export XDG_STATE_HOME=DIR»; then retry");
+        check_unbroken("cannot read «/mnt/c/Users/First Last/My Labs/a-lab/lab.yaml»: no such file");
+        check_unbroken("먼저 «labkit reset --task 2»를 실행한 뒤 «labkit submit --out DIR» 명령을 쓰세요");
+        check_unbroken(
+            "use kubectl and etcdctl with the lab's \"long quoted title\" («labkit start LAB») now",
+        );
+        check_unbroken("\u{1b}[2m«labkit check --json» shows it\u{1b}[0m");
     }
 
     #[test]

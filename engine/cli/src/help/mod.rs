@@ -1,11 +1,10 @@
 //! Builds the help: the texts of `arguments` with examples, grouped commands and a Korean translation.
 
 use std::ffi::OsString;
-use std::io::Write;
 
 use clap::{Arg, ArgAction, ColorChoice, Command, CommandFactory, FromArgMatches};
 use labkit_lab::{Language, text};
-use labkit_live::layout::{pad, wrap};
+use labkit_live::layout::{NO_BREAK, pad, protect_commands, wrap};
 use labkit_live::{Exit, Failure, Screen};
 
 use crate::arguments::Arguments;
@@ -189,21 +188,43 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
         failure.report(&screen);
         failure.exit
     })?;
-    let matches = command(&screen).try_get_matches_from(arguments);
-    let parsed = matches.and_then(|matches| Arguments::from_arg_matches(&matches));
-    let arguments = parsed.map_err(|error| {
-        let in_korean = match screen.language {
-            Language::Ko => korean_errors::report(&error, &screen),
-            Language::En => None,
-        };
-        // A closed stdout or stderr is not an error here.
-        let _ = match in_korean {
-            Some(report) => write!(std::io::stderr(), "{report}"),
-            None => error.print(),
-        };
-        if error.exit_code() == 0 { Exit::Passed } else { Exit::Usage }
-    })?;
-    Ok((arguments, screen))
+    let parse = |command: Command| Arguments::from_arg_matches(&command.try_get_matches_from(&arguments)?);
+    // Only help and errors are wrapped, so a valid command line does not wait for that preparation.
+    match parse(command(&screen)).or_else(|_| parse(with_protected_commands(command(&screen)))) {
+        Ok(arguments) => Ok((arguments, screen)),
+        Err(error) => Err(print_help_or_error(&screen, &error)),
+    }
+}
+
+/// Keeps clap from wrapping the examples, and the commands in the descriptions.
+fn with_protected_commands(mut command: Command) -> Command {
+    if let Some(text) = command.get_long_about().map(ToString::to_string) {
+        command = command.long_about(protect_commands(&text));
+    }
+    if let Some(examples) = command.get_after_help().map(ToString::to_string) {
+        command = command.after_help(examples.replace(' ', NO_BREAK));
+    }
+    let protect = |argument: Arg| match argument.get_help().map(ToString::to_string) {
+        Some(text) => argument.help(protect_commands(&text)),
+        None => argument,
+    };
+    command.mut_args(protect).mut_subcommands(with_protected_commands)
+}
+
+fn print_help_or_error(screen: &Screen, error: &clap::Error) -> Exit {
+    let in_korean = match screen.language {
+        Language::Ko => korean_errors::report(error, screen),
+        Language::En => None,
+    };
+    let has_color = if error.use_stderr() { screen.color_errors } else { screen.color };
+    let text = if has_color { error.render().ansi().to_string() } else { error.render().to_string() };
+    let text = in_korean.unwrap_or(text).replace(NO_BREAK, " ");
+    if error.use_stderr() {
+        screen.print_error(text.trim_end());
+        return Exit::Usage;
+    }
+    terminal::print_raw(&text);
+    Exit::Passed
 }
 
 /// Translates the flags and variables of `labkit etcd` into flags that clap knows.

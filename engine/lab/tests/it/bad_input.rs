@@ -97,7 +97,7 @@ fn check_bytes(bytes: impl Into<Vec<u8>>, expected: &str) {
     let problems = problems_with("lab.yaml", bytes.into());
     let messages: Vec<&str> = problems.iter().map(|problem| problem.message.en.as_str()).collect();
     assert!(messages.iter().any(|message| message.contains(expected)), "{messages:?}");
-    problems.iter().for_each(|problem| drop(problem.render_fancy(Language::Ko, 100)));
+    problems.iter().for_each(|problem| drop(problem.render_fancy(Language::Ko)));
 }
 
 #[test]
