@@ -19,7 +19,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 
 use crate::arguments::LabSelector;
 use crate::progress_bar::Progress;
-use crate::state::{LabState, State, with_socket_path};
+use crate::state::{LAB_VARIABLE, LabState, State, with_socket_path};
 use crate::suspended;
 use crate::terminal::variable;
 use crate::unfinished::{describe_end, unfinished};
@@ -39,7 +39,7 @@ impl<'a> Connection<'a> {
         Connection { screen, lab: select_lab(selector) }
     }
 
-    /// Connects to a lab, or to the cluster of `labkit up`.
+    /// Connects like [`select_cluster`].
     pub fn to_cluster(screen: &'a Screen, selector: &LabSelector) -> Connection<'a> {
         Connection { screen, lab: select_cluster(selector) }
     }
@@ -141,15 +141,22 @@ pub fn block_on<T>(work: impl Future<Output = Result<T, Failure>>) -> Result<T, 
     runtime.map_err(|error| Failure::failed(format!("cannot start the event loop: {error}")))?.block_on(work)
 }
 
-/// Selects the cluster of `labkit up` if this terminal has its variables, else a lab.
+/// Selects the lab for a command that needs no tasks. Fails if the lab cannot respond.
 pub fn select_cluster(selector: &LabSelector) -> Result<LabState, Failure> {
-    match std::env::var_os(UP_FOLDER)
-        .map(PathBuf::from)
-        .filter(|folder| selector.name.is_none() && folder.exists())
-    {
-        Some(dir) => Ok(LabState { name: "up".to_owned(), dir }),
-        None => select_lab(selector),
-    }
+    let lab = find_cluster(selector)?;
+    suspended::refuse(&lab)?;
+    Ok(lab)
+}
+
+/// Finds the cluster of `labkit up` if this terminal has its variables, else a lab.
+pub fn find_cluster(selector: &LabSelector) -> Result<LabState, Failure> {
+    terminals_cluster().filter(|_| selector.name.is_none()).map_or_else(|| find_lab(selector), Ok)
+}
+
+/// Returns the running cluster of `labkit up` whose variables this terminal has.
+pub fn terminals_cluster() -> Option<LabState> {
+    let dir = PathBuf::from(variable(UP_FOLDER)?);
+    Some(LabState { name: dir.file_name()?.to_str()?.to_owned(), dir }).filter(LabState::is_running)
 }
 
 /// Selects the lab that a command is for. Fails if the lab cannot respond.
@@ -161,20 +168,25 @@ pub fn select_lab(selector: &LabSelector) -> Result<LabState, Failure> {
 
 /// Finds the lab that a command is for: the named one, else the lab of this terminal (`LABKIT_LAB`, set by the lab's
 /// env file), else the only running lab. If the terminal's lab has ended, no other lab is selected: a second `labkit
-/// stop` must not stop a different lab.
-pub fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
+/// stop` must not stop a different lab. Clusters of `labkit up` count only if no other lab is running.
+fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
     let state = State::open()?;
-    let (wanted, own) = (selector.name.as_deref(), variable("LABKIT_LAB"));
+    let (wanted, own) = (selector.name.as_deref(), variable(LAB_VARIABLE));
     let mut running = state.running();
     if let Some(index) = running.iter().position(|lab| Some(lab.name.as_str()) == wanted.or(own.as_deref())) {
         return Ok(running.swap_remove(index));
     }
-    match (wanted, own, running.as_slice()) {
-        (Some(wanted), ..) => Err(not_running(wanted, &running)),
-        (None, _, []) => Err(no_lab_running(&state)),
-        (None, Some(own), _) => Err(terminals_lab_not_running(&own, &running)),
-        (None, None, [_]) => Ok(running.remove(0)),
-        (None, None, _) => Err(several_running(&running)),
+    if let Some(wanted) = wanted {
+        return Err(not_running(wanted, &running));
+    }
+    if !running.iter().all(LabState::is_of_up) {
+        running.retain(|lab| !lab.is_of_up());
+    }
+    match (own, running.as_slice()) {
+        (_, []) => Err(no_lab_running(&state)),
+        (Some(own), _) => Err(terminals_lab_not_running(&own, &running)),
+        (None, [_]) => Ok(running.remove(0)),
+        (None, _) => Err(several_running(&running)),
     }
 }
 

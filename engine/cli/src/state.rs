@@ -15,6 +15,9 @@ use labkit_live::Failure;
 
 use crate::files::{cannot_create, cannot_write};
 
+/// The variable that names the lab of a terminal.
+pub const LAB_VARIABLE: &str = "LABKIT_LAB";
+
 #[derive(Debug, Clone)]
 pub struct State {
     root: PathBuf,
@@ -23,7 +26,15 @@ pub struct State {
 impl State {
     /// Finds or creates the state folder. Only its owner has access.
     pub fn open() -> Result<State, Failure> {
-        let root = root()?;
+        State::open_at(root()?)
+    }
+
+    /// Opens the state folder of a user without a home folder.
+    pub fn open_temporary() -> Result<State, Failure> {
+        State::open_at(temporary_root()?)
+    }
+
+    fn open_at(root: PathBuf) -> Result<State, Failure> {
         let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&root);
         made.map_err(|error| {
             cannot_create(&root, &error).next(text!(
@@ -49,6 +60,20 @@ impl State {
     /// Returns the folder of a lab, which need not be running.
     pub fn lab(&self, name: &str) -> LabState {
         LabState { name: name.to_owned(), dir: self.root.join(name) }
+    }
+
+    /// Locks the first free name for a cluster of `labkit up`: `up`, `up-2`, and so on.
+    pub fn claim_for_up(&self) -> Result<RunLock, Failure> {
+        let mut number = 1;
+        loop {
+            let lab = self.lab(&if number == 1 { "up".to_owned() } else { format!("up-{number}") });
+            if !lab.is_running()
+                && let Some(lock) = lab.claim().map_err(|error| cannot_write(&lab.dir, &error))?
+            {
+                return Ok(lock);
+            }
+            number += 1;
+        }
     }
 
     /// Returns the running labs, sorted by name. Deletes the files of crashed ones.
@@ -111,6 +136,10 @@ fn root() -> Result<PathBuf, Failure> {
     if let Some(home) = folder("HOME").filter(|home| home.is_dir()) {
         return Ok(home.join(".local/state/labkit"));
     }
+    temporary_root()
+}
+
+fn temporary_root() -> Result<PathBuf, Failure> {
     let temporary = std::env::temp_dir();
     if temporary.is_dir() {
         return Ok(temporary.join(format!("labkit-{}", nix::unistd::geteuid())));
@@ -136,7 +165,18 @@ pub struct RunLock {
     lab: LabState,
 }
 
+impl RunLock {
+    pub fn lab(&self) -> &LabState {
+        &self.lab
+    }
+}
+
 impl LabState {
+    /// Whether the name is one that [`State::claim_for_up`] gives.
+    pub fn is_of_up(&self) -> bool {
+        self.name == "up" || self.name.strip_prefix("up-").is_some_and(|number| number.parse::<u32>().is_ok())
+    }
+
     pub fn kubeconfig(&self) -> PathBuf {
         self.dir.join("kubeconfig")
     }

@@ -117,6 +117,17 @@ pub struct ApiServerSpec {
     pub certificate_names: Vec<String>,
 }
 
+impl ApiServerSpec {
+    /// Whether every authenticated request is authorized. Only a webhook can deny a request before `AlwaysAllow` is asked.
+    pub fn allows_everything(&self) -> bool {
+        use labkit_apiserver::AuthorizationMode::{AlwaysAllow, Webhook};
+        labkit_apiserver::Flags::parse(&self.flags).is_ok_and(|flags| {
+            let modes = flags.access.authorization_modes.into_iter();
+            modes.take_while(|mode| *mode != Webhook).any(|mode| mode == AlwaysAllow)
+        })
+    }
+}
+
 /// `controllerManager: {flags: {node-monitor-grace-period: 40s}}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]

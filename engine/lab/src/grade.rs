@@ -314,6 +314,8 @@ fn unreached_task(task: &Task) -> TaskReport {
 
 /// Runs the setup steps. A step that fails is reported as a bug of the lab.
 pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
+    // The recorder needs the bodies of external requests, and so do checks, which ignore dry runs.
+    run.cluster.world().trace().keep_bodies();
     run.begin_task();
     if lab.tasks.iter().flat_map(|task| &task.checks).any(Check::reads_events) {
         run.keep_events();

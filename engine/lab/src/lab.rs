@@ -154,6 +154,11 @@ fn hints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Hint>, D::Err
 }
 
 impl Lab {
+    /// False only for [`crate::LabFolder::without_tasks`], because a lab file needs at least one task.
+    pub fn has_tasks(&self) -> bool {
+        !self.tasks.is_empty()
+    }
+
     pub fn task(&self, id: &str) -> Option<&Task> {
         self.tasks.iter().find(|task| task.id == id)
     }

@@ -4,7 +4,6 @@
 //!   on a [`Screen`].
 //! - [`protocol`]: the requests and replies.
 //! - [`LiveLab`]: executes the requests. Its [`Host`] stores the journal and the points, and measures real time.
-//!   [`inspection`]: the requests that need only a cluster.
 //! - [`journal`]: the format of saved work. [`readme`]: a lab's page as plain text.
 //! - [`layout`]: wrapping, columns and durations. [`Failure`]: errors and exit codes.
 //!
@@ -14,7 +13,6 @@
 pub mod commands;
 mod failure;
 mod host;
-pub mod inspection;
 pub mod journal;
 mod lab;
 pub mod layout;

@@ -145,8 +145,7 @@ pub enum Command {
     /// Run a command on a node of the cluster, or open a shell there.
     ///
     /// Works like SSH: you can run `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`, and the
-    /// usual file utilities. Exits with the exit code of the command. Available in a lab, or with `labkit up` in a
-    /// terminal where the cluster's environment variables are set.
+    /// usual file utilities. Exits with the exit code of the command.
     Node(NodeArguments),
     /// Run labkit's built-in kubectl.
     ///
@@ -169,8 +168,7 @@ pub enum Command {
     /// Check or renew the control plane certificates.
     ///
     /// Runs `kubeadm certs` on the control plane nodes, in the same way as `labkit node`. Available in a lab that has
-    /// control plane nodes, or with `labkit up --control-plane` in a terminal where the cluster's environment variables
-    /// are set.
+    /// control plane nodes, or with `labkit up --control-plane`.
     Certs(CertsArguments),
     /// Show the components, their addresses and your points.
     Status(LiveArguments),
@@ -199,11 +197,12 @@ pub enum Command {
     /// Stops the control plane and removes its files. Your work is saved. Run `labkit start LAB --continue` to resume
     /// it, or `labkit start LAB` to start over.
     Stop(StopArguments),
-    /// Run a standalone cluster in the foreground, without a lab.
+    /// Run a cluster without tasks in the foreground.
     ///
     /// Use this for your own experiments or for test suites that need an API server. Accepts a subset of the
-    /// kube-apiserver flags, and prints a shell command that points kubectl at the cluster. Press Ctrl-C to stop the
-    /// cluster and remove its files.
+    /// kube-apiserver flags. In another terminal, run `labkit shell up` to work with the cluster. Commands such as
+    /// `labkit fault`, `labkit clock` and `labkit timeline` work as in a lab. Press Ctrl-C or run `labkit stop` to stop
+    /// the cluster and remove its files.
     Up(UpArguments),
     /// Grade a submission in virtual time.
     ///

@@ -10,7 +10,7 @@ use crate::arguments::{FaultArguments, FaultVerb};
 use crate::control::{Connection, block_on};
 
 pub fn run(screen: &Screen, arguments: &FaultArguments) -> Outcome {
-    let lab = Connection::to_lab(screen, &arguments.selector);
+    let lab = Connection::to_cluster(screen, &arguments.selector);
     match &arguments.verb {
         Some(verb) => block_on(fault::run(screen, &lab, request(verb)?)),
         None => block_on(fault::list(screen, &lab)),

@@ -26,7 +26,7 @@ struct StudentProgress {
 impl StudentProgress {
     fn of(course: &course::OpenCourse) -> Result<StudentProgress, Failure> {
         let state = State::open()?;
-        let running = state.running().into_iter().map(|lab| lab.name).collect();
+        let running = state.running().into_iter().filter(|lab| !lab.is_of_up()).map(|lab| lab.name).collect();
         Ok(StudentProgress {
             best: progress::best_scores(&state, &course.key()),
             running,

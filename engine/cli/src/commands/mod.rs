@@ -40,6 +40,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
     let global = &arguments.global;
     let Some(command) = arguments.command else { return home::run(screen, global) };
     let lab = |selector: &_| Connection::to_lab(screen, selector);
+    let cluster = |selector: &_| Connection::to_cluster(screen, selector);
     match command {
         Command::Tour(arguments) => tour::run(screen, &arguments),
         Command::Start(arguments) => start::run(screen, global, &arguments),
@@ -57,20 +58,20 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         }
         Command::Fault(arguments) => fault::run(screen, &arguments),
         Command::Clock(arguments) => {
-            block_on(clock::run(screen, &lab(&arguments.selector), arguments.by.as_deref()))
+            block_on(clock::run(screen, &cluster(&arguments.selector), arguments.by.as_deref()))
         }
-        Command::Pause(arguments) => block_on(clock::pause(screen, &lab(&arguments.selector))),
+        Command::Pause(arguments) => block_on(clock::pause(screen, &cluster(&arguments.selector))),
         Command::Step(arguments) => {
-            block_on(clock::step(screen, &lab(&arguments.selector), arguments.by.as_deref()))
+            block_on(clock::step(screen, &cluster(&arguments.selector), arguments.by.as_deref()))
         }
-        Command::Resume(arguments) => block_on(clock::resume(screen, &lab(&arguments.selector))),
+        Command::Resume(arguments) => block_on(clock::resume(screen, &cluster(&arguments.selector))),
         Command::Raft(arguments) => {
             let verb = arguments.verb.map(|verb| match verb {
                 RaftVerb::Hold => Raft::Hold,
                 RaftVerb::Deliver { count } => Raft::Deliver(count),
                 RaftVerb::Release => Raft::Release,
             });
-            block_on(raft::run(screen, &lab(&arguments.selector), verb))
+            block_on(raft::run(screen, &cluster(&arguments.selector), verb))
         }
         Command::Explain(arguments) => block_on(run_explain(screen, arguments)),
         Command::Timeline(arguments) => timeline::run(screen, &arguments),
@@ -82,7 +83,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Etcdctl { arguments } => etcdctl::run(&arguments),
         Command::Certs(arguments) => certs::run(screen, &arguments),
         Command::Status(arguments) => {
-            block_on(status::run(screen, &lab(&arguments.selector), progress::best_scores_in_course_of))
+            block_on(status::run(screen, &cluster(&arguments.selector), progress::best_scores_in_course_of))
         }
         Command::Record(arguments) => record::run(screen, global, &arguments),
         Command::Submit(arguments) => submit::run(screen, &arguments),

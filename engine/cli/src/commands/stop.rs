@@ -10,7 +10,7 @@ use nix::unistd::Pid;
 use serde_json::json;
 
 use crate::arguments::StopArguments;
-use crate::control::{ask, find_lab};
+use crate::control::{ask, find_cluster};
 use crate::journal::Journals;
 use crate::state::{LabState, State};
 use crate::unfinished::describe_progress;
@@ -19,7 +19,8 @@ use crate::unfinished::describe_progress;
 const END_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
-    let labs = if arguments.all { State::open()?.running() } else { vec![find_lab(&arguments.selector)?] };
+    let labs =
+        if arguments.all { State::open()?.running() } else { vec![find_cluster(&arguments.selector)?] };
     for lab in &labs {
         end(screen, lab, arguments.force)?;
     }

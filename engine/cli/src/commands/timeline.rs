@@ -12,7 +12,7 @@ pub fn run(screen: &Screen, arguments: &TimelineArguments) -> Outcome {
     let shows_last_run =
         arguments.last || (arguments.selector.name.is_none() && State::open()?.running().is_empty());
     let lab: &dyn Client =
-        if shows_last_run { &LastRun } else { &Connection::to_lab(screen, &arguments.selector) };
+        if shows_last_run { &LastRun } else { &Connection::to_cluster(screen, &arguments.selector) };
     let object = arguments.object.as_deref();
     if let Some(revision) = arguments.at {
         return block_on(timeline::at(screen, lab, revision, object));

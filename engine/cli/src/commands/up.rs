@@ -1,4 +1,4 @@
-//! `labkit up`: runs a cluster without a lab in this terminal.
+//! `labkit up`: runs a lab without tasks in this terminal, on a cluster that the flags describe.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -16,20 +16,18 @@ use labkit_cluster::{
 };
 use labkit_lab::kubeadm::{self, Kubeadm};
 use labkit_lab::text;
-use labkit_live::commands::status::{UP_FOLDER, node_port_line, print_env};
+use labkit_live::commands::status::{print_env, public_variables};
 use labkit_live::layout::millis;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::{Pace, World};
 use serde_json::json;
-use tempfile::TempDir;
 
 use crate::arguments::UpArguments;
-use crate::daemon::{ShutdownSignals, components, listen};
-use crate::files::{cannot_create, cannot_read};
-use crate::node_session;
+use crate::daemon::{ShutdownSignals, components, serve_without_tasks};
+use crate::files::cannot_read;
 use crate::open_files;
 use crate::progress_bar::Progress;
-use crate::state::LabState;
+use crate::state::{LabState, State};
 
 /// Timeout for starting a control plane on an external etcd.
 const EXTERNAL_BOOT_MAX: Duration = Duration::from_secs(10);
@@ -51,7 +49,11 @@ pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
     open_files::raise_limit_or_advise(screen);
     // Private keys are derived from the seed, so it must not be predictable.
     let seed = RandomState::new().hash_one(std::process::id());
-    labkit_sim::run(Pace::Wall, seed, |world| live(screen, world, spec, options, arguments.storage))
+    // Test suites also start clusters where the home folder is read-only.
+    let claim = |state: State| state.claim_for_up();
+    let running = State::open().and_then(claim).or_else(|_| State::open_temporary().and_then(claim))?;
+    let place = running.lab();
+    labkit_sim::run(Pace::Wall, seed, |world| live(screen, place, world, spec, options, arguments.storage))
 }
 
 /// Reads a kubeadm file, and warns about unsupported fields.
@@ -164,11 +166,12 @@ fn read(file: &Path) -> Result<String, Failure> {
     labkit_lab::decode(&file.to_string_lossy(), &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))
 }
 
-/// Number of trace records to keep. No lab needs them, so a few minutes of a busy cluster are enough.
+/// Number of trace records to keep. No check needs them, so a few minutes of a busy cluster are enough.
 const RECORDS_KEPT: usize = 20_000;
 
 async fn live(
     screen: &Screen,
+    place: &LabState,
     world: World,
     spec: ClusterSpec,
     options: ServeOptions,
@@ -216,98 +219,50 @@ async fn live(
         booted = booted => booted?,
     };
     drop(progress);
-    let folder =
-        TempDir::with_prefix("labkit-up-").map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
-    let env = write_files(folder.path(), &served, &spec)?;
-    let place = LabState { name: "up".to_owned(), dir: folder.path().to_owned() };
-    let listener = listen(&place, None)?;
     let boot_ms = millis(world.clock().elapsed());
-    say_ready(screen, &cluster, &served, &env, boot_ms);
+    let announce = |env: &[(String, String)]| say_ready(screen, place, &cluster, &served, env, boot_ms);
     tokio::select! {
         biased;
         () = shutdown.wait() => {}
-        () = node_session::server::accept(&cluster, &listener, screen.language) => {}
-        () = report_node_ports(screen, &cluster) => {}
+        stopped = serve_without_tasks(screen, place, &cluster, &served, announce) => stopped?,
     }
     Ok(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug })
 }
 
-/// Opens the node ports, and prints a line whenever one opens or fails to. Never returns.
-async fn report_node_ports(screen: &Screen, cluster: &Cluster) {
-    let (mut changes, mut known) = (cluster.serve_node_ports(), Vec::new());
-    while changes.changed().await.is_ok() {
-        let ports = changes.borrow().clone();
-        for port in ports.iter().filter(|port| !known.contains(*port)) {
-            match port.error {
-                Some(_) => screen.warn(node_port_line(port)),
-                None => screen.print_error(node_port_line(port)),
-            }
-        }
-        known = ports;
-    }
-    std::future::pending().await
-}
-
-/// Writes the kubeconfig and the certificates, and returns the variables that refer to them.
-fn write_files(
-    folder: &Path,
-    served: &ServedEndpoints,
-    spec: &ClusterSpec,
-) -> Result<Vec<(String, String)>, Failure> {
-    let external = spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref());
-    let (ca, cert, key) = match external {
-        None => {
-            let ServedEndpoints { etcd_ca_pem, etcd_cert_pem, etcd_key_pem, .. } = served;
-            (Some(etcd_ca_pem), Some(etcd_cert_pem), Some(etcd_key_pem))
-        }
-        Some(external) => (external.ca.as_ref(), external.cert.as_ref(), external.key.as_ref()),
-    };
-    let files = [
-        ("KUBECONFIG", "kubeconfig", served.kubeconfig.as_ref()),
-        ("ETCDCTL_CACERT", "etcd/ca.crt", ca),
-        ("ETCDCTL_CERT", "etcd/client.crt", cert),
-        ("ETCDCTL_KEY", "etcd/client.key", key),
-    ];
-    let mut env = Vec::new();
-    for (variable, name, text) in files {
-        let Some(text) = text else { continue };
-        let path = folder.join(name);
-        LabState::write_private(&path, text)?;
-        env.push((variable.to_owned(), path.display().to_string()));
-    }
-    let endpoints: Vec<&str> = match external {
-        None => served.etcd_endpoints.iter().map(|(_, url)| url.as_str()).collect(),
-        Some(external) => external.endpoints.iter().map(String::as_str).collect(),
-    };
-    env.push((UP_FOLDER.to_owned(), folder.display().to_string()));
-    env.push(("ETCDCTL_API".to_owned(), "3".to_owned()));
-    env.push(("ETCDCTL_ENDPOINTS".to_owned(), endpoints.join(",")));
-    Ok(env)
-}
-
 fn say_ready(
     screen: &Screen,
+    place: &LabState,
     cluster: &Cluster,
     served: &ServedEndpoints,
     env: &[(String, String)],
     boot_ms: u64,
 ) {
-    let (url, kubeconfig) = (served.api_server_url.as_deref().unwrap_or_default(), &env[0].1);
-    let components = components(cluster, true);
+    let (name, kubeconfig) = (&place.name, place.kubeconfig().display().to_string());
+    let (url, components) = (served.api_server_url.as_deref().unwrap_or_default(), components(cluster, true));
     if screen.json {
-        let env: BTreeMap<&str, &str> =
-            env.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
-        screen.print_json(&json!({
-            "apiServer": url, "kubeconfig": kubeconfig, "components": components, "bootMs": boot_ms, "env": env,
+        let env: BTreeMap<&str, &str> = public_variables(env).collect();
+        return screen.print_json(&json!({
+            "lab": name, "apiServer": url, "kubeconfig": kubeconfig, "components": components, "bootMs": boot_ms,
+            "env": env,
         }));
-        return;
     }
     let components = components.join(", ");
     screen
         .print_prose(text!("Ready in {boot_ms} ms: {components}", "{boot_ms} ms 만에 준비됨: {components}"));
     screen.print(text!("API server: {url}", "API 서버: {url}"));
     screen.print(format!("kubeconfig: {kubeconfig}"));
+    if cluster.spec().api_server.as_ref().is_some_and(ApiServerSpec::allows_everything) {
+        let text = text!(
+            "Every authenticated user and service account may do everything (AlwaysAllow). To enforce roles, add `--authorization-mode Node,RBAC`.",
+            "인증된 사용자와 서비스 어카운트는 누구나 모든 작업을 할 수 있습니다(AlwaysAllow). 롤을 적용하려면 `--authorization-mode Node,RBAC`를 붙이세요."
+        );
+        screen.print_prose(screen.paint(Style::Yellow, text));
+    }
     screen.print("");
+    screen.print_prose(text!(
+        "In another terminal, run labkit shell {name}, or set these variables:",
+        "다른 터미널에서 labkit shell {name} 명령을 실행하거나, 다음 변수를 설정하세요:"
+    ));
     print_env(screen, env);
     let ends = text!("Press Ctrl-C to stop.", "Ctrl-C를 누르면 끝납니다.");
     screen.print(format!("\n{}", screen.paint(Style::Dim, &ends)));

@@ -21,7 +21,7 @@ use crate::state::{LabState, make_private, with_socket_path};
 const REQUEST_MAX: u64 = 1024 * 1024;
 
 /// Binds the lab's socket. After a reset it reuses the open listener.
-pub fn listen(
+pub(super) fn listen(
     place: &LabState,
     open: Option<std::os::unix::net::UnixListener>,
 ) -> Result<UnixListener, Failure> {
@@ -52,7 +52,7 @@ pub(super) async fn accept(daemon: &Arc<Daemon>, listener: &UnixListener) {
 async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
     let (read, mut write) = stream.into_split();
     let mut lines = BufReader::new(read.take(REQUEST_MAX)).lines();
-    let (session, options) = (daemon.lab.session(), &daemon.options.live);
+    let (session, options) = (daemon.lab.session(), daemon.lab.options());
     while let Ok(Some(line)) = lines.next_line().await {
         daemon.note_request();
         let request = serde_json::from_str(&line).map_err(|error| {
@@ -65,14 +65,18 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
                 "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
             ))
         });
-        let request = match request {
-            Ok(
-                request @ (Request::Reset {}
-                | Request::ResetTask { .. }
-                | Request::Restore { .. }
-                | Request::Stop {}),
-            ) => daemon.writer.save_before_end(&daemon.lab).await.map(|()| request),
-            request => request,
+        let request = request.and_then(|request| daemon.lab.permit(&request).map(|()| request));
+        let request = match (request, &daemon.writer) {
+            (
+                Ok(
+                    request @ (Request::Reset {}
+                    | Request::ResetTask { .. }
+                    | Request::Restore { .. }
+                    | Request::Stop {}),
+                ),
+                Some(writer),
+            ) => writer.save_before_end(&daemon.lab).await.map(|()| request),
+            (request, _) => request,
         };
         let stops = matches!(request, Ok(Request::Stop {}));
         let result = match request {
@@ -88,15 +92,7 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
             Ok(Request::Node(request)) => {
                 let mut input = lines.into_inner();
                 input.get_mut().set_limit(u64::MAX);
-                return node_session::server::serve(
-                    session.cluster(),
-                    Some(session),
-                    options.language,
-                    request,
-                    input,
-                    write,
-                )
-                .await;
+                return node_session::server::serve(session, options.language, request, input, write).await;
             }
             Ok(request @ Request::CheckOnChange { .. }) => tokio::select! {
                 biased;

@@ -4,7 +4,7 @@ use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use labkit_cluster::LocalNodePort;
+use labkit_cluster::{LocalNodePort, ServedEndpoints};
 use labkit_lab::{GradeOptions, LabFolder, Report, Snapshot, Submission, Text, grade};
 use labkit_live::journal::{EndReason, Journal, JournalHeader, grading_digest};
 use labkit_live::protocol::replies::HostStatus;
@@ -17,43 +17,66 @@ use crate::files::cannot_write;
 use crate::{progress, real_time};
 
 pub(super) struct MachineHost {
-    options: DaemonOptions,
-    writer: JournalWriter,
+    /// `None` for a lab without tasks.
+    work: Option<SavedWork>,
     status: HostStatus,
     node_ports: watch::Receiver<Vec<LocalNodePort>>,
-    grading_digest: u64,
     started: Instant,
+}
+
+/// Where the student's journal and points are stored.
+pub(super) struct SavedWork {
+    options: DaemonOptions,
+    writer: JournalWriter,
+    grading_digest: u64,
+}
+
+impl SavedWork {
+    pub fn new(options: DaemonOptions, writer: JournalWriter) -> SavedWork {
+        SavedWork { grading_digest: grading_digest(&options.live.lab.lab), options, writer }
+    }
 }
 
 impl MachineHost {
     pub fn new(
-        options: DaemonOptions,
-        writer: JournalWriter,
-        status: HostStatus,
+        served: &ServedEndpoints,
+        env: Vec<(String, String)>,
         node_ports: watch::Receiver<Vec<LocalNodePort>>,
+        work: Option<SavedWork>,
     ) -> MachineHost {
-        let grading_digest = grading_digest(&options.live.lab.lab);
-        MachineHost { options, writer, status, node_ports, grading_digest, started: real_time::now() }
+        let course = work.as_ref().map(|work| &work.options.course);
+        let status = HostStatus {
+            course: course.map(|course| course.title.clone()).unwrap_or_default(),
+            course_id: course.and_then(|course| course.id.clone()),
+            pid: std::process::id(),
+            api_server_url: served.api_server_url.clone(),
+            etcd_endpoints: served.etcd_endpoints.clone(),
+            node_ports: Vec::new(),
+            env,
+        };
+        MachineHost { work, status, node_ports, started: real_time::now() }
     }
 }
 
 #[async_trait]
 impl Host for MachineHost {
     async fn write_journal(&self, snapshot: Snapshot, end: Option<EndReason>) -> Result<(), Text> {
+        let Some(SavedWork { options, writer, grading_digest }) = &self.work else { return Ok(()) };
         let header = JournalHeader {
             at: real_time::date(),
-            grading_digest: self.grading_digest,
-            lab_argument: self.options.lab_argument.clone(),
-            student: self.options.live.student.clone(),
+            grading_digest: *grading_digest,
+            lab_argument: options.lab_argument.clone(),
+            student: options.live.student.clone(),
             end,
         };
-        let written = self.writer.write(Journal { header, snapshot }).await;
-        written.map_err(|error| cannot_write(&self.options.journals.file("now"), &error).message)
+        let written = writer.write(Journal { header, snapshot }).await;
+        written.map_err(|error| cannot_write(&options.journals.file("now"), &error).message)
     }
 
     fn record_score(&self, score: BestScore) -> Result<(), Text> {
-        let DaemonOptions { course, live, .. } = &self.options;
-        progress::try_record(course, live.lab.name(), score).map_err(|failure| failure.message)
+        let Some(SavedWork { options, .. }) = &self.work else { return Ok(()) };
+        progress::try_record(&options.course, options.live.lab.name(), score)
+            .map_err(|failure| failure.message)
     }
 
     fn status(&self) -> HostStatus {

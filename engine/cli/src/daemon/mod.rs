@@ -8,6 +8,7 @@ mod idle;
 mod interruptions;
 mod journal_writer;
 mod ports;
+mod without_tasks;
 
 use std::hash::{BuildHasher, RandomState};
 use std::io::Write;
@@ -19,7 +20,7 @@ use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
 use labkit_lab::{LabFolder, Query, Session, Snapshot, Text, text};
 use labkit_live::journal::{EndReason, parse_snapshot};
 use labkit_live::layout::millis;
-use labkit_live::protocol::replies::{ExamView, HostStatus};
+use labkit_live::protocol::replies::ExamView;
 use labkit_live::protocol::{ErrorReply, Reply};
 use labkit_live::{Exit, Failure, LiveLab, LiveOptions, Outcome};
 use labkit_sim::{ComponentState, Pace, World};
@@ -33,12 +34,12 @@ use crate::journal::Journals;
 use crate::progress::CourseKey;
 use crate::state::{LabState, RunLock};
 use crate::{last_run, open_files};
-use host::MachineHost;
+use host::{MachineHost, SavedWork};
 use interruptions::Clocks;
 use journal_writer::JournalWriter;
 use ports::{Ports, serve};
 
-pub use control::listen;
+pub use without_tasks::serve_without_tasks;
 
 /// What the lab's process reports to the terminal that started it, as one line of JSON.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -113,8 +114,8 @@ pub struct DaemonOptions {
 /// A running lab, shared by all requests.
 struct Daemon {
     lab: LiveLab,
-    options: DaemonOptions,
-    writer: JournalWriter,
+    /// `None` for a lab without tasks.
+    writer: Option<JournalWriter>,
     stop: Notify,
     reset: Notify,
     shared: Mutex<SharedState>,
@@ -259,31 +260,10 @@ async fn live(
         later_tasks: session.later_tasks(),
         seed_text: variants.to_string(),
     };
-    let status = HostStatus {
-        course: options.course.title.clone(),
-        course_id: options.course.id.clone(),
-        pid: ready.pid,
-        api_server_url: served.api_server_url.clone(),
-        etcd_endpoints: served.etcd_endpoints.clone(),
-        node_ports: Vec::new(),
-        env,
-    };
     let writer = JournalWriter::start(options.journals.clone());
-    let host = MachineHost::new(options.clone(), writer.clone(), status, cluster.serve_node_ports());
-    let lab = LiveLab::new(session, options.live.clone(), host);
-    let daemon = Arc::new(Daemon {
-        lab,
-        options,
-        writer: writer.clone(),
-        stop: Notify::new(),
-        reset: Notify::new(),
-        shared: Mutex::new(SharedState {
-            requests: 0,
-            last_request: Clocks::now(),
-            reset_for: None,
-            restore: None,
-        }),
-    });
+    let work = SavedWork::new(options.clone(), writer.clone());
+    let host = MachineHost::new(&served, env, cluster.serve_node_ports(), Some(work));
+    let daemon = Daemon::new(LiveLab::new(session, options.live.clone(), host), Some(writer.clone()));
     // Write a first journal, so that an interrupted lab is always found. The first request reports an error.
     let _ = daemon.lab.save(None).await;
     if announce(&ready).is_err() {
@@ -296,7 +276,7 @@ async fn live(
             Some(if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal })
         }
         suspended = interruptions::wait_for_suspension() => {
-            let mut snapshot = daemon.lab.session().snapshot(daemon.options.live.lab.digest());
+            let mut snapshot = daemon.lab.session().snapshot(options.live.lab.digest());
             snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
             daemon.shared().restore = Some(snapshot);
             return daemon.restart(listener, served, Some(interruptions::suspension_warning(suspended)));
@@ -311,7 +291,7 @@ async fn live(
     let reason = end.unwrap_or(EndReason::Stopped);
     let _ = daemon.lab.save(Some(reason)).await;
     if reason == EndReason::Stopped {
-        daemon.options.journals.archive_or_log();
+        options.journals.archive_or_log();
     }
     let history = daemon.lab.session().history().await;
     last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
@@ -381,6 +361,17 @@ impl ShutdownSignals {
 }
 
 impl Daemon {
+    fn new(lab: LiveLab, writer: Option<JournalWriter>) -> Arc<Daemon> {
+        let shared = SharedState { requests: 0, last_request: Clocks::now(), reset_for: None, restore: None };
+        Arc::new(Daemon {
+            lab,
+            writer,
+            stop: Notify::new(),
+            reset: Notify::new(),
+            shared: Mutex::new(shared),
+        })
+    }
+
     fn note_request(&self) {
         let (mut shared, now) = (self.shared(), Clocks::now());
         shared.requests += 1;

@@ -7,12 +7,13 @@ use std::path::Path;
 
 use labkit_cluster::{Cluster, ServeOptions, ServedEndpoints};
 use labkit_lab::shell_quoted;
-use labkit_live::Failure;
+use labkit_live::commands::status::UP_FOLDER;
+use labkit_live::{Failure, LiveOptions};
 use serde::{Deserialize, Serialize};
 
 use super::DaemonOptions;
 use crate::journal::Journals;
-use crate::state::LabState;
+use crate::state::{LAB_VARIABLE, LabState};
 use crate::terminal::{LAB_LANGUAGE_VARIABLE, language_of_system};
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -57,33 +58,54 @@ pub(super) async fn serve(
     let served = cluster.serve(&serve_options).await;
     let served = served.map_err(|error| Failure::failed(format!("cannot open the lab's ports: {error}")))?;
     options.journals.store_value("ports", &Ports::of(&served));
+    let env = write_files(place, &options.live, &served)?;
+    Ok((served, env))
+}
+
+/// Writes the kubeconfig, the certificates and the env file. Returns the variables that the env file exports.
+pub(super) fn write_files(
+    place: &LabState,
+    live: &LiveOptions,
+    served: &ServedEndpoints,
+) -> Result<Vec<(String, String)>, Failure> {
     let shown = |path: &Path| path.display().to_string();
     let mut env = Vec::new();
     let mut set = |name: &str, value: String| env.push((name.to_owned(), value));
-    set("LABKIT_LAB", place.name.clone());
+    set(LAB_VARIABLE, place.name.clone());
     // If the terminal already has this variable, overwrite it. Otherwise its old value would override `--lang`.
     let is_set = std::env::var_os(LAB_LANGUAGE_VARIABLE).is_some();
-    if is_set || options.live.language != language_of_system() {
-        set(LAB_LANGUAGE_VARIABLE, options.live.language.code().to_owned());
+    if is_set || live.language != language_of_system() {
+        set(LAB_LANGUAGE_VARIABLE, live.language.code().to_owned());
     }
     if let Some(kubeconfig) = &served.kubeconfig {
         LabState::write_private(&place.kubeconfig(), kubeconfig)?;
         set("KUBECONFIG", shown(&place.kubeconfig()));
     }
-    let etcd = place.etcd();
-    let files = [
-        ("ETCDCTL_CACERT", etcd.join("ca.crt"), &served.etcd_ca_pem),
-        ("ETCDCTL_CERT", etcd.join("client.crt"), &served.etcd_cert_pem),
-        ("ETCDCTL_KEY", etcd.join("client.key"), &served.etcd_key_pem),
-    ];
-    let endpoints: Vec<&str> = served.etcd_endpoints.iter().map(|(_, url)| url.as_str()).collect();
+    let (endpoints, pems) = match live.lab.lab.cluster.etcd.as_ref().and_then(|etcd| etcd.external.as_ref()) {
+        Some(external) => {
+            (external.endpoints.clone(), [&external.ca, &external.cert, &external.key].map(Option::as_ref))
+        }
+        None => (
+            served.etcd_endpoints.iter().map(|(_, url)| url.clone()).collect(),
+            [&served.etcd_ca_pem, &served.etcd_cert_pem, &served.etcd_key_pem].map(Some),
+        ),
+    };
     set("ETCDCTL_API", "3".to_owned());
     set("ETCDCTL_ENDPOINTS", endpoints.join(","));
-    for (name, path, pem) in files {
+    let files = [("ETCDCTL_CACERT", "ca.crt"), ("ETCDCTL_CERT", "client.crt"), ("ETCDCTL_KEY", "client.key")];
+    for ((name, file), pem) in files.into_iter().zip(pems) {
+        let (Some(pem), path) = (pem, place.etcd().join(file)) else { continue };
         LabState::write_private(&path, pem)?;
         set(name, shown(&path));
     }
-    let exports = env.iter().map(|(name, value)| format!("export {name}={}\n", shell_quoted(value)));
-    LabState::write_private(&place.env(), &exports.collect::<String>())?;
-    Ok((served, env))
+    let mut script = String::new();
+    if live.lab.lab.has_tasks() {
+        // The terminal may have been connected to `labkit up` before.
+        script += &format!("export {UP_FOLDER}=\n");
+    } else {
+        set(UP_FOLDER, shown(&place.dir));
+    }
+    script.extend(env.iter().map(|(name, value)| format!("export {name}={}\n", shell_quoted(value))));
+    LabState::write_private(&place.env(), &script)?;
+    Ok(env)
 }

@@ -138,8 +138,7 @@ const COMMANDS: &[(&str, &str, &str)] = &[
         "node",
         "클러스터의 노드에서 명령을 실행하거나 셸 열기.",
         "SSH로 접속한 것과 같습니다. `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`와 파일을 다루는 \
-         명령을 쓸 수 있습니다. 종료 코드는 그 명령의 종료 코드입니다. 실습에서 쓸 수 있고, `labkit up`이 출력한 변수를 \
-         설정한 터미널에서도 쓸 수 있습니다.",
+         명령을 쓸 수 있습니다. 종료 코드는 그 명령의 종료 코드입니다.",
     ),
     (
         "kubectl",
@@ -158,7 +157,7 @@ const COMMANDS: &[(&str, &str, &str)] = &[
         "certs",
         "컨트롤 플레인의 인증서를 확인하거나 갱신하기.",
         "`labkit node`처럼 컨트롤 플레인 노드에서 `kubeadm certs`를 실행합니다. 그런 노드가 있는 실습에서 쓸 수 있고, \
-         `labkit up --control-plane`이 출력한 변수를 설정한 터미널에서도 쓸 수 있습니다.",
+         `labkit up --control-plane`으로 시작한 클러스터에서도 쓸 수 있습니다.",
     ),
     ("certs check-expiration", "인증서마다 실습의 시계로 언제 만료되는지 보여 줍니다.", ""),
     (
@@ -205,9 +204,11 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ),
     (
         "up",
-        "실습 없이 이 터미널에서 클러스터 실행하기.",
+        "과제 없는 클러스터를 이 터미널에서 실행하기.",
         "자유롭게 실험하거나, API 서버가 필요한 테스트 모음을 실행할 때 씁니다. 플래그는 지원하는 범위에서 \
-         kube-apiserver와 같습니다. kubectl을 연결하는 줄을 출력합니다. Ctrl-C를 누르면 끝나고 파일도 지워집니다.",
+         kube-apiserver와 같습니다. 다른 터미널에서 `labkit shell up`으로 접속하세요. `labkit fault`, `labkit clock`, \
+         `labkit timeline` 같은 명령도 실습에서처럼 쓸 수 있습니다. Ctrl-C를 누르거나 `labkit stop`을 실행하면 끝나고 \
+         파일도 지워집니다.",
     ),
     (
         "run",

@@ -1,10 +1,11 @@
 //! Tests `labkit up`, with kubectl and with a real etcd.
 
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use crate::home::{Home, send_signal, wait_for};
-use crate::live::has;
+use crate::home::{Home, interrupt, send_signal, wait_for};
+use crate::live::{has, start};
 use crate::playground::Playground;
 use nix::sys::signal::Signal;
 
@@ -133,6 +134,11 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
         "{}",
         cluster.ready
     );
+    cluster.check("labkit fault stop scheduler && labkit status && labkit timeline", &["scheduler/0"]);
+    for refused in ["clock +1m", "pause", "timeline --at 1", "raft"] {
+        let (printed, code) = cluster.line(&format!("labkit {refused}"));
+        assert!(code == Some(2) && printed.contains("etcd"), "{refused}: {printed}");
+    }
     drop(cluster);
 
     let twice = home.run(&["up", "--config", "kubeadm.yaml", "--etcd", "3"]).exits_with(2);
@@ -242,4 +248,51 @@ fn a_pod_with_a_claim_answers_at_a_local_node_port() {
     let log = run("kubectl logs -n kube-system daemonset/kube-proxy");
     assert!(posted.contains("Request Body:\nhello"), "{posted}");
     assert!(log.contains("\"Using iptables Proxier\""), "{log}");
+}
+
+#[test]
+fn up_is_a_lab_without_tasks() {
+    let home = Home::new();
+    let mut cluster = Playground::start(&home, &["--nodes", "1"]);
+    // The only running cluster needs no variables.
+    let status = home.json(&["status"]);
+    assert_eq!(
+        (&status["lab"], &status["apiServerUrl"]),
+        (&cluster.ready["lab"], &cluster.ready["apiServer"])
+    );
+    assert!(!home.run(&["status"]).exits_with(0).out.contains("points"));
+    cluster.check("labkit fault power-off node/worker1 && labkit clock +1m", &["fault-1"]);
+    cluster.check("labkit timeline --object node/worker1", &["power", "/nodes/worker1/status"]);
+    cluster.check("labkit fault heal && labkit node worker1 -- hostname", &["worker1\n"]);
+    for (command, reason) in
+        [("check", "no tasks"), ("watch", "no tasks"), ("reset", "cannot be saved or reset")]
+    {
+        assert!(home.run(&[command]).exits_with(2).err.contains(reason), "{command}");
+    }
+
+    // A lab is preferred, except in a terminal with the variables of the cluster.
+    start(&home, "kill-the-leader");
+    assert_eq!(home.json(&["status"])["lab"], "kill-the-leader");
+    cluster.check("labkit status", &["up: "]);
+    cluster.check(". ~/.local/state/labkit/kill-the-leader/env; labkit stop", &["Stopped: kill-the-leader"]);
+
+    let second = Playground::start(&home, &["--nodes", "0"]);
+    assert_eq!(second.ready["lab"], "up-2");
+    cluster.check("labkit stop", &["Stopped: up\n"]);
+    assert!(cluster.process.wait().unwrap().success() && !home.state().join("up").exists());
+}
+
+#[test]
+fn up_says_when_everybody_may_do_everything() {
+    let home = Home::new();
+    for (mode, is_open) in [("AlwaysAllow", true), ("RBAC,AlwaysAllow", true), ("Node,RBAC", false)] {
+        let mut up = home.command(&["up", "--nodes", "0", "--authorization-mode", mode]);
+        // The cluster also starts if the state folder cannot be created.
+        up.env("XDG_STATE_HOME", home.write("a-file", "")).env("TMPDIR", home.path());
+        let mut up = up.stdout(Stdio::piped()).spawn().unwrap();
+        let lines = BufReader::new(up.stdout.as_mut().unwrap()).lines().map(Result::unwrap);
+        let banner: String = lines.take_while(|line| !line.contains("Ctrl-C")).collect();
+        assert_eq!(interrupt(&mut up), Some(0));
+        assert_eq!(banner.contains("may do everything"), is_open, "{banner}");
+    }
 }

@@ -29,7 +29,7 @@ use crate::submission::PlayedTask;
 pub(crate) use node::record_session;
 
 /// Records steps and the start and end of tasks, with their times.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Recorder {
     recording: Arc<Mutex<Recording>>,
     /// Counts the changes that a snapshot has to include.
@@ -87,12 +87,10 @@ pub(crate) struct TaskEnd {
 
 impl Recorder {
     /// Starts to record the requests and sessions of external clients.
-    pub fn start(run: &Arc<Run>, lab: &Lab) -> Recorder {
-        let recorder = Recorder { recording: Arc::default(), changes: watch::Sender::new(0) };
-        let follower = external::Follower::new(run.clone(), recorder.clone(), lab);
+    pub fn follow_clients(&self, run: &Arc<Run>, lab: &Lab) {
+        let follower = external::Follower::new(run.clone(), self.clone(), lab);
         run.component().spawn(follower.follow(run.cluster.world().trace().last_id()));
-        run.cluster.observe_sessions(Box::new(pods::PodSessions::new(run, recorder.clone())));
-        recorder
+        run.cluster.observe_sessions(Box::new(pods::PodSessions::new(run, self.clone())));
     }
 
     /// Stops the recording when the time of an exam is up.
@@ -234,7 +232,7 @@ mod tests {
 
     fn recorder(tasks: &[(&str, u64, Option<u64>)], steps: &[(u64, &str)]) -> Recorder {
         let seconds = Duration::from_secs;
-        let recorder = Recorder { recording: Arc::default(), changes: watch::Sender::new(0) };
+        let recorder = Recorder::default();
         for (id, began, end) in tasks {
             recorder.begin_task(id, (seconds(*began), 1));
             end.iter().for_each(|end| recorder.end_task(seconds(*end), true));

@@ -15,6 +15,7 @@ mod submissions;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use labkit_cluster::ClusterSpec;
 use labkit_sim::Seed;
 use serde_json::Value;
 
@@ -22,7 +23,7 @@ use crate::course::Course;
 use crate::diagnostic::Diagnostic;
 use crate::document::Part;
 use crate::files::{Files, join};
-use crate::lab::Lab;
+use crate::lab::{Lab, Metadata};
 use crate::submission::Submission;
 use crate::template::{self, Pass};
 use crate::text::{Language, Text, text};
@@ -90,6 +91,37 @@ impl LoadedCourse {
 }
 
 impl LabFolder {
+    /// A lab that is only a cluster, as `labkit up` runs it.
+    pub fn without_tasks(name: &str, cluster: ClusterSpec) -> LabFolder {
+        let lab = Lab {
+            api_version: Default::default(),
+            kind: Default::default(),
+            metadata: Metadata { name: name.to_owned(), number: None },
+            title: text!("A cluster without tasks", "과제 없는 클러스터"),
+            minutes: 0,
+            objectives: Vec::new(),
+            cluster,
+            variants: BTreeMap::new(),
+            submission: Default::default(),
+            hides_faults: false,
+            setup: Vec::new(),
+            tasks: Vec::new(),
+            exam: None,
+        };
+        LabFolder {
+            dir: PathBuf::new(),
+            lab,
+            readme: BTreeMap::new(),
+            start: Submission::new(name),
+            solution: Submission::new(name),
+            is_students_copy: false,
+            right: BTreeMap::new(),
+            wrong: BTreeMap::new(),
+            languages: Vec::new(),
+            document: Value::Null,
+        }
+    }
+
     pub fn name(&self) -> &str {
         &self.lab.metadata.name
     }

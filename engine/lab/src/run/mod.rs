@@ -82,8 +82,6 @@ impl Run {
     pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
-        // The recorder needs the bodies of external requests, and so do checks, which ignore dry runs.
-        cluster.world().trace().keep_bodies();
         let (cel_results, removed_events, state) = Default::default();
         Arc::new(Run {
             cluster,

@@ -122,15 +122,18 @@ pub struct Hints {
 }
 
 impl Session {
-    /// Runs the setup in virtual time and begins the first task.
+    /// Runs the setup in virtual time and begins the first task. A lab without tasks evaluates nothing, and does not
+    /// record its clients.
     pub fn start(lab: LabFolder, cluster: Cluster, seed: u64) -> BoxFuture<'static, Session> {
         Box::pin(async move {
             let version = lab.version();
             let (drawn, variants) = lab.draw_variants(Seed(seed));
             let run = Run::new(cluster, false, false, Duration::MAX);
-            let mut trouble = Vec::new();
-            run.cluster.world().clock().run_accelerated(run_setup(&run, &drawn, &mut trouble)).await;
-            let recorder = Recorder::start(&run, &drawn);
+            let (recorder, mut trouble) = (Recorder::default(), Vec::new());
+            if drawn.has_tasks() {
+                run.cluster.world().clock().run_accelerated(run_setup(&run, &drawn, &mut trouble)).await;
+                recorder.follow_clients(&run, &drawn);
+            }
             let state = Mutex::new(State { setup_errors: trouble, ..State::default() });
             let session = Session {
                 inner: Arc::new(Inner {
@@ -144,8 +147,10 @@ impl Session {
                     judging: Default::default(),
                 }),
             };
-            session.begin(0);
-            session.inner.run.component().spawn(session.clone().judge());
+            if session.lab().has_tasks() {
+                session.begin(0);
+                session.inner.run.component().spawn(session.clone().judge());
+            }
             session
         })
     }
@@ -164,7 +169,7 @@ impl Session {
         &self.inner.run.cluster
     }
 
-    /// The current task.
+    /// The current task. Panics if the lab has none.
     pub fn task(&self) -> &Task {
         let index = self.locked().task;
         &self.lab().tasks[index]
@@ -259,6 +264,9 @@ impl Session {
         tty: bool,
         process: ProcessSession,
     ) -> ProcessSession {
+        if !self.lab().has_tasks() {
+            return process;
+        }
         let (run, recorder) = (&self.inner.run, &self.inner.recorder);
         let terminal = tty.then(|| run.next_terminal());
         let command = NodeCommand { name, command, terminal, ..NodeCommand::default() };

@@ -31,19 +31,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus)
         "running for {elapsed} in lab time; the lab's date is {now}; process {pid}",
         "시작한 지 {elapsed}(실습 시간), 실습의 시각 {now}, 프로세스 {pid}"
     ));
-    let (points_max, points) = (status.points_max, status.points);
-    screen.print(match (&status.exam, points) {
-        (Some(exam), _) => Text::plain(super::exam::time_left(screen, exam)),
-        (None, Some(points)) => {
-            text!("{points} of {points_max} points", "{points_max}점 중 {points}점")
-        }
-        (None, None) => text!(
-            "not checked yet; the maximum is {points_max} points",
-            "아직 판정하지 않았습니다. 만점은 {points_max}점입니다"
-        ),
-    });
-    if let Some(line) = in_course(&status.lab, &best_scores(&status.host)) {
-        screen.print_prose(&line);
+    if status.points.is_some() || status.points_max > 0 {
+        print_points(screen, &status, &best_scores(&status.host));
     }
     if status.paused {
         let text = text!(
@@ -68,6 +57,21 @@ pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus)
         screen.print(screen.paint(Style::Red, text!("bug in labkit: {bug}", "labkit의 버그: {bug}")));
     }
     Ok(if status.bugs.is_empty() { Exit::Passed } else { Exit::Bug })
+}
+
+fn print_points(screen: &Screen, status: &Status, best: &BestScores) {
+    let points_max = status.points_max;
+    screen.print(match (&status.exam, status.points) {
+        (Some(exam), _) => Text::plain(super::exam::time_left(screen, exam)),
+        (None, Some(points)) => text!("{points} of {points_max} points", "{points_max}점 중 {points}점"),
+        (None, None) => text!(
+            "not checked yet; the maximum is {points_max} points",
+            "아직 판정하지 않았습니다. 만점은 {points_max}점입니다"
+        ),
+    });
+    if let Some(line) = in_course(&status.lab, best) {
+        screen.print_prose(&line);
+    }
 }
 
 pub fn node_port_line(node_port: &LocalNodePort) -> Text {
@@ -146,10 +150,15 @@ pub(super) fn print_faults(screen: &Screen, faults: &[FaultView]) {
     }
 }
 
-/// Prints `export` lines for kubectl, etcdctl and `labkit node`. Labs have an env file with further variables.
+/// Prints `export` lines for [`public_variables`].
 pub fn print_env(screen: &Screen, env: &[(String, String)]) {
-    let is_printed = |name: &str| name == UP_FOLDER || !name.starts_with("LABKIT_");
-    for (name, value) in env.iter().filter(|(name, _)| is_printed(name)) {
+    for (name, value) in public_variables(env) {
         screen.print(screen.paint(Style::Cyan, format!("  export {name}={}", shell_quoted(value))));
     }
+}
+
+/// Returns the variables for kubectl and etcdctl, and the one that selects a cluster of `labkit up`.
+pub fn public_variables(env: &[(String, String)]) -> impl Iterator<Item = (&str, &str)> {
+    let variables = env.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+    variables.filter(|(name, _)| *name == UP_FOLDER || !name.starts_with("LABKIT_"))
 }

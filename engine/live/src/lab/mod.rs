@@ -3,11 +3,13 @@
 mod checks;
 mod exam;
 mod faults;
+mod inspection;
 mod replay;
 mod reset;
 mod submit;
 mod targets;
 mod verbs;
+mod without_tasks;
 
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
@@ -79,6 +81,10 @@ impl LiveLab {
         &self.session
     }
 
+    pub fn options(&self) -> &LiveOptions {
+        &self.options
+    }
+
     /// Executes a request, and returns its result once the journal is stored. `events` receives progress and warnings.
     ///
     /// The host itself must act on `Node`, `Restore`, `Reset`, `ResetTask` and `Stop`, because they need a stream or a new world.
@@ -111,7 +117,7 @@ impl LiveLab {
     }
 
     pub fn has_unsaved_work(&self) -> bool {
-        self.state().saved != Some(self.session.snapshot_changes())
+        self.session.lab().has_tasks() && self.state().saved != Some(self.session.snapshot_changes())
     }
 
     /// Waits until the journal is out of date, for example after a request of kubectl.

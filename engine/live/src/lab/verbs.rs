@@ -7,10 +7,9 @@ use labkit_lab::steps::Raft;
 use labkit_lab::text;
 use serde_json::{Value, json};
 
-use super::{Events, LiveLab, checks, exam, faults, replay, submit};
+use super::{Events, LiveLab, checks, exam, faults, inspection, replay, submit};
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
-use crate::inspection;
 use crate::layout::millis;
 use crate::protocol::replies::{Clock, Faults, Status};
 use crate::protocol::{Reply, Request};
@@ -20,6 +19,7 @@ const PROGRESS_MESSAGES: u32 = 50;
 
 pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>) -> Result<Value, Failure> {
     let session = &live.session;
+    live.permit(&request)?;
     if matches!(request, Request::Check {} | Request::Next {} | Request::Answer { .. }) {
         for warning in replay::new_omissions(live).into_iter().chain(exam::new_disallowed_verbs(live)) {
             events(Reply::Warning(warning.for_language(live.options.language).to_owned()));
@@ -86,7 +86,7 @@ pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>
 }
 
 async fn status(live: &LiveLab) -> Status {
-    let points = checks::points(live).await;
+    let points = if live.session.lab().has_tasks() { checks::points(live).await } else { None };
     let Clock { now, elapsed_ms, paused } = clock(live);
     Status {
         lab: live.options.lab.name().to_owned(),

@@ -25,7 +25,7 @@ pub struct Status {
     pub paused: bool,
     pub components: Vec<ComponentView>,
     pub faults: Vec<FaultView>,
-    /// `None` while the lab cannot be checked, for example because its time has been paused since the start.
+    /// `None` without tasks, and while the lab cannot be checked, for example because its time has been paused since the start.
     pub points: Option<u32>,
     pub points_max: u32,
     /// Panics of components. Each is a bug in labkit.

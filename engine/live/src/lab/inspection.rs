@@ -1,4 +1,4 @@
-//! Answers the requests that only look at a cluster. A lab and `labkit up` both serve them.
+//! Answers the requests that only look at a cluster.
 
 use labkit_cluster::{Cluster, ExplainError};
 use labkit_lab::text;
@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use crate::failure::Failure;
 use crate::protocol::Request;
 
-/// Answers a request of `labkit explain` or `labkit certs`. Other requests need a lab.
-pub async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failure> {
+/// Answers a request of `labkit explain` or `labkit certs`.
+pub(super) async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failure> {
     match request {
         Request::ExplainSchedule { namespace, name } => {
             let decision = cluster.scheduler_decision(&namespace, &name);
@@ -24,7 +24,7 @@ pub async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failur
         }
         Request::RecordedRequests {} => {
             let reports = cluster.request_reports().all();
-            // Only a lab keeps bodies, and with them a report on each request of its student.
+            // Only a lab with tasks keeps bodies, and with them a report on each request of its student.
             if reports.is_empty() && !cluster.world().trace().keeps_bodies() {
                 let failure = Failure::usage(text!(
                     "labkit up records only the changes that an audit policy selects",
@@ -37,7 +37,7 @@ pub async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failur
             Ok(json!(reports))
         }
         Request::ControlPlaneNodes {} => Ok(json!(cluster.spec().control_plane_nodes())),
-        _ => Err(Failure::usage(text!("this command requires a lab", "이 명령은 실습에서만 쓸 수 있습니다"))),
+        request => Err(Failure::bug(format!("{request:?} does not inspect the cluster"))),
     }
 }
 
