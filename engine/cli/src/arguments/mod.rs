@@ -75,6 +75,10 @@ pub enum Command {
     /// ~/.kube/config is not modified. Your work is saved automatically. If the lab's process exited without `labkit
     /// stop`, the lab resumes where you left off.
     Start(StartArguments),
+    /// Show the text of the current task.
+    ///
+    /// The first task is shown with the introduction of the lab. To read another task, give its number or ID.
+    Task(TaskArguments),
     /// Check the running lab and explain any checks that fail.
     ///
     /// Run it as often as you like. For a check that fails, it prints what was expected, what was found, and where to
@@ -82,10 +86,10 @@ pub enum Command {
     Check(LiveArguments),
     /// Check continuously while you work.
     ///
-    /// Shows which checks pass and why the others fail, and reruns the checks whenever the lab changes. Keep it open in
-    /// a second terminal. Keys: n begins the next task, h gives a hint, l lists the labs, c checks now, and q quits
-    /// without stopping the lab. If the output is not a terminal, the command prints one line per change. With --json,
-    /// it prints one JSON document per line.
+    /// Shows the text of the current task, which checks pass and why the others fail, and reruns the checks whenever the
+    /// lab changes. Keep it open in a second terminal. Keys: t shows only the task, j and k scroll its text, n begins the
+    /// next task, h gives a hint, l lists the labs, c checks now, and q quits without stopping the lab. If the output is
+    /// not a terminal, the command prints one line per change. With --json, it prints one JSON document per line.
     Watch(LiveArguments),
     /// Finish the current task with its current score, and begin the next one.
     ///
@@ -341,6 +345,14 @@ pub struct PackArguments {
 
 #[derive(Debug, Args)]
 pub struct LiveArguments {
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+#[derive(Debug, Args)]
+pub struct TaskArguments {
+    /// Number or ID of the task [default: the current task].
+    pub task: Option<String>,
     #[command(flatten)]
     pub selector: LabSelector,
 }

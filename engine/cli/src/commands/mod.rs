@@ -28,7 +28,7 @@ mod up;
 mod watch;
 
 use labkit_lab::steps::Raft;
-use labkit_live::commands::{answer, check, clock, explain, hint, next, raft, status};
+use labkit_live::commands::{answer, check, clock, explain, hint, next, raft, status, task};
 use labkit_live::{Outcome, Screen};
 
 use crate::arguments::{Arguments, Command, ExplainArguments, ExplainVerb, NewCommand, RaftVerb};
@@ -44,6 +44,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
     match command {
         Command::Tour(arguments) => tour::run(screen, &arguments),
         Command::Start(arguments) => start::run(screen, global, &arguments),
+        Command::Task(arguments) => block_on(task::run(screen, &lab(&arguments.selector), arguments.task)),
         Command::Check(arguments) => block_on(check::run(screen, &lab(&arguments.selector))),
         Command::Watch(arguments) => watch::run(screen, global, &arguments),
         Command::Next(arguments) => block_on(next::run(screen, &lab(&arguments.selector))),

@@ -57,7 +57,7 @@ fn print_task(screen: &Screen, ready: &Ready) {
     }
     print_differences(screen, ready);
     screen.print_prose(text!(
-        "labkit check shows the task; labkit restore previous undoes the reset.",
-        "과제 보기: labkit check. 초기화 취소: labkit restore previous."
+        "labkit task shows the task; labkit restore previous undoes the reset.",
+        "과제 보기: labkit task. 초기화 취소: labkit restore previous."
     ));
 }

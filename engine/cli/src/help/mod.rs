@@ -20,8 +20,8 @@ const GROUPS: &[(&str, &str, &[&str])] = &[
         "Students",
         "학생",
         &[
-            "tour", "start", "check", "watch", "next", "hint", "answer", "fault", "clock", "pause", "step",
-            "resume", "raft", "timeline", "explain", "node", "kubectl", "etcdctl", "certs", "status",
+            "tour", "start", "task", "check", "watch", "next", "hint", "answer", "fault", "clock", "pause",
+            "step", "resume", "raft", "timeline", "explain", "node", "kubectl", "etcdctl", "certs", "status",
             "snapshot", "restore", "reset", "submit", "stop",
         ],
     ),
@@ -42,6 +42,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
             "labkit start kill-the-leader --continue",
         ],
     ),
+    ("task", &["labkit task", "labkit task 1"]),
     ("check", &["labkit check"]),
     ("watch", &["labkit watch", "labkit watch --json | jq .points"]),
     ("next", &["labkit next"]),

@@ -381,6 +381,8 @@ fn watch_accepts_keys() {
     };
     press("h", "There are no hints");
     press("q", "Task 1 Put it");
+    press("t", "q back");
+    press("q", "q quit");
     press("l", LAB);
     press("x", "Task 1 Put it");
     press("n", "0 of 2 points for this task");

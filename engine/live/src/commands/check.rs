@@ -268,12 +268,12 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
             Text::plain(format!("{}\n{}", screen.paint(Style::Bold, head), screen.localize(&task.text)))
         }
         Some((number, _)) if number == count => text!(
-            "Run labkit hint if you are stuck, and check again after each step. You can run labkit submit even if some checks still fail.",
-            "힌트가 필요하면 labkit hint를 실행하고, 한 단계를 마칠 때마다 다시 검사하세요. 다 끝내지 못했어도 labkit submit으로 제출물을 쓸 수 있습니다."
+            "Run labkit task to read the task again, or labkit hint if you are stuck. You can run labkit submit even if some checks still fail.",
+            "과제를 다시 읽으려면 labkit task를, 힌트가 필요하면 labkit hint를 실행하세요. 다 끝내지 못했어도 labkit submit으로 제출물을 쓸 수 있습니다."
         ),
         Some(_) => text!(
-            "Run labkit hint if you are stuck. Check again after each step, or run labkit watch to check continuously.",
-            "힌트가 필요하면 labkit hint를 실행하세요. 한 단계를 마칠 때마다 다시 검사하거나, labkit watch로 계속 검사하세요."
+            "Run labkit task to read the task again, or labkit hint if you are stuck. Check again after each step, or run labkit watch to check continuously.",
+            "과제를 다시 읽으려면 labkit task를, 힌트가 필요하면 labkit hint를 실행하세요. 한 단계를 마칠 때마다 다시 검사하거나, labkit watch로 계속 검사하세요."
         ),
     };
     screen.wrap("", text)

@@ -11,4 +11,5 @@ pub mod next;
 pub mod raft;
 pub mod status;
 pub mod submit;
+pub mod task;
 pub mod timeline;

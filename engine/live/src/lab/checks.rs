@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use labkit_lab::checks::Check;
-use labkit_lab::{CheckReport, Language, Report, Task, Text, Verdict, text};
+use labkit_lab::{CheckReport, Report, Task, Verdict, text};
 use serde_json::Value;
 
-use super::{LiveLab, exam};
+use super::{LiveLab, exam, tasks};
 use crate::failure::Failure;
 use crate::host::BestScore;
 use crate::layout::millis;
@@ -114,17 +114,10 @@ pub(super) async fn points(live: &LiveLab) -> Option<u32> {
 }
 
 fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -> TaskView {
-    let text = |language: Language| {
-        live.options
-            .lab
-            .readme
-            .get(&language)
-            .map(|page| live.session.fill_in_variants(&readme::task(page, &task.id)))
-    };
     TaskView {
         id: task.id.clone(),
         title: task.title.clone(),
-        text: Text { en: text(Language::En).unwrap_or_default(), ko: text(Language::Ko).unwrap_or_default() },
+        text: tasks::from_page(live, |page| readme::task(page, &task.id)),
         begun,
         checks: task.checks.iter().zip(checks).map(|(check, report)| check_view(check, report)).collect(),
     }

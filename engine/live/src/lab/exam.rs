@@ -27,7 +27,7 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
     let Some(exam) = live.exam() else { return Ok(()) };
     match request {
         Request::Hint {} => Err(Failure::usage(text!("an exam has no hints", "시험에는 힌트가 없습니다"))
-            .next(text!("labkit check shows the current task", "지금 과제 보기: labkit check"))),
+            .next(text!("labkit task shows the current task", "지금 과제 보기: labkit task"))),
         Request::Answer { .. } | Request::Next {} | Request::ResetTask { .. } if exam.seconds_left == 0 => {
             Err(Failure::failed(text!("the time for this exam is up", "시험 시간이 끝났습니다")).next(text!(
                 "to submit the work that you did in time, run labkit submit",

@@ -8,6 +8,7 @@ mod replay;
 mod reset;
 mod submit;
 mod targets;
+mod tasks;
 mod verbs;
 mod without_tasks;
 

@@ -2,7 +2,7 @@
 
 use labkit_lab::{Snapshot, text};
 
-use super::{LiveLab, exam};
+use super::{LiveLab, exam, tasks};
 use crate::failure::Failure;
 use crate::protocol::Request;
 
@@ -10,16 +10,7 @@ impl LiveLab {
     /// Returns the snapshot that resets a task, given by its number or its id. The default is the current task.
     pub fn snapshot_before_task(&self, wanted: Option<&str>) -> Result<Snapshot, Failure> {
         exam::permit(self, &Request::ResetTask { task: None })?;
-        let (tasks, wanted) = (&self.session.lab().tasks, wanted.unwrap_or(&self.session.task().id));
-        let by_number = || wanted.parse::<usize>().ok()?.checked_sub(1).filter(|index| *index < tasks.len());
-        let Some(index) = tasks.iter().position(|task| task.id == wanted).or_else(by_number) else {
-            let known =
-                tasks.iter().zip(1..).map(|(task, number): (_, usize)| format!("{number} ({})", task.id));
-            let known = known.collect::<Vec<_>>().join(", ");
-            let message =
-                text!("this lab has no task `{wanted}`", "이 실습에 과제 `{wanted}`은(는) 없습니다");
-            return Err(Failure::usage(message).next(text!("available: {known}", "있는 것: {known}")));
-        };
+        let index = tasks::find(self, wanted)?;
         self.session.snapshot_before_task(self.options.lab.digest(), index).ok_or_else(|| {
             let number = index + 1;
             Failure::usage(text!(

@@ -17,6 +17,7 @@ impl LiveLab {
         let failure = match request {
             Request::Check {}
             | Request::CheckOnChange { .. }
+            | Request::Task { .. }
             | Request::Hint {}
             | Request::Next {}
             | Request::Answer { .. }

@@ -50,6 +50,10 @@ pub enum Request {
     CheckOnChange {
         after: Option<u64>,
     },
+    /// Returns the text of the task with this number or id, or of the current one.
+    Task {
+        task: Option<String>,
+    },
     Hint {},
     /// Ends the current task as it is and begins the next one. The reply is that of `Check`.
     Next {},

@@ -234,6 +234,24 @@ pub struct Question {
     pub is_over: bool,
 }
 
+/// Reply to `task`.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct TaskText {
+    pub lab: String,
+    pub id: String,
+    /// The title, or the id if the task has none.
+    pub title: Text,
+    /// Number of the task, from 1.
+    pub number: usize,
+    /// Number of the current task, and of all tasks.
+    pub current: usize,
+    pub count: usize,
+    /// The text before the first task. It is empty for the other tasks.
+    pub introduction: Text,
+    pub text: Text,
+}
+
 /// Reply to `hint`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -96,8 +96,9 @@ pub fn play<T>(body: &str, snapshot: Option<&Snapshot>, work: impl AsyncFnOnce(&
         ),
         (
             "README.md",
-            tasks
-                .fold("# Tiny\n".to_owned(), |page, id| page + &format!("\n{{{{task {id}}}}}\n\nDo {id}.\n")),
+            tasks.fold("# Tiny\n\nWelcome.\n".to_owned(), |page, id| {
+                page + &format!("\n{{{{task {id}}}}}\n\nDo {id}.\n")
+            }),
         ),
         ("start/submission.yaml", format!("{head}kind: Submission\nlab: tiny\n")),
     ];

@@ -4,7 +4,7 @@ use std::sync::Mutex;
 
 use labkit_cluster::etcd::PutRequest;
 use labkit_live::Exit::{Failed, Passed, Usage};
-use labkit_live::commands::{check, clock, hint, next, status, timeline};
+use labkit_live::commands::{check, clock, hint, next, status, task, timeline};
 use labkit_live::protocol::{Reply, Request};
 use labkit_live::{BestScore, BestScores};
 
@@ -78,6 +78,21 @@ fn next_makes_the_points_of_a_task_final() {
         student.check(check::run(screen, lab), Failed, &["There 0/2 not done", "member 0/1 not yet"]).await;
         student.check(student.answer("first", "etcd1"), Passed, &[]).await;
         assert_eq!(student.send(Request::Submit {}).await["points"], 2);
+    });
+}
+
+#[test]
+fn the_text_of_a_task_can_be_read_again_without_using_a_hint() {
+    play(LAB, None, async |student| {
+        let (screen, lab) = (&student.screen, &student.lab);
+        let task = |wanted: Option<&str>| task::run(screen, lab, wanted.map(str::to_owned));
+        assert_eq!(student.check(task(None), Passed, &[]).await, "Welcome. Task 1 of 3: count Do count.");
+        student.send(Request::Next {}).await;
+        assert_eq!(student.check(task(None), Passed, &[]).await, "Task 2 of 3: put Do put.");
+        student.check(task(Some("1")), Passed, &["Do count. You are working on task 2."]).await;
+        student.check(task(Some("name")), Passed, &["Task 3 of 3"]).await;
+        student.check(task(Some("4")), Usage, &["no task `4`", "1 (count), 2 (put), 3 (name)"]).await;
+        student.check(hint::run(screen, lab), Passed, &["Hint 1, task 2 For the failed check"]).await;
     });
 }
 

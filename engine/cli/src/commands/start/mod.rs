@@ -9,7 +9,7 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::process::{Command, Stdio};
 
 use labkit_lab::{LabFolder, Text, shell_quoted, text};
-use labkit_live::commands::exam;
+use labkit_live::commands::{exam, task};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style, readme};
 
@@ -199,10 +199,13 @@ fn say_ready(screen: &Screen, lab: &LabFolder, ready: &Ready, start: &StartPoint
     let number = start.task(lab);
     if let Some(task) = lab.lab.tasks.get(number) {
         let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
-        let (number, count) = (number + 1, lab.lab.tasks.len());
-        let head = text!("Task {number} of {count}: {title}", "과제 {number}/{count}: {title}");
-        screen.print(format!("\n{}", screen.paint(Style::Bold, &head)));
-        screen.print_prose(readme::task(page, &task.id));
+        screen.print("");
+        screen.print_lines(task::page(
+            screen,
+            (number + 1, lab.lab.tasks.len()),
+            title,
+            readme::task(page, &task.id),
+        ));
     }
     let (boot_ms, components) = (ready.boot_ms, ready.components.join(", "));
     screen.print("");

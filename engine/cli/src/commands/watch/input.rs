@@ -25,6 +25,7 @@ pub(super) enum InputEvent {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Key {
+    Task,
     Next,
     Hint,
     Labs,
@@ -173,6 +174,7 @@ fn keys(bytes: &[u8]) -> Vec<Key> {
         _ => {}
     }
     let key = |c: char| match c.to_ascii_lowercase() {
+        't' | 'ㅅ' => Key::Task,
         'n' | 'ㅜ' => Key::Next,
         'h' | 'ㅗ' => Key::Hint,
         'l' | 'ㅣ' => Key::Labs,
@@ -191,7 +193,7 @@ mod tests {
 
     #[test]
     fn keys_work_with_a_korean_keyboard_layout() {
-        assert_eq!(keys(b"nhlcqkj"), keys("ㅜㅗㅣㅊㅂㅏㅓ".as_bytes()));
+        assert_eq!(keys(b"tnhlcqkj"), keys("ㅅㅜㅗㅣㅊㅂㅏㅓ".as_bytes()));
         assert_eq!(keys(b"N?"), [Key::Next, Key::Other]);
         assert_eq!(
             (keys(b"\x1b[A"), keys(b"\x1b[B"), keys(b"\x1b")),

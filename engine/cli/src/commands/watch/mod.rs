@@ -1,6 +1,7 @@
 //! `labkit watch`: checks the lab after every change and shows the results. On a terminal it also accepts keys.
 
 mod input;
+mod page;
 mod view;
 
 use std::time::Duration;
@@ -18,7 +19,7 @@ use crate::control::{ask_if_running, block_on, select_lab};
 use crate::state::LabState;
 use crate::terminal::resized;
 use input::{InputEvent, Key, TerminalInput};
-use view::{Overlay, View};
+use view::View;
 
 /// Minimum time between two checks. It keeps the delay of a change well below 200 ms.
 const PAUSE_MIN: Duration = Duration::from_millis(80);
@@ -131,6 +132,9 @@ impl Watch<'_> {
                 self.view.close_overlay();
                 (self.last_change, self.next_check) = (None, Instant::now());
             }
+            Key::Task => {
+                self.open(Ok(self.last.clone()), |screen, checked| page::task_rows(screen, &checked))
+            }
             Key::Hint => {
                 let hints: Result<Option<Hints>, Failure> = ask_if_running(self.lab, Request::Hint {}).await;
                 self.open(hints, |screen, hints| hint::page(screen, &hints));
@@ -180,7 +184,7 @@ impl Watch<'_> {
             Ok(Some(what)) => {
                 let Some(screen) = self.view.screen() else { return };
                 let rows = rows(screen, what);
-                self.view.open_overlay(Overlay::of(rows));
+                self.view.open_overlay(rows);
             }
             Ok(None) => {}
             Err(failure) => self.view.note(failure.message),

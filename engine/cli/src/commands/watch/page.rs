@@ -1,0 +1,314 @@
+//! Lays out the page of `labkit watch` for the size of the terminal: the task's text beside the checks if both fit, else
+//! below them.
+
+use labkit_lab::{Text, text};
+use labkit_live::commands::check::{self, Detail};
+use labkit_live::commands::task;
+use labkit_live::layout::{columns, pad};
+use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
+use labkit_live::{Screen, Style};
+
+/// Minimum width of the text and of the checks if they are side by side.
+const COLUMN_MIN: usize = 46;
+
+const SEPARATOR: &str = " │ ";
+
+/// The state of the page.
+pub(super) struct Page {
+    pub screen: Screen,
+    pub update: Option<CheckUpdate>,
+    pub has_keys: bool,
+    /// A text that was opened with a key. It hides the checks.
+    pub overlay: Option<Vec<String>>,
+    /// First visible row of the overlay, or of the task's text.
+    pub top: usize,
+    pub note: Option<Text>,
+    /// The task that ends if the key is pressed again.
+    pub confirms: Option<String>,
+}
+
+impl Page {
+    pub fn new(screen: Screen, has_keys: bool) -> Page {
+        Page { screen, update: None, has_keys, overlay: None, top: 0, note: None, confirms: None }
+    }
+
+    /// Returns the rows to draw. The footer is always complete.
+    pub fn rows(&mut self) -> Vec<String> {
+        let (screen, mut footer) = (&self.screen, self.footer());
+        let rows_max = screen.height.saturating_sub(1).max(4);
+        // If there is hardly any room, the empty row above the footer is omitted.
+        footer.drain(..usize::from(rows_max < footer.len() + 2));
+        let room = rows_max.saturating_sub(footer.len());
+        let mut rows = match (&self.overlay, &self.update) {
+            (Some(overlay), _) => window(screen, overlay, &mut self.top, room),
+            (None, Some(update)) => {
+                let mut rows = header(screen, update);
+                let (checked, left) = (&update.checked, room.saturating_sub(height(screen, &rows)));
+                let body = side_by_side(screen, checked, &mut self.top, left);
+                rows.extend(body.unwrap_or_else(|| stacked(screen, checked, &mut self.top, left)));
+                shortened(screen, rows, room)
+            }
+            (None, None) => return Vec::new(),
+        };
+        rows.extend(footer);
+        rows
+    }
+
+    /// Returns the current note and the available keys.
+    fn footer(&self) -> Vec<String> {
+        let screen = &self.screen;
+        let keys = match (&self.overlay, self.has_keys) {
+            (Some(_), _) => text!("q back", "q 돌아가기"),
+            (None, true) => text!(
+                "t task, n next task, h hint, l labs, c check now, q quit",
+                "t 과제, n 다음 과제, h 힌트, l 실습 목록, c 지금 검사, q 나가기"
+            ),
+            (None, false) => text!("Ctrl-C quit", "Ctrl-C 나가기"),
+        };
+        let mut rows = vec![String::new()];
+        let note = self.note.iter().flat_map(|note| screen.wrap("", note));
+        rows.extend(note.map(|row| screen.paint(Style::Yellow, &row)));
+        let keys = keys_in_rows(screen, screen.localize(keys).split(", "));
+        rows.extend(keys.into_iter().map(|row| screen.paint(Style::Dim, &row)));
+        rows
+    }
+}
+
+/// Puts as many keys into each row as fit.
+fn keys_in_rows<'a>(screen: &Screen, keys: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let mut rows: Vec<String> = Vec::new();
+    for key in keys {
+        match rows.last_mut() {
+            Some(row) if columns(row) + 3 + columns(key) <= screen.prose_width() => {
+                *row += &format!("   {key}")
+            }
+            _ => rows.push(key.to_owned()),
+        }
+    }
+    rows
+}
+
+fn header(screen: &Screen, update: &CheckUpdate) -> Vec<String> {
+    let checked = &update.checked;
+    let mut rows = screen.wrap("", screen.paint(Style::Bold, &checked.title));
+    let points = check::points(screen, checked);
+    rows.push(if checked.exam.is_some() { points } else { format!("{} {points}", bar(screen, checked)) });
+    if update.paused {
+        let text = text!(
+            "Time is paused: labkit step, labkit resume",
+            "시간이 멈춰 있습니다: labkit step, labkit resume"
+        );
+        rows.extend(screen.wrap("", screen.paint(Style::Cyan, &text)));
+    }
+    rows.push(String::new());
+    rows
+}
+
+/// Draws a progress bar.
+fn bar(screen: &Screen, checked: &CheckResults) -> String {
+    let length = (screen.prose_width() / 3).clamp(8, 30) as u32;
+    let done = (checked.points * length).checked_div(checked.points_max).unwrap_or(0);
+    let part = |count: u32, text: &str| text.repeat(count as usize);
+    let (done, left) = (part(done, "█"), part(length - done, "░"));
+    format!("{}{}", screen.paint(Style::Green, &done), screen.paint(Style::Dim, &left))
+}
+
+/// Returns the heading and the text of the current task.
+pub(super) fn task_rows(screen: &Screen, checked: &CheckResults) -> Vec<String> {
+    let Some(index) = checked.current_task else { return Vec::new() };
+    let current = &checked.tasks[index];
+    task::page(screen, (index + 1, checked.tasks.len()), current.title(screen.language), &current.text)
+}
+
+/// Returns the checks and the questions, with as much detail as fits into `room` rows. If nothing fits, the questions are
+/// omitted, because each of them is also a check.
+fn check_rows(screen: &Screen, checked: &CheckResults, room: usize) -> Vec<String> {
+    let mut questions = check::questions(screen, &checked.questions);
+    if !questions.is_empty() {
+        questions.insert(0, String::new());
+    }
+    let with = |detail, questions: &[String]| {
+        [check::tasks(screen, checked, detail), questions.to_vec(), check::bugs(screen, checked)].concat()
+    };
+    let details = [Detail::CurrentTask, Detail::FirstFailure, Detail::Minimal];
+    let mut attempts = details.into_iter().map(|detail| with(detail, &questions));
+    attempts.find(|rows| height(screen, rows) <= room).unwrap_or_else(|| with(Detail::Minimal, &[]))
+}
+
+/// Returns `None` if the terminal is too narrow. A column is never narrower than its longest command.
+fn side_by_side(
+    screen: &Screen,
+    checked: &CheckResults,
+    top: &mut usize,
+    room: usize,
+) -> Option<Vec<String>> {
+    let of_width = |width| Screen { width, ..screen.clone() };
+    let needed = |rows: Vec<String>| rows.iter().map(|row| columns(row)).fold(COLUMN_MIN, usize::max);
+    let text_min = needed(task_rows(&of_width(COLUMN_MIN), checked));
+    let checks_min = needed(check_rows(&of_width(COLUMN_MIN), checked, usize::MAX));
+    let available = screen.width.saturating_sub(columns(SEPARATOR) + 1);
+    available.checked_sub(text_min + checks_min)?;
+    let width = of_width(available / 2).prose_width().clamp(text_min, available - checks_min);
+    let (left, right) = (of_width(width), of_width(available - width));
+    let text = window(&left, &task_rows(&left, checked), top, room);
+    let checks = shortened(&right, check_rows(&right, checked, room), room);
+    let separator = screen.paint(Style::Dim, SEPARATOR);
+    let row = |index| {
+        let [text, check] = [&text, &checks].map(|rows| rows.get(index).map_or("", String::as_str));
+        format!("{}{separator}{check}", pad(text, width))
+    };
+    Some((0..text.len().max(checks.len())).map(row).collect())
+}
+
+/// The checks give up detail to leave half of the room to the text.
+fn stacked(screen: &Screen, checked: &CheckResults, top: &mut usize, room: usize) -> Vec<String> {
+    let text = task_rows(screen, checked);
+    let mut rows = check_rows(screen, checked, room - (height(screen, &text) + 1).min(room / 2));
+    let left = room.saturating_sub(height(screen, &rows) + 1);
+    if left >= text.len().min(3) {
+        rows.push(String::new());
+        rows.extend(window(screen, &text, top, left));
+    }
+    rows
+}
+
+/// Returns the part of a text that begins at `top` and fits into `room` rows. Limits `top`, so that scrolling stops at the end.
+fn window(screen: &Screen, rows: &[String], top: &mut usize, room: usize) -> Vec<String> {
+    if height(screen, rows) <= room {
+        *top = 0;
+        return rows.to_vec();
+    }
+    let room = room.saturating_sub(1);
+    let last_top = rows.len() - fitting(screen, rows.iter().rev(), room);
+    *top = last_top.min(*top);
+    let mut shown = rows[*top..][..fitting(screen, rows[*top..].iter(), room)].to_vec();
+    let more = if *top < last_top {
+        text!("↓ j: more", "↓ j: 더 보기")
+    } else {
+        text!("↑ k: back", "↑ k: 위로")
+    };
+    shown.push(screen.paint(Style::Dim, more));
+    shown
+}
+
+fn shortened(screen: &Screen, mut rows: Vec<String>, room: usize) -> Vec<String> {
+    if height(screen, &rows) > room {
+        rows.truncate(fitting(screen, rows.iter(), room.saturating_sub(1)));
+        rows.push(screen.paint(Style::Dim, "…"));
+    }
+    rows
+}
+
+/// Returns how many of the first rows fit into `room` rows of the terminal.
+fn fitting<'a>(screen: &Screen, rows: impl Iterator<Item = &'a String>, room: usize) -> usize {
+    let mut taken = 0;
+    rows.take_while(|row| {
+        taken += height(screen, std::slice::from_ref(row));
+        taken <= room
+    })
+    .count()
+}
+
+/// The terminal wraps long commands, so they take several rows.
+fn height(screen: &Screen, rows: &[String]) -> usize {
+    rows.iter().map(|row| columns(row).div_ceil(screen.width).max(1)).sum()
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use labkit_lab::{Language, Verdict};
+    use labkit_live::protocol::replies::{CheckView, TaskView};
+
+    use super::*;
+
+    pub fn update(verdict: Verdict) -> CheckUpdate {
+        let text = |text: &str| Text::new(text, text);
+        let check = |id: &str| CheckView {
+            id: id.to_owned(),
+            title: text("A check with a title that takes some room"),
+            points: 0,
+            points_max: 5,
+            verdict,
+            unanswered: None,
+            can_still_pass: false,
+            expected: "this and that, and much more of it than fits into one line".to_owned(),
+            expects_expression: false,
+            expects_messages: false,
+            actual: "nothing".to_owned(),
+            in_korean: None,
+            error: None,
+            hint: None,
+        };
+        let task = |id: &str, begun| TaskView {
+            id: id.to_owned(),
+            title: Some(text("A task")),
+            text: text("Do this, then do that."),
+            begun,
+            checks: vec![check("one"), check("two"), check("three")],
+        };
+        let mut tasks = vec![task("done", true), task("now", true), task("later", false)];
+        tasks[0].checks.iter_mut().for_each(|check| check.points = check.points_max);
+        let checked = CheckResults {
+            lab: "made".to_owned(),
+            title: text("A lab"),
+            points: 15,
+            points_max: 45,
+            tasks,
+            questions: Vec::new(),
+            current_task: Some(1),
+            is_new_task: false,
+            bugs: Vec::new(),
+            exam: None,
+            lost: Vec::new(),
+        };
+        CheckUpdate { change_count: 1, took_ms: 1, paused: false, checked }
+    }
+
+    fn page_of(width: usize, height: usize, language: Language, text: &str) -> Page {
+        let screen = Screen { width, height, ..crate::terminal::screen(language, false, true) };
+        let mut update = update(Verdict::NotYet);
+        update.checked.tasks[1].text = Text::plain(text);
+        Page { update: Some(update), ..Page::new(screen, true) }
+    }
+
+    #[test]
+    fn the_page_fits_every_terminal_and_ends_with_the_keys() {
+        for language in [Language::En, Language::Ko] {
+            for (width, height) in [(160, 20), (100, 8), (80, 50), (80, 24), (40, 24), (40, 12), (24, 8)] {
+                let rows = page_of(width, height, language, &"Do this. ".repeat(200)).rows();
+                assert!(rows.len() < height, "{} rows at {width}x{height}", rows.len());
+                assert!(rows.iter().all(|row| columns(row) <= width), "{rows:#?}");
+                let keys = if language == Language::En { "q quit" } else { "q 나가기" };
+                assert!(rows.last().unwrap().contains(keys), "{rows:#?}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_text_is_beside_the_checks_unless_a_command_would_be_wrapped() {
+        let command = format!("    kubectl get pods{}", " -l a=b".repeat(10));
+        for (width, is_beside) in [(140, true), (120, false)] {
+            let rows = page_of(width, 50, Language::En, &command).rows();
+            let row = rows.iter().find(|row| row.starts_with(&command)).unwrap();
+            assert_eq!(row.contains("│ Task 2 A task"), is_beside, "{rows:#?}");
+        }
+    }
+
+    #[test]
+    fn a_long_text_scrolls_below_the_checks_and_stops_at_its_end() {
+        let mut page =
+            page_of(80, 24, Language::En, &(1..=50).map(|row| format!("row {row}\n")).collect::<String>());
+        let first = page.rows().join("\n");
+        assert!(first.contains("0/5") && first.contains("row 1\n") && first.contains("j: more"), "{first}");
+        page.top = 1000;
+        let last = page.rows().join("\n");
+        assert!(last.contains("row 49\nrow 50\n↑") && page.top < 50, "{last}");
+    }
+
+    #[test]
+    fn completed_tasks_take_one_line_and_open_checks_are_explained() {
+        let rows = page_of(80, 50, Language::En, "Do this").rows().join("\n");
+        assert!(rows.contains("✓ Task 1 A task\nTask 2 A task") && rows.contains("Do this"), "{rows}");
+        assert_eq!(rows.matches("expected").count(), 3, "{rows}");
+    }
+}

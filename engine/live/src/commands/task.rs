@@ -1,0 +1,40 @@
+//! `labkit task`: prints the text of a task.
+
+use labkit_lab::text;
+
+use crate::failure::{Exit, Outcome};
+use crate::protocol::replies::TaskText;
+use crate::protocol::{Client, Request};
+use crate::screen::{Localize, Screen, Style};
+
+/// `wanted` is the number or id of a task. The default is the current one.
+pub async fn run(screen: &Screen, lab: &dyn Client, wanted: Option<String>) -> Outcome {
+    let task: TaskText = lab.ask(Request::Task { task: wanted }).await?;
+    if screen.json {
+        screen.print_json(&task);
+        return Ok(Exit::Passed);
+    }
+    let mut lines = screen.wrap("", &task.introduction);
+    lines.extend((!lines.is_empty()).then(String::new));
+    lines.extend(page(screen, (task.number, task.count), &task.title, &task.text));
+    if task.number != task.current {
+        let current = task.current;
+        let note = text!("You are working on task {current}.", "지금 하고 있는 과제는 {current}번입니다.");
+        lines.extend([String::new(), screen.paint(Style::Yellow, note)]);
+    }
+    screen.print_lines(lines);
+    Ok(Exit::Passed)
+}
+
+/// Returns the heading and the text of a task. `number` counts from 1.
+pub fn page(
+    screen: &Screen,
+    (number, count): (usize, usize),
+    title: impl Localize,
+    text: impl Localize,
+) -> Vec<String> {
+    let title = screen.localize(title);
+    let heading =
+        screen.wrap("", text!("Task {number} of {count}: {title}", "과제 {number}/{count}: {title}"));
+    heading.into_iter().map(|line| screen.paint(Style::Bold, line)).chain(screen.wrap("", text)).collect()
+}

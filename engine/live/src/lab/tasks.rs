@@ -1,0 +1,46 @@
+//! Finds a task by its number or id, and its text in the lab's page.
+
+use labkit_lab::{Language, Text, text};
+
+use super::{LiveLab, checks};
+use crate::failure::Failure;
+use crate::protocol::replies::TaskText;
+use crate::readme;
+
+/// Returns the index of the task with this number or id. The default is the current task.
+pub(super) fn find(live: &LiveLab, wanted: Option<&str>) -> Result<usize, Failure> {
+    let (tasks, wanted) = (&live.session.lab().tasks, wanted.unwrap_or(&live.session.task().id));
+    let by_number = || wanted.parse::<usize>().ok()?.checked_sub(1).filter(|index| *index < tasks.len());
+    tasks.iter().position(|task| task.id == wanted).or_else(by_number).ok_or_else(|| {
+        let known = tasks.iter().zip(1..).map(|(task, number): (_, usize)| format!("{number} ({})", task.id));
+        let known = known.collect::<Vec<_>>().join(", ");
+        let message = text!("this lab has no task `{wanted}`", "이 실습에 과제 `{wanted}`은(는) 없습니다");
+        Failure::usage(message).next(text!("available: {known}", "있는 것: {known}"))
+    })
+}
+
+pub(super) async fn text(live: &LiveLab, wanted: Option<&str>) -> Result<TaskText, Failure> {
+    // The student's last command may have completed the task.
+    checks::points(live).await;
+    let (index, current, tasks) = (find(live, wanted)?, find(live, None)?, &live.session.lab().tasks);
+    let task = &tasks[index];
+    Ok(TaskText {
+        lab: live.options.lab.name().to_owned(),
+        id: task.id.clone(),
+        title: task.title.clone().unwrap_or_else(|| Text::plain(task.id.clone())),
+        number: index + 1,
+        current: current + 1,
+        count: tasks.len(),
+        introduction: if index == 0 { from_page(live, readme::introduction) } else { Text::default() },
+        text: from_page(live, |page| readme::task(page, &task.id)),
+    })
+}
+
+/// Extracts a part of the lab's page in both languages, with the student's variants.
+pub(super) fn from_page(live: &LiveLab, part: impl Fn(&str) -> String) -> Text {
+    let in_language = |language| {
+        let page = live.options.lab.readme.get(&language);
+        page.map(|page| live.session.fill_in_variants(&part(page))).unwrap_or_default()
+    };
+    Text { en: in_language(Language::En), ko: in_language(Language::Ko) }
+}
