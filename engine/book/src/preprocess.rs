@@ -56,7 +56,7 @@ mod tests {
         let answered = process(&sent, sample::contents).unwrap();
         let completed = complete(book.book, &sample::contents(Language::En)).unwrap();
         assert_eq!(answered, serde_json::to_string(&completed).unwrap());
-        assert!(answered.contains("labkit start kill-the-leader"));
+        assert!(answered.contains("labkit shell kill-the-leader"));
         assert_eq!(root(&sent).unwrap(), book.root);
     }
 

@@ -33,7 +33,7 @@ const REFERENCE_LENGTH_FACTOR: u64 = 25;
 
 /// The text of the language switch, and of the chips before a lab's command. It is removed from search results.
 static PAGE_HEAD: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^\s*(?:English|한국어)\s+(?:\d.{0,300}?(?<start>labkit start ))?")
+    Regex::new(r"^\s*(?:English|한국어)\s+(?:\d.{0,300}?(?<start>labkit shell ))?")
         .expect("the pattern is valid")
 });
 
@@ -157,7 +157,7 @@ mod tests {
 
     #[test]
     fn the_new_index_keeps_the_texts_and_ranks_the_reference_lower() {
-        let text = |title: &str| serde_json::json!({"id": "", "title": title, "body": "한국어 15 min 10 points labkit start a It's a \"스냅샷\"", "breadcrumbs": ""});
+        let text = |title: &str| serde_json::json!({"id": "", "title": title, "body": "한국어 15 min 10 points labkit shell a It's a \"스냅샷\"", "breadcrumbs": ""});
         let search = serde_json::json!({
             "doc_urls": ["labs/a/index.html#a", "reference/b.html#b"],
             "index": {"documentStore": {"docs": {"0": text("A"), "1": text("B")}}},
@@ -170,6 +170,6 @@ mod tests {
         assert!(json.contains("스"), "{json}");
         let lengths = &index["documentStore"]["docInfo"];
         assert!(lengths["1"]["body"].as_u64() > lengths["0"]["body"].as_u64(), "{lengths}");
-        assert_eq!(index["documentStore"]["docs"]["0"]["body"], "labkit start a It's a \"스냅샷\"");
+        assert_eq!(index["documentStore"]["docs"]["0"]["body"], "labkit shell a It's a \"스냅샷\"");
     }
 }

@@ -2,7 +2,6 @@
 
 use std::io::{self, ErrorKind};
 use std::os::unix::net::UnixStream;
-use std::path::PathBuf;
 use std::sync::OnceLock;
 use std::time::Duration;
 
@@ -155,8 +154,7 @@ pub fn find_cluster(selector: &LabSelector) -> Result<LabState, Failure> {
 
 /// Returns the running cluster of `labkit up` whose variables this terminal has.
 pub fn terminals_cluster() -> Option<LabState> {
-    let dir = PathBuf::from(variable(UP_FOLDER)?);
-    Some(LabState { name: dir.file_name()?.to_str()?.to_owned(), dir }).filter(LabState::is_running)
+    LabState::in_folder(variable(UP_FOLDER)?.into()).filter(LabState::is_running)
 }
 
 /// Selects the lab that a command is for. Fails if the lab cannot respond.
@@ -197,7 +195,7 @@ fn names(running: &[LabState]) -> String {
 fn not_running(wanted: &str, running: &[LabState]) -> Failure {
     let message = text!("the lab {wanted} is not running", "실습 {wanted}은(는) 실행 중이 아닙니다");
     Failure::usage(message).next(match names(running).as_str() {
-        "" => format!("labkit start {wanted}").into(),
+        "" => format!("labkit shell {wanted}").into(),
         names => text!("currently running: {names}", "지금 실행 중: {names}"),
     })
 }
@@ -208,13 +206,13 @@ fn no_lab_running(state: &State) -> Failure {
         Some((name, found)) => {
             let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
             text!(
-                "{end}; to continue, run labkit start {word}",
-                "{end}. 이어서 하려면: labkit start {word}",
+                "{end}; to continue, run labkit shell {word}",
+                "{end}. 이어서 하려면: labkit shell {word}",
                 end
             )
         }
         None => {
-            text!("labkit start LAB (run labkit to list the labs)", "labkit start LAB (실습 목록: labkit)")
+            text!("labkit shell LAB (run labkit to list the labs)", "labkit shell LAB (실습 목록: labkit)")
         }
     };
     Failure::usage(message).next(next)
@@ -225,22 +223,20 @@ fn terminals_lab_not_running(own: &str, running: &[LabState]) -> Failure {
         "this terminal belongs to the lab {own}, which is not running",
         "이 터미널은 실습 {own}에 연결되어 있지만, 그 실습은 실행 중이 아닙니다"
     );
-    let (first, env, names) = (&running[0].name, running[0].env(), names(running));
-    let env = shell_quoted(&env.display().to_string());
+    let (first, names) = (&running[0].name, names(running));
     Failure::usage(message).next(text!(
-        "currently running: {names}. Pass --lab {first} for one command, or run `. {env}` to switch this terminal to that lab",
-        "지금 실행 중: {names}. 이 터미널을 {first}에 연결하려면: . {env}; 명령 하나에만 지정하려면: --lab {first}"
+        "currently running: {names}. Pass --lab {first} for one command, or run labkit shell {first} to switch this terminal to that lab",
+        "지금 실행 중: {names}. 이 터미널을 {first}에 연결하려면: labkit shell {first}; 명령 하나에만 지정하려면: --lab {first}"
     ))
 }
 
 fn several_running(running: &[LabState]) -> Failure {
     let names = names(running);
     let message = text!("several labs are running: {names}", "실습 여러 개가 실행 중입니다: {names}");
-    let env = running[0].env();
-    let (first, env) = (&running[0].name, env.display());
+    let first = &running[0].name;
     let next = text!(
-        "select a lab with --lab {first}, or run `. {env}` to use that lab for every command in this terminal",
-        "하나를 지정하세요: --lab {first}. 이 터미널의 모든 명령에 지정하려면: . {env}"
+        "select a lab with --lab {first}, or run labkit shell {first} to use that lab for every command in this terminal",
+        "하나를 지정하세요: --lab {first}. 이 터미널의 모든 명령에 지정하려면: labkit shell {first}"
     );
     Failure::usage(message).next(next)
 }

@@ -4,14 +4,17 @@ use std::path::{Path, PathBuf};
 
 use labkit_grader::SubmissionFiles;
 use labkit_lab::{
-    Course, Diagnostic, Files, LabFolder, LoadedCourse, Submission, Text, load_course, load_lab,
-    load_lab_by_name, load_submission, text,
+    Course, Diagnostic, Files, LabFolder, LoadedCourse, Submission, Text, did_you_mean, load_course,
+    load_lab, load_lab_by_name, load_lab_names, load_submission, text,
 };
 use labkit_live::{Failure, Screen};
 
 use crate::arguments::Global;
 use crate::files::{EmbeddedFiles, FolderFiles, cannot_read};
 use crate::progress::CourseKey;
+
+/// Maximum number of labs that are suggested for an unknown name.
+const SUGGESTIONS_MAX: usize = 4;
 
 /// A loaded course with its numbered labs.
 #[derive(Debug)]
@@ -71,17 +74,33 @@ impl OpenCourse {
     pub fn lab(&self, wanted: &str) -> Result<&LabFolder, Failure> {
         let found = self.labs().find(|(number, lab)| *number == wanted || lab.name() == wanted);
         found.map(|(_, lab)| lab).ok_or_else(|| {
-            let known: Vec<String> =
-                self.labs().map(|(number, lab)| format!("{} ({number})", lab.name())).collect();
-            let known = known.join(", ");
             let message =
                 text!("there is no lab {wanted} in this course", "이 강의에는 {wanted} 실습이 없습니다");
-            let next = text!(
-                "pass the path to a lab folder, or choose one of: {known}",
-                "이 중에서 고르거나 실습 폴더의 경로를 쓰세요: {known}"
-            );
-            Failure::usage(message).next(next)
+            Failure::usage(message).next(self.suggestion(wanted))
         })
+    }
+
+    /// Suggests the labs whose name contains the word, else the most similar name, else all labs.
+    fn suggestion(&self, wanted: &str) -> Text {
+        let list = |is_listed: &dyn Fn(&str) -> bool| {
+            let labs = self.labs().filter(|(_, lab)| is_listed(lab.name()));
+            labs.map(|(number, lab)| format!("{} ({number})", lab.name())).collect::<Vec<_>>()
+        };
+        let part = wanted.to_lowercase().replace([' ', '_'], "-");
+        let mut similar = list(&|name| name.contains(&part));
+        if similar.is_empty() {
+            let nearest = did_you_mean(&part, self.labs().map(|(_, lab)| lab.name()));
+            similar = list(&|name| Some(name) == nearest);
+        }
+        if (1..=SUGGESTIONS_MAX).contains(&similar.len()) {
+            let (english, korean) = (similar.join(" or "), similar.join(", "));
+            return text!("did you mean {english}?", "{korean}인가요?");
+        }
+        let known = list(&|_| true).join(", ");
+        text!(
+            "pass the path to a lab folder, or choose one of: {known}",
+            "이 중에서 고르거나 실습 폴더의 경로를 쓰세요: {known}"
+        )
     }
 }
 
@@ -93,6 +112,11 @@ fn key(course: &Course, folder: Option<PathBuf>) -> CourseKey {
 pub fn open(global: &Global) -> Result<OpenCourse, Failure> {
     let (loaded, place) = load(global, load_course)?;
     Ok(OpenCourse::new(loaded, place))
+}
+
+/// Returns the names of the labs in the course that [`open`] would load.
+pub fn lab_names(global: &Global) -> Result<Vec<String>, Failure> {
+    load(global, load_lab_names).map(|(names, _)| names)
 }
 
 /// Loads something from the course's files. Returns it with the course's folder, if the course is not the built-in one.
@@ -231,8 +255,8 @@ pub fn require_checks(lab: &LabFolder) -> Result<(), Failure> {
         "{name}: 시험용 사본이라 검사가 없습니다"
     );
     Err(Failure::usage(message).next(text!(
-        "to take the exam, run labkit start {name}; to grade it, pass the original course with --course",
-        "응시하려면 labkit start {name} 명령을 실행하고, 채점하려면 --course로 원본 강의를 지정하세요"
+        "to take the exam, run labkit shell {name}; to grade it, pass the original course with --course",
+        "응시하려면 labkit shell {name} 명령을 실행하고, 채점하려면 --course로 원본 강의를 지정하세요"
     )))
 }
 

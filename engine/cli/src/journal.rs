@@ -142,7 +142,7 @@ impl Journals {
         io::copy(&mut io::repeat(b'\n').take(missing), &mut reserve).map(drop)
     }
 
-    /// Finds the latest readable journal. Only valid while the lab does not run.
+    /// Finds the latest readable journal. While the lab runs, it may not have the latest steps.
     pub fn current(&self) -> CurrentJournal {
         // A power failure between the renames leaves no `now`. `new` is complete then.
         let files = ["now", "new", "before"].map(|name| self.file(name));

@@ -54,7 +54,7 @@ impl Client for LastRun {
 }
 
 fn read<T>(path: &Path, parse: fn(&[u8]) -> serde_json::Result<T>, missing: Text) -> Result<T, Failure> {
-    let next = "labkit start LAB, or labkit run LAB --solution";
+    let next = "labkit shell LAB, or labkit run LAB --solution";
     match fs::read(path).and_then(|bytes| Ok(parse(&bytes)?)) {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Err(Failure::usage(missing).next(next)),
         read => read.map_err(|error| cannot_read(path, &error).next(next)),

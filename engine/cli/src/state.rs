@@ -8,7 +8,7 @@ use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use labkit_lab::text;
 use labkit_live::Failure;
@@ -84,6 +84,11 @@ impl State {
         names.sort();
         let labs = names.into_iter().map(|name| self.lab(&name)).filter(|lab| lab.dir.is_dir());
         labs.filter(|lab| lab.is_running() || !lab.remove_if_stale()).collect()
+    }
+
+    /// The folder for the links through which a shell finds labkit's clients. No lab can have this name.
+    pub fn programs(&self) -> PathBuf {
+        self.root.join(".programs")
     }
 
     pub fn last_run_file(&self) -> PathBuf {
@@ -172,6 +177,10 @@ impl RunLock {
 }
 
 impl LabState {
+    pub fn in_folder(dir: PathBuf) -> Option<LabState> {
+        Some(LabState { name: dir.file_name()?.to_str()?.to_owned(), dir })
+    }
+
     /// Whether the name is one that [`State::claim_for_up`] gives.
     pub fn is_of_up(&self) -> bool {
         self.name == "up" || self.name.strip_prefix("up-").is_some_and(|number| number.parse::<u32>().is_ok())
@@ -206,6 +215,10 @@ impl LabState {
     pub fn is_running(&self) -> bool {
         File::open(self.pid_file())
             .is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
+    }
+
+    pub fn started_at(&self) -> Option<SystemTime> {
+        fs::metadata(self.pid_file()).and_then(|file| file.modified()).ok()
     }
 
     /// Deletes the files of a crashed lab, except its log. Returns `false` if the lab is running.

@@ -78,7 +78,7 @@ pub use lab::{Lab, Task};
 pub use lint::{LintOptions, LintResult, Survivor, lint_lab, lint_with, lint_without_mutants};
 pub use load::{
     LabFolder, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab, load_lab_by_name,
-    load_pages, load_submission,
+    load_lab_names, load_pages, load_submission,
 };
 pub use load::{add_lab_to_course, parse_answer, parse_lab};
 pub use probes::Finding;

@@ -9,6 +9,7 @@ mod fault;
 mod grade;
 mod node;
 mod raft;
+mod shell;
 mod up;
 
 use std::path::PathBuf;
@@ -22,6 +23,7 @@ pub use fault::{FaultArguments, FaultVerb};
 pub use grade::{GradeArguments, GradeFormat, GradeOn, WorkerArguments};
 pub use node::NodeArguments;
 pub use raft::{RaftArguments, RaftVerb};
+pub use shell::{CompletionArguments, ShellArguments};
 pub use up::UpArguments;
 
 /// Hands-on labs for learning Kubernetes internals. Use the real kubectl and etcdctl against a control plane that boots
@@ -63,17 +65,24 @@ pub enum LanguageTag {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Take a 60-second tour (kubectl is not required).
+    /// Take a 60-second tour.
     ///
     /// Boots a control plane with three etcd members, kills the leader while a client writes, shows the messages
     /// between the members, and explains one failed check. Start here if you are new to labkit.
     Tour(TourArguments),
-    /// Start a lab with its own control plane, for use with kubectl and etcdctl.
+    /// Start or continue a lab, and open a shell for it.
     ///
-    /// The control plane runs in the background until you run `labkit stop`, even if you close this terminal. The
-    /// command prints the first task and a shell command that points kubectl and etcdctl at the lab. Your
-    /// ~/.kube/config is not modified. Your work is saved automatically. If the lab's process exited without `labkit
-    /// stop`, the lab resumes where you left off.
+    /// Opens your own shell, with kubectl and etcdctl connected to the lab. If you have not installed them, the shell uses
+    /// the ones that are built into labkit. In bash, zsh and fish, the prompt shows the lab, and the Tab key completes
+    /// commands. Run `labkit shell` in each terminal that you use. Inside such a shell, `labkit shell LAB` switches it to
+    /// another lab. The lab keeps running after you exit the shell. Your ~/.kube/config is not modified.
+    Shell(ShellArguments),
+    /// Start a lab in the background, without opening a shell.
+    ///
+    /// The control plane runs until you run `labkit stop`, even if you close this terminal. The command prints the first
+    /// task and a shell command that points kubectl and etcdctl at the lab. Your ~/.kube/config is not modified. Your
+    /// work is saved automatically. If the lab's process exited without `labkit stop`, the lab resumes where you left
+    /// off.
     Start(StartArguments),
     /// Show the text of the current task.
     ///
@@ -198,9 +207,13 @@ pub enum Command {
     Submit(SubmitArguments),
     /// Stop the running lab.
     ///
-    /// Stops the control plane and removes its files. Your work is saved. Run `labkit start LAB --continue` to resume
-    /// it, or `labkit start LAB` to start over.
+    /// Stops the control plane and removes its files. Your work is saved. Run `labkit shell LAB` to resume it,
+    /// and add --fresh to start over.
     Stop(StopArguments),
+    /// Print a script that completes labkit's commands in your shell.
+    ///
+    /// The script also completes the names of the labs in the current course. `labkit shell` loads it automatically.
+    Completion(CompletionArguments),
     /// Run a cluster without tasks in the foreground.
     ///
     /// Use this for your own experiments or for test suites that need an API server. Accepts a subset of the
@@ -243,7 +256,7 @@ pub enum Command {
     /// Write a copy of the course for students, without solutions.
     ///
     /// The copy contains the specified labs (all labs by default) with their instructions, start/, and the files that
-    /// they refer to. Students run `labkit start LAB` in it.
+    /// they refer to. Students run `labkit shell LAB` in it.
     Pack(PackArguments),
     /// Create a lab or a course.
     #[command(subcommand)]

@@ -9,7 +9,8 @@ use crate::arguments::Global;
 use crate::course;
 use crate::journal::JournalSummary;
 use crate::progress;
-use crate::state::State;
+use crate::state::{LAB_VARIABLE, State};
+use crate::terminal::variable;
 use crate::unfinished::{describe_end, unfinished};
 
 /// Minimum width at which a lab takes one line.
@@ -47,7 +48,8 @@ impl StudentProgress {
 pub fn run(screen: &Screen, global: &Global) -> Outcome {
     let course = course::open(global)?;
     let student = StudentProgress::of(&course)?;
-    let next = next(&course, &student);
+    // A script cannot use an interactive shell.
+    let next = next(&course, &student, if screen.json { "start" } else { "shell" });
     if screen.json {
         let is_unfinished = |lab: &LabFolder| student.unfinished.iter().any(|(name, _)| name == lab.name());
         screen.print_json(&json!({
@@ -71,8 +73,8 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
     for (name, found) in &student.unfinished {
         let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
         let text = text!(
-            "{end}. To continue, run labkit start {word}.",
-            "{end}. 이어서 하기: labkit start {word}",
+            "{end}. To continue, run labkit shell {word}.",
+            "{end}. 이어서 하기: labkit shell {word}",
             end
         );
         screen.print_prose(screen.paint(Style::Yellow, &text));
@@ -111,21 +113,41 @@ fn page(screen: &Screen, course: &course::OpenCourse, student: &StudentProgress)
     page
 }
 
-/// Returns the command that the student needs next.
-fn next(course: &course::OpenCourse, student: &StudentProgress) -> String {
+/// Returns the command that the student needs next. `start` is the command that starts a lab.
+fn next(course: &course::OpenCourse, student: &StudentProgress, start: &str) -> String {
     match student.running.as_slice() {
         [] => {}
         [_] => return "labkit check".to_owned(),
         [lab, ..] => return format!("labkit check --lab {lab}"),
     }
-    if let Some((_, found)) = student.unfinished.first() {
-        return format!("labkit start {}", shell_quoted(&found.header.lab_argument));
-    }
-    let is_open = |lab: &LabFolder| student.points(lab).is_none_or(|points| points < lab.lab.points_max());
-    match course.labs().find(|(_, lab)| is_open(lab)) {
-        Some((_, lab)) => format!("labkit start {}", lab.name()),
+    match open_lab(course, student) {
+        Some(lab) => format!("labkit {start} {}", shell_quoted(&lab)),
         None => if cfg!(feature = "book") { "labkit book serve" } else { "labkit lint" }.to_owned(),
     }
+}
+
+/// Returns the lab that was interrupted last, else the first one without full marks. The search begins at the lab of this
+/// terminal.
+fn open_lab(course: &course::OpenCourse, student: &StudentProgress) -> Option<String> {
+    if let Some((_, found)) = student.unfinished.first() {
+        return Some(found.header.lab_argument.clone());
+    }
+    let (own, labs) = (variable(LAB_VARIABLE), || course.labs().map(|(_, lab)| lab));
+    let mut labs = labs().skip_while(|lab| Some(lab.name()) != own.as_deref()).chain(labs());
+    let open = labs.find(|lab| student.points(lab).is_none_or(|points| points < lab.lab.points_max()));
+    open.map(|lab| lab.name().to_owned())
+}
+
+/// Returns the lab that the student should start next.
+pub fn next_lab(global: &Global) -> Result<String, Failure> {
+    let course = course::open(global)?;
+    open_lab(&course, &StudentProgress::of(&course)?).ok_or_else(|| {
+        Failure::usage(text!(
+            "you have completed every lab of this course",
+            "이 강의의 실습을 모두 마쳤습니다"
+        ))
+        .next(text!("to repeat one, run labkit shell LAB --fresh", "다시 하려면: labkit shell LAB --fresh"))
+    })
 }
 
 fn sum(course: &course::OpenCourse, student: &StudentProgress) -> (u32, u32) {

@@ -17,13 +17,13 @@ pub fn run(arguments: &[OsString]) -> ! {
 fn kubeconfig_of_lab() -> Result<String, String> {
     if let Some(path) = variable("KUBECONFIG") {
         return Err(format!(
-            "KUBECONFIG is {path}, which selects no server. If its lab has stopped, run labkit start."
+            "KUBECONFIG is {path}, which selects no server. If its lab has stopped, run labkit shell."
         ));
     }
     match select_cluster(&LabSelector { name: None }) {
         Ok(lab) => Ok(lab.kubeconfig().to_string_lossy().into_owned()),
         Err(failure) => Err(format!(
-            "KUBECONFIG is not set, and {}. Start a lab with labkit start, or run its env file in this terminal.",
+            "KUBECONFIG is not set, and {}. To start or select a lab, run labkit shell.",
             failure.message.for_language(Language::En)
         )),
     }

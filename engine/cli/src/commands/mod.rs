@@ -3,6 +3,7 @@
 #[cfg(feature = "book")]
 mod book;
 mod certs;
+mod completion;
 mod etcd;
 pub mod etcdctl;
 mod fault;
@@ -18,6 +19,7 @@ mod reset;
 mod restore;
 mod run;
 mod schema;
+mod shell;
 mod snapshot;
 mod start;
 mod stop;
@@ -42,7 +44,8 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
     let lab = |selector: &_| Connection::to_lab(screen, selector);
     let cluster = |selector: &_| Connection::to_cluster(screen, selector);
     match command {
-        Command::Tour(arguments) => tour::run(screen, &arguments),
+        Command::Tour(arguments) => tour::run(screen, global, &arguments),
+        Command::Shell(arguments) => shell::run(screen, global, &arguments),
         Command::Start(arguments) => start::run(screen, global, &arguments),
         Command::Task(arguments) => block_on(task::run(screen, &lab(&arguments.selector), arguments.task)),
         Command::Check(arguments) => block_on(check::run(screen, &lab(&arguments.selector))),
@@ -89,6 +92,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Record(arguments) => record::run(screen, global, &arguments),
         Command::Submit(arguments) => submit::run(screen, &arguments),
         Command::Stop(arguments) => stop::run(screen, arguments),
+        Command::Completion(arguments) => completion::run(screen, global, arguments.shell),
         Command::Up(arguments) => up::run(screen, &arguments),
         Command::Run(arguments) => run::run(screen, global, &arguments),
         Command::Grade(arguments) => grade::run(screen, global, &arguments),

@@ -49,7 +49,7 @@ fn print_saved_work(screen: &Screen, labs: &[LabState]) -> Result<(), Failure> {
             progress
         );
         screen.print_prose(screen.paint(Style::Dim, &text));
-        screen.print(screen.paint(Style::Cyan, format!("  labkit start {word} --continue")));
+        screen.print(screen.paint(Style::Cyan, format!("  labkit shell {word}")));
     }
     Ok(())
 }

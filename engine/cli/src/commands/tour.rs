@@ -11,9 +11,9 @@ use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Pace;
 use serde_json::Value;
 
-use crate::arguments::TourArguments;
+use crate::arguments::{Global, TourArguments};
 use crate::files::EmbeddedFiles;
-use crate::real_time;
+use crate::{course, real_time};
 
 static TOUR: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/tour");
 
@@ -23,7 +23,7 @@ const SEED: u64 = 1;
 /// Pause after a line, so that it can be read.
 const PAUSE: Duration = Duration::from_millis(900);
 
-pub fn run(screen: &Screen, arguments: &TourArguments) -> Outcome {
+pub fn run(screen: &Screen, global: &Global, arguments: &TourArguments) -> Outcome {
     let lab = load_lab(&EmbeddedFiles::of(&TOUR), "")
         .map_err(|problems| Failure { exit: Exit::Bug, ..Failure::diagnostics(problems) })?;
     let options = GradeOptions {
@@ -43,7 +43,7 @@ pub fn run(screen: &Screen, arguments: &TourArguments) -> Outcome {
     tour.crash(&report);
     tour.timeline(&report);
     tour.show_checks(&report);
-    tour.next_steps();
+    tour.next_steps(course::lab_names(global).unwrap_or_default().first().map_or("LAB", String::as_str));
     Ok(if report.bugs.is_empty() { Exit::Passed } else { Exit::Bug })
 }
 
@@ -187,18 +187,18 @@ impl Tour<'_> {
         ));
     }
 
-    fn next_steps(&self) {
+    fn next_steps(&self, first_lab: &str) {
         let screen = self.screen;
         self.head(text!("Your turn", "이제 여러분 차례"));
+        let start = format!("labkit shell {first_lab}");
         let lines = [
             ("labkit", text!("the course and your progress", "강의와 진행 상황")),
-            ("labkit start kill-the-leader", text!("try this lab yourself", "이 실습 직접 해 보기")),
-            ("labkit check", text!("which checks pass, and why others fail", "통과한 것과 남은 것, 그 이유")),
+            (start.as_str(), text!("start the first lab of the course", "강의의 첫 실습 시작하기")),
         ];
         for (command, what) in lines {
             let (command, what) =
-                (screen.paint(Style::Cyan, pad(command, 28)), screen.paint(Style::Dim, &what));
-            if screen.width < 60 {
+                (screen.paint(Style::Cyan, pad(command, start.len())), screen.paint(Style::Dim, &what));
+            if screen.width < start.len() + 40 {
                 screen.print(format!("  {}\n    {what}", command.trim_end()));
             } else {
                 screen.print(format!("  {command}  {what}"));

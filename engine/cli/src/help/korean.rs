@@ -8,14 +8,27 @@ use super::change_subcommand;
 const COMMANDS: &[(&str, &str, &str)] = &[
     (
         "tour",
-        "kubectl 없이 60초 만에 둘러보기.",
+        "60초 만에 둘러보기.",
         "etcd 멤버가 셋인 컨트롤 플레인을 시작하고, 쓰는 도중에 리더를 죽이고, 멤버 사이에 오간 메시지를 보여 준 다음, \
          실패한 검사 하나를 설명합니다. 처음이라면 여기서 시작하세요.",
     ),
     (
+        "shell",
+        "실습을 시작하거나 이어서 하고, 그 실습의 셸 열기.",
+        "평소에 쓰는 셸을 열고 kubectl과 etcdctl을 실습에 연결합니다. 두 프로그램이 설치되어 있지 않으면 labkit에 내장된 \
+         것을 씁니다. bash, zsh, fish에서는 프롬프트에 실습이 표시되고 Tab 키로 명령을 완성할 수 있습니다. 실습에 쓸 \
+         터미널마다 `labkit shell`을 실행하세요. 이 셸 안에서 `labkit shell LAB`을 실행하면 다른 실습으로 바뀝니다. 셸을 \
+         나가도 실습은 계속됩니다. ~/.kube/config는 건드리지 않습니다.",
+    ),
+    (
+        "completion",
+        "셸에서 labkit의 명령을 자동 완성하는 스크립트 출력하기.",
+        "지금 강의에 있는 실습의 이름도 완성합니다. `labkit shell`은 이 스크립트를 자동으로 읽습니다.",
+    ),
+    (
         "start",
-        "실습 시작하기: kubectl과 etcdctl로 접속할 컨트롤 플레인이 생깁니다.",
-        "컨트롤 플레인은 `labkit stop`을 실행할 때까지 백그라운드에서 실행되고, 이 터미널을 닫아도 계속됩니다. kubectl과 \
+        "셸을 열지 않고 백그라운드에서 실습 시작하기.",
+        "컨트롤 플레인은 `labkit stop`을 실행할 때까지 실행되고, 이 터미널을 닫아도 계속됩니다. kubectl과 \
          etcdctl을 연결하는 줄과 첫 과제를 출력합니다. ~/.kube/config는 건드리지 않습니다. 한 일은 저장되므로, 실습이 \
          `labkit stop` 없이 끝났다면 하던 곳에서 이어집니다.",
     ),
@@ -205,8 +218,8 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     (
         "stop",
         "실행 중인 실습 끝내기.",
-        "컨트롤 플레인을 끝내고 그 파일을 지웁니다. 한 일은 저장됩니다. `labkit start LAB --continue`로 이어서 하고, \
-         `labkit start LAB`으로 처음부터 시작합니다.",
+        "컨트롤 플레인을 끝내고 그 파일을 지웁니다. 한 일은 저장됩니다. `labkit shell LAB`으로 이어서 하고, \
+         --fresh를 붙이면 처음부터 시작합니다.",
     ),
     (
         "up",
@@ -303,6 +316,18 @@ const ARGUMENTS: &[(&str, &str)] = &[
     ("no_color", "색 없이 출력. NO_COLOR=1과 같습니다."),
     ("fast", "멈추지 않고 한 번에 출력."),
     ("lab", "실습의 이름, 2.4 같은 번호, 또는 폴더 경로."),
+    (
+        "shell lab",
+        "실습의 이름, 2.4 같은 번호, 또는 폴더 경로 [기본값: 마지막에 시작한 실습, 실행 중인 것이 없으면 다음에 할 실습].",
+    ),
+    (
+        "shell student",
+        "실습의 변형 값을 정할 학생. `labkit grade`와 같은 값이 됩니다 [기본값: LABKIT_STUDENT, 없으면 `labkit run`의 값].",
+    ),
+    ("shell fresh", "저장된 진행 상황이 있어도 처음부터 시작."),
+    ("shell line", "이 줄을 셸에서 실행하고, 그 종료 코드로 끝내기."),
+    ("shell_command", "셸 대신 이 명령을 실행하고, 그 종료 코드로 끝내기."),
+    ("completion shell", "스크립트를 쓸 셸. 예: bash, zsh, fish."),
     ("foreground", "이 터미널에서 실행. Ctrl-C로 끝냅니다."),
     (
         "start student",

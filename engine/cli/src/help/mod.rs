@@ -20,9 +20,34 @@ const GROUPS: &[(&str, &str, &[&str])] = &[
         "Students",
         "학생",
         &[
-            "tour", "start", "task", "check", "watch", "next", "hint", "answer", "fault", "clock", "pause",
-            "step", "resume", "raft", "timeline", "explain", "node", "kubectl", "etcdctl", "certs", "status",
-            "snapshot", "restore", "reset", "submit", "stop",
+            "tour",
+            "shell",
+            "start",
+            "task",
+            "check",
+            "watch",
+            "next",
+            "hint",
+            "answer",
+            "fault",
+            "clock",
+            "pause",
+            "step",
+            "resume",
+            "raft",
+            "timeline",
+            "explain",
+            "node",
+            "kubectl",
+            "etcdctl",
+            "certs",
+            "status",
+            "snapshot",
+            "restore",
+            "reset",
+            "submit",
+            "stop",
+            "completion",
         ],
     ),
     ("Instructors", "강사", &["run", "grade", "lint", "record", "new", "pack", "schema"]),
@@ -33,6 +58,24 @@ const GROUPS: &[(&str, &str, &[&str])] = &[
 /// Examples for each command.
 const EXAMPLES: &[(&str, &[&str])] = &[
     ("tour", &["labkit tour", "labkit tour --lang ko"]),
+    (
+        "shell",
+        &[
+            "labkit shell kill-the-leader",
+            "labkit shell",
+            "labkit shell 2.4 --student ID",
+            "labkit shell -c 'kubectl get pods | grep web'",
+            "labkit shell up -- kubectl get nodes",
+        ],
+    ),
+    (
+        "completion",
+        &[
+            "eval \"$(labkit completion bash)\"     # ~/.bashrc",
+            "eval \"$(labkit completion zsh)\"      # ~/.zshrc",
+            "labkit completion fish | source      # ~/.config/fish/config.fish",
+        ],
+    ),
     (
         "start",
         &[
@@ -312,10 +355,10 @@ fn root_template(screen: &Screen, command: &Command) -> String {
         groups.push_str(&format!("\n{}:\n", screen.language.pick(english, korean)));
         for command in names.iter().filter_map(|name| command.find_subcommand(name)) {
             let about = command.get_about().map(ToString::to_string).unwrap_or_default();
-            let about = wrap(&about, screen.prose_width().saturating_sub(12), "");
+            let about = wrap(&about, screen.prose_width().saturating_sub(14), "");
             for (index, line) in about.iter().enumerate() {
                 let name = if index == 0 { command.get_name() } else { "" };
-                groups.push_str(&format!("  {}{line}\n", pad(name, 10)));
+                groups.push_str(&format!("  {}{line}\n", pad(name, 12)));
             }
         }
     }

@@ -234,7 +234,7 @@ fn chromium_shows_diagrams_slides_and_a_running_lab() {
     assert!(korean.contains("이 실습이 실행 중입니다.") && korean.contains("15점 중"), "{korean}");
     let other =
         shown("en/labs/session-5/a-node-dies", "looked > 20 && !page.querySelector('.live, .live-mark')");
-    assert!(other.contains("labkit start a-node-dies") && !other.contains("This lab is running"), "{other}");
+    assert!(other.contains("labkit shell a-node-dies") && !other.contains("This lab is running"), "{other}");
     assert_eq!(interrupt(&mut child), Some(0));
 }
 

@@ -75,6 +75,17 @@ impl Home {
         }
     }
 
+    /// Returns a folder for `PATH` that has only these of the installed programs.
+    pub fn path_with_only(&self, programs: &[&str]) -> PathBuf {
+        let folder = self.path().join("bin");
+        std::fs::create_dir_all(&folder).expect("the folder is made");
+        for program in programs {
+            let installed = find_program(program).unwrap_or_else(|| panic!("{program} is not installed"));
+            std::os::unix::fs::symlink(installed, folder.join(program)).expect("the link is made");
+        }
+        folder
+    }
+
     /// The folder with the files of running labs.
     pub fn state(&self) -> PathBuf {
         self.path().join(".local/state/labkit")
@@ -98,6 +109,11 @@ impl CommandOutput {
         assert_eq!(self.code, Some(code), "stdout:\n{}\nstderr:\n{}", self.out, self.err);
         self
     }
+}
+
+pub fn find_program(program: &str) -> Option<PathBuf> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&path).map(|folder| folder.join(program)).find(|file| file.is_file())
 }
 
 fn pid_of(pid: u64) -> Pid {

@@ -22,8 +22,8 @@ fn check_error(home: &Home, line: &str, expected: &str) {
 fn kubectl_finds_the_running_lab_and_explains_why_it_cannot_connect() {
     let home = Home::new();
     let own = home.write(".kube/config", "not for labkit");
-    check_error(&home, "auth whoami", "labkit start");
-    check_error(&home, "config set-context shop", "labkit start");
+    check_error(&home, "auth whoami", "labkit shell");
+    check_error(&home, "config set-context shop", "labkit shell");
     let earlier = start_lab(&home);
     assert!(home.run(&["kubectl", "auth", "whoami"]).exits_with(0).out.contains("kubernetes-admin"));
     home.run(&["stop"]).exits_with(0);

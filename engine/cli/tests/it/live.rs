@@ -3,7 +3,7 @@
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 
-use crate::home::{CommandOutput, Home, interrupt, is_alive, send_signal, wait_for};
+use crate::home::{CommandOutput, Home, find_program, interrupt, is_alive, send_signal, wait_for};
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
@@ -27,8 +27,7 @@ fn check_nothing_is_left(home: &Home, lab: &str, pid: u64) {
 
 /// Whether a client program is installed. In CI a missing one is a failure.
 pub fn has(program: &str) -> bool {
-    let found = std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())
-        .any(|folder| folder.join(program).is_file());
+    let found = find_program(program).is_some();
     assert!(found || std::env::var_os("CI").is_none(), "{program} is not installed");
     if !found {
         eprintln!("SKIPPED: {program} is not installed");

@@ -36,6 +36,7 @@ mod resume;
 mod running_lab;
 mod scripts;
 mod semester;
+mod shell;
 mod submission_forms;
 mod up;
 mod usage;

@@ -59,12 +59,12 @@ fn a_lab_continues_after_a_crash() {
     let output = join_lines(&home.run(&["status"]).exits_with(2).err);
     assert!(
         output.contains("tiny was interrupted a moment ago")
-            && output.contains("to continue, run labkit start"),
+            && output.contains("to continue, run labkit shell"),
         "{output}"
     );
     let output = home.run(&[]).exits_with(0).out;
     let word = home.path().canonicalize().unwrap().join("tiny").display().to_string();
-    assert!(output.contains(&format!("Next: labkit start {word}")), "{output}");
+    assert!(output.contains(&format!("Next: labkit shell {word}")), "{output}");
     let output = home.run(&["start", &word, "--lang", "ko"]).exits_with(0).out;
     assert!(output.contains("갑자기 중단되었습니다") && output.contains("labkit reset"), "{output}");
     check_state_is_kept(&home, &ready);
@@ -83,7 +83,7 @@ fn a_stopped_lab_restarts_and_can_be_continued() {
     let home = Home::new();
     let ready = play_first_task(&home);
     let output = home.run(&["stop"]).exits_with(0).out;
-    assert!(output.contains("Your work is saved") && output.contains("--continue"), "{output}");
+    assert!(output.contains("Your work is saved") && output.contains("labkit shell"), "{output}");
     let restarted = home.run(&["start", "./tiny"]).exits_with(0).out;
     assert!(
         restarted.contains("Task 1 of 2") && restarted.contains("labkit restore previous"),

@@ -142,7 +142,7 @@ fn time_is_paused_and_stepped_while_clients_are_served() {
 fn the_timeline_can_be_filtered_and_shows_old_revisions() {
     let home = Home::new();
     let nothing = home.run(&["timeline"]).exits_with(2);
-    assert!(nothing.err.contains("labkit start"), "{}", nothing.err);
+    assert!(nothing.err.contains("labkit shell"), "{}", nothing.err);
     home.run(&["run", LAB, "--solution"]).exits_with(0);
     let whole = home.run(&["timeline"]).exits_with(0).out;
     assert!(whole.contains("⚡ kill etcd/etcd") && whole.contains("BecomeLeader"), "{whole}");
@@ -324,7 +324,7 @@ fn a_student_has_the_same_variants_in_the_lab_and_in_grading() {
 }
 
 /// Runs tmux with its own server, whose socket is in the home folder.
-fn tmux(home: &Home, words: &[&str]) -> String {
+pub fn tmux(home: &Home, words: &[&str]) -> String {
     let mut command = Command::new("tmux");
     command.arg("-S").arg(home.path().join("tmux.sock")).args(words).env_clear().env("HOME", home.path());
     command.envs([("LC_ALL", "C.UTF-8"), ("TERM", "screen-256color"), ("SHELL", "/bin/sh")]);
@@ -444,9 +444,9 @@ fn a_session_fits_80_and_40_columns_in_both_languages() {
         assert!(whole.contains(done), "{whole}");
         for line in whole.lines().chain(watched.lines()) {
             // labkit does not wrap commands. Only the terminal may.
-            let copied = ["$ ", "    etcdctl", "    labkit reset &&"];
-            let is_copied =
-                copied.iter().any(|start| line.starts_with(start)) || line.contains(".local/state");
+            let copied = ["$ ", "etcdctl ", "labkit ", "`"];
+            let is_copied = copied.iter().any(|start| line.trim_start().starts_with(start))
+                || line.contains(".local/state");
             let width = labkit_live::layout::columns(line);
             assert!(is_copied || width <= columns, "{width} columns: {line}");
         }

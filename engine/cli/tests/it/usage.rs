@@ -58,12 +58,31 @@ fn bad_usage_exits_with_2_and_prints_the_next_step() {
     refused(&home, &["run", "no-such-lab"], &["no lab no-such-lab", "next:", "kill-the-leader"]);
     refused(&home, &["run", "./nowhere"], &["nowhere", "next:"]);
     refused(&home, &["run", "a", "--solution", "--submission", "b"], &["cannot be used with"]);
-    refused(&home, &["check"], &["no lab is running", "labkit start"]);
+    refused(&home, &["check"], &["no lab is running", "labkit shell"]);
     refused(&home, &["check", "--lab", "x"], &["x is not running"]);
     refused(&home, &["clock", "soon"], &["`soon` is not a duration"]);
     refused(&home, &["--course", "nowhere"], &["no course.yaml", "next:"]);
     refused(&home, &["fault", "drop", "a | b", "often"], &["often"]);
     refused(&home, &["check", "--lang", "ko"], &["실행 중인 실습이 없습니다", "다음:"]);
+}
+
+#[test]
+fn a_mistyped_lab_gets_a_suggestion() {
+    let home = Home::new();
+    refused(&home, &["shell", "Kill_the_laeder"], &["did you mean kill-the-leader (2."]);
+    refused(&home, &["start", "leader"], &["did you mean kill-the-leader (2.", " or leader-election (6."]);
+}
+
+#[test]
+fn examples_in_the_help_are_not_wrapped() {
+    let home = Home::new();
+    for language in ["en", "ko"] {
+        let mut help = home.command(&["grade", "--help", "--lang", language]);
+        let help = CommandOutput::of(help.env("COLUMNS", "40").output().unwrap()).exits_with(0).out;
+        let example =
+            "\n  labkit grade --all downloads/ --roster roster.csv --policy grading.yaml --out grades/\n";
+        assert!(help.contains(example) && !help.contains('\u{a0}'), "{help}");
+    }
 }
 
 #[test]
@@ -183,19 +202,18 @@ fn without_a_home_the_temporary_folder_is_used() {
 fn the_course_and_the_next_command_are_shown() {
     let home = Home::new();
     let shown = home.run(&[]).exits_with(0).out;
-    assert!(shown.contains("labkit start ") && shown.contains("kill-the-leader"), "{shown}");
+    assert!(shown.contains("labkit shell ") && shown.contains("kill-the-leader"), "{shown}");
     let course = home.json(&[]);
     assert_eq!(course["labs"][0]["points"], serde_json::Value::Null);
+    assert_eq!(course["next"], format!("labkit start {}", course["labs"][0]["name"].as_str().unwrap()));
 }
 
 #[test]
 fn the_tour_runs_without_other_programs() {
     let home = Home::new();
+    let first = format!("labkit shell {}", home.json(&[])["labs"][0]["name"].as_str().unwrap());
     for language in ["en", "ko"] {
         let tour = home.run(&["tour", "--lang", language]).exits_with(0).out;
-        assert!(
-            tour.contains("etcd/etcd") && tour.contains("✗") && tour.contains("labkit start kill-the-leader"),
-            "{tour}"
-        );
+        assert!(tour.contains("etcd/etcd") && tour.contains("✗") && tour.contains(&first), "{tour}");
     }
 }

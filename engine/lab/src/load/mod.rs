@@ -291,6 +291,18 @@ pub fn load_course(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
     }
 }
 
+/// Returns the names of the course's labs, in their order, without loading the labs.
+pub fn load_lab_names(files: &dyn Files) -> Result<Vec<String>, Vec<Diagnostic>> {
+    let course: Course = reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?.typed;
+    let paths = course.sessions.iter().flat_map(|session| &session.labs);
+    let names = paths.filter_map(|path| path.trim_end_matches('/').rsplit('/').next());
+    // Nothing has validated the names yet, and they end up in scripts.
+    Ok(names
+        .filter(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-'))
+        .map(str::to_owned)
+        .collect())
+}
+
 /// Loads the course's lab in the folder `name`, without the other labs. Returns `None` if the course has no such lab.
 pub fn load_lab_by_name(
     files: &dyn Files,

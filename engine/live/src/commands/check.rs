@@ -249,8 +249,8 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
 /// What to do when every task is complete.
 pub fn all_done() -> Text {
     text!(
-        "All done. The lab page explains the results. Next: labkit submit, labkit stop.",
-        "모두 끝났습니다. 무슨 일이 있었는지 실습 페이지에서 확인하세요. 다음: labkit submit, labkit stop."
+        "All done. The lab page explains the results. Next: labkit submit, labkit stop. To start your next lab: labkit shell.",
+        "모두 끝났습니다. 무슨 일이 있었는지 실습 페이지에서 확인하세요. 다음: labkit submit, labkit stop. 그 뒤에 다음 실습 시작하기: labkit shell."
     )
 }
 

@@ -61,8 +61,8 @@ fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str)
     if let Some(others) = submitted.points_of_others {
         let lab = &submitted.lab;
         let text = text!(
-            "This lab has per-student variants, but it was started without a student name. Under another name, the submission earns {others} points. Start the lab with your own name: labkit start {lab} --student ID",
-            "학생마다 조금씩 다른 실습인데 이름 없이 시작했습니다. 다른 이름으로 채점하면 {others}점입니다. 자기 이름으로 시작하세요: labkit start {lab} --student ID"
+            "This lab has per-student variants, but it was started without a student name. Under another name, the submission earns {others} points. Start the lab with your own name: labkit shell {lab} --student ID",
+            "학생마다 조금씩 다른 실습인데 이름 없이 시작했습니다. 다른 이름으로 채점하면 {others}점입니다. 자기 이름으로 시작하세요: labkit shell {lab} --student ID"
         );
         screen.print_prose(screen.paint(Style::Yellow, &text));
     }

@@ -68,7 +68,7 @@ fn print_next_steps(screen: &Screen, folder: &Path) {
                 ),
             ),
             ("labkit lint".to_owned(), text!("tests its labs", "실습이 올바른지 증명")),
-            (format!("labkit start {FIRST_LAB}"), text!("starts the first lab", "첫 실습 시작")),
+            (format!("labkit shell {FIRST_LAB}"), text!("starts the first lab", "첫 실습 시작")),
             ("labkit book build".to_owned(), text!("builds the course's book", "강의의 책 만들기")),
             ("labkit new lab NAME".to_owned(), text!("creates another lab", "다음 실습 만들기")),
         ],

@@ -120,7 +120,7 @@ fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
     }
     screen.print("");
     let path = shown.to_string();
-    let plays = format!("labkit start ./{}", path.trim_start_matches("./"));
+    let plays = format!("labkit shell ./{}", path.trim_start_matches("./"));
     steps(
         screen,
         &[

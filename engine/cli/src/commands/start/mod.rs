@@ -1,6 +1,6 @@
 //! `labkit start`: runs a lab in a background process, or in this terminal.
 
-mod programs;
+mod banner;
 mod start_point;
 
 use std::fs::{self, File, OpenOptions};
@@ -8,19 +8,20 @@ use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::process::{Command, Stdio};
 
-use labkit_lab::{LabFolder, Text, shell_quoted, text};
-use labkit_live::commands::{exam, task};
+use labkit_lab::{LabFolder, Text, text};
 use labkit_live::protocol::ErrorReply;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style, readme};
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
 use crate::arguments::{Global, StartArguments};
-use crate::commands::restore;
+use crate::commands::shell::link;
 use crate::course::{self, SelectedLab};
 use crate::daemon::{self, Announcement, Ready};
 use crate::files::{cannot_write, executable};
 use crate::progress_bar::Progress;
 use crate::state::{LabState, RunLock, State};
 use start_point::StartPoint;
+
+pub(super) use banner::{Started, print_connected};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
     let found = course::find(global, &arguments.lab)?;
@@ -32,18 +33,36 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
     if arguments.foreground {
         return foreground(screen, arguments, found, place, start);
     }
-    let lab = found.folder;
-    let ready = background(screen, global, arguments, &lab, &place, &start)?;
-    say_ready(screen, &lab, &ready, &start);
+    let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
+    let (exam, has_switched) = (ready.exam, link::switch_to(&place)?);
+    Started::new(&found.folder, ready, start).print(screen);
+    match (screen.json, has_switched) {
+        (true, _) => {}
+        (false, true) => print_connected(screen, &place, exam.as_ref())?,
+        (false, false) => banner::print_how_to_connect(screen, &place, exam.as_ref()),
+    }
     Ok(Exit::Passed)
 }
 
-fn running_already(place: &LabState) -> Failure {
+/// Starts a lab in the background for `labkit shell`, which also continues a lab that was stopped.
+pub(super) fn continue_or_start(
+    screen: &Screen,
+    global: &Global,
+    arguments: &StartArguments,
+    lab: LabFolder,
+    place: &LabState,
+) -> Result<Started, Failure> {
+    let start = StartPoint::continuing(arguments, &lab)?;
+    let ready = background(screen, global, arguments, &lab, place, &start)?;
+    Ok(Started::new(&lab, ready, start))
+}
+
+pub(super) fn running_already(place: &LabState) -> Failure {
     let name = &place.name;
     let message = text!("{name} is already running", "{name}은(는) 이미 실행 중입니다");
     let next = text!(
-        "run labkit stop --lab {name} to stop it, or labkit status to see how to connect",
-        "접속 정보 보기: labkit status. 끝내기: labkit stop --lab {name}"
+        "run labkit shell {name} to work in it, or labkit stop --lab {name} to stop it",
+        "접속하기: labkit shell {name}. 끝내기: labkit stop --lab {name}"
     );
     Failure::failed(message).next(next)
 }
@@ -62,13 +81,14 @@ fn foreground(
 ) -> Outcome {
     let running = claim(&place)?;
     let lab = found.folder.clone();
-    let options = start.clone().options(screen, arguments, found, place, true)?;
+    let options = start.clone().options(screen, arguments, found, place.clone(), true)?;
     let progress = Progress::spinning(screen);
     progress.set_message(booting(&lab));
     daemon::run(options, running, |ready| {
         drop(progress);
-        say_ready(screen, &lab, ready, &start);
+        Started::new(&lab, ready.clone(), start).print(screen);
         if !screen.json {
+            banner::print_how_to_connect(screen, &place, ready.exam.as_ref());
             screen.print(
                 screen.paint(Style::Dim, text!("Press Ctrl-C to stop the lab.", "Ctrl-C를 누르면 끝납니다.")),
             );
@@ -173,70 +193,4 @@ fn announce(announcement: &Announcement) -> std::io::Result<()> {
     let mut stdout = std::io::stdout().lock();
     writeln!(stdout, "{}", serde_json::to_string(announcement)?)?;
     stdout.flush()
-}
-
-/// Prints the first task and how to use the lab.
-fn say_ready(screen: &Screen, lab: &LabFolder, ready: &Ready, start: &StartPoint) {
-    if screen.json {
-        screen.print_json(&Ready { resumed: start.resumed(), ..ready.clone() });
-        return;
-    }
-    let (language, lab) =
-        (screen.language, &lab.with_variants_of(ready.seed_text.parse().unwrap_or_default()));
-    let page = lab.readme.get(&language).map(String::as_str).unwrap_or_default();
-    screen.print_prose(screen.paint(Style::Bold, lab.lab.title.for_language(language)));
-    for message in &start.messages {
-        screen.print("");
-        screen.print_prose(screen.paint(Style::Cyan, message));
-    }
-    let introduction = readme::introduction(page);
-    // A student who continues has already read the introduction.
-    if !introduction.is_empty() && start.resumed().is_none() {
-        screen.print("");
-        screen.print_prose(&introduction);
-    }
-    restore::print_differences(screen, ready);
-    let number = start.task(lab);
-    if let Some(task) = lab.lab.tasks.get(number) {
-        let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
-        screen.print("");
-        screen.print_lines(task::page(
-            screen,
-            (number + 1, lab.lab.tasks.len()),
-            title,
-            readme::task(page, &task.id),
-        ));
-    }
-    let (boot_ms, components) = (ready.boot_ms, ready.components.join(", "));
-    screen.print("");
-    screen
-        .print_prose(text!("Ready in {boot_ms} ms: {components}", "{boot_ms} ms 만에 준비됨: {components}"));
-    programs::say_missing(screen, lab, ready);
-    say_how_to_use(screen, ready);
-}
-
-/// Prints the line to type in each terminal, and the next commands.
-fn say_how_to_use(screen: &Screen, ready: &Ready) {
-    let is_for_kubectl = ready.env.iter().any(|(name, _)| name == "KUBECONFIG");
-    let variables = if is_for_kubectl { "KUBECONFIG, ETCDCTL_*" } else { "ETCDCTL_*" };
-    let (line, which) = (
-        text!(
-            "Run this command in every terminal that you use:",
-            "kubectl이나 etcdctl을 쓸 터미널마다 이 줄을 입력하세요:"
-        ),
-        text!(
-            "It sets {variables}. Run labkit status to see the values.",
-            "환경 변수를 설정합니다: {variables}. 값 보기: labkit status"
-        ),
-    );
-    screen.print_prose(&line);
-    screen.print(screen.paint(Style::Cyan, format!("  . {}", shell_quoted(&ready.env_file))));
-    screen.print_prose(screen.paint(Style::Dim, &which));
-    if let Some(limit) = &ready.exam {
-        return exam::print_rules(screen, limit);
-    }
-    screen.print_prose(text!(
-        "Then run labkit watch in a separate terminal. Other commands: `labkit check`, `labkit hint`, `labkit status`, `labkit stop`.",
-        "그다음 다른 터미널에서 labkit watch를 실행하세요. 또는 하나씩: labkit check, labkit hint, labkit status, labkit stop."
-    ));
 }

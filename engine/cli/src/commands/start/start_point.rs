@@ -1,5 +1,5 @@
 //! Decides where a started lab begins: at the state of an interrupted lab, at a snapshot, or at the beginning. A lab
-//! that was stopped does not continue by itself, but it can be restored.
+//! that was stopped continues only with `--continue` or in `labkit shell`.
 
 use std::path::PathBuf;
 
@@ -33,7 +33,7 @@ enum Origin {
 
 impl StartPoint {
     pub fn of(arguments: &StartArguments, lab: &LabFolder) -> Result<StartPoint, Failure> {
-        let student = arguments.student.clone().or_else(|| variable("LABKIT_STUDENT"));
+        let student = student(arguments);
         let (from, messages) = match &arguments.snapshot {
             Some(name) => (Origin::Snapshot(restore::find_snapshot(lab.name(), name)?), Vec::new()),
             None => {
@@ -51,9 +51,22 @@ impl StartPoint {
                 "this exam has different values for each student, so it needs your student ID",
                 "학생마다 값이 다른 시험이므로 학생 ID가 필요합니다"
             );
-            return Err(Failure::usage(message).next(format!("labkit start {} --student ID", lab.name())));
+            return Err(Failure::usage(message).next(format!("labkit shell {} --student ID", lab.name())));
         }
         Ok(StartPoint { student, from, messages })
+    }
+
+    /// Like [`StartPoint::of`], but continues a lab that was stopped.
+    pub fn continuing(arguments: &StartArguments, lab: &LabFolder) -> Result<StartPoint, Failure> {
+        let (journals, student) = (Journals::of(&State::open()?, lab.name()), student(arguments));
+        let stopped = latest(lab, &journals).ok().filter(|found| {
+            !arguments.fresh
+                && !is_unfinished(found)
+                && !matches!(journals.current(), CurrentJournal::Damaged(_))
+                && why_not_continue(lab, &journals, found, student.as_deref()).is_none()
+        });
+        let Some(found) = stopped else { return StartPoint::of(arguments, lab) };
+        Ok(StartPoint { student, messages: vec![resuming(lab, &found)], from: Origin::Journal(found) })
     }
 
     /// Flags that make `labkit daemon` choose the same starting point.
@@ -130,6 +143,19 @@ impl StartPoint {
     }
 }
 
+fn student(arguments: &StartArguments) -> Option<String> {
+    arguments.student.clone().or_else(|| variable("LABKIT_STUDENT"))
+}
+
+fn resuming(lab: &LabFolder, found: &JournalSummary) -> Text {
+    let end = describe_end(lab.name(), found);
+    text!(
+        "{end}. Resuming where you left off. To start over, run labkit reset.",
+        "{end}. 하던 곳에서 이어집니다. 처음부터 하려면: labkit reset",
+        end
+    )
+}
+
 /// With `--continue`: returns the interrupted lab, else the last one that was stopped.
 fn latest(lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failure> {
     let left = match journals.current() {
@@ -177,11 +203,7 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
     if let Some(why) = why_not_continue(lab, journals, &found, student) {
         return (Origin::Beginning, vec![text!("{end}. {why}", "{end}. {why}", end, why)]);
     }
-    let mut messages = vec![text!(
-        "{end}. Resuming where you left off. To start over, run labkit reset.",
-        "{end}. 하던 곳에서 이어집니다. 처음부터 하려면: labkit reset",
-        end
-    )];
+    let mut messages = vec![resuming(lab, &found)];
     if found.is_fallback {
         messages.push(text!(
             "The lab's latest saved state could not be read, so the previous one was used. Check whether your last step was restored.",

@@ -1,0 +1,77 @@
+//! The variables of a lab's shell. Its `PATH` ends with a folder in which `kubectl` and `etcdctl` are links to labkit, so
+//! that the student's own clients are preferred.
+
+use std::ffi::{OsStr, OsString};
+use std::io::ErrorKind;
+use std::path::PathBuf;
+use std::process::Command;
+
+use labkit_live::commands::status::UP_FOLDER;
+use labkit_live::{Failure, Screen};
+use labkit_sim::seed::fnv1a;
+
+use super::link::LINK_VARIABLE;
+use crate::files::{cannot_create, executable};
+use crate::state::{LabState, State};
+use crate::terminal::{LAB_LANGUAGE_VARIABLE, language_of_system};
+
+/// Variables that some labs do not set. Values from an earlier lab must not remain.
+pub const OPTIONAL_VARIABLES: [&str; 4] = [UP_FOLDER, "ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"];
+
+/// The search path of a process without `PATH`.
+const DEFAULT_PATH: &str = "/usr/bin:/bin";
+
+pub struct Environment {
+    /// The folder with the links.
+    pub programs: PathBuf,
+    variables: Vec<(OsString, OsString)>,
+}
+
+impl Environment {
+    pub fn new(
+        screen: &Screen,
+        place: &LabState,
+        of_lab: &[(String, String)],
+    ) -> Result<Environment, Failure> {
+        let programs = link_programs()?;
+        let mut path =
+            std::env::var_os("PATH").filter(|path| !path.is_empty()).unwrap_or_else(|| DEFAULT_PATH.into());
+        if !std::env::split_paths(&path).any(|folder| folder == programs) {
+            path.extend([OsStr::new(":"), programs.as_os_str()]);
+        }
+        // In a lab without an API server this file does not exist, but it keeps kubectl away from a real cluster.
+        let mut variables = vec![("PATH".into(), path), ("KUBECONFIG".into(), place.kubeconfig().into())];
+        if screen.language != language_of_system() {
+            variables.push((LAB_LANGUAGE_VARIABLE.into(), screen.language.code().into()));
+        }
+        variables.extend(of_lab.iter().map(|(name, value)| (name.into(), value.into())));
+        Ok(Environment { programs, variables })
+    }
+
+    pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
+        let mut command = Command::new(program);
+        for name in OPTIONAL_VARIABLES.into_iter().chain([LINK_VARIABLE]) {
+            command.env_remove(name);
+        }
+        command.envs(self.variables.iter().cloned());
+        command
+    }
+}
+
+/// Creates the links to this executable. Each installation of labkit has its own folder.
+fn link_programs() -> Result<PathBuf, Failure> {
+    let labkit = executable()?;
+    let labkit = labkit.canonicalize().unwrap_or(labkit);
+    let folder =
+        State::open()?.programs().join(format!("{:016x}", fnv1a(labkit.as_os_str().as_encoded_bytes())));
+    std::fs::create_dir_all(&folder).map_err(|error| cannot_create(&folder, &error))?;
+    for link in ["labkit", "kubectl", "etcdctl"].map(|name| folder.join(name)) {
+        match std::os::unix::fs::symlink(&labkit, &link) {
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+                return Err(cannot_create(&link, &error));
+            }
+            _ => {}
+        }
+    }
+    Ok(folder)
+}

@@ -1,0 +1,160 @@
+//! Runs the student's shell. bash, zsh and fish first read the student's own start-up files, and then one of labkit, which
+//! restores the lab's variables and adds the prompt and the completion. Other shells get only the variables.
+
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt;
+use std::os::unix::process::ExitStatusExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use clap_complete::Shell;
+use labkit_lab::{shell_quoted, text};
+use labkit_live::{Failure, Screen};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use tokio::signal::unix::SignalKind;
+
+use super::environment::{Environment, OPTIONAL_VARIABLES};
+use super::link;
+use crate::arguments::Global;
+use crate::commands::completion;
+use crate::control::block_on;
+use crate::daemon::ShutdownSignals;
+use crate::files::{cannot_create, write_file};
+use crate::state::LabState;
+use crate::terminal::variable;
+
+/// The program in `SHELL`.
+pub struct UserShell {
+    program: PathBuf,
+    kind: Option<Shell>,
+}
+
+impl UserShell {
+    pub fn find() -> UserShell {
+        let program = PathBuf::from(variable("SHELL").unwrap_or_else(|| "/bin/sh".to_owned()));
+        UserShell { kind: Shell::from_shell_path(&program), program }
+    }
+
+    /// Returns a command that runs one line. It reads no start-up files, which might select another cluster.
+    pub fn for_line(&self, environment: &Environment, line: &str) -> Command {
+        let without_files = match self.kind {
+            Some(Shell::Bash) => Some("--norc"),
+            Some(Shell::Zsh) => Some("--no-rcs"),
+            Some(Shell::Fish) => Some("--no-config"),
+            _ => None,
+        };
+        let mut command = environment.command(&self.program);
+        command.args(without_files).args(["-c", line]);
+        command
+    }
+
+    /// Runs the shell until it exits. Returns its exit code, and the lab that it was connected to last.
+    pub fn open(
+        &self,
+        screen: &Screen,
+        global: &Global,
+        environment: &Environment,
+        place: &LabState,
+    ) -> Result<(i32, LabState), Failure> {
+        let folder = tempfile::Builder::new()
+            .prefix("labkit-shell-")
+            .permissions(Permissions::from_mode(0o700))
+            .tempdir();
+        let folder = folder.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
+        let link = folder.path().join("lab");
+        link::point(&link, place)?;
+        let mut command = environment.command(&self.program);
+        if let Some(kind) = self.kind {
+            let values = [
+                ("link", link.display().to_string()),
+                ("programs", environment.programs.display().to_string()),
+                ("optional", OPTIONAL_VARIABLES.join(" ")),
+                ("stopped", screen.localize(text!("stopped", "끝남"))),
+            ];
+            let completion = completion::script(screen, global, kind);
+            add_start_up_file(&mut command, kind, folder.path(), &values, &completion)?;
+        }
+        let code = block_on(self.wait_for(command))?;
+        Ok((code, link::target(&link).unwrap_or_else(|| place.clone())))
+    }
+
+    /// This process outlives the shell in order to delete its files, so it passes on the signals that end it.
+    async fn wait_for(&self, command: Command) -> Result<i32, Failure> {
+        let cannot_run = |error: std::io::Error| {
+            let program = self.program.display();
+            Failure::usage(text!(
+                "cannot run the shell {program}: {error}",
+                "셸 {program}: 실행할 수 없습니다: {error}"
+            ))
+            .next(text!(
+                "choose another one: export SHELL=/bin/bash",
+                "다른 셸을 지정하세요: export SHELL=/bin/bash"
+            ))
+        };
+        let mut signals = ShutdownSignals::listen(true)?;
+        let mut shell = tokio::process::Command::from(command).spawn().map_err(cannot_run)?;
+        let process = shell.id().and_then(|id| i32::try_from(id).ok()).map(Pid::from_raw);
+        loop {
+            tokio::select! {
+                biased;
+                status = shell.wait() => {
+                    let status = status.map_err(cannot_run)?;
+                    return Ok(status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or_default()));
+                }
+                signal = signals.first() => {
+                    // An interactive shell ignores SIGTERM, and it gets Ctrl-C from the terminal.
+                    if let Some(process) = process.filter(|_| signal != SignalKind::interrupt()) {
+                        let _ = kill(process, Signal::SIGHUP);
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Writes the start-up file into `folder`, and makes the shell read it. The file has `values` as `__labkit_NAME`.
+fn add_start_up_file(
+    command: &mut Command,
+    kind: Shell,
+    folder: &Path,
+    values: &[(&str, String)],
+    completion: &str,
+) -> Result<(), Failure> {
+    let assignments = |prefix: &str, separator: &str| -> String {
+        let assign = |(name, value): &(&str, String)| {
+            format!("{prefix}__labkit_{name}{separator}{}\n", shell_quoted(value))
+        };
+        values.iter().map(assign).collect()
+    };
+    let (variables, functions) = (assignments("", "="), include_str!("scripts/functions.sh"));
+    match kind {
+        Shell::Bash => {
+            let file = folder.join("bashrc");
+            command.arg("--rcfile").arg(&file);
+            write_file(
+                &file,
+                [&variables, functions, include_str!("scripts/bashrc.bash"), completion].concat(),
+            )
+        }
+        Shell::Zsh => {
+            command
+                .envs(std::env::var_os("ZDOTDIR").map(|own| ("LABKIT_ZDOTDIR", own)))
+                .env("ZDOTDIR", folder);
+            write_file(&folder.join(".zshenv"), include_str!("scripts/zshenv.zsh"))?;
+            let script = [&variables, functions, include_str!("scripts/zshrc.zsh"), completion];
+            write_file(&folder.join(".zshrc"), script.concat())
+        }
+        Shell::Fish => {
+            let file = folder.join("config.fish");
+            command
+                .arg("--init-command")
+                .arg(format!("source {}", shell_quoted(&file.display().to_string())));
+            write_file(
+                &file,
+                [&assignments("set -g ", " "), include_str!("scripts/config.fish"), completion].concat(),
+            )
+        }
+        _ => Ok(()),
+    }
+}

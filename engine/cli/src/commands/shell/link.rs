@@ -1,0 +1,39 @@
+//! Each shell has a symbolic link to the folder of its lab, and reads the env file through it before every prompt. The
+//! shell passes the link's path only to the `labkit` commands that are typed in it. A script or a terminal that was
+//! started from the shell therefore cannot switch it to another lab.
+
+use std::path::Path;
+use std::{fs, io};
+
+use labkit_live::Failure;
+
+use crate::files::cannot_create;
+use crate::state::LabState;
+use crate::terminal::variable;
+
+pub(super) const LINK_VARIABLE: &str = "LABKIT_SHELL";
+
+/// Whether this command was typed in the shell of a lab.
+pub(super) fn is_in_shell() -> bool {
+    variable(LINK_VARIABLE).is_some()
+}
+
+/// Connects the shell in which this command was typed to a lab. Returns `false` if there is no such shell.
+pub fn switch_to(place: &LabState) -> Result<bool, Failure> {
+    variable(LINK_VARIABLE).map_or(Ok(false), |link| point(Path::new(&link), place).map(|()| true))
+}
+
+pub(super) fn point(link: &Path, place: &LabState) -> Result<(), Failure> {
+    let replace = || -> io::Result<()> {
+        if link.is_symlink() {
+            fs::remove_file(link)?;
+        }
+        std::os::unix::fs::symlink(&place.dir, link)
+    };
+    replace().map_err(|error| cannot_create(link, &error))
+}
+
+/// Returns the lab that a link points at.
+pub(super) fn target(link: &Path) -> Option<LabState> {
+    LabState::in_folder(fs::read_link(link).ok()?)
+}

@@ -1,0 +1,180 @@
+//! `labkit shell`: starts or continues a lab, and opens the student's own shell for it, or runs one command.
+//!
+//! - [`environment`]: the variables of the shell, and labkit's own clients on its `PATH`.
+//! - [`interactive`]: the start-up files of bash, zsh and fish.
+//! - [`link`]: lets a command switch its shell to another lab, so that shells are not nested.
+
+mod environment;
+mod interactive;
+pub(super) mod link;
+
+use std::io::ErrorKind;
+use std::os::unix::process::CommandExt;
+
+use labkit_lab::{shell_quoted, text};
+use labkit_live::commands::task;
+use labkit_live::protocol::Request;
+use labkit_live::protocol::replies::{Status, TaskText};
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+
+use super::home;
+use super::start::{self, Started};
+use crate::arguments::{Global, LabSelector, ShellArguments, StartArguments};
+use crate::control::{ask, select_cluster, terminals_cluster};
+use crate::course;
+use crate::journal::{CurrentJournal, Journals};
+use crate::state::{LAB_VARIABLE, LabState, State};
+use crate::terminal::variable;
+use environment::Environment;
+use interactive::UserShell;
+
+pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outcome {
+    let (place, started) = find_or_start(screen, global, arguments)?;
+    let status: Status = ask(screen, &place, Request::Status {})?;
+    let (environment, shell) = (Environment::new(screen, &place, &status.host.env)?, UserShell::find());
+    if !arguments.is_interactive() {
+        started.iter().for_each(|started| started.print_briefly(screen));
+        return run_command(screen, arguments, &environment, &shell);
+    }
+    let has_switched = link::switch_to(&place)?;
+    match &started {
+        Some(started) => started.print(screen),
+        None if screen.json => screen.print_json(&status),
+        None => print_position(screen, &place, &status),
+    }
+    if !screen.json {
+        start::print_connected(screen, &place, status.exam.as_ref())?;
+    }
+    if has_switched {
+        return Ok(Exit::Passed);
+    }
+    let (code, last) = shell.open(screen, global, &environment, &place)?;
+    if last.is_running() && !screen.json {
+        let name = &last.name;
+        screen.print_prose(text!(
+            "{name} is still running. To return: labkit shell {name}. To stop it: labkit stop --lab {name}.",
+            "{name}은(는) 계속 실행됩니다. 돌아가기: labkit shell {name}. 끝내기: labkit stop --lab {name}."
+        ));
+    }
+    // The exit code is the shell's, which `Exit` cannot express.
+    std::process::exit(code)
+}
+
+/// Returns the lab of the shell, and how it was started if it was not running.
+fn find_or_start(
+    screen: &Screen,
+    global: &Global,
+    arguments: &ShellArguments,
+) -> Result<(LabState, Option<Started>), Failure> {
+    let join = |place| check_flags(arguments, &place).map(|()| (place, None));
+    let state = State::open()?;
+    let wanted = match &arguments.lab {
+        Some(wanted) => wanted.clone(),
+        // A command has no prompt that shows its lab, so the choice must be certain.
+        None if !arguments.is_interactive() => return join(select_cluster(&LabSelector { name: None })?),
+        None => match default_running(&state) {
+            Some(place) => return join(place),
+            None => home::next_lab(global)?,
+        },
+    };
+    if let Some(place) = state.running().into_iter().find(|place| place.name == wanted) {
+        return join(place);
+    }
+    let lab = match course::find(global, &wanted) {
+        Err(_) if state.lab(&wanted).is_of_up() => {
+            let message =
+                text!("the cluster {wanted} is not running", "클러스터 {wanted}은(는) 실행 중이 아닙니다");
+            return Err(Failure::usage(message)
+                .next(text!("run labkit up in another terminal", "다른 터미널에서: labkit up")));
+        }
+        found => found?.folder,
+    };
+    let place = state.lab(lab.name());
+    if place.is_running() {
+        return join(place);
+    }
+    if lab.lab.exam.is_some() && arguments.lab.is_none() {
+        let message = text!(
+            "{wanted} is an exam, and starting it starts its time limit",
+            "{wanted}은(는) 시험이므로, 시작하면 제한 시간도 흐르기 시작합니다"
+        );
+        let word = shell_quoted(&wanted);
+        return Err(Failure::usage(message)
+            .next(text!("when you are ready, run labkit shell {word}", "준비되면: labkit shell {word}")));
+    }
+    let (student, fresh) = (arguments.student.clone(), arguments.fresh);
+    let arguments = StartArguments {
+        lab: wanted,
+        student,
+        fresh,
+        foreground: false,
+        snapshot: None,
+        continue_last: false,
+    };
+    let started = start::continue_or_start(screen, global, &arguments, lab, &place)?;
+    Ok((place, Some(started)))
+}
+
+/// Returns the lab of this terminal, else the one that was started last. In a lab's shell, `labkit shell` is only useful
+/// for following another terminal to the next lab.
+fn default_running(state: &State) -> Option<LabState> {
+    let own = terminals_cluster().or_else(|| Some(state.lab(&variable(LAB_VARIABLE)?)));
+    let own = own.filter(|own| own.is_running() && !link::is_in_shell());
+    own.or_else(|| state.running().into_iter().max_by_key(LabState::started_at))
+}
+
+/// Fails if the flags ask for another start than the running lab had.
+fn check_flags(arguments: &ShellArguments, place: &LabState) -> Result<(), Failure> {
+    let name = &place.name;
+    if arguments.fresh {
+        let next = text!(
+            "to start over, run labkit reset --lab {name}",
+            "처음부터 하려면: labkit reset --lab {name}"
+        );
+        return Err(start::running_already(place).next(next));
+    }
+    if let Some(student) = &arguments.student
+        && let CurrentJournal::Readable(found) = Journals::of(&State::open()?, name).current()
+        && found.header.student.as_ref() != Some(student)
+    {
+        let message = text!(
+            "{name} is already running, but not for the student {student}",
+            "{name}은(는) 이미 실행 중이지만, 학생 {student}의 실습이 아닙니다"
+        );
+        return Err(Failure::failed(message).next(text!(
+            "run labkit stop --lab {name}, and then this command again",
+            "labkit stop --lab {name} 명령으로 끝낸 뒤 다시 실행하세요"
+        )));
+    }
+    Ok(())
+}
+
+/// Prints the title of a lab that was running already, and its current task if it has one.
+fn print_position(screen: &Screen, place: &LabState, status: &Status) {
+    screen.print_prose(screen.paint(Style::Bold, &status.title));
+    if let Ok(current) = ask::<TaskText>(screen, place, Request::Task { task: None }) {
+        screen.print_lines(task::page(screen, (current.number, current.count), &current.title, ""));
+    }
+}
+
+/// Replaces this process with the command. Returns only if that fails.
+fn run_command(
+    screen: &Screen,
+    arguments: &ShellArguments,
+    environment: &Environment,
+    shell: &UserShell,
+) -> Outcome {
+    let mut command = match (&arguments.line, arguments.shell_command.split_first()) {
+        (None, Some((program, words))) => {
+            let mut command = environment.command(program);
+            command.args(words);
+            command
+        }
+        (line, _) => shell.for_line(environment, line.as_deref().unwrap_or_default()),
+    };
+    let (error, program) = (command.exec(), command.get_program().display());
+    Failure::failed(text!("cannot run {program}: {error}", "{program}: 실행할 수 없습니다: {error}"))
+        .report(screen);
+    // These are the exit codes of a shell.
+    std::process::exit(if error.kind() == ErrorKind::NotFound { 127 } else { 126 })
+}

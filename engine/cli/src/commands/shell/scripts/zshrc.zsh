@@ -1,0 +1,10 @@
+
+ZDOTDIR=$__labkit_zdotdir
+# The system's zshrc of macOS derives the history file from ZDOTDIR.
+if [[ ${HISTFILE-} == "$__labkit_folder"/* ]]; then HISTFILE=$ZDOTDIR/${HISTFILE:t}; fi
+if [[ -r $ZDOTDIR/.zshrc ]]; then source "$ZDOTDIR/.zshrc"; fi
+__labkit_start
+precmd_functions+=(__labkit_prompt)
+
+if (( ! $+functions[compdef] )); then autoload -Uz compinit && compinit -i -D; fi
+eval "$(command kubectl completion zsh 2>/dev/null)"

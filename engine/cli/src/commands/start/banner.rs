@@ -1,0 +1,120 @@
+//! The output of `labkit start` and `labkit shell`: the first task, how to connect, and the next commands.
+
+use labkit_lab::{LabFolder, shell_quoted, text};
+use labkit_live::commands::{exam, task};
+use labkit_live::protocol::replies::ExamView;
+use labkit_live::{Failure, Screen, Style, readme};
+
+use super::start_point::StartPoint;
+use crate::commands::restore;
+use crate::daemon::Ready;
+use crate::state::{LabState, State};
+
+/// A lab that has just started.
+pub struct Started {
+    /// With the student's variants.
+    lab: LabFolder,
+    ready: Ready,
+    start: StartPoint,
+}
+
+impl Started {
+    pub(super) fn new(lab: &LabFolder, ready: Ready, start: StartPoint) -> Started {
+        Started { lab: lab.with_variants_of(ready.seed_text.parse().unwrap_or_default()), ready, start }
+    }
+
+    /// Prints the introduction and the current task.
+    pub fn print(&self, screen: &Screen) {
+        let (Started { lab, ready, start }, language) = (self, screen.language);
+        if screen.json {
+            return screen.print_json(&Ready { resumed: start.resumed(), ..ready.clone() });
+        }
+        let page = lab.readme.get(&language).map(String::as_str).unwrap_or_default();
+        screen.print_prose(screen.paint(Style::Bold, &lab.lab.title));
+        for message in &start.messages {
+            screen.print("");
+            screen.print_prose(screen.paint(Style::Cyan, message));
+        }
+        let introduction = readme::introduction(page);
+        // A student who continues has already read the introduction.
+        if !introduction.is_empty() && start.resumed().is_none() {
+            screen.print("");
+            screen.print_prose(&introduction);
+        }
+        restore::print_differences(screen, ready);
+        let index = start.task(lab);
+        if let Some(task) = lab.lab.tasks.get(index) {
+            let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
+            screen.print("");
+            screen.print_lines(task::page(
+                screen,
+                (index + 1, lab.lab.tasks.len()),
+                title,
+                readme::task(page, &task.id),
+            ));
+        }
+        let (boot_ms, components) = (ready.boot_ms, ready.components.join(", "));
+        screen.print("");
+        screen.print_prose(text!(
+            "Ready in {boot_ms} ms: {components}",
+            "{boot_ms} ms 만에 준비됨: {components}"
+        ));
+    }
+
+    /// Prints only on the error stream, because the output belongs to a command.
+    pub fn print_briefly(&self, screen: &Screen) {
+        let name = self.lab.name();
+        self.start.messages.iter().for_each(|message| screen.print_error(message));
+        for step in &self.ready.trouble {
+            screen.warn(text!("different result: {step}", "결과가 달라진 것: {step}"));
+        }
+        screen.print_error(text!(
+            "Started {name}. To stop it: labkit stop --lab {name}",
+            "{name}을(를) 시작했습니다. 끝내기: labkit stop --lab {name}"
+        ));
+    }
+}
+
+pub(super) fn print_how_to_connect(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
+    let command = |line: String| screen.print(screen.paint(Style::Cyan, format!("  {line}")));
+    screen.print_prose(text!(
+        "Run this command in every terminal that you use:",
+        "실습에 쓸 터미널마다 이 명령을 실행하세요:"
+    ));
+    command(format!("labkit shell {}", place.name));
+    screen.print_prose(text!(
+        "If you have installed kubectl and etcdctl, you can instead set their variables in your current shell:",
+        "kubectl과 etcdctl을 따로 설치했다면 지금 셸에 환경 변수만 설정해도 됩니다:"
+    ));
+    command(format!(". {}", shell_quoted(&place.env().display().to_string())));
+    print_commands(screen, place, exam);
+}
+
+/// Says that the shell belongs to the lab, and which other labs are running.
+pub fn print_connected(screen: &Screen, place: &LabState, exam: Option<&ExamView>) -> Result<(), Failure> {
+    let name = &place.name;
+    screen.print_prose(text!(
+        "This shell is connected to {name}. To connect another terminal, run `labkit shell` there. To leave, run `exit`.",
+        "이 셸은 {name}에 연결되었습니다. 다른 터미널도 `labkit shell`로 연결합니다. 나가려면 `exit`를 입력하세요."
+    ));
+    print_commands(screen, place, exam);
+    for other in State::open()?.running().into_iter().map(|other| other.name).filter(|other| other != name) {
+        let text = text!(
+            "{other} is also running. To stop it: labkit stop --lab {other}",
+            "{other}도 실행 중입니다. 끝내기: labkit stop --lab {other}"
+        );
+        screen.print_prose(screen.paint(Style::Yellow, text));
+    }
+    Ok(())
+}
+
+fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
+    if let Some(limit) = exam {
+        return exam::print_rules(screen, limit);
+    }
+    let commands = match place.is_of_up() {
+        true => "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop",
+        false => "labkit task, labkit check, labkit watch, labkit hint, labkit stop",
+    };
+    screen.print_prose(text!("Commands: {commands}", "명령: {commands}"));
+}

@@ -1,0 +1,157 @@
+//! Tests `labkit shell` on a computer without kubectl and etcdctl: commands, and bash, zsh and fish in a terminal.
+
+use std::os::unix::fs::PermissionsExt;
+
+use crate::home::{CommandOutput, Home, find_program, wait_for};
+use crate::live::has;
+use crate::running_lab::tmux;
+
+const TASKS: &str = "\
+tasks:
+  - id: first
+    checks: [{id: a, title: {en: A}, points: 1, answer: {id: a, equals: '1'}}]
+  - id: second
+    checks: [{id: b, title: {en: B}, points: 1, answer: {id: b, equals: '2'}}]
+";
+
+/// Returns a home folder with the labs `one`, which has an API server, and `two`, which has only etcd.
+fn home_with_labs() -> Home {
+    let home = Home::new();
+    home.write_lab("one", &format!("cluster: {{etcd: {{members: 1}}, apiServer: {{}}}}\n{TASKS}"));
+    home.write_lab("two", &format!("cluster: {{etcd: {{members: 1}}}}\n{TASKS}"));
+    home.path_with_only(&["sh", "cat", "grep", "mkdir", "sed", "uname"]);
+    home
+}
+
+fn shell(home: &Home, words: &[&str]) -> CommandOutput {
+    let mut command = home.command(&[&["shell"], words].concat());
+    command.env("PATH", home.path().join("bin")).env("KUBECONFIG", home.path().join("another-cluster"));
+    CommandOutput::of(command.output().unwrap())
+}
+
+#[test]
+fn a_command_runs_in_the_lab_with_the_built_in_clients() {
+    let home = home_with_labs();
+    assert!(shell(&home, &["-c", "true"]).exits_with(2).err.contains("no lab is running"));
+    let started = shell(&home, &["./one", "--", "kubectl", "config", "current-context"]).exits_with(0);
+    assert!(started.out.ends_with("one\n") && started.out.lines().count() == 1, "{started:?}");
+    assert!(started.err.contains("Started one"), "{started:?}");
+    let joined = shell(&home, &["-c", "labkit task | grep Task; exit 7"]).exits_with(7);
+    assert_eq!((joined.out.as_str(), joined.err.as_str()), ("Task 1 of 2: first\n", ""));
+    assert!(shell(&home, &["--", "absent"]).exits_with(127).err.contains("cannot run absent"));
+
+    let own = home.write("bin/kubectl", "#!/bin/sh\necho installed\n");
+    std::fs::set_permissions(own, std::fs::Permissions::from_mode(0o755)).unwrap();
+    assert_eq!(shell(&home, &["--", "kubectl"]).out, "installed\n");
+
+    // Without an API server, kubectl must not reach the cluster that the terminal had before.
+    let kubeconfig = shell(&home, &["./two", "-c", "echo $KUBECONFIG"]).exits_with(0).out;
+    assert!(kubeconfig.ends_with("/two/kubeconfig\n"), "{kubeconfig}");
+    assert!(shell(&home, &["-c", "true"]).exits_with(2).err.contains("several labs"));
+}
+
+#[test]
+fn a_stopped_lab_continues_unless_it_is_started_fresh() {
+    let home = home_with_labs();
+    shell(&home, &["./two", "--student", "a", "-c", "labkit answer a 1"]).exits_with(0);
+    shell(&home, &["./two", "--student", "a", "-c", "true"]).exits_with(0);
+    assert!(shell(&home, &["two", "--student", "b"]).exits_with(1).err.contains("not for the student b"));
+    assert!(shell(&home, &["two", "--fresh"]).exits_with(1).err.contains("labkit reset"));
+    for (flags, task) in [(&[][..], "Task 2 of 2"), (&["--fresh"], "Task 1 of 2")] {
+        home.run(&["stop"]).exits_with(0);
+        let shown = shell(&home, &[&["./two", "-c", "labkit task"], flags].concat()).exits_with(0);
+        assert!(shown.out.contains(task), "{shown:?}");
+    }
+}
+
+#[test]
+fn without_a_name_the_next_lab_of_the_course_starts_but_not_an_exam() {
+    let home = Home::new();
+    home.run(&["new", "course", "notes"]).exits_with(0);
+    home.run(&["pack", "--exam", "--course", "notes", "--out", "exam"]).exits_with(0);
+    assert!(shell(&home, &["--course", "exam"]).exits_with(2).err.contains("time limit"));
+    // The shell ends at once, because it has no input.
+    let shown = shell(&home, &["--course", "notes"]).exits_with(0).out;
+    assert!(shown.contains("Task 1 of") && shown.contains("two-replicas is still running"), "{shown}");
+}
+
+/// A terminal in tmux, which ends when this is dropped.
+struct Terminal<'a>(&'a Home);
+
+impl Terminal<'_> {
+    fn shown(&self) -> String {
+        tmux(self.0, &["capture-pane", "-p", "-J", "-t", "0"])
+    }
+
+    /// Types keys, and waits until the last line on the screen is the expected one.
+    #[track_caller]
+    fn type_in(&self, keys: &str, last_line: &str) {
+        tmux(self.0, &["send-keys", "-t", "0", "-l", keys]);
+        wait_for(&format!("{keys:?} leads to {last_line:?}"), || {
+            self.shown().trim_end().lines().last() == Some(last_line)
+        });
+    }
+}
+
+impl Drop for Terminal<'_> {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            eprintln!("{}", self.shown());
+        }
+        tmux(self.0, &["kill-server"]);
+    }
+}
+
+/// `start_up` is the student's own file. It sets the prompt `own>`, and points kubectl at another cluster.
+#[track_caller]
+fn check_shell(name: &str, start_up_file: &str, start_up: &str) {
+    if !has("tmux") || !has(name) {
+        return;
+    }
+    let home = home_with_labs();
+    home.write(start_up_file, start_up);
+    home.write("tmp/.keep", "");
+    let (labkit, shell) = (env!("CARGO_BIN_EXE_labkit"), find_program(name).unwrap().display().to_string());
+    let line =
+        format!("cd; PATH=~/bin TMPDIR=~/tmp SHELL={shell} {labkit} shell ./one; echo LEFT $?; read line");
+    let terminal = Terminal(&home);
+    tmux(&home, &["new-session", "-d", "-x", "120", "-y", "100", &line]);
+    terminal.type_in("", "(one) own>");
+    terminal.type_in("kubectl config current-context > context\r", "(one) own>");
+    let context = || std::fs::read_to_string(home.path().join("context")).unwrap_or_default();
+    wait_for("kubectl uses the lab", || context().ends_with("one\n"));
+
+    terminal.type_in("labkit shel\tkill-the-l\t", "(one) own> labkit shell kill-the-leader");
+    terminal.type_in("\u{15}kubectl versi\t", "(one) own> kubectl version");
+
+    terminal.type_in("\u{15}labkit start ./two; echo \"now in $LABKIT_LAB\"\r", "(two) own>");
+    assert!(terminal.shown().contains("now in two") && terminal.shown().contains("one is also running"));
+    terminal.type_in("labkit stop\r", "(two, stopped) own>");
+    terminal.type_in("labkit shell\r", "(one) own>");
+    // A script does not switch the shell that it was started from.
+    terminal.type_in("sh -c 'labkit start ./two'; labkit stop\r", "(one, stopped) own>");
+    terminal.type_in("labkit shell two\r", "(two) own>");
+
+    // One `exit` is enough, because no shell was nested.
+    terminal.type_in("exit 3\r", "LEFT 3");
+    assert!(terminal.shown().contains("two is still running"));
+    let left = std::fs::read_dir(home.path().join("tmp")).unwrap().map(|entry| entry.unwrap().file_name());
+    assert_eq!(left.filter(|name| name.to_string_lossy().starts_with("labkit")).count(), 0);
+}
+
+#[test]
+fn bash_follows_the_student_from_lab_to_lab() {
+    check_shell("bash", ".bashrc", "PROMPT_COMMAND='PS1=\"own> \";'\nexport KUBECONFIG=~/another-cluster\n");
+}
+
+#[test]
+fn zsh_follows_the_student_from_lab_to_lab() {
+    check_shell("zsh", ".zshrc", "PROMPT='own> '\nexport KUBECONFIG=~/another-cluster\n");
+}
+
+#[test]
+fn fish_follows_the_student_from_lab_to_lab() {
+    let start_up = "function fish_prompt; echo 'own> '; end\nset -gx KUBECONFIG ~/another-cluster\n\
+        set -g fish_autosuggestion_enabled 0\n";
+    check_shell("fish", ".config/fish/config.fish", start_up);
+}
