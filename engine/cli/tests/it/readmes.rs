@@ -1,6 +1,6 @@
-//! Runs the commands in the README of each lab in a real shell with the real clients. A student who follows the page and
-//! answers correctly must get full marks, in the running lab and in grading. `lint` checks that the Korean page
-//! has the same commands.
+//! Runs the commands in the README of each lab in a real shell: once with the real clients, and once in `labkit shell` on a
+//! computer without them. A student who follows the page and answers correctly must get full marks, in the running lab and
+//! in grading. `lint` checks that the Korean page has the same commands.
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -17,9 +17,23 @@ const LONG_RUNNING: [&str; 3] = ["--watch", "etcdctl watch", "sh controller.sh"]
 /// File with the output of the last such command.
 const OUTPUT_FILE: &str = "shown";
 
+/// The programs that a page may use besides labkit: a shell, standard tools, and curl and openssl, which two labs teach.
+const TOOLS: [&str; 18] = [
+    "bash", "sh", "awk", "base64", "cat", "curl", "cut", "date", "diff", "env", "grep", "head", "openssl",
+    "sed", "seq", "sleep", "tail", "tr",
+];
+
+/// The kubectl and etcdctl that the student uses.
+#[derive(Clone, Copy, PartialEq)]
+enum Clients {
+    Real,
+    BuiltIn,
+}
+
 struct Walkthrough {
     home: Home,
-    ready: Value,
+    /// The variables of the student's terminal.
+    env: Vec<(String, String)>,
     /// The folder of the reference solution.
     solution: PathBuf,
     /// Its answers. They are used for questions whose answer is constant.
@@ -28,18 +42,10 @@ struct Walkthrough {
 }
 
 impl Walkthrough {
-    /// Returns a shell with the variables from `labkit start`.
     fn shell(&self, script: &str) -> Command {
         let mut shell = Command::new("bash");
-        let folder = Path::new(env!("CARGO_BIN_EXE_labkit")).parent().unwrap();
-        let path = std::env::var_os("PATH").unwrap_or_default();
-        let paths = std::iter::once(folder.to_owned()).chain(std::env::split_paths(&path));
         shell.args(["-c", script]).current_dir(self.home.path()).env_clear().stdin(Stdio::null());
-        shell.env("HOME", self.home.path()).env("PATH", std::env::join_paths(paths).unwrap());
-        // See tests/run.
-        shell.envs(std::env::vars().filter(|(name, _)| name == "GOGC" || name == "GOMEMLIMIT"));
-        let env = self.ready["env"].as_array().unwrap();
-        shell.envs(env.iter().map(|pair| (pair[0].as_str().unwrap(), pair[1].as_str().unwrap())));
+        shell.env("HOME", self.home.path()).envs(self.env.iter().cloned());
         shell
     }
 
@@ -106,12 +112,16 @@ impl Walkthrough {
         panic!("not solved: {:#}", live["tasks"]);
     }
 
-    /// Creates the submission and grades it. Each check must have the same result as in the running lab.
+    /// Creates the submission, which grades it. Each check must have the same result as in the running lab.
     #[track_caller]
-    fn submit_and_compare(&self, lab: &str) {
+    fn submit_and_compare(&self, lab: &str, clients: Clients) {
         let live = self.wait_until_solved();
-        self.home.run(&["submit", "--out", "handin"]).exits_with(0);
+        let submitted = self.home.json(&["submit", "--out", "handin"]);
+        assert_eq!(submitted["points"], live["pointsMax"], "{submitted:#}");
         self.home.run(&["stop"]).exits_with(0);
+        if clients == Clients::BuiltIn {
+            return;
+        }
         // The grades must not depend on the seed, so this is not the default seed.
         let graded = self.home.json(&["run", lab, "--submission", "handin", "--seed", "2"]);
         let file = || std::fs::read_to_string(self.home.path().join("handin/submission.yaml")).unwrap();
@@ -144,32 +154,51 @@ fn blocks(page: &str) -> Vec<String> {
     fenced.filter_map(|block| block.strip_prefix('\n')).map(str::to_owned).collect()
 }
 
-fn follow_readme(lab: &Path) {
+/// Starts a lab, and returns the variables of a terminal that is connected to it.
+fn connect(home: &Home, lab: &str, clients: Clients) -> Vec<(String, String)> {
+    if clients == Clients::BuiltIn {
+        let mut shell = home.command(&["shell", lab, "--", "env"]);
+        let env = CommandOutput::of(shell.env("PATH", home.path_with_only(&TOOLS)).output().unwrap())
+            .exits_with(0)
+            .out;
+        let variables = env.lines().filter_map(|line| line.split_once('='));
+        return variables.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+    }
+    let mut env: Vec<(String, String)> = serde_json::from_value(start(home, lab).0["env"].take()).unwrap();
+    let folder = Path::new(env!("CARGO_BIN_EXE_labkit")).parent().unwrap();
+    env.push(("PATH".to_owned(), format!("{}:{}", folder.display(), std::env::var("PATH").unwrap())));
+    // See tests/run.
+    env.extend(std::env::vars().filter(|(name, _)| name == "GOGC" || name == "GOMEMLIMIT"));
+    env
+}
+
+fn follow_readme(lab: &Path, clients: Clients) {
     let read = |file: &str| std::fs::read_to_string(lab.join(file)).unwrap();
     let solution: Value = serde_yaml::from_str(&read("solution/submission.yaml")).unwrap();
     let name = lab.file_name().unwrap().to_str().unwrap();
     let home = Home::new();
-    let (ready, _) = start(&home, name);
+    let env = connect(&home, name, clients);
     let answers = solution["answers"].clone();
-    let mut play = Walkthrough { home, ready, solution: lab.join("solution"), answers, watching: Vec::new() };
+    let mut play = Walkthrough { home, env, solution: lab.join("solution"), answers, watching: Vec::new() };
     for block in blocks(&read("README.md")) {
         play.run_block(&block);
         // A student needs some time to read.
         std::thread::sleep(Duration::from_secs(3));
     }
-    play.submit_and_compare(name);
+    play.submit_and_compare(name, clients);
 }
 
 /// Follows the README of every lab in a session. The labs run at the same time, because they wait most of the time.
 #[track_caller]
-fn follow_session(session: &str) {
-    if !(has("kubectl") && has("etcdctl")) {
+fn follow_session(session: &str, clients: Clients) {
+    let needed: &[&str] = if clients == Clients::Real { &["kubectl", "etcdctl"] } else { &TOOLS };
+    if !needed.iter().all(|program| has(program)) {
         return;
     }
     let labs = sessions().into_iter().filter(|(id, _)| id == session).flat_map(|(_, labs)| labs);
     let play = |lab: String| {
         let (thread, folder) = (std::thread::Builder::new().name(lab.clone()), course_folder().join(&lab));
-        (lab, thread.spawn(move || follow_readme(&folder)).unwrap())
+        (lab, thread.spawn(move || follow_readme(&folder, clients)).unwrap())
     };
     let plays: Vec<_> = labs.map(play).collect();
     let failed: Vec<String> =
@@ -196,9 +225,18 @@ macro_rules! test_sessions {
         $(
             #[test]
             fn $test() {
-                follow_session(&stringify!($test).replace('_', "-"));
+                follow_session(&stringify!($test).replace('_', "-"), Clients::Real);
             }
         )*
+
+        mod built_in {
+            $(
+                #[test]
+                fn $test() {
+                    super::follow_session(&stringify!($test).replace('_', "-"), super::Clients::BuiltIn);
+                }
+            )*
+        }
 
         #[test]
         fn every_session_has_a_test() {
