@@ -11,6 +11,7 @@ use labkit_api::Status;
 use labkit_apiserver::{KubeletError, Kubelets, LogRequest, SessionRequest};
 use labkit_client::{Body, Chunk, Pipe, PortRequest, Request, Response, ServerSession, Session};
 use labkit_node::{KUBELET_PORT, LogOptions, Machine, ResourceMetrics, SessionError, SessionOptions};
+use labkit_shell::TypedInput;
 use labkit_sim::{Component, ComponentState, World};
 use tokio::sync::{mpsc, oneshot};
 
@@ -24,7 +25,8 @@ const DIAL_MAX: Duration = Duration::from_secs(30);
 /// Observes the sessions that API servers open with containers.
 pub trait SessionObserver: Debug + Send + Sync {
     /// Returns the session that the API server uses instead of `session`. The current cause is the API request.
-    fn observe(&self, request: &SessionRequest, session: Session) -> Session;
+    /// `typed` reports the input of the session's terminal.
+    fn observe(&self, request: &SessionRequest, session: Session, typed: &TypedInput) -> Session;
 }
 
 /// Access to all kubelets of a cluster.
@@ -81,13 +83,14 @@ impl Kubelets for KubeletPorts {
             let port = port?;
             let SessionRequest { namespace, pod, container, command, stdin, stdout, stderr, tty } =
                 request.clone();
-            let options = SessionOptions { command, stdin, stdout, stderr, tty };
+            let options = SessionOptions { command, stdin, stdout, stderr, tty, ..SessionOptions::default() };
+            let typed = options.typed.clone();
             let opened =
                 port.call(move |machine| machine.open_session(&namespace, &pod, &container, options));
             let session = opened.await?.map_err(refused)?;
             let session = port.forward_session(session);
             Ok(match cluster.upgrade().as_ref().and_then(|inner| inner.session_observer.get()) {
-                Some(observer) => observer.observe(&request, session),
+                Some(observer) => observer.observe(&request, session, &typed),
                 None => session,
             })
         })

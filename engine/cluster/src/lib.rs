@@ -72,3 +72,4 @@ pub use labkit_etcd as etcd;
 pub use labkit_network as network;
 pub use labkit_node as node;
 pub use labkit_scheduler as scheduler;
+pub use labkit_shell as shell;

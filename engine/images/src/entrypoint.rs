@@ -14,9 +14,8 @@ use crate::programs::{self, kubectl};
 use crate::uses::Uses;
 
 /// Usual programs that the shell does not have: those that end, and those that run until they are stopped.
-const TOOLS: &[&str] =
-    &["apk", "apt", "apt-get", "diff", "free", "gzip", "md5sum", "netstat", "sync", "unzip", "vi"];
-const SERVERS: &[&str] = &["crond", "httpd", "ncat", "telnetd", "top", "watch"];
+const TOOLS: &[&str] = &["apk", "apt", "apt-get", "free", "gzip", "md5sum", "netstat", "sync", "unzip", "vi"];
+const SERVERS: &[&str] = &["crond", "httpd", "ncat", "telnetd", "top"];
 
 /// What a pod says about a container's first process.
 #[derive(Debug, Default)]

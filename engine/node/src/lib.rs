@@ -3,6 +3,7 @@
 //!
 //! - `config`: [`NodeConfig`], a node's size, addresses and periods.
 //! - `machine`: [`Machine`], the containers, images and addresses. They survive a stop of the kubelet.
+//!   [`Workstation`], the student's simulated computer.
 //! - `kubelet`: [`run_kubelet`] registers the node, renews its lease, runs the node's pods and reports their status.
 //!   `kubelet_call`: calls to it.
 //! - `cluster_access`: [`ClusterAccess`], what a machine needs from the rest of the cluster.
@@ -27,8 +28,8 @@ pub use kubelet::run_kubelet;
 pub use kubelet_call::KUBELET_PORT;
 pub use labkit_images::{Catalogue, Image};
 pub use machine::{
-    LogError, LogOptions, Machine, PodContainer, PreviewSockets, SessionError, SessionOptions,
-    streaming_reply,
+    HOME, LogError, LogOptions, Machine, PodContainer, PreviewSockets, SessionError, SessionOptions,
+    WORKSTATION, Workstation, WorkstationDisk, streaming_reply,
 };
 pub use system_files::SystemFiles;
 pub use usage::{ContainerUsage, ResourceMetrics, Usage};

@@ -1,6 +1,7 @@
 //! The surroundings of a process: its variables, files, sockets, and the programs that it can start.
 
 use std::collections::BTreeMap;
+use std::fmt::Debug;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
@@ -61,6 +62,22 @@ pub trait Runtime: Send + Sync {
         None
     }
 
+    /// Returns the name for the prompt, if this is a machine.
+    fn machine_name(&self) -> Option<&str> {
+        None
+    }
+
+    /// Returns the editor of the session's client, if it has one.
+    fn editor(&self) -> Option<Arc<dyn Editor>> {
+        None
+    }
+
+    /// Returns the number of consecutive loop iterations and function calls that take no simulated time, and that
+    /// therefore also run while the clock is paused.
+    fn instant_steps(&self) -> u32 {
+        0
+    }
+
     /// Runs a command in the container, and returns its exit code and output. Counterpart: the CRI's `ExecSync`.
     fn exec<'a>(
         &'a self,
@@ -69,6 +86,21 @@ pub trait Runtime: Send + Sync {
     ) -> BoxFuture<'a, Result<(i32, String), String>> {
         Box::pin(async { Err("container not running".to_owned()) })
     }
+}
+
+/// The editor on the computer of a session's client.
+pub trait Editor: Debug + Send + Sync {
+    /// Lets the user edit the content of a file. `program` is the name of the editor that the user has started. Returns
+    /// the new content, or the reason why the editor failed.
+    fn edit<'a>(
+        &'a self,
+        program: &str,
+        file: &'a str,
+        content: &'a [u8],
+    ) -> BoxFuture<'a, Result<Vec<u8>, String>>;
+
+    /// Tells the client to keep the result of the last edit, because the file could not be written.
+    fn keep_copy(&self) {}
 }
 
 /// No network, and no programs besides the shell's tools.

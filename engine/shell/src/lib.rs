@@ -4,7 +4,7 @@
 //! - `program`: [`Program`], the contract of all code that a process runs. `call`, `context`: what a program sees.
 //! - `options`: the parser of command lines. `columns`: tables.
 //! - `volume`: a directory tree in memory. `files`: a container's file system, a tree with mounted volumes.
-//! - `streams`: stdin, stdout, stderr, and pipes between commands. `terminal`: line editing of a tty.
+//! - `streams`: stdin, stdout, stderr, and pipes between commands. `terminal`: a tty, and line editing.
 //! - `processes`, `signals`: the processes of a container, and what ends them.
 //! - `syntax`: parses commands. `words`, `arithmetic`: expand words to fields. `shell`: runs the commands.
 //! - `sockets`: connections to other containers. `resolver`: resolves host names.
@@ -37,17 +37,19 @@ use std::sync::Arc;
 
 pub use call::{Call, CommandLine, CommandResult};
 pub use columns::columns;
-pub use context::{LazyFiles, LogWriter, PATH_DEFAULT, ProcessContext, Runtime, lazy_files};
+pub use commands::{ChangedLines, changed_lines, lines_of};
+pub use context::{Editor, LazyFiles, LogWriter, PATH_DEFAULT, ProcessContext, Runtime, lazy_files};
 pub use files::{Files, Mount, absolute, parent};
 pub use options::{OptionError, OptionSpec, Options, Word, flag_value};
 pub use processes::{Disposition, Process, Processes};
 pub use program::{Connection, Port, PortKind, Program, ProgramFn, ServeResult, program_fn};
 pub use signals::Signal;
 pub use sockets::{
-    CLIENT_PORTS, ConnectError, Message, Reply, Sockets, page, preview_refusal, query_value, response,
+    CLIENT_PORTS, ClientTls, ConnectError, HttpsError, Message, Reply, Sockets, page, preview_refusal,
+    query_value, response,
 };
-pub use streams::{Io, Sink, Stdin, StreamError, for_terminal};
-pub use terminal::forward_input;
+pub use streams::{Io, Sink, Stdin, StdinClient, StdinWriter, StreamError, for_terminal};
+pub use terminal::{History, RawMode, TypedInput};
 pub use volume::{FileError, FileView, Volume, VolumeFiles};
 
 use self::commands::Lookup;
@@ -71,6 +73,12 @@ pub async fn run(words: &[String], at: ProcessContext, io: Io) -> Result<i32, St
     let process = at.processes.start(words.join(" "), at.ids.0, at.now());
     let process = process.ok_or_else(|| start_failed("resource temporarily unavailable"))?;
     Ok(run_in(process, words, at, io).await)
+}
+
+/// Like [`run`], in a task of its own, so that programs that start each other need no more stack.
+pub async fn spawn(words: Vec<String>, at: ProcessContext, io: Io) -> Result<i32, String> {
+    let ended = shell::Task(labkit_sim::spawn(async move { run(&words, at, io).await })).join().await;
+    ended.unwrap_or(Ok(Signal::KILL.exit_code()))
 }
 
 /// Runs an existing command in a process and returns its exit code.

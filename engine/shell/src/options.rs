@@ -32,7 +32,7 @@ pub enum Word {
 
 impl Word {
     /// Classifies an argument as GNU's `getopt_long` does.
-    pub(crate) fn of_getopt(word: &str) -> Word {
+    pub fn of_getopt(word: &str) -> Word {
         match (word.strip_prefix("--"), word.strip_prefix('-')) {
             (Some(""), _) => Word::EndOfOptions,
             (Some(long), _) => Word::Long(long.to_owned()),

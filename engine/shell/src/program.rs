@@ -18,6 +18,12 @@ pub trait Program: Send + Sync {
     /// Runs the program and returns its exit code. A fatal signal drops the future.
     fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult>;
 
+    /// Suggests values for the last of these arguments, which the user has typed only in part. The shell keeps those that
+    /// start with it. If none does, it suggests paths.
+    fn complete<'a>(&'a self, _arguments: &'a [String], _: &'a ProcessContext) -> BoxFuture<'a, Vec<String>> {
+        Box::pin(async { Vec::new() })
+    }
+
     /// Whether the program exits with code 0 on SIGTERM when a shell has started it.
     fn handles_sigterm(&self) -> bool {
         false

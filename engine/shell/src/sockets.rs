@@ -9,9 +9,31 @@ pub(crate) use labkit_network::dns;
 pub use labkit_network::{ConnectError, Message, Reply};
 
 use crate::context::Isolated;
+use crate::streams::Sink;
 
 /// Linux's range of ports for clients: `ip_local_port_range`.
 pub const CLIENT_PORTS: std::ops::RangeInclusive<u16> = 32768..=60999;
+
+/// The TLS settings of a client. Certificates and keys are PEM.
+#[derive(Debug, Clone, Default)]
+pub struct ClientTls {
+    pub server_name: String,
+    /// The authorities that the client trusts, or `None` if it accepts every certificate.
+    pub authorities: Option<String>,
+    /// The client's certificate and key.
+    pub identity: Option<(String, String)>,
+}
+
+/// The reason why a request over TLS has no response.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum HttpsError {
+    #[error("{0}")]
+    Connect(ConnectError),
+    #[error("SSL certificate problem: {0}")]
+    ServerCertificate(String),
+    #[error("could not use the client certificate: {0}")]
+    ClientCertificate(String),
+}
 
 /// Opens connections from one network namespace.
 pub trait Sockets: Send + Sync {
@@ -23,6 +45,23 @@ pub trait Sockets: Send + Sync {
         port: u16,
         message: Message,
     ) -> BoxFuture<'static, Result<Reply, ConnectError>>;
+
+    /// Sends an HTTP request over TLS. The body of a streamed response may go to `progress` while it arrives, instead of
+    /// into the reply. By default, the client accepts every certificate.
+    fn send_https(
+        &self,
+        (address, port): (Ipv4Addr, u16),
+        tls: ClientTls,
+        request: http::Request<Bytes>,
+        _progress: Option<Sink>,
+    ) -> BoxFuture<'static, Result<Reply, HttpsError>> {
+        if tls.identity.is_some() {
+            let why = "labkit simulates client certificates only between the workstation and the API server";
+            return Box::pin(async { Err(HttpsError::ClientCertificate(why.to_owned())) });
+        }
+        let sent = self.send(address, port, Message::Http { request, has_tls: true });
+        Box::pin(async { sent.await.map_err(HttpsError::Connect) })
+    }
 
     /// Returns the addresses of services that kube-proxy has bound in its mode `ipvs`.
     fn ipvs_addresses(&self) -> BTreeSet<Ipv4Addr> {

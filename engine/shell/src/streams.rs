@@ -1,16 +1,21 @@
 //! The standard streams of a process, and pipes.
 
+use std::fmt;
 use std::sync::{Arc, Mutex};
 
 use bytes::{Bytes, BytesMut};
 use futures::future::BoxFuture;
 use jiff::Timestamp;
+use labkit_sim::watch;
 use tokio::sync::mpsc;
 
 use crate::files::{FileError, Files};
+use crate::terminal::{Client, History, RawMode, Terminal, TypedInput};
 
 /// Number of chunks that a pipe buffers.
 const PIPE_MAX: usize = 16;
+/// Number of chunks that the input from a client buffers.
+const CLIENT_CHUNKS_MAX: usize = 64;
 /// Length from which a line without a newline counts as several lines.
 const LINE_MAX: usize = 1 << 20;
 /// Maximum output of a command substitution.
@@ -30,17 +35,33 @@ pub struct Io {
 pub struct Stdin {
     reader: Arc<tokio::sync::Mutex<Reader>>,
     is_terminal: bool,
-    /// Present on a terminal.
-    shells: Option<Arc<Shells>>,
+    /// Present on a simulated terminal.
+    terminal: Option<Terminal>,
 }
 
-/// Counts the interactive shells on a terminal: each of them holds a clone of the field.
-#[derive(Default)]
-struct Shells(Arc<()>);
-
 struct Reader {
-    pieces: mpsc::Receiver<Bytes>,
+    source: Source,
     rest: BytesMut,
+}
+
+enum Source {
+    Pieces(mpsc::Receiver<Bytes>),
+    Terminal(Terminal),
+}
+
+/// The end of a process's input to which clients write. The input ends when the last clone is dropped.
+#[derive(Clone)]
+pub struct StdinWriter(Arc<Destination>);
+
+/// The connection of one client to the input of a process.
+pub struct StdinClient {
+    writer: Option<StdinWriter>,
+    terminal: Option<Client>,
+}
+
+enum Destination {
+    Pieces(mpsc::Sender<Bytes>),
+    Terminal(Terminal),
 }
 
 /// Receives the output of a process.
@@ -77,21 +98,100 @@ pub enum StreamError {
     Full,
 }
 
-impl Stdin {
-    pub fn new(pieces: mpsc::Receiver<Bytes>, is_terminal: bool) -> Stdin {
-        let reader = Reader { pieces, rest: BytesMut::new() };
-        Stdin {
-            reader: Arc::new(tokio::sync::Mutex::new(reader)),
-            is_terminal,
-            shells: is_terminal.then(Arc::default),
+impl Reader {
+    /// Returns the next chunk of the source, or `None` at its end.
+    async fn next(&mut self) -> Option<Bytes> {
+        let piece = match &mut self.source {
+            Source::Pieces(pieces) => pieces.recv().await?,
+            Source::Terminal(terminal) => terminal.read().await,
+        };
+        (!piece.is_empty()).then_some(piece)
+    }
+}
+
+impl StdinWriter {
+    /// Connects a client. A terminal writes its echo to `echo`, and reports the input to `typed`.
+    pub fn connect(self, echo: Sink, typed: TypedInput, interrupts: watch::Sender<()>) -> StdinClient {
+        let terminal = match &*self.0 {
+            Destination::Pieces(_) => None,
+            Destination::Terminal(terminal) => Some(terminal.connect(echo, typed, interrupts)),
+        };
+        StdinClient { writer: Some(self), terminal }
+    }
+}
+
+impl StdinClient {
+    /// Waits until the input has space for the bytes. They are discarded if the input is closed.
+    pub async fn write(&mut self, bytes: Bytes) {
+        match (self.writer.as_ref().map(|writer| &*writer.0), &mut self.terminal) {
+            (Some(Destination::Pieces(pieces)), _) if !bytes.is_empty() => drop(pieces.send(bytes).await),
+            (Some(_), Some(terminal)) => terminal.press(&bytes).await,
+            _ => {}
         }
+    }
+
+    pub fn resize(&self, width: u16, height: u16) {
+        if let Some(terminal) = &self.terminal {
+            terminal.resize(width, height);
+        }
+    }
+
+    /// Ends the client's input. A terminal still reports the lines that processes read afterwards.
+    pub fn close(&mut self) {
+        self.writer = None;
+    }
+}
+
+impl Drop for Destination {
+    fn drop(&mut self) {
+        if let Destination::Terminal(terminal) = self {
+            terminal.close();
+        }
+    }
+}
+
+impl fmt::Debug for StdinWriter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("StdinWriter")
+    }
+}
+
+impl fmt::Debug for Stdin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Stdin")
+    }
+}
+
+impl Stdin {
+    /// Creates an input whose chunks come from a channel. `is_terminal` is set for a terminal of a real computer.
+    pub fn new(pieces: mpsc::Receiver<Bytes>, is_terminal: bool) -> Stdin {
+        Stdin { is_terminal, ..Stdin::of(Source::Pieces(pieces), b"") }
+    }
+
+    fn of(source: Source, rest: &[u8]) -> Stdin {
+        let terminal = match &source {
+            Source::Pieces(_) => None,
+            Source::Terminal(terminal) => Some(terminal.clone()),
+        };
+        let reader = Arc::new(tokio::sync::Mutex::new(Reader { source, rest: rest.into() }));
+        Stdin { reader, is_terminal: terminal.is_some(), terminal }
+    }
+
+    /// Creates an input for clients, and returns its two ends. With a history, it is a terminal.
+    pub fn for_clients(history: Option<History>) -> (StdinWriter, Stdin) {
+        let (destination, source) = match history.map(Terminal::new) {
+            Some(terminal) => (Destination::Terminal(terminal.clone()), Source::Terminal(terminal)),
+            None => {
+                let (writer, reader) = mpsc::channel(CLIENT_CHUNKS_MAX);
+                (Destination::Pieces(writer), Source::Pieces(reader))
+            }
+        };
+        (StdinWriter(Arc::new(destination)), Stdin::of(source, b""))
     }
 
     /// Creates an input with fixed content.
     pub fn from_bytes(bytes: &[u8]) -> Stdin {
-        let (_, pieces) = mpsc::channel(1);
-        let reader = Reader { pieces, rest: BytesMut::from(bytes) };
-        Stdin { reader: Arc::new(tokio::sync::Mutex::new(reader)), is_terminal: false, shells: None }
+        Stdin::of(Source::Pieces(mpsc::channel(1).1), bytes)
     }
 
     /// Creates a pipe and returns its two ends.
@@ -104,18 +204,43 @@ impl Stdin {
         self.is_terminal
     }
 
+    pub(crate) fn terminal(&self) -> Option<&Terminal> {
+        self.terminal.as_ref()
+    }
+
+    /// Switches the terminal to raw mode, in which chunks are keys, including Ctrl-C and Ctrl-D.
+    pub fn raw(&self) -> Option<RawMode> {
+        self.terminal().map(Terminal::raw)
+    }
+
+    /// Returns the width and the height of the terminal, if its client has sent them.
+    pub fn size(&self) -> Option<(u16, u16)> {
+        self.terminal()?.size()
+    }
+
+    /// Returns the size to send to another terminal that receives the keys of this one. A recorded terminal has none,
+    /// because its replay has none, and the keys must have the same effect there.
+    pub fn size_for_remote(&self) -> Option<(u16, u16)> {
+        self.terminal().filter(|terminal| !terminal.is_recorded())?.size()
+    }
+
+    /// Whether an earlier reader has left a part of a chunk.
+    pub(crate) fn has_buffered_bytes(&self) -> bool {
+        self.reader.try_lock().is_ok_and(|reader| !reader.rest.is_empty())
+    }
+
     /// Counts an interactive shell on the terminal until the result is dropped.
     pub(crate) fn enter_shell(&self) -> Option<Arc<()>> {
-        self.shells.as_deref().map(|shells| shells.0.clone())
+        self.terminal().map(|terminal| Arc::clone(&*terminal.shells))
     }
 
     /// Returns the number of interactive shells on the terminal.
     pub(crate) fn interactive_shells(&self) -> usize {
-        self.shells.as_deref().map_or(0, |shells| Arc::strong_count(&shells.0) - 1)
+        self.terminal().map_or(0, |terminal| Arc::strong_count(&*terminal.shells) - 1)
     }
 
     /// Waits for a Ctrl-C while the terminal has at most `shells` interactive shells. A further shell handles it itself.
-    pub async fn interrupted(&self, interrupts: &mut labkit_sim::watch::Receiver<()>, shells: usize) {
+    pub async fn interrupted(&self, interrupts: &mut watch::Receiver<()>, shells: usize) {
         while interrupts.changed().await.is_ok() {
             if self.interactive_shells() <= shells {
                 return;
@@ -132,11 +257,8 @@ impl Stdin {
     /// Like [`Stdin::chunk`]. The bytes after the first `length` stay in the input.
     pub(crate) async fn chunk_at_most(&self, length: usize) -> Option<Bytes> {
         let mut reader = self.reader.lock().await;
-        let mut chunk = if reader.rest.is_empty() {
-            reader.pieces.recv().await.filter(|piece| !piece.is_empty())?
-        } else {
-            reader.rest.split().freeze()
-        };
+        let mut chunk =
+            if reader.rest.is_empty() { reader.next().await? } else { reader.rest.split().freeze() };
         reader.rest.extend_from_slice(&chunk.split_off(length.min(chunk.len())));
         Some(chunk)
     }
@@ -152,7 +274,7 @@ impl Stdin {
             if complete > 0 {
                 return Some(String::from_utf8_lossy(&reader.rest.split_to(complete)).into_owned());
             }
-            match reader.pieces.recv().await.filter(|piece| !piece.is_empty()) {
+            match reader.next().await {
                 Some(piece) => reader.rest.extend_from_slice(&piece),
                 None if reader.rest.is_empty() => return None,
                 None => return Some(String::from_utf8_lossy(&reader.rest.split()).into_owned()),
@@ -172,7 +294,7 @@ impl Stdin {
             if reader.rest.len() > LINE_MAX {
                 return Some(String::from_utf8_lossy(&reader.rest.split()).into_owned());
             }
-            match reader.pieces.recv().await.filter(|piece| !piece.is_empty()) {
+            match reader.next().await {
                 Some(piece) => reader.rest.extend_from_slice(&piece),
                 None if reader.rest.is_empty() => return None,
                 None => return Some(String::from_utf8_lossy(&reader.rest.split()).into_owned()),

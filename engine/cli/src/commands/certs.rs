@@ -75,7 +75,7 @@ fn kubeadm(place: &LabState, node: &str, words: &[&str]) -> Result<String, Failu
     let command = ["kubeadm", "certs"].iter().chain(words).map(|word| (*word).to_owned()).collect();
     let stream = node::open(place, NodeRequest { node: node.to_owned(), command, tty: false })?;
     let (mut printed, mut errors) = (Vec::new(), Vec::new());
-    if node::receive(stream, &mut printed, &mut errors)? == 0 {
+    if node::receive(stream, &mut printed, &mut errors, |_| ())? == 0 {
         return Ok(String::from_utf8_lossy(&printed).into_owned());
     }
     let errors = String::from_utf8_lossy(&errors);

@@ -1,6 +1,6 @@
 //! `labkit node`: runs commands on a node of the cluster, or opens a shell there.
 
-use std::io::{BufRead, BufReader, IsTerminal, Read, Write, stderr, stdin, stdout};
+use std::io::{BufRead, BufReader, IsTerminal, Write, stderr, stdin, stdout};
 use std::os::unix::net::UnixStream;
 
 use base64::Engine as _;
@@ -8,11 +8,11 @@ use base64::engine::general_purpose::STANDARD;
 use labkit_lab::text;
 use labkit_live::protocol::{NodeRequest, Request};
 use labkit_live::{Failure, Outcome, Screen};
-use nix::sys::termios::{SetArg, Termios, cfmakeraw, tcgetattr, tcsetattr};
 
 use crate::arguments::NodeArguments;
 use crate::control::{block_on, connect, json_line, select_cluster};
-use crate::node_session::{NodeInput, NodeOutput, notes};
+use crate::node_session::client::Console;
+use crate::node_session::{NodeOutput, notes};
 use crate::state::LabState;
 
 pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
@@ -22,12 +22,10 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     let request = NodeRequest { node: arguments.node, command: command.clone(), tty };
     let stream = open(&place, request)?;
     notes::before(&command).into_iter().for_each(|note| screen.print_error(note));
-    let raw_mode = tty.then(RawMode::enter).flatten();
-    let keys = stream.try_clone().map_err(|error| lost(&error))?;
-    #[expect(clippy::disallowed_methods, reason = "this process runs no simulation")]
-    std::thread::spawn(move || forward_stdin(keys));
-    let code = receive(stream, &mut stdout(), &mut stderr())?;
-    drop(raw_mode);
+    let mut console = Console::start(screen, stream.try_clone().map_err(|error| lost(&error))?, tty);
+    let code = receive(stream, &mut stdout(), &mut stderr(), |message| console.receive(message));
+    console.finish();
+    let code = code?;
     if code != 0 {
         notes::after_failure(&command).into_iter().for_each(|note| screen.print_error(note));
     }
@@ -42,15 +40,17 @@ pub(super) fn open(place: &LabState, request: NodeRequest) -> Result<UnixStream,
     Ok(stream)
 }
 
-/// Writes what a session prints, until it ends. Returns its exit code.
+/// Writes what a session prints, until it ends. Returns its exit code. `inspect` sees each message first.
 pub(super) fn receive(
     stream: UnixStream,
     out: &mut dyn Write,
     errors: &mut dyn Write,
+    mut inspect: impl FnMut(&NodeOutput),
 ) -> Result<i32, Failure> {
     for line in BufReader::new(stream).lines() {
         let message = line.and_then(|line| Ok(serde_json::from_str(&line)?));
-        match message.map_err(|error| lost(&error))? {
+        match message.inspect(&mut inspect).map_err(|error| lost(&error))? {
+            NodeOutput::SizeWanted | NodeOutput::Edit { .. } | NodeOutput::KeepCopy => {}
             NodeOutput::Stdout(bytes) => print(out, &bytes),
             NodeOutput::Stderr(bytes) => print(errors, &bytes),
             NodeOutput::Exit(code) => return Ok(code),
@@ -64,43 +64,8 @@ fn lost(error: &std::io::Error) -> Failure {
     Failure::failed(text!("the cluster is not responding: {error}", "클러스터가 응답하지 않습니다: {error}"))
 }
 
-fn forward_stdin(mut stream: UnixStream) {
-    let mut buffer = [0; 4096];
-    loop {
-        let message = match stdin().read(&mut buffer) {
-            Ok(0) | Err(_) => NodeInput::StdinEnd,
-            Ok(length) => NodeInput::Stdin(STANDARD.encode(&buffer[..length])),
-        };
-        if stream.write_all(&json_line(&message)).is_err() || message == NodeInput::StdinEnd {
-            return;
-        }
-    }
-}
-
 fn print(to: &mut dyn Write, bytes: &str) {
     let bytes = STANDARD.decode(bytes).unwrap_or_default();
     // If the reader has gone, the next message ends this process.
     let _ = to.write_all(&bytes).and_then(|()| to.flush());
-}
-
-/// The terminal in raw mode: the node's shell edits lines itself. Dropping this restores the previous mode.
-struct RawMode {
-    before: Termios,
-}
-
-impl RawMode {
-    fn enter() -> Option<RawMode> {
-        let before = tcgetattr(stdin()).ok()?;
-        let mut raw = before.clone();
-        cfmakeraw(&mut raw);
-        tcsetattr(stdin(), SetArg::TCSANOW, &raw).ok()?;
-        Some(RawMode { before })
-    }
-}
-
-impl Drop for RawMode {
-    fn drop(&mut self) {
-        // Nothing can be done if the terminal has gone.
-        let _ = tcsetattr(stdin(), SetArg::TCSANOW, &self.before);
-    }
 }

@@ -1,7 +1,10 @@
 //! Sessions on the nodes of a running cluster, over the control socket of a lab or of `labkit up`. After the request,
 //! both sides send one JSON document per line.
 
+pub mod client;
+mod editor;
 pub mod notes;
+mod remote_editor;
 pub mod server;
 
 use labkit_live::protocol::ErrorReply;
@@ -13,6 +16,13 @@ use serde::{Deserialize, Serialize};
 pub enum NodeInput {
     Stdin(String),
     StdinEnd,
+    /// The size of the terminal in characters.
+    Resize {
+        width: u16,
+        height: u16,
+    },
+    /// The answer to [`NodeOutput::Edit`]: the new content, or the reason why the editor failed.
+    Edited(Result<String, String>),
 }
 
 /// What the node sends back.
@@ -21,6 +31,16 @@ pub enum NodeInput {
 pub enum NodeOutput {
     Stdout(String),
     Stderr(String),
+    /// Asks for the size of the terminal, and for all its changes.
+    SizeWanted,
+    /// Asks the client to open a file in its editor.
+    Edit {
+        program: String,
+        file: String,
+        content: String,
+    },
+    /// The result of the last edit was not saved.
+    KeepCopy,
     /// The command's exit code. It is the last message.
     Exit(i32),
     Failed(ErrorReply),

@@ -1,15 +1,19 @@
 //! The cluster's side of a session on a node.
 
+use std::sync::Arc;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use labkit_cluster::client::{Input, Output, Session};
-use labkit_cluster::node::SessionOptions;
+use labkit_cluster::shell::Editor;
 use labkit_lab::{Language, Session as LabSession, text};
 use labkit_live::Failure;
 use labkit_live::protocol::{ErrorReply, NodeRequest};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt};
 use tokio::net::unix::OwnedWriteHalf;
+use tokio::sync::mpsc;
 
+use super::remote_editor::RemoteEditor;
 use super::{NodeInput, NodeOutput};
 use crate::control::json_line;
 
@@ -21,74 +25,95 @@ pub async fn serve(
     input: impl tokio::io::AsyncBufRead + Unpin,
     mut output: OwnedWriteHalf,
 ) {
-    let session = match open(lab, request) {
+    let (requests, requested) = mpsc::unbounded_channel();
+    if request.tty {
+        requests.send(NodeOutput::SizeWanted).expect("the receiver exists");
+    }
+    let editor = Arc::new(RemoteEditor::new(requests));
+    let session = match open(lab, request, Some(editor.clone())) {
         Ok(session) => session,
         Err(failure) => {
             let _ = send(&mut output, &NodeOutput::Failed(ErrorReply::of(&failure, language))).await;
             return;
         }
     };
-    let Session { input: keys, output: mut printed } = session;
-    let receiving = async {
-        let mut lines = input.lines();
-        while let Ok(Some(line)) = lines.next_line().await {
-            let message = match serde_json::from_str(&line) {
-                Ok(NodeInput::Stdin(bytes)) => {
-                    Input::Stdin(STANDARD.decode(bytes).unwrap_or_default().into())
-                }
-                Ok(NodeInput::StdinEnd) => Input::StdinEnd,
-                Err(_) => return,
-            };
-            // The command may have closed its stdin.
-            let _ = keys.send(message).await;
-        }
-    };
-    let sending = async {
-        while let Some(message) = printed.recv().await {
-            let message = match message {
-                Output::Stdout(bytes) => NodeOutput::Stdout(STANDARD.encode(bytes)),
-                Output::Stderr(bytes) => NodeOutput::Stderr(STANDARD.encode(bytes)),
-                Output::End(Ok(code)) => NodeOutput::Exit(code),
-                Output::End(Err(why)) => {
-                    let text = STANDARD.encode(format!("{why}\n"));
-                    if send(&mut output, &NodeOutput::Stderr(text)).await.is_err() {
-                        return;
-                    }
-                    NodeOutput::Exit(NOT_STARTED)
-                }
-            };
-            let is_last = matches!(message, NodeOutput::Exit(_));
-            if send(&mut output, &message).await.is_err() || is_last {
-                return;
-            }
-        }
-    };
     tokio::select! {
         biased;
-        () = sending => {}
-        () = receiving => {}
+        _ = forward_output(session.output, requested, output) => {}
+        () = forward_input(input, session.input, &editor) => {}
+    }
+}
+
+async fn forward_input(
+    input: impl tokio::io::AsyncBufRead + Unpin,
+    keys: mpsc::Sender<Input>,
+    editor: &RemoteEditor,
+) {
+    let mut lines = input.lines();
+    while let Ok(Some(line)) = lines.next_line().await {
+        let message = match serde_json::from_str(&line) {
+            Ok(NodeInput::Stdin(bytes)) => Input::Stdin(STANDARD.decode(bytes).unwrap_or_default().into()),
+            Ok(NodeInput::StdinEnd) => Input::StdinEnd,
+            Ok(NodeInput::Resize { width, height }) => Input::Resize { width, height },
+            Ok(NodeInput::Edited(edited)) => {
+                editor.answer(edited);
+                continue;
+            }
+            Err(_) => return,
+        };
+        // The command may have closed its stdin.
+        let _ = keys.send(message).await;
+    }
+}
+
+/// Sends the command's output and the requests for the client, until the command ends.
+async fn forward_output(
+    mut printed: mpsc::Receiver<Output>,
+    mut requested: mpsc::UnboundedReceiver<NodeOutput>,
+    mut output: OwnedWriteHalf,
+) -> std::io::Result<()> {
+    loop {
+        let message = tokio::select! {
+            biased;
+            message = printed.recv() => match message {
+                None => return Ok(()),
+                Some(Output::Stdout(bytes)) => NodeOutput::Stdout(STANDARD.encode(bytes)),
+                Some(Output::Stderr(bytes)) => NodeOutput::Stderr(STANDARD.encode(bytes)),
+                Some(Output::End(Ok(code))) => NodeOutput::Exit(code),
+                Some(Output::End(Err(why))) => {
+                    send(&mut output, &NodeOutput::Stderr(STANDARD.encode(format!("{why}\n")))).await?;
+                    NodeOutput::Exit(NOT_STARTED)
+                }
+            },
+            Some(request) = requested.recv() => request,
+        };
+        if matches!(message, NodeOutput::Exit(_)) {
+            while let Ok(request) = requested.try_recv() {
+                send(&mut output, &request).await?;
+            }
+            return send(&mut output, &message).await;
+        }
+        send(&mut output, &message).await?;
     }
 }
 
 /// Exit code of a command that could not start, as in a shell.
 const NOT_STARTED: i32 = 127;
 
-fn open(lab: &LabSession, request: NodeRequest) -> Result<Session, Failure> {
+fn open(lab: &LabSession, request: NodeRequest, editor: Option<Arc<dyn Editor>>) -> Result<Session, Failure> {
     let (cluster, NodeRequest { node, command, tty }) = (lab.cluster(), request);
-    let Some(machine) = cluster.machine(&node) else {
+    if cluster.machine(&node).is_none() {
         let known = cluster.node_names().join(", ");
         let failure = Failure::usage(text!("there is no node {node}", "{node}라는 노드는 없습니다"));
         return Err(match known.as_str() {
             "" => failure,
             known => failure.next(text!("the nodes are {known}", "노드: {known}")),
         });
-    };
-    let session = machine.open_host_session(SessionOptions::on_machine(command.clone(), tty));
-    let session = session.ok_or_else(|| {
+    }
+    lab.open_on_node(node.clone(), command, tty, editor).ok_or_else(|| {
         Failure::failed(text!("the node {node} is powered off", "노드 {node}의 전원이 꺼져 있습니다"))
             .next("labkit fault heal")
-    })?;
-    Ok(lab.record_on_node(node, command, tty, session))
+    })
 }
 
 async fn send(output: &mut OwnedWriteHalf, message: &NodeOutput) -> std::io::Result<()> {

@@ -21,6 +21,7 @@ mod linearizability;
 mod live;
 #[cfg(feature = "book")]
 mod new_course;
+mod node;
 // It finds out from /proc whether a process waits.
 #[cfg(target_os = "linux")]
 mod own_kubectl;

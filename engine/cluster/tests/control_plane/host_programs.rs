@@ -222,3 +222,26 @@ fn a_container_that_runs_another_command_of_a_components_image_leaves_the_compon
         assert!(!schedulers.contains("Exited"), "{schedulers}");
     });
 }
+
+#[test]
+fn openssl_shows_certificates_and_creates_requests() {
+    run(1, |cluster| async move {
+        let show = "openssl x509 -noout -in /etc/kubernetes/pki/apiserver.crt";
+        let fields = "subject=CN=kube-apiserver\nissuer=CN=kubernetes\nnotAfter=Jan  1 00:00:00 2027 GMT\n";
+        assert_eq!(on_node(&cluster, "master", &format!("{show} -subject -issuer -enddate")).await, fields);
+        let parts = [
+            "Not After : Jan  1",
+            "TLS Web Server Authentication\n",
+            "DNS:kubernetes.default,",
+            "IP Address:",
+        ];
+        check(&cluster, "master", &format!("{show} -text"), &parts).await;
+        check(&cluster, "master", &format!("{show} -checkend 40000000; echo $?"), &["will expire\n1\n"])
+            .await;
+        check(&cluster, "master", "openssl genrsa 2048", &["only P-256 keys: openssl ecparam"]).await;
+        let create =
+            "openssl ecparam -name prime256v1 -genkey -out k; openssl req -new -key k -subj /CN=jane/O=a/O=b";
+        let request = labkit_pki::SigningRequest::parse(&on_node(&cluster, "master", create).await).unwrap();
+        assert_eq!((request.common_name.as_str(), request.organizations.join(" ").as_str()), ("jane", "a b"));
+    });
+}

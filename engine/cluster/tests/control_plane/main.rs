@@ -44,7 +44,13 @@ async fn result_of(mut session: Session) -> (String, i32) {
 
 fn options(command: &str) -> SessionOptions {
     let command = ["sh", "-c", command].map(str::to_owned).to_vec();
-    SessionOptions { command: Some(command), stdin: true, stdout: true, stderr: true, tty: false }
+    SessionOptions {
+        command: Some(command),
+        stdin: true,
+        stdout: true,
+        stderr: true,
+        ..SessionOptions::default()
+    }
 }
 
 async fn on_node(cluster: &Cluster, node: &str, command: &str) -> String {

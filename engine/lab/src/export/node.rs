@@ -1,19 +1,23 @@
 //! Records a student's commands on a node with `labkit node`. A command becomes a step when it ends. The step gets the
 //! time of the command's last input, or of its start if there was no input, so that the replay changes the cluster at
-//! the same time. In a terminal, each Enter key records a step.
+//! the same time. In a terminal, each line and each edit records a step.
 
-use std::sync::Arc;
+use std::fmt;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use labkit_cluster::client::{Input, Session};
+use labkit_cluster::node::SessionOptions;
+use labkit_cluster::shell::Editor;
 use labkit_sim::RecordId;
 
-use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
+use super::streams::{InputRecorder, has_final_key, lock, record_input, with_line_feeds};
 use super::{Recorder, whole_millis};
 use crate::duration::{LAB_DURATION_MAX, LabDuration};
 use crate::files::FILE_BYTES_MAX;
 use crate::run::Run;
-use crate::steps::{Content, NodeCommand, Step};
+use crate::steps::{Content, FileEdit, NodeCommand, Step};
 
 /// A session on a node that is being recorded.
 struct NodeSession {
@@ -27,17 +31,59 @@ struct NodeSession {
     input: Vec<u8>,
 }
 
-/// Forwards the messages between a client and a process on a node, and records the client's input. `command` has no
-/// input yet. Returns the client's end.
+/// The editor of a client, whose results are recorded.
+struct RecordedEditor {
+    editor: Arc<dyn Editor>,
+    session: Arc<Mutex<NodeSession>>,
+}
+
+/// Opens a session on a node, and records the client's input and edits. Returns `None` if the node is off or does not
+/// exist.
 pub(crate) fn record_session(
     run: &Arc<Run>,
     recorder: &Recorder,
-    command: NodeCommand,
-    process: Session,
-) -> Session {
+    (name, command): (String, Vec<String>),
+    options: SessionOptions,
+) -> Option<Session> {
+    let machine = run.cluster.machine(&name)?;
+    let terminal = options.tty.then(|| run.next_terminal());
+    let command = NodeCommand { name, command, terminal, ..NodeCommand::default() };
     let (recorder, moment) = (recorder.clone(), run.moment());
-    let recorded = NodeSession { run: run.clone(), recorder, command, moment, input: Vec::new() };
-    record_input(run.component(), Box::new(recorded), process)
+    let session =
+        Arc::new(Mutex::new(NodeSession { run: run.clone(), recorder, command, moment, input: Vec::new() }));
+    let recorded =
+        |editor| -> Arc<dyn Editor> { Arc::new(RecordedEditor { editor, session: session.clone() }) };
+    let process = machine.open_host_session(SessionOptions {
+        editor: options.editor.clone().map(recorded),
+        ..options.clone()
+    })?;
+    Some(record_input(run.component(), session, options.tty.then_some(&options.typed), process))
+}
+
+impl Editor for RecordedEditor {
+    fn edit<'a>(
+        &'a self,
+        program: &str,
+        file: &'a str,
+        content: &'a [u8],
+    ) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        let editing = self.editor.edit(program, file, content);
+        Box::pin(async move {
+            let edited = editing.await;
+            lock(&self.session).add_edit(FileEdit::between(file, content, edited.as_deref().ok()));
+            edited
+        })
+    }
+
+    fn keep_copy(&self) {
+        self.editor.keep_copy();
+    }
+}
+
+impl fmt::Debug for RecordedEditor {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.editor.fmt(f)
+    }
 }
 
 impl InputRecorder for NodeSession {
@@ -75,6 +121,14 @@ impl InputRecorder for NodeSession {
 }
 
 impl NodeSession {
+    fn add_edit(&mut self, edit: FileEdit) {
+        self.moment = self.run.moment();
+        match self.command.terminal {
+            Some(_) => self.record(NodeCommand { edits: vec![edit], ..self.command.clone() }),
+            None => self.command.edits.push(edit),
+        }
+    }
+
     /// Records a step with the input so far.
     fn record(&mut self, command: NodeCommand) {
         let input = std::mem::take(&mut self.input);

@@ -2,10 +2,11 @@
 //! step, and its input becomes `input` steps at the times when the process received it.
 
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 use labkit_cluster::client::{HttpRequest, Input, Session};
+use labkit_cluster::shell::TypedInput;
 use labkit_cluster::{SessionObserver, SessionRequest};
 use labkit_sim::RecordId;
 
@@ -54,10 +55,10 @@ impl PodSessions {
 }
 
 impl SessionObserver for PodSessions {
-    fn observe(&self, request: &SessionRequest, session: Session) -> Session {
+    fn observe(&self, request: &SessionRequest, session: Session, typed: &TypedInput) -> Session {
         let Some(recorded) = self.begin(request) else { return session };
         let component = recorded.run.component().clone();
-        record_input(&component, Box::new(recorded), session)
+        record_input(&component, Arc::new(Mutex::new(recorded)), request.tty.then_some(typed), session)
     }
 }
 

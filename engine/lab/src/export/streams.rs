@@ -1,8 +1,10 @@
-//! Forwards the messages between a client and a process, and shows the client's input to a recorder.
+//! Forwards the messages between a client and a process, and shows the client's input to a recorder. The input of
+//! a terminal is recorded as the lines that its processes read, not as the keys that edited them.
 
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use labkit_cluster::client::{Input, Output, ServerSession, Session};
+use labkit_cluster::shell::TypedInput;
 use labkit_sim::Component;
 
 /// Keys that make a terminal pass on its input: Ctrl-C, Ctrl-D, and Enter.
@@ -27,24 +29,44 @@ pub(super) fn with_line_feeds(keys: Vec<u8>) -> Vec<u8> {
     keys.into_iter().map(|key| if key == b'\r' { b'\n' } else { key }).collect()
 }
 
-/// Returns a session that the client uses instead of `process`.
+/// Returns a session that the client uses instead of `process`. `terminal` is set if the session has one.
 pub(super) fn record_input(
     component: &Component,
-    recorder: Box<dyn InputRecorder>,
+    recorder: Arc<Mutex<dyn InputRecorder>>,
+    terminal: Option<&TypedInput>,
     process: Session,
 ) -> Session {
+    if let Some(terminal) = terminal {
+        let recorder = Arc::downgrade(&recorder);
+        terminal.listen(move |keys| {
+            let input = if keys.is_empty() { Input::StdinEnd } else { Input::Stdin(keys.to_vec().into()) };
+            if let Some(recorder) = recorder.upgrade() {
+                lock(&recorder).receive(&input, false);
+            }
+        });
+    }
     let (client, served) = Session::pair();
-    component.spawn(forward(recorder, served, process));
+    component.spawn(forward(recorder, terminal.is_some(), served, process));
     client
 }
 
-async fn forward(recorder: Box<dyn InputRecorder>, client: ServerSession, process: Session) {
-    let recorder = Mutex::new(recorder);
-    let locked = || recorder.lock().expect("the lock is not poisoned");
+pub(super) fn lock<T: ?Sized>(recorder: &Mutex<T>) -> MutexGuard<'_, T> {
+    recorder.lock().expect("no panic happens under this lock")
+}
+
+async fn forward(
+    recorder: Arc<Mutex<dyn InputRecorder>>,
+    is_terminal: bool,
+    client: ServerSession,
+    process: Session,
+) {
+    let locked = || lock(&recorder);
     let (mut typed, mut printed) = (client.input, process.output);
     let receiving = async {
         while let Some(input) = typed.recv().await {
-            locked().receive(&input, !typed.is_empty());
+            if !is_terminal {
+                locked().receive(&input, !typed.is_empty());
+            }
             if process.input.send(input).await.is_err() {
                 // The process has ended, and its output follows.
                 std::future::pending::<()>().await;

@@ -13,6 +13,8 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_cluster::client::Session as ProcessSession;
+use labkit_cluster::node::SessionOptions;
+use labkit_cluster::shell::Editor;
 use labkit_cluster::{Cluster, RaftView};
 use labkit_sim::{RecordId, Seed};
 use serde::{Deserialize, Serialize};
@@ -29,7 +31,7 @@ use crate::play::Watch;
 use crate::query::{ObjectOrKey, Query};
 use crate::report::{CheckReport, FaultReport, Report};
 use crate::run::Run;
-use crate::steps::{NodeCommand, Raft, Step};
+use crate::steps::{Raft, Step};
 use crate::store_history::{self, StoreAtRevision, StoreHistory};
 use crate::submission::{Played, Submission};
 use crate::text::Text;
@@ -256,21 +258,19 @@ impl Session {
         self.run_step(Step { fast_forward: Some(by.into()), ..Step::default() }).await
     }
 
-    /// Records a student's input in a session on a node. Returns a wrapper that the caller uses instead of `process`.
-    pub fn record_on_node(
+    /// Opens a session on a node, and records it for the export. Returns `None` if the node is off or does not exist.
+    pub fn open_on_node(
         &self,
         name: String,
         command: Vec<String>,
         tty: bool,
-        process: ProcessSession,
-    ) -> ProcessSession {
+        editor: Option<Arc<dyn Editor>>,
+    ) -> Option<ProcessSession> {
+        let options = SessionOptions { editor, ..SessionOptions::on_machine(command.clone(), tty) };
         if !self.lab().has_tasks() {
-            return process;
+            return self.cluster().machine(&name)?.open_host_session(options);
         }
-        let (run, recorder) = (&self.inner.run, &self.inner.recorder);
-        let terminal = tty.then(|| run.next_terminal());
-        let command = NodeCommand { name, command, terminal, ..NodeCommand::default() };
-        export::record_session(run, recorder, command, process)
+        export::record_session(&self.inner.run, &self.inner.recorder, (name, command), options)
     }
 
     /// Runs a step, records it for the export, and returns its output.

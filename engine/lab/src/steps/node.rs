@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::content::Content;
+use super::file_edit::FileEdit;
 use crate::duration::LabDuration;
 use crate::run::Run;
 use crate::verbs::{
@@ -31,6 +32,10 @@ pub struct NodeCommand {
     /// The standard input.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stdin: Option<Content>,
+    /// The changes to the files that the command opens with `vi` or `nano`, in order. In a terminal, they go to the
+    /// editor that an earlier step has opened.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub edits: Vec<FileEdit>,
     /// The time after which the command is interrupted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interrupt_after: Option<LabDuration>,
@@ -49,7 +54,8 @@ struct Printed {
 
 impl NodeCommand {
     async fn execute(&self, run: &Run) -> StepResult {
-        let Session { input, mut output } = run.open_on_node(&self.name, self.command.clone(), false)?;
+        let Session { input, mut output } =
+            run.open_on_node(&self.name, self.command.clone(), &self.edits)?;
         let stdin = self.stdin.clone().unwrap_or_default();
         for message in [Input::Stdin(stdin.0.into()), Input::StdinEnd] {
             // The command may have exited already.
@@ -92,12 +98,15 @@ fn as_text(bytes: &[u8]) -> String {
 impl StepVerb for NodeCommand {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
-            match (self.terminal, &self.stdin) {
-                (None, _) => self.execute(run).await,
-                (Some(number), Some(keys)) => Ok(run.type_into_terminal(&self.name, number, &keys.0).await?),
-                (Some(number), None) => {
+            match self.terminal {
+                None => self.execute(run).await,
+                Some(number) if self.stdin.is_none() && self.edits.is_empty() => {
                     run.close_terminal(number);
                     Ok(String::new())
+                }
+                Some(number) => {
+                    let keys = self.stdin.as_ref().map(|keys| keys.0.as_slice());
+                    Ok(run.type_into_terminal((&self.name, number), keys, &self.edits).await?)
                 }
             }
         })
@@ -106,6 +115,10 @@ impl StepVerb for NodeCommand {
     fn command(&self) -> String {
         let name = &self.name;
         match (self.terminal, self.command.as_slice()) {
+            (Some(_), _) if self.stdin.is_none() && !self.edits.is_empty() => {
+                let files: Vec<&str> = self.edits.iter().map(|edit| edit.file.as_str()).collect();
+                format!("{name}# (edit {})", files.join(", "))
+            }
             (Some(_), _) => {
                 format!("{name}# {}", self.stdin.as_ref().map_or("exit".to_owned(), Content::description))
             }

@@ -1,8 +1,11 @@
 //! Commands on a node are exported, and replayed during grading and restoring.
 
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::{Input, Output, Session as ProcessSession};
-use labkit_cluster::node::SessionOptions;
+use labkit_cluster::shell::Editor;
 use labkit_lab::duration::LabDuration;
 use labkit_lab::{GradeOptions, LabFolder, Session, grade};
 use labkit_sim::{Pace, World, run};
@@ -32,9 +35,21 @@ async fn begin(world: &World, lab: &LabFolder) -> Session {
 
 fn open(session: &Session, command: &[&str], tty: bool) -> ProcessSession {
     let command: Vec<String> = command.iter().map(|word| (*word).to_owned()).collect();
-    let machine = session.cluster().machine("worker1").unwrap();
-    let process = machine.open_host_session(SessionOptions::on_machine(command.clone(), tty)).unwrap();
-    session.record_on_node("worker1".to_owned(), command, tty, process)
+    session.open_on_node("worker1".to_owned(), command, tty, Some(Arc::new(SlowEditor))).unwrap()
+}
+
+/// An editor that takes ten seconds. `vi` writes the pod, and `nano` fails.
+#[derive(Debug)]
+struct SlowEditor;
+
+impl Editor for SlowEditor {
+    fn edit<'a>(&'a self, program: &str, _: &'a str, _: &'a [u8]) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        let edited = if program == "vi" { Ok(POD.into()) } else { Err("crashed".to_owned()) };
+        Box::pin(async move {
+            tokio::time::sleep(LabDuration::seconds(10).0).await;
+            edited
+        })
+    }
 }
 
 async fn end_of(mut process: ProcessSession) -> i32 {
@@ -114,6 +129,54 @@ fn commands_on_nodes_are_exported_and_repeated() {
         assert_eq!(session.snapshot(1).steps().len(), snapshot.steps().len());
         assert_eq!(session.check().await.points, 2);
     });
+}
+
+#[test]
+fn edited_lines_and_files_are_exported_and_repeated() {
+    let lab = lab();
+    let (live, submission) = run(Pace::Virtual, 1, |world| {
+        let lab = lab.clone();
+        async move {
+            let session = begin(&world, &lab).await;
+            assert_eq!(end_of(open(&session, &["sudo", "vi", "web.yaml"], false)).await, 0);
+            let shell = open(&session, &[], true);
+            shell.input.send(Input::Resize { width: 80, height: 24 }).await.unwrap();
+            for keys in [
+                "kdir -p /etc/kubernetes/manifests\x01m\r",
+                "nano we\t|| mv web.yaml /etc/kub\tman\t\r",
+                "vi new && cmp=$(diff new /etc/kub\tman\t\t) && rm /etc/kub\tman\t\t\r",
+            ] {
+                shell.input.send(Input::Stdin(keys.into())).await.unwrap();
+                tokio::time::sleep(LabDuration::seconds(50).0).await;
+            }
+            (session.check().await, session.export().await)
+        }
+    });
+    let steps: Vec<_> = submission.steps.iter().filter_map(|step| step.node.as_ref()).collect();
+    let new_pod = |file: &str| json!([{"file": file, "changes": [{"line": 1, "remove": 0, "insert": POD}]}]);
+    let typed = |line: &str| json!({"name": "worker1", "terminal": 1, "stdin": line.replace('M', "/etc/kubernetes/manifests")});
+    let expected = json!([
+        {"name": "worker1", "command": ["sudo", "vi", "web.yaml"], "edits": new_pod("/root/web.yaml")},
+        typed("mkdir -p M\n"),
+        typed("nano web.yaml || mv web.yaml M/\n"),
+        {"name": "worker1", "terminal": 1, "edits": [{"file": "/root/web.yaml", "failed": true}]},
+        typed("vi new && cmp=$(diff new M/web.yaml ) && rm M/web.yaml \n"),
+        {"name": "worker1", "terminal": 1, "edits": new_pod("/root/new")},
+    ]);
+    assert_eq!(json!(steps), expected);
+    let options = GradeOptions { seed: 2, ..GradeOptions::default() };
+    let replayed = grade(&lab, &serde_yaml::from_str(&submission.to_yaml()).unwrap(), &options);
+    assert_eq!((live.points, replayed.points), (2, 2), "{}", replayed.to_json());
+}
+
+#[test]
+fn a_recorded_editor_without_an_edit_does_not_block_the_terminal() {
+    let typed = |text: &str| json!({"node": {"name": "worker1", "terminal": 1, "stdin": text}});
+    let steps = [typed("vi a\n"), typed("echo $?\n"), typed("vi a\necho b > a\n"), typed("cat a\n")];
+    let submission = json!({"apiVersion": "labkit.dev/v1alpha1", "kind": "Submission", "lab": lab().name(), "steps": steps});
+    let report = grade(&lab(), &serde_json::from_value(submission).unwrap(), &GradeOptions::default());
+    let outputs: Vec<&str> = report.steps.iter().map(|step| step.output.as_str()).collect();
+    assert!(outputs[1].ends_with('1') && outputs[3].ends_with('b'), "{outputs:?}");
 }
 
 #[test]

@@ -29,7 +29,7 @@ impl FirstProcess {
             )
         });
         let (entrypoint, tty, stdin, interrupts) = found.ok_or_else(gone)?;
-        let stdin = stdin.map_or_else(|| Stdin::from_bytes(b""), |pieces| Stdin::new(pieces, tty));
+        let stdin = stdin.unwrap_or_else(|| Stdin::from_bytes(b""));
         let io = Io { stdin, stdout: handle.output(), stderr: handle.output() };
         let mut words = entrypoint.command.clone();
         let Some(name) = entrypoint.command.first() else {

@@ -48,8 +48,9 @@ use tokio::sync::mpsc;
 use crate::cluster_access::ClusterAccess;
 use crate::config::NodeConfig;
 use crate::kubelet_call::KubeletCall;
+pub use host::{HOME, WORKSTATION, Workstation, WorkstationDisk};
 use labkit_images::Catalogue;
-use labkit_shell::{Processes, Volume};
+use labkit_shell::{History, Processes, Volume};
 pub use listeners::streaming_reply;
 pub use log::{LogError, LogOptions};
 pub use preview::{PodContainer, PreviewSockets};
@@ -74,6 +75,8 @@ struct Inner {
     usual_files: Once,
     /// Processes of sessions on the machine.
     host_processes: Processes,
+    /// The commands that were typed in those sessions.
+    history: History,
     images_changed: watch::Sender<()>,
     /// Signals writes to the disk, and changes of `State::other_usage`.
     usage_changed: watch::Sender<()>,
@@ -150,6 +153,7 @@ impl Machine {
             journal: host::Journal::default(),
             usual_files: Once::new(),
             host_processes: Processes::default(),
+            history: History::default(),
             images_changed,
             usage_changed: watch::Sender::new(()),
             cluster_access: OnceLock::new(),

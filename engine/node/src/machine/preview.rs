@@ -26,6 +26,7 @@ const READ_ONLY: &[(&str, Option<&[&str]>)] = &[
     ("iptables-save", None),
     ("ipvsadm", None),
     ("nft", None),
+    ("openssl", Some(&["x509"])),
     ("ps", None),
     ("ss", None),
     ("systemctl", Some(&["is-active", "status"])),
@@ -90,7 +91,7 @@ impl Machine {
         }
         let is_on = self.locked().component.state() != ComponentState::Killed;
         let sender = self.host_sockets().sender().filter(|_| is_on)?;
-        let context = self.host_context(self.copy_of_files(), false);
+        let context = self.host_context(self.copy_of_files(), false, None);
         Some((detached(context, sockets(sender.clone())), sender))
     }
 }

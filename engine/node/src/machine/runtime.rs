@@ -8,14 +8,12 @@ use std::net::Ipv4Addr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use bytes::Bytes;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use labkit_api::ObjectKey;
 use labkit_client::HostPort;
 use labkit_sim::watch;
 use labkit_sim::{RecordId, caused_by};
-use tokio::sync::mpsc;
 
 use super::addresses::AddressPool;
 use super::container::ContainerHandle;
@@ -25,7 +23,7 @@ use super::process::MainProcess;
 use super::volumes::{MountRequest, PodVolume};
 use super::{Machine, State, digest, hex_id, log};
 use labkit_images::{Entrypoint, ImageName};
-use labkit_shell::{Files, Mount, Processes, Program};
+use labkit_shell::{Files, History, Mount, Processes, Program, Stdin, StdinWriter};
 
 /// Time that the registry needs to confirm that the image on the node is up to date.
 const IMAGE_CHECK: Duration = Duration::from_millis(100);
@@ -130,14 +128,15 @@ pub(crate) struct Settings {
 /// Streams of a container's first process.
 #[derive(Debug)]
 pub(super) struct Console {
-    pub stdin: Option<mpsc::Sender<Bytes>>,
-    pub stdin_receiver: Option<mpsc::Receiver<Bytes>>,
+    pub stdin: Option<StdinWriter>,
+    pub stdin_receiver: Option<Stdin>,
     pub interrupts: watch::Sender<()>,
 }
 
 impl Console {
-    fn new(has_stdin: bool) -> Console {
-        let (stdin, stdin_receiver) = has_stdin.then(|| mpsc::channel(64)).unzip();
+    fn new(has_stdin: bool, tty: bool) -> Console {
+        let (stdin, stdin_receiver) =
+            has_stdin.then(|| Stdin::for_clients(tty.then(History::default))).unzip();
         Console { stdin, stdin_receiver, interrupts: watch::Sender::new(()) }
     }
 }
@@ -291,7 +290,7 @@ impl Machine {
             is_outdated: false,
             killed: watch::Sender::new(false),
             processes: Processes::default(),
-            console: Console::new(settings.stdin && !entrypoint.command.is_empty()),
+            console: Console::new(settings.stdin && !entrypoint.command.is_empty(), settings.tty),
             entrypoint,
             settings,
             serves_since: None,

@@ -2,13 +2,11 @@
 //! the CRI's streaming server, `ExecSync`.
 
 use std::sync::Arc;
-use std::task::{Poll, ready};
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::Stream;
 use labkit_client::{Input, Output, ServerSession, Session};
-use labkit_shell::{Io, ProcessContext, Sink, Stdin};
+use labkit_shell::{Editor, History, Io, ProcessContext, Sink, Stdin, StdinClient, TypedInput};
 use labkit_sim::{Component, watch};
 use tokio::sync::mpsc;
 
@@ -18,7 +16,7 @@ use super::runtime::{Container, ContainerState};
 use super::{Machine, hex_id};
 
 /// Parameters of a session. Counterpart: `PodExecOptions`, `PodAttachOptions`.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default)]
 pub struct SessionOptions {
     /// The command to run. `None` attaches to the container's first process.
     pub command: Option<Vec<String>>,
@@ -26,6 +24,10 @@ pub struct SessionOptions {
     pub stdout: bool,
     pub stderr: bool,
     pub tty: bool,
+    /// Receives the input of the terminal when it takes effect.
+    pub typed: TypedInput,
+    /// The editor for `vi` on a machine.
+    pub editor: Option<Arc<dyn Editor>>,
 }
 
 /// The reason why a session cannot be opened. The messages are upstream's.
@@ -58,16 +60,13 @@ impl Machine {
         let (target, ended) = self.target(namespace, pod, container)?;
         let verb = if options.command.is_some() { "Exec" } else { "Attach" };
         self.record(verb, &format!("{namespace}/{pod}"), container, "");
-        let (session, served) = Session::pair();
-        let component = self.locked().component.clone();
-        match options.command.clone() {
-            Some(command) => {
-                let context = Box::new(move |interrupts| target.command_context(options.tty, interrupts));
-                let place = Place { component: component.clone(), ended, context };
-                drop(component.spawn(exec(place, command, options, served)));
-            }
-            None => drop(component.spawn(attach(target, options, served))),
+        let (component, tty) = (self.locked().component.clone(), options.tty);
+        if options.command.is_some() {
+            let context = Box::new(move |interrupts| target.command_context(tty, interrupts));
+            return Ok(Place { component, ended, history: History::default(), context }.open(options));
         }
+        let (session, served) = Session::pair();
+        component.spawn(attach(target, options, served));
         Ok(session)
     }
 
@@ -135,21 +134,39 @@ pub(super) struct Place {
     pub component: Component,
     /// Whether the container has ended.
     pub ended: watch::Receiver<bool>,
+    pub history: History,
     /// Returns the environment of the command, whose interrupts the channel signals.
     pub context: Box<dyn FnOnce(watch::Receiver<()>) -> Option<ProcessContext> + Send>,
 }
 
-/// Returns what a client types, until it closes its stdin.
-fn typed(input: &mut mpsc::Receiver<Input>) -> impl Stream<Item = Bytes> + Unpin {
-    futures::stream::poll_fn(move |context| {
+impl Place {
+    /// Starts the command of a session. The default is a shell.
+    pub fn open(self, options: SessionOptions) -> Session {
+        let (session, served) = Session::pair();
+        self.component.clone().spawn(exec(self, options, served));
+        session
+    }
+}
+
+/// Forwards what a client types until it closes its stdin, and discards the rest. Never returns.
+async fn forward_input(
+    input: &mut mpsc::Receiver<Input>,
+    mut stdin: Option<StdinClient>,
+    on_close: impl FnOnce(),
+) {
+    if let Some(stdin) = &mut stdin {
         loop {
-            match ready!(input.poll_recv(context)) {
-                Some(Input::Stdin(bytes)) => return Poll::Ready(Some(bytes)),
-                Some(Input::Resize { .. }) => {}
-                Some(Input::StdinEnd) | None => return Poll::Ready(None),
+            match input.recv().await {
+                Some(Input::Stdin(bytes)) => stdin.write(bytes).await,
+                Some(Input::Resize { width, height }) => stdin.resize(width, height),
+                Some(Input::StdinEnd) | None => break,
             }
         }
-    })
+        stdin.close();
+        on_close();
+    }
+    while input.recv().await.is_some() {}
+    std::future::pending().await
 }
 
 fn session_sink(output: &mpsc::Sender<Output>, stream: fn(Bytes) -> Output, is_terminal: bool) -> Sink {
@@ -163,32 +180,24 @@ fn session_sink(output: &mpsc::Sender<Output>, stream: fn(Bytes) -> Output, is_t
     }
 }
 
-pub(super) async fn exec(
-    mut place: Place,
-    command: Vec<String>,
-    options: SessionOptions,
-    served: ServerSession,
-) {
+async fn exec(mut place: Place, options: SessionOptions, served: ServerSession) {
     let ServerSession { mut input, output } = served;
     let sink = |wanted: bool, stream: fn(Bytes) -> Output| {
         if wanted { session_sink(&output, stream, options.tty) } else { Sink::Null }
     };
     let stdout = sink(options.stdout, Output::Stdout);
     let stderr = if options.tty { stdout.clone() } else { sink(options.stderr, Output::Stderr) };
-    let (keys, stdin) = mpsc::channel::<Bytes>(64);
-    let stdin = if options.stdin { Stdin::new(stdin, options.tty) } else { Stdin::from_bytes(b"") };
-    let echo = options.tty.then(|| stdout.clone());
-    let io = Io { stdin, stdout, stderr };
     let (interrupt, interrupts) = watch::channel(());
-    let Some(at) = (place.context)(interrupts) else { return };
-    let receiving = async {
-        if options.stdin {
-            labkit_shell::forward_input(typed(&mut input), keys, echo, &interrupt).await;
-        }
-        // Discards input after the end of stdin.
-        while input.recv().await.is_some() {}
-        std::future::pending::<()>().await;
+    let (client, stdin) = if options.stdin {
+        let (writer, stdin) = Stdin::for_clients(options.tty.then_some(place.history));
+        (Some(writer.connect(stdout.clone(), options.typed, interrupt)), stdin)
+    } else {
+        (None, Stdin::from_bytes(b""))
     };
+    let io = Io { stdin, stdout, stderr };
+    let Some(at) = (place.context)(interrupts) else { return };
+    let command = options.command.unwrap_or_else(|| vec!["sh".to_owned()]);
+    let receiving = forward_input(&mut input, client, || ());
     let end = tokio::select! {
         biased;
         Ok(_) = place.ended.wait_for(|ended| *ended) => Ok(KILLED),
@@ -209,18 +218,14 @@ async fn attach(target: ContainerHandle, options: SessionOptions, served: Server
         (log.attach(), console.stdin.clone(), console.interrupts.clone(), settings.tty, settings.stdin_once)
     });
     let Some((mut output_receiver, stdin, interrupts, tty, stdin_once)) = found else { return };
-    let close_stdin = || target.with(|container| container.console.stdin = None);
-    let receiving = async {
-        if let Some(stdin) = stdin.filter(|_| options.stdin) {
-            let echo = tty.then(|| target.output());
-            labkit_shell::forward_input(typed(&mut input), stdin, echo, &interrupts).await;
-            if stdin_once {
-                close_stdin();
-            }
+    let close_stdin_once = || {
+        if options.stdin && stdin_once {
+            target.with(|container| container.console.stdin = None);
         }
-        while input.recv().await.is_some() {}
-        std::future::pending::<()>().await;
     };
+    let client = stdin.filter(|_| options.stdin);
+    let client = client.map(|stdin| stdin.connect(target.output(), options.typed.clone(), interrupts));
+    let receiving = forward_input(&mut input, client, close_stdin_once);
     let sending = async {
         while let Some(bytes) = output_receiver.recv().await {
             let bytes = if tty { labkit_shell::for_terminal(&bytes) } else { bytes };
@@ -235,9 +240,7 @@ async fn attach(target: ContainerHandle, options: SessionOptions, served: Server
         () = output.closed() => false,
         () = receiving => false,
     };
-    if options.stdin && stdin_once {
-        close_stdin();
-    }
+    close_stdin_once();
     if has_ended {
         let _ = output.send(Output::End(Ok(0))).await;
     }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use labkit_node::SessionOptions;
 use serde_json::{Value, json};
 
 use crate::test_cluster::{self, TestCluster};
@@ -175,5 +176,25 @@ fn the_programs_of_a_node_are_in_its_bin_directory() {
     test_cluster::run(1, 1, |cluster| async move {
         let printed = cluster.on_node("which crictl; ls /bin | grep -x -e nft -e ps -e ss").await;
         assert_eq!(printed, "/bin/crictl\nnft\nps\nss\n");
+    });
+}
+
+#[test]
+fn sudo_and_su_run_their_command() {
+    test_cluster::run(1, 1, |cluster| async move {
+        for (script, printed) in [
+            ("export A=1; sudo -E -u root B=2 printenv A B", "1\n2\n"),
+            ("cd /tmp; echo pwd | sudo -s; echo pwd | sudo -i; echo pwd | sudo su -", "/tmp\n/root\n/root\n"),
+            ("sudo su -c 'exit 3'; echo $?", "3\n"),
+            ("sudo nope; echo $?", "sudo: nope: command not found\n1\n"),
+            ("sudo -u jane id", "sudo: unknown user jane\n"),
+            ("sudo $(yes sudo | head -300) id", "sudo: unable to fork: Resource temporarily unavailable\n"),
+            ("vi a 2>&1 | grep -c 'connect with `labkit node`'", "1\n"),
+        ] {
+            assert_eq!(cluster.on_node(script).await, printed, "{script}");
+        }
+        let missing = SessionOptions::on_machine(vec!["nope".to_owned(), "a".to_owned()], false);
+        let session = cluster.machine("worker1").open_host_session(missing).unwrap();
+        assert_eq!(TestCluster::output(session).await, "sh: nope: not found\n");
     });
 }

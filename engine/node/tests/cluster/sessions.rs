@@ -12,11 +12,24 @@ use crate::test_cluster::{self, TestCluster};
 
 fn exec(command: &[&str]) -> SessionOptions {
     let command = command.iter().map(|word| (*word).to_owned()).collect();
-    SessionOptions { command: Some(command), stdin: true, stdout: true, stderr: true, tty: false }
+    SessionOptions {
+        command: Some(command),
+        stdin: true,
+        stdout: true,
+        stderr: true,
+        ..SessionOptions::default()
+    }
 }
 
 fn attach(tty: bool) -> SessionOptions {
-    SessionOptions { command: None, stdin: true, stdout: true, stderr: true, tty }
+    SessionOptions {
+        command: None,
+        stdin: true,
+        stdout: true,
+        stderr: true,
+        tty,
+        ..SessionOptions::default()
+    }
 }
 
 fn open(cluster: &TestCluster, pod: &str, options: SessionOptions) -> Session {

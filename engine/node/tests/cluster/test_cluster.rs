@@ -166,7 +166,7 @@ impl TestCluster {
         Self::output(self.machine("worker1").open_host_session(options).unwrap()).await
     }
 
-    async fn output(mut session: Session) -> String {
+    pub async fn output(mut session: Session) -> String {
         let mut text = String::new();
         while let Some(output) = session.output.recv().await {
             match output {

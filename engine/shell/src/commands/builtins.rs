@@ -4,6 +4,8 @@ use super::{Invocation, Lookup, find_builtin, look_up};
 use crate::files::FileError;
 use crate::shell::Flow;
 
+const ALIASES_MAX: usize = 100;
+
 pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
     let arguments = call.arguments().to_vec();
     let first = arguments.first().map(String::as_str);
@@ -24,6 +26,11 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
             call.shell.traps.clear();
             let io = call.io.clone();
             Flow::Exit(call.shell.replace(&arguments, io).await)
+        }
+        "alias" => Flow::Next(alias(call, &arguments).await),
+        "unalias" => {
+            let removed = arguments.iter().filter(|name| call.shell.aliases.remove(*name).is_some()).count();
+            Flow::Next(i32::from(removed < arguments.len()))
         }
         "break" => Flow::Break(loops()),
         "continue" => Flow::Continue(loops()),
@@ -54,6 +61,35 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
 /// Parses an exit code and keeps its lowest byte.
 fn code(text: &str) -> Option<i32> {
     text.parse::<i64>().ok().map(|code| (code & 0xff) as i32)
+}
+
+/// Runs `alias [NAME[=COMMAND]]...`.
+async fn alias(call: &mut Invocation<'_>, arguments: &[String]) -> i32 {
+    if call.shell.aliases.len() + arguments.len() > ALIASES_MAX {
+        return call.print_error("too many aliases").await.unwrap_or(1);
+    }
+    let (io, all) = (call.io.clone(), Vec::from_iter(call.shell.aliases.keys().cloned()));
+    for argument in if arguments.is_empty() { &all[..] } else { arguments } {
+        let is_done = match argument.split_once('=') {
+            None => match call.shell.aliases.get(argument) {
+                Some(words) => call.print(format!("{argument}='{}'\n", words.join(" "))).await.is_ok(),
+                None => false,
+            },
+            Some((name, text)) => {
+                let words = Box::pin(call.shell.words_of(text, &io)).await;
+                words.map(|words| call.shell.aliases.insert(name.to_owned(), words)).is_some()
+            }
+        };
+        if !is_done {
+            let why = if argument.contains('=') {
+                "is not a simple command; define a function instead"
+            } else {
+                "not found"
+            };
+            return call.print_error(format!("{argument} {why}")).await.unwrap_or(1);
+        }
+    }
+    0
 }
 
 async fn change_directory(call: &mut Invocation<'_>, to: Option<&str>) -> i32 {

@@ -37,6 +37,11 @@ pub(super) fn program_names(context: &ProcessContext) -> BTreeSet<&'static str> 
     tools.chain(context.runtime.installed().into_iter().map(|(name, _)| name)).collect()
 }
 
+/// Returns the names of the builtins and of the programs in `/bin`.
+pub(crate) fn names(context: &ProcessContext) -> impl Iterator<Item = &'static str> + use<> {
+    COMMANDS.iter().map(|command| command.name).chain(program_names(context))
+}
+
 /// Returns the program at a path, if its directory is one of those for programs.
 pub(super) fn program(context: &ProcessContext, path: &str) -> Option<Lookup> {
     let (directory, name) = path.rsplit_once('/')?;

@@ -7,6 +7,7 @@ mod archive;
 mod awk;
 mod builtins;
 mod dd;
+mod diff;
 mod disk_usage;
 mod expr;
 mod file_system;
@@ -20,6 +21,7 @@ mod network;
 mod printf;
 mod process;
 mod regular_expression;
+mod screen;
 mod sed;
 mod sysctl;
 mod system;
@@ -35,7 +37,8 @@ use std::ops::Deref;
 use futures::future::BoxFuture;
 use futures::{FutureExt, TryFutureExt};
 
-pub(crate) use self::lookup::{Lookup, find_builtin, is_shell, look_up};
+pub use self::diff::{ChangedLines, changed_lines, lines_of};
+pub(crate) use self::lookup::{Lookup, find_builtin, is_shell, look_up, names};
 use self::usage::Usage;
 use crate::call::{Call, CommandLine};
 use crate::program::{Function, Program};
@@ -57,6 +60,7 @@ static COMMANDS: &[Command] = &[
     builtin(":", CONTROL),
     both("[", tool!(test::run)),
     both("[[", tool!(test::run)),
+    builtin("alias", CONTROL),
     in_bin("ash", SHELL),
     in_bin("awk", tool!(awk::run)).options("+F:f:v:", "[PROGRAM] [FILE]..."),
     in_bin("base64", tool!(text::encode)).options("dw:", "[FILE]"),
@@ -65,14 +69,16 @@ static COMMANDS: &[Command] = &[
     in_bin("cat", tool!(text::cat)).options("n", "[FILE]..."),
     builtin("cd", CONTROL),
     in_bin("chmod", tool!(file_system::change_mode)).options("R", "MODE[,MODE]... FILE..."),
+    in_bin("clear", tool!(screen::clear)).options("", ""),
     builtin("command", CONTROL),
     builtin("continue", CONTROL),
     in_bin("cp", tool!(file_system::copy)).options("afprRv", "SOURCE... DEST"),
     in_bin("curl", tool!(network::curl::run)),
     in_bin("cut", tool!(lines::cut)).options("c:d:f:s", "[FILE]..."),
-    in_bin("date", SYSTEM).options("uI", "[+FMT]"),
+    in_bin("date", SYSTEM).options("d:uI", "[+FMT]"),
     in_bin("dd", tool!(dd::run)),
     in_bin("df", tool!(disk_usage::df)).options("Thkm", "[FILESYSTEM]..."),
+    in_bin("diff", tool!(diff::run)).options("U:qu", "FILE1 FILE2"),
     in_bin("dig", tool!(network::dig::run)),
     in_bin("dirname", tool!(text::dirname)).options("", "FILENAME"),
     in_bin("du", tool!(disk_usage::du)).options("acd:hkms", "[FILE]..."),
@@ -89,6 +95,7 @@ static COMMANDS: &[Command] = &[
     in_bin("grep", tool!(grep::run)).options("A:B:C:EFce:hHilm:noqrsvwx", "PATTERN/-e PATTERN... [FILE]..."),
     in_bin("head", tool!(lines::head)).options("c:n:", "[FILE]..."),
     in_bin("hexdump", tool!(hexdump::run)).options("C", "[FILE]..."),
+    builtin("history", tool!(screen::history)).options("", ""),
     in_bin("hostname", SYSTEM).options("fis", ""),
     in_bin("id", SYSTEM).options("Ggnu", ""),
     in_bin("ip", tool!(network::ip::run)),
@@ -136,10 +143,12 @@ static COMMANDS: &[Command] = &[
     builtin("type", CONTROL),
     builtin("ulimit", CONTROL),
     builtin("umask", CONTROL),
+    builtin("unalias", CONTROL),
     in_bin("uname", SYSTEM).options("amnrsv", ""),
     in_bin("uniq", tool!(lines::unique)).options("cdu", "[FILE]"),
     builtin("unset", VARIABLES).options("fv", "[NAME]..."),
     builtin("wait", PROCESS),
+    in_bin("watch", tool!(screen::watch)).options("+n:t", "PROG ARGS"),
     in_bin("wc", tool!(lines::count)).options("clw", "[FILE]..."),
     in_bin("wget", tool!(network::wget::run)),
     in_bin("which", SYSTEM).options("a", "COMMAND..."),

@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use jiff::Timestamp;
+
 use super::Invocation;
 use super::builtins::location;
 use crate::call::CommandResult;
@@ -60,12 +62,27 @@ async fn date(call: &Invocation<'_>) -> CommandResult {
             None => return call.print_error("can't set date: Operation not permitted").await,
         },
     };
-    match jiff::fmt::strtime::format(format, call.shell.context.now()) {
+    let time = match call.options.value("d") {
+        None => call.shell.context.now(),
+        Some(text) => match parse_date(text) {
+            Some(time) => time,
+            None => return call.print_error(format!("invalid date '{text}'")).await,
+        },
+    };
+    match jiff::fmt::strtime::format(format, time) {
         Ok(text) => {
             call.print(text + "\n").await?;
             Ok(0)
         }
         Err(_) => call.print_error(format!("invalid format '{format}'")).await,
+    }
+}
+
+/// Parses `@SECONDS`, or a date in the format of ISO 8601. The default time zone is UTC.
+fn parse_date(text: &str) -> Option<Timestamp> {
+    match text.strip_prefix('@') {
+        Some(seconds) => Timestamp::from_second(seconds.parse().ok()?).ok(),
+        None => ["", "Z", "T00Z"].iter().find_map(|end| format!("{text}{end}").parse().ok()),
     }
 }
 

@@ -27,15 +27,22 @@ pub(super) enum Part {
 
 /// The task of a process that its parent waits for. Each process has its own task, so that processes that start others
 /// need no more stack. The task ends with the parent.
-struct Task(JoinHandle<i32>);
+pub(crate) struct Task<T>(pub JoinHandle<T>);
 
-impl Task {
-    async fn end(mut self) -> i32 {
-        (&mut self.0).await.unwrap_or(Signal::KILL.exit_code())
+impl<T> Task<T> {
+    /// Returns `None` if the task was killed.
+    pub async fn join(mut self) -> Option<T> {
+        (&mut self.0).await.ok()
     }
 }
 
-impl Drop for Task {
+impl Task<i32> {
+    async fn end(self) -> i32 {
+        self.join().await.unwrap_or(Signal::KILL.exit_code())
+    }
+}
+
+impl<T> Drop for Task<T> {
     fn drop(&mut self) {
         self.0.abort();
     }

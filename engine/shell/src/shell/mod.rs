@@ -1,10 +1,13 @@
 //! Runs parsed shell commands. Counterpart: busybox ash.
 //!
 //! `compound` runs branches and loops, `expansion` expands words, `redirection` opens files, `variables` keeps variables,
-//! `jobs` starts processes and handles signals, `pace` slows down endless scripts.
+//! `jobs` starts processes and handles signals, `pace` slows down endless scripts. `interactive` reads commands
+//! from stdin, and `completion` completes their words.
 
+mod completion;
 mod compound;
 mod expansion;
+mod interactive;
 mod jobs;
 mod pace;
 mod redirection;
@@ -16,6 +19,8 @@ use std::sync::Arc;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 
+pub(crate) use self::interactive::CLEAR_SCREEN;
+pub(crate) use self::jobs::Task;
 use self::jobs::{Job, Part};
 use self::pace::Pace;
 use self::variables::Scope;
@@ -40,6 +45,8 @@ pub(super) struct Shell {
     /// Variables that are not exported.
     variables: BTreeMap<String, String>,
     pub functions: BTreeMap<String, Arc<Command>>,
+    /// The words that replace the name of a command.
+    pub aliases: BTreeMap<String, Vec<String>>,
     /// Commands that `trap` set, by their signal.
     pub traps: BTreeMap<Signal, String>,
     /// `$0` and the positional parameters.
@@ -96,12 +103,13 @@ impl Flow {
 impl Shell {
     pub fn new(context: ProcessContext, process: Arc<Process>) -> Shell {
         Shell {
-            pace: Pace::new(context.is_preview),
+            pace: Pace::new(&context),
             context,
             main_process: process.id,
             process,
             variables: BTreeMap::new(),
             functions: BTreeMap::new(),
+            aliases: BTreeMap::new(),
             traps: BTreeMap::new(),
             positional: vec!["sh".to_owned()],
             last: 0,
@@ -182,61 +190,6 @@ impl Shell {
     async fn nested_list(&mut self, list: &[Arc<Statement>], io: &Io) -> Flow {
         self.pace.step().await;
         self.list(list, io.clone()).await
-    }
-
-    /// Reads commands from stdin. On a terminal it prints a prompt.
-    pub async fn interactive(&mut self, io: Io) -> i32 {
-        let mut interrupts = self.context.interrupts.clone();
-        interrupts.mark_unchanged();
-        let is_terminal = self.context.is_terminal;
-        let _guard = io.stdin.enter_shell();
-        let shells = io.stdin.interactive_shells();
-        let mut text = String::new();
-        loop {
-            if is_terminal {
-                let prompt = if text.is_empty() { self.prompt() } else { "> ".to_owned() };
-                let _ = io.stdout.write(prompt).await;
-            }
-            let line = tokio::select! {
-                biased;
-                Ok(()) = interrupts.changed() => {
-                    text.clear();
-                    self.last = Signal::INTERRUPT.exit_code();
-                    continue;
-                }
-                line = io.stdin.read_line() => line,
-            };
-            let Some(line) = line else { return self.exit(self.last, io).await };
-            text.push_str(&line);
-            text.push('\n');
-            let list = match syntax::parse(&text) {
-                Err(error) if error.is_unfinished() => continue,
-                Err(error) => {
-                    self.print_error(&error.to_string(), &io).await;
-                    self.last = 2;
-                    text.clear();
-                    continue;
-                }
-                Ok(list) => list,
-            };
-            text.clear();
-            let flow = tokio::select! {
-                biased;
-                flow = self.list(&list, io.clone()) => flow,
-                () = io.stdin.interrupted(&mut interrupts, shells), if is_terminal => Flow::Next(Signal::INTERRUPT.exit_code()),
-            };
-            self.last = flow.code();
-            if let Flow::Exit(code) = flow {
-                return self.exit(code, io).await;
-            }
-        }
-    }
-
-    fn prompt(&self) -> String {
-        let here = &self.context.working_directory;
-        let is_home = self.context.environment.get("HOME") == Some(here) && here != "/";
-        let sign = if self.context.ids.0 == 0 { '#' } else { '$' };
-        format!("{} {sign} ", if is_home { "~" } else { here })
     }
 
     fn list<'a>(&'a mut self, list: &'a [Arc<Statement>], io: Io) -> BoxFuture<'a, Flow> {
@@ -337,7 +290,7 @@ impl Shell {
 
     async fn simple(&mut self, assignments: &[(String, Word)], words: &[Word], io: Io) -> Flow {
         let words = match self.fields(words, &io).await {
-            Ok(words) => words,
+            Ok(words) => self.without_alias(words),
             Err(message) => return self.failed(&message, &io).await,
         };
         let mut values = Vec::new();
@@ -388,6 +341,28 @@ impl Shell {
         };
         self.leave_scope();
         flow
+    }
+
+    fn without_alias(&self, mut words: Vec<String>) -> Vec<String> {
+        if let Some(replacement) = words.first().and_then(|name| self.aliases.get(name)) {
+            words.splice(..1, replacement.iter().cloned());
+        }
+        words
+    }
+
+    /// Returns the expanded words of a text that consists of one command without redirections and assignments.
+    pub async fn words_of(&mut self, text: &str, io: &Io) -> Option<Vec<String>> {
+        let list = syntax::parse(text).ok()?;
+        let [statement] = list.as_slice() else { return None };
+        let command = statement.first.commands.first().filter(|command| command.redirects.is_empty())?;
+        match &command.kind {
+            Kind::Simple { assignments, words }
+                if assignments.is_empty() && statement.is_simple_command() && !statement.in_background =>
+            {
+                self.fields(words, io).await.ok()
+            }
+            _ => None,
+        }
     }
 
     /// Calls a function with its positional parameters.

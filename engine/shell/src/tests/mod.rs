@@ -3,10 +3,12 @@
 mod awk;
 mod disks;
 mod network;
+mod terminal;
 
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use labkit_sim::watch;
 use labkit_sim::{Pace, World};
 use tokio::sync::mpsc;
@@ -377,77 +379,33 @@ fn exec_replaces_the_program_or_the_streams() {
     );
 }
 
-/// A shell on a terminal, and the text on its screen.
-struct Screen {
-    input: mpsc::Sender<Bytes>,
-    output: mpsc::Receiver<Bytes>,
-    shell: tokio::task::JoinHandle<Result<i32, String>>,
-    shown: String,
-}
-
-impl Screen {
-    fn open(world: &World) -> Screen {
-        let ((input, mut typed), (printed, output)) = (mpsc::channel(64), mpsc::channel(64));
-        let (interrupt, interrupts) = watch::channel(());
-        let at = ProcessContext { is_terminal: true, interrupts, ..process_context(world) };
-        let shell = at.component.clone().spawn(async move {
-            let (keys, stdin) = mpsc::channel(8);
-            let send: streams::SessionWriter = Arc::new(move |bytes| {
-                let printed = printed.clone();
-                Box::pin(async move { printed.send(bytes).await.is_ok() })
-            });
-            let stdout = Sink::Session { send, is_terminal: true };
-            let io = Io { stdin: Stdin::new(stdin, true), stdout: stdout.clone(), stderr: stdout.clone() };
-            let command = words(&["sh"]);
-            let typed = futures::stream::poll_fn(move |context| typed.poll_recv(context));
-            tokio::select! {
-                biased;
-                end = run(&command, at, io) => end,
-                () = forward_input(typed, keys, Some(stdout), &interrupt) => Ok(-1),
-            }
-        });
-        Screen { input, output, shell, shown: String::new() }
-    }
-
-    async fn types(&self, keys: &'static str) {
-        self.input.send(Bytes::from_static(keys.as_bytes())).await.unwrap();
-    }
-
-    /// Waits until the text on the screen ends with `end`.
-    async fn until(&mut self, end: &str) {
-        while !self.shown.ends_with(end) {
-            let bytes = self.output.recv().await.unwrap_or_else(|| panic!("ended after {:?}", self.shown));
-            self.shown.push_str(std::str::from_utf8(&bytes).unwrap());
-        }
-    }
+#[test]
+fn diff_prints_the_normal_and_the_unified_format() {
+    let check_diff = |command: &str, code, printed| {
+        check(&format!("cd /tmp; seq 9 > a; seq 0 9 | sed '/3/d; s/8/x/' > b; {command}"), code, printed);
+    };
+    check_diff("diff a b", 1, "0a1\n> 0\n3d3\n< 3\n8c8\n< 8\n---\n> x\n");
+    let hunks = "--- a\n+++ b\n@@ -1,4 +1,4 @@\n+0\n 1\n 2\n-3\n 4\n@@ -7,3 +7,3 @@\n 7\n-8\n+x\n 9\n";
+    check_diff("diff -U1 a b", 1, hunks);
+    check_diff("printf 1 | diff - /dev/null", 1, "1d0\n< 1\n\\ No newline at end of file\n");
+    check_diff("diff a a; diff -q a b", 1, "Files a and b differ\n");
+    check_diff("diff a c", 2, "diff: can't open 'c': No such file or directory\n");
 }
 
 #[test]
-fn a_shell_on_a_terminal_reads_lines() {
-    labkit_sim::run(Pace::Virtual, 1, |world| async move {
-        let mut screen = Screen::open(&world);
-        screen.until("/ # ").await;
-        screen.types("cd /tmp\r").await;
-        screen.until("\r\n/tmp # ").await;
-        screen.types("echo hi\r").await;
-        screen.until("echo hi\r\nhi\r\n/tmp # ").await;
-        screen.types("if true\rthen echo a\rfi\r").await;
-        screen.until("> > a\r\n/tmp # ").await;
-        screen.types("fi\r").await;
-        screen.until("sh: syntax error: unexpected \"fi\"\r\n/tmp # ").await;
-        screen.types("sleep 1000\r").await;
-        screen.until("sleep 1000\r\n").await;
-        tokio::time::sleep(Duration::from_secs(1)).await;
-        screen.types("\x03").await;
-        screen.until("^C\r\n/tmp # ").await;
-        screen.types("cat\r").await;
-        screen.until("cat\r\n").await;
-        screen.types("x\r\x04").await;
-        screen.until("x\r\nx\r\n/tmp # ").await;
-        screen.types("exit 4\r").await;
-        screen.until("exit 4\r\n").await;
-        assert_eq!(screen.shell.await.unwrap(), Ok(4));
-    });
+fn an_alias_replaces_the_name_of_a_command() {
+    check("alias echo='echo \"a  b\"'; echo c; unalias echo; echo d", 0, "a  b c\nd\n");
+    check("alias a='ls | wc'", 1, "alias: a=ls | wc is not a simple command; define a function instead\n");
+}
+
+#[test]
+fn date_parses_timestamps() {
+    check(
+        "date -d 1970-01-02T00:00:01.5Z +%s; date -d 1970-01-02 +%s; date -d @60 +%T",
+        0,
+        "86401\n86400\n00:01:00\n",
+    );
+    check("date -d soon", 1, "date: invalid date 'soon'\n");
 }
 
 #[test]

@@ -5,7 +5,6 @@ use std::net::Ipv4Addr;
 use crate::sockets::dns::{Answer, Record, RecordData, RecordType, ResponseCode};
 use crate::sockets::{ConnectError, Message, Reply};
 use futures::FutureExt;
-use futures::future::BoxFuture;
 
 use super::*;
 
@@ -123,4 +122,16 @@ fn nc_and_ping_check_whether_a_host_answers() {
         0,
         "2 packets transmitted, 0 packets received, 100% packet loss\n",
     );
+}
+
+#[test]
+fn curl_reads_options_and_data_from_files() {
+    let config = r#"printf '# a comment\nconnect-to = shop::web:80\n-X PUT\nurl = "shop:81"\n' > /tmp/c"#;
+    check_network(&format!("{config}; curl -K /tmp/c"), 0, "PUT hello\n");
+    check_network(
+        "curl -d @/etc/resolv.conf web; curl -d @no web",
+        26,
+        "POST hello\ncurl: (26) Failed to open no\n",
+    );
+    check_network("curl --cacert no https://web", 77, "curl: (77) error setting certificate file: no\n");
 }

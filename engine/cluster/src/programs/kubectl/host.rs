@@ -34,11 +34,12 @@ impl Host for ShellHost {
     }
 
     fn terminal_size(&self) -> Option<(u16, u16)> {
-        None
+        let is_terminal = matches!(self.io.stdout, Sink::Session { is_terminal: true, .. });
+        self.io.stdin.size_for_remote().filter(|_| is_terminal)
     }
 
     fn raw_mode(&self) -> Box<dyn Send + Sync> {
-        Box::new(())
+        Box::new(self.io.stdin.raw())
     }
 
     fn variable(&self, name: &str) -> Option<String> {

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, OnceLock, Weak};
 
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
-use labkit_shell::{Files, Io, ProcessContext, Program, Sink, Stdin, lazy_files, program_fn};
+use labkit_shell::{Call, CommandResult, Files, Io, ProcessContext, Program, Sink, Stdin, lazy_files};
 use labkit_sim::Component;
 
 use self::host::ShellHost;
@@ -35,11 +35,38 @@ pub(super) fn program(Placement { inner, node, container }: Placement) -> Arc<dy
 }
 
 fn from(cluster: Weak<Inner>, origin: Origin) -> Arc<dyn Program> {
-    program_fn((cluster, origin), |state, call| {
-        let (cluster, origin) = state.clone();
-        let host = ShellHost { cluster, origin, context: call.context.clone(), io: call.io.clone() };
-        Box::pin(async move { Ok(labkit_kubectl::run(Arc::new(host), call.arguments()).await) })
-    })
+    Arc::new(Kubectl { cluster, origin })
+}
+
+struct Kubectl {
+    cluster: Weak<Inner>,
+    origin: Origin,
+}
+
+impl Kubectl {
+    fn host(&self, context: &ProcessContext, io: Io) -> Arc<ShellHost> {
+        let (cluster, origin) = (self.cluster.clone(), self.origin.clone());
+        Arc::new(ShellHost { cluster, origin, context: context.clone(), io })
+    }
+}
+
+impl Program for Kubectl {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        let host = self.host(call.context, call.io.clone());
+        Box::pin(async move { Ok(labkit_kubectl::run(host, call.arguments()).await) })
+    }
+
+    fn complete<'a>(
+        &'a self,
+        words: &'a [String],
+        context: &'a ProcessContext,
+    ) -> BoxFuture<'a, Vec<String>> {
+        let host =
+            self.host(context, Io { stdin: Stdin::from_bytes(b""), stdout: Sink::Null, stderr: Sink::Null });
+        Box::pin(async move {
+            labkit_kubectl::complete(host, words).await.into_iter().map(|candidate| candidate.word).collect()
+        })
+    }
 }
 
 impl Cluster {

@@ -125,7 +125,7 @@ impl Machine {
     }
 }
 
-fn with_bash(root: Volume, now: Timestamp) -> Files {
+pub(super) fn with_bash(root: Volume, now: Timestamp) -> Files {
     let files = Files::of(root, now);
     if files.node(BASH).is_none() {
         let written = files.write(BASH, b"exec sh \"$@\"\n", false, now);

@@ -3,10 +3,14 @@
 //! - `files`: the machine's files. `journal`: the logs of its kubelet and its container runtime.
 //! - `session`: commands on the machine, with the shell of the containers. `programs`: the programs that only machines
 //!   have, one module each.
+//! - `workstation`: the student's simulated computer, which has the same shell.
 
 mod files;
 mod journal;
 mod programs;
 mod session;
+mod workstation;
 
 pub(super) use journal::Journal;
+pub use session::HOME;
+pub use workstation::{WORKSTATION, Workstation, WorkstationDisk};

@@ -4,25 +4,27 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use labkit_client::Session;
-use labkit_sim::{ComponentState, watch};
+use labkit_shell::{Editor, Files, PATH_DEFAULT, ProcessContext, lazy_files};
+use labkit_sim::{Component, ComponentState, watch};
 
 use super::super::Machine;
-use super::super::session::{Place, SessionOptions, exec};
+use super::super::session::{Place, SessionOptions};
 use super::programs::HostRuntime;
-use labkit_shell::{Files, PATH_DEFAULT, ProcessContext, lazy_files};
 
-const HOME: &str = "/root";
+/// The home directory of root, the only user of a machine.
+pub const HOME: &str = "/root";
 
 impl SessionOptions {
-    /// Options of a session on a machine. A single word is the text of a shell command. Without a command, the session is
-    /// a shell.
+    /// Options of a session on a machine, where a shell starts the command. A single word is the text of a shell
+    /// command. Without a command, the shell reads commands from stdin.
     pub fn on_machine(command: Vec<String>, tty: bool) -> SessionOptions {
-        let command = match command.as_slice() {
-            [] => None,
-            [text] => Some(["sh", "-c", text].map(str::to_owned).to_vec()),
-            _ => Some(command),
+        let shell: &[&str] = match command.len() {
+            0 => &["sh"],
+            1 => &["sh", "-c"],
+            _ => &["sh", "-c", "\"$@\"", "sh"],
         };
-        SessionOptions { command, stdin: true, stdout: true, stderr: true, tty }
+        let command = Some(shell.iter().map(|word| (*word).to_owned()).chain(command).collect());
+        SessionOptions { command, stdin: true, stdout: true, stderr: true, tty, ..SessionOptions::default() }
     }
 }
 
@@ -33,39 +35,48 @@ impl Machine {
         if component.state() == ComponentState::Killed {
             return None;
         }
-        let (session, served) = Session::pair();
-        let command = options.command.clone().unwrap_or_else(|| vec!["sh".to_owned()]);
-        let (machine, is_terminal) = (self.clone(), options.tty);
+        let (machine, is_terminal, editor) = (self.clone(), options.tty, options.editor.clone());
         let place = Place {
-            component: component.clone(),
+            component,
             ended: watch::channel(false).1,
+            history: self.inner.history.clone(),
             context: Box::new(move |interrupts| {
-                let context = machine.host_context(machine.files_of_sessions(), is_terminal);
+                let context = machine.host_context(machine.files_of_sessions(), is_terminal, editor);
                 Some(ProcessContext { interrupts, ..context })
             }),
         };
-        component.spawn(exec(place, command, options, served));
-        Some(session)
+        Some(place.open(options))
     }
 
-    pub(in crate::machine) fn host_context(&self, files: Files, is_terminal: bool) -> ProcessContext {
-        let name = self.config().name.as_str();
-        let mut environment =
-            BTreeMap::from([("HOME", HOME), ("HOSTNAME", name), ("PATH", PATH_DEFAULT), ("USER", "root")]);
-        if is_terminal {
-            environment.insert("TERM", "xterm");
-        }
-        let environment = environment.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
+    pub(in crate::machine) fn host_context(
+        &self,
+        files: Files,
+        is_terminal: bool,
+        editor: Option<Arc<dyn Editor>>,
+    ) -> ProcessContext {
         let component = self.locked().component.clone();
         ProcessContext {
             files: lazy_files(move || files),
-            environment: Arc::new(environment.collect()),
-            working_directory: HOME.to_owned(),
-            is_terminal,
             processes: self.inner.host_processes.clone(),
             sockets: Arc::new(self.host_sockets()),
-            runtime: Arc::new(HostRuntime { machine: self.clone(), container: None }),
-            ..ProcessContext::new(&component)
+            runtime: Arc::new(HostRuntime { machine: self.clone(), container: None, editor }),
+            ..login_context(&component, &self.config().name, is_terminal)
         }
+    }
+}
+
+/// Returns a context with the variables and the directory of root after a login.
+pub(super) fn login_context(component: &Component, host_name: &str, is_terminal: bool) -> ProcessContext {
+    let mut environment =
+        BTreeMap::from([("HOME", HOME), ("HOSTNAME", host_name), ("PATH", PATH_DEFAULT), ("USER", "root")]);
+    if is_terminal {
+        environment.insert("TERM", "xterm");
+    }
+    let environment = environment.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
+    ProcessContext {
+        environment: Arc::new(environment.collect()),
+        working_directory: HOME.to_owned(),
+        is_terminal,
+        ..ProcessContext::new(component)
     }
 }

@@ -2,50 +2,21 @@
 
 use std::time::Duration;
 
-use crate::sockets::ConnectError;
 use bytes::Bytes;
 use tokio::time::Instant;
 
+use super::curl_options::{self, CurlError};
 use super::exchange::{HttpRequest, Url, UrlError, head};
 use crate::call::{Call, CommandResult};
-use crate::options::{OptionError, OptionSpec, Options};
-
-const OPTIONS: &[OptionSpec] = &[
-    ("A", "user-agent", true),
-    ("H", "header", true),
-    ("I", "head", false),
-    ("L", "location", false),
-    ("S", "show-error", false),
-    ("X", "request", true),
-    ("d", "data", true),
-    ("f", "fail", false),
-    ("g", "globoff", false),
-    ("i", "include", false),
-    ("k", "insecure", false),
-    ("m", "max-time", true),
-    ("o", "output", true),
-    ("q", "disable", false),
-    ("s", "silent", false),
-    ("w", "write-out", true),
-    ("", "cacert", true),
-    ("", "connect-timeout", true),
-    // A container has only one interface.
-    ("", "interface", true),
-];
-
-/// An error of curl: its exit code and message.
-struct CurlError(i32, String);
+use crate::options::Options;
+use crate::sockets::{ConnectError, HttpsError};
 
 pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
-    let options = match Options::parse(OPTIONS, call.arguments()) {
+    let options = match curl_options::parse(call).await {
         Ok(options) => options,
-        Err(error) => {
-            let why = match error {
-                OptionError::Unknown(option) => format!("option {option}: is unknown"),
-                OptionError::ValueMissing(option) => format!("option {option}: requires parameter"),
-            };
+        Err(CurlError(code, why)) => {
             let help = "curl: try 'curl --help' for more information";
-            return call.fail(2, format!("curl: {why}\n{help}\n")).await;
+            return call.fail(code, format!("curl: {why}\n{help}\n")).await;
         }
     };
     let Some(target) = options.operands.first() else {
@@ -106,36 +77,37 @@ async fn request(
     if url.host.is_empty() {
         return Err(CurlError(3, "URL rejected: No host part in the URL".to_owned()));
     }
-    let context = call.context;
+    let (context, (host, port)) = (call.context, curl_options::destination(options, &url));
     let (began, limit) = (Instant::now(), time_limit(options)?);
     let timed_out =
         |what: &str| CurlError(28, format!("{what} timed out after {} milliseconds", millis(began)));
-    let resolved = tokio::time::timeout(limit, context.addresses_of(&url.host)).await;
+    let resolved = tokio::time::timeout(limit, context.addresses_of(&host)).await;
     let resolved = resolved.map_err(|_| timed_out("Resolving"))?;
-    let address =
-        *resolved.first().ok_or_else(|| CurlError(6, format!("Could not resolve host: {}", url.host)))?;
-    if url.has_tls && !options.has("k") && options.value("cacert").is_none() {
-        let why = "SSL certificate problem: unable to get local issuer certificate";
-        return Err(CurlError(60, why.to_owned()));
-    }
-    let data: Vec<&str> = options.values("d").collect();
+    let address = *resolved.first().ok_or_else(|| CurlError(6, format!("Could not resolve host: {host}")))?;
+    let prints_only_body = !["I", "f", "i", "o"].iter().any(|option| options.has(option));
     let method = options.value("X").or(options.has("I").then_some("HEAD"));
     let request = HttpRequest {
         method: method.map(str::to_owned),
         user_agent: options.value("A").unwrap_or("curl/8.14.1").to_owned(),
         headers: options.values("H").map(str::to_owned).collect(),
-        body: (!data.is_empty()).then(|| data.join("&")),
+        body: curl_options::body(call, options).await?,
+        tls: curl_options::tls(call, options, &url).await?,
+        progress: prints_only_body.then(|| call.io.stdout.clone()),
     };
-    let exchanged = context.exchange(address, &url, &request);
+    let exchanged = context.exchange((address, port), &url, &request);
     let exchanged = tokio::time::timeout(limit.saturating_sub(began.elapsed()), exchanged).await;
     exchanged.map_err(|_| timed_out("Connection"))?.map_err(|error| match error {
-        Some(ConnectError::Reset) if url.has_tls => {
+        Some(HttpsError::Connect(ConnectError::Reset)) if url.has_tls => {
             CurlError(35, "TLS connect error: error:0A0000C6:SSL routines::packet length too long".to_owned())
         }
-        Some(ConnectError::Reset) => CurlError(56, "Recv failure: Connection reset by peer".to_owned()),
-        Some(error) => {
+        Some(HttpsError::Connect(ConnectError::Reset)) => {
+            CurlError(56, "Recv failure: Connection reset by peer".to_owned())
+        }
+        Some(error @ HttpsError::ServerCertificate(_)) => CurlError(60, error.to_string()),
+        Some(error @ HttpsError::ClientCertificate(_)) => CurlError(58, error.to_string()),
+        Some(HttpsError::Connect(error)) => {
             let code = if error == ConnectError::TimedOut { 28 } else { 7 };
-            let (host, port, took) = (&url.host, url.port, millis(began));
+            let took = millis(began);
             let why = "Could not connect to server";
             CurlError(code, format!("Failed to connect to {host} port {port} after {took} ms: {why}"))
         }

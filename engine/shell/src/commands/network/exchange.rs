@@ -2,7 +2,8 @@
 
 use std::net::Ipv4Addr;
 
-use crate::sockets::{ConnectError, Message, Reply};
+use crate::sockets::{ClientTls, ConnectError, HttpsError, Message, Reply};
+use crate::streams::Sink;
 use bytes::Bytes;
 
 use crate::context::ProcessContext;
@@ -24,14 +25,17 @@ pub(super) enum UrlError {
 }
 
 /// An HTTP request without its headers `Host` and `Content-Length`.
-#[derive(Debug, Clone, Default)]
+#[derive(Default)]
 pub(super) struct HttpRequest {
     /// `GET` by default.
     pub method: Option<String>,
     pub user_agent: String,
     /// Further headers as `Name: value`. They replace the others.
     pub headers: Vec<String>,
-    pub body: Option<String>,
+    pub body: Option<Vec<u8>>,
+    pub tls: ClientTls,
+    /// See [`Sockets::send_https`](crate::Sockets::send_https).
+    pub progress: Option<Sink>,
 }
 
 impl Url {
@@ -65,14 +69,14 @@ impl Url {
 }
 
 impl ProcessContext {
-    /// Sends an HTTP request to this address of the URL's host. The error is the reason, or `None` if the request is
+    /// Sends an HTTP request to this address and port. The error is the reason, or `None` if the request is
     /// invalid.
     pub(super) async fn exchange(
         &self,
-        address: Ipv4Addr,
+        (address, port): (Ipv4Addr, u16),
         url: &Url,
         request: &HttpRequest,
-    ) -> Result<http::Response<Bytes>, Option<ConnectError>> {
+    ) -> Result<http::Response<Bytes>, Option<HttpsError>> {
         let default = if request.body.is_some() { "POST" } else { "GET" };
         let mut built = http::Request::builder()
             .method(request.method.as_deref().unwrap_or(default))
@@ -87,10 +91,17 @@ impl ProcessContext {
             let name = http::HeaderName::try_from(name.trim()).map_err(|_| None)?;
             built.headers_mut().insert(name, value.trim().try_into().map_err(|_| None)?);
         }
-        let message = Message::Http { request: built, has_tls: url.has_tls };
-        match self.sockets.send(address, url.port, message).await {
+        let reply = if url.has_tls {
+            self.sockets
+                .send_https((address, port), request.tls.clone(), built, request.progress.clone())
+                .await
+        } else {
+            let message = Message::Http { request: built, has_tls: false };
+            self.sockets.send(address, port, message).await.map_err(HttpsError::Connect)
+        };
+        match reply {
             Ok(Reply::Http(response)) => Ok(response),
-            Ok(_) => Err(Some(ConnectError::Reset)),
+            Ok(_) => Err(Some(HttpsError::Connect(ConnectError::Reset))),
             Err(error) => Err(Some(error)),
         }
     }

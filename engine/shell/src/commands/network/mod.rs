@@ -1,6 +1,7 @@
 //! Tools that use the network. `exchange`: URLs and HTTP requests, for `wget` and `curl`.
 
 pub(super) mod curl;
+mod curl_options;
 pub(super) mod dig;
 mod exchange;
 pub(super) mod getent;

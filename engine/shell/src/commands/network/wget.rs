@@ -7,6 +7,7 @@ use bytes::Bytes;
 use super::exchange::{HttpRequest, Url, UrlError, head, status_line};
 use crate::call::{Call, CommandResult};
 use crate::options::{OptionSpec, Options};
+use crate::sockets::ClientTls;
 
 const OPTIONS: &[OptionSpec] = &[
     ("O", "output-document", true),
@@ -58,8 +59,9 @@ async fn fetch(call: &Call<'_>, options: &Options, text: &str) -> CommandResult 
     let request = HttpRequest {
         user_agent: options.value("U").unwrap_or("Wget").to_owned(),
         headers: options.values("header").map(str::to_owned).collect(),
-        body: options.value("post-data").map(str::to_owned),
-        method: None,
+        body: options.value("post-data").map(Vec::from),
+        tls: ClientTls { server_name: url.host.clone(), ..ClientTls::default() },
+        ..HttpRequest::default()
     };
     let seconds = options.value("T").map_or(Ok(TIMEOUT), str::parse);
     let Ok(seconds) = seconds else {
@@ -67,7 +69,7 @@ async fn fetch(call: &Call<'_>, options: &Options, text: &str) -> CommandResult 
             .print_error(format!("invalid number '{}'", options.value("T").unwrap_or_default()))
             .await;
     };
-    let exchanged = context.exchange(address, &url, &request);
+    let exchanged = context.exchange((address, url.port), &url, &request);
     let response = match tokio::time::timeout(Duration::from_secs(seconds), exchanged).await {
         Ok(Ok(response)) => response,
         Ok(Err(Some(error))) => {

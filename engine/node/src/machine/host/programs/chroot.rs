@@ -41,7 +41,7 @@ async fn run(container: &ContainerHandle, host_root: &str, call: &Call<'_>) -> P
     let inside = ProcessContext {
         files: lazy_files(move || files),
         working_directory: "/".to_owned(),
-        runtime: Arc::new(HostRuntime { machine, container: Some(container.clone()) }),
+        runtime: Arc::new(HostRuntime { machine, container: Some(container.clone()), editor: None }),
         ..context.clone()
     };
     let shell = ["sh".to_owned()];

@@ -2,13 +2,16 @@
 
 mod chroot;
 mod crictl;
+mod editor;
 mod iptables_save;
 mod ipvsadm;
 mod journalctl;
 mod nft;
+mod openssl;
 mod packets;
 mod ps;
 mod ss;
+mod sudo;
 mod systemctl;
 mod tcpdump;
 
@@ -16,12 +19,12 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_network::Kernel;
-use labkit_shell::{Call, CommandResult, Program, ProgramFn, Runtime, StreamError, program_fn};
+use labkit_shell::{Call, CommandResult, Editor, Program, ProgramFn, Runtime, StreamError, program_fn};
 
 use crate::machine::Machine;
 use crate::machine::container::ContainerHandle;
 
-type Programs = Vec<(&'static str, Arc<dyn Program>)>;
+pub(super) type Programs = Vec<(&'static str, Arc<dyn Program>)>;
 
 /// The programs that only machines have.
 const OF_MACHINE: &[(&str, ProgramFn<Machine>)] = &[
@@ -31,6 +34,16 @@ const OF_MACHINE: &[(&str, ProgramFn<Machine>)] = &[
     ("ss", |machine, call| finish(ss::run(machine, call), call)),
     ("systemctl", |machine, call| finish(systemctl::run(machine, call), call)),
     ("tcpdump", |machine, call| finish(tcpdump::run(machine, call), call)),
+];
+
+/// The programs that the workstation has, too.
+const OF_EVERY_MACHINE: &[(&str, ProgramFn<()>)] = &[
+    ("nano", |(), call| finish(editor::run(call), call)),
+    ("openssl", |(), call| finish(openssl::run(call), call)),
+    ("su", |(), call| finish(sudo::su(call), call)),
+    ("sudo", |(), call| finish(sudo::sudo(call), call)),
+    ("vi", |(), call| finish(editor::run(call), call)),
+    ("vim", |(), call| finish(editor::run(call), call)),
 ];
 
 /// The programs that list the rules of a network namespace. Containers have them, too.
@@ -45,11 +58,12 @@ pub(super) struct HostRuntime {
     pub machine: Machine,
     /// The container that runs them, after `chroot`.
     pub container: Option<ContainerHandle>,
+    pub editor: Option<Arc<dyn Editor>>,
 }
 
 impl Runtime for HostRuntime {
     fn installed(&self) -> Programs {
-        let HostRuntime { machine, container } = self;
+        let HostRuntime { machine, container, .. } = self;
         let sockets = container.as_ref().map_or_else(|| machine.host_sockets(), ContainerHandle::sockets);
         // A node also has the tools of the containers on its own network, such as `etcdctl`.
         let mut names = vec!["kubeadm", "kubectl"];
@@ -63,8 +77,21 @@ impl Runtime for HostRuntime {
         of_cluster
             .chain(with_state(OF_MACHINE, machine))
             .chain(with_state(OF_NAMESPACE, &sockets.kernel()))
+            .chain(of_every_machine())
             .collect()
     }
+
+    fn machine_name(&self) -> Option<&str> {
+        Some(&self.machine.config().name)
+    }
+
+    fn editor(&self) -> Option<Arc<dyn Editor>> {
+        self.editor.clone()
+    }
+}
+
+pub(super) fn of_every_machine() -> Programs {
+    with_state(OF_EVERY_MACHINE, &())
 }
 
 impl ContainerHandle {

@@ -1,0 +1,60 @@
+//! `labkit node`: the user's editor, and line editing in a real terminal.
+
+use crate::home::{CommandOutput, Home, wait_for};
+use crate::live::{has, start};
+use crate::running_lab::tmux;
+
+/// Starts a lab whose task is to write `on` into a file of a node.
+fn start_lab() -> Home {
+    let home = Home::new();
+    let check = "{id: switched, title: {en: switched}, points: 1, exec: {in: {node: worker1}, command: grep -x on /root/switch}}";
+    let cluster = "{etcd: {members: 1}, apiServer: {}, nodes: {count: 1}}";
+    home.write_lab("switch", &format!("cluster: {cluster}\ntasks:\n  - id: switch\n    checks: [{check}]\n"));
+    start(&home, "./switch");
+    home
+}
+
+#[test]
+fn an_editor_changes_a_file_and_a_failure_loses_nothing() {
+    let home = start_lab();
+    let node = |editor: &str, script: &str| {
+        let mut command = home.command(&["node", "worker1", "--", script]);
+        CommandOutput::of(command.env("EDITOR", editor).env("TMPDIR", home.path()).output().unwrap())
+    };
+    let kept = |ran: &CommandOutput| {
+        let path = ran.err.lines().find_map(|line| line.split_once("on your computer: ")).expect(&ran.err).1;
+        std::fs::read_to_string(path).unwrap()
+    };
+    assert!(node("", "vi switch").exits_with(1).err.contains("an editor needs a terminal"));
+    assert!(node("true", "vi /nope/switch").exits_with(1).err.contains("No such file or directory"));
+    assert_eq!(node("true", "nano switch && ls").exits_with(0).out, "", "nothing was saved");
+    assert_eq!(kept(&node("f() { echo lost > \"$1\"; false; }; f", "vi switch").exits_with(1)), "lost\n");
+    let conflict = node("sleep 1; echo mine >", "(sleep 0.1; echo other > switch) & vi switch").exits_with(1);
+    assert!(kept(&conflict) == "mine\n" && conflict.err.contains("the file has changed"), "{conflict:?}");
+    node("echo on >", "sudo vim switch").exits_with(0);
+    wait_for("the check passes", || home.json(&["check"])["points"] == 1);
+    assert_eq!(home.json(&["submit"])["points"], 1);
+}
+
+#[test]
+fn a_terminal_edits_lines_and_opens_the_editor() {
+    if !has("tmux") {
+        return;
+    }
+    let home = start_lab();
+    let editor = home.write("editor", "printf 'text? '; read -r text; echo \"$text\" > \"$1\"");
+    let line = format!("EDITOR='sh {}' {} node worker1", editor.display(), env!("CARGO_BIN_EXE_labkit"));
+    tmux(&home, &["new-session", "-d", "-x", "30", "-y", "20", &line]);
+    let press = |keys: &[&str], end: &str| {
+        tmux(&home, &[&["send-keys", "-t", "0"], keys].concat());
+        wait_for(end, || tmux(&home, &["capture-pane", "-p", "-t", "0"]).trim_end().ends_with(end));
+    };
+    press(&[""], "root@worker1:~#");
+    press(&["cho 가나다라마바 > switch", "Home", "e"], "root@worker1:~# echo 가나다라\n마바 > switch");
+    press(&["Enter", "nan", "Tab", "sw", "Tab", "Enter"], "text?");
+    press(&["on", "Enter"], "text? on\nroot@worker1:~#");
+    press(&["Up", "C-a", "M-d", "cat", "Enter"], "cat switch\non\nroot@worker1:~#");
+    tmux(&home, &["kill-server"]);
+    wait_for("the check passes", || home.json(&["check"])["points"] == 1);
+    assert_eq!(home.json(&["submit"])["points"], 1);
+}
