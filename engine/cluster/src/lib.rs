@@ -19,6 +19,7 @@
 //! - `preview`: runs commands and sends messages for checks, without any effect on the cluster.
 //! - [`slow_motion`]: delivers Raft messages one at a time.
 //! - [`serve`]: opens sockets for real clients, in wall pace. `node_ports`: those of services.
+//! - `workstation`: connects the student's simulated computer.
 //! - [`timeline`]: formats the trace as one line per message.
 //!
 //! Invariant: components interact only through the API. If a component needs a service of a higher layer, this crate
@@ -47,6 +48,7 @@ pub mod slow_motion;
 pub mod spec;
 pub mod target;
 pub mod timeline;
+mod workstation;
 
 pub use cluster::{BootError, Cluster, ComponentInfo};
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};

@@ -37,7 +37,7 @@ use std::sync::Arc;
 
 pub use call::{Call, CommandLine, CommandResult};
 pub use columns::columns;
-pub use commands::{ChangedLines, changed_lines, lines_of};
+pub use commands::{ChangedLines, changed_lines, jq, lines_of};
 pub use context::{Editor, LazyFiles, LogWriter, PATH_DEFAULT, ProcessContext, Runtime, lazy_files};
 pub use files::{Files, Mount, absolute, parent};
 pub use options::{OptionError, OptionSpec, Options, Word, flag_value};
@@ -46,7 +46,7 @@ pub use program::{Connection, Port, PortKind, Program, ProgramFn, ServeResult, p
 pub use signals::Signal;
 pub use sockets::{
     CLIENT_PORTS, ClientTls, ConnectError, HttpsError, Message, Reply, Sockets, page, preview_refusal,
-    query_value, response,
+    query_value, response, send_unverified,
 };
 pub use streams::{Io, Sink, Stdin, StdinClient, StdinWriter, StreamError, for_terminal};
 pub use terminal::{History, RawMode, TypedInput};

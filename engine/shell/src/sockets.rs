@@ -55,18 +55,28 @@ pub trait Sockets: Send + Sync {
         request: http::Request<Bytes>,
         _progress: Option<Sink>,
     ) -> BoxFuture<'static, Result<Reply, HttpsError>> {
-        if tls.identity.is_some() {
-            let why = "labkit simulates client certificates only between the workstation and the API server";
-            return Box::pin(async { Err(HttpsError::ClientCertificate(why.to_owned())) });
-        }
-        let sent = self.send(address, port, Message::Http { request, has_tls: true });
-        Box::pin(async { sent.await.map_err(HttpsError::Connect) })
+        send_unverified(self, (address, port), &tls, request)
     }
 
     /// Returns the addresses of services that kube-proxy has bound in its mode `ipvs`.
     fn ipvs_addresses(&self) -> BTreeSet<Ipv4Addr> {
         BTreeSet::new()
     }
+}
+
+/// Sends a request over TLS without checking the server's certificate.
+pub fn send_unverified<S: Sockets + ?Sized>(
+    sockets: &S,
+    (address, port): (Ipv4Addr, u16),
+    tls: &ClientTls,
+    request: http::Request<Bytes>,
+) -> BoxFuture<'static, Result<Reply, HttpsError>> {
+    if tls.identity.is_some() {
+        let why = "labkit simulates client certificates only between the workstation and the API server";
+        return Box::pin(async { Err(HttpsError::ClientCertificate(why.to_owned())) });
+    }
+    let sent = sockets.send(address, port, Message::Http { request, has_tls: true });
+    Box::pin(async { sent.await.map_err(HttpsError::Connect) })
 }
 
 impl Sockets for Isolated {

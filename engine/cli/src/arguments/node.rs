@@ -6,7 +6,7 @@ use super::LabSelector;
 
 #[derive(Debug, Args)]
 pub struct NodeArguments {
-    /// Name of the node, as shown by `kubectl get nodes`.
+    /// Name of the node, as shown by `kubectl get nodes`, or `workstation` for a simulated computer with kubectl.
     #[arg(value_name = "NODE")]
     pub node: String,
     /// The command to run. A single argument is passed to the node's shell [default: an interactive shell].

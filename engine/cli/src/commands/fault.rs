@@ -3,17 +3,15 @@
 use labkit_lab::duration::{LabDuration, Offset};
 use labkit_live::commands::fault;
 use labkit_live::protocol::Request;
-use labkit_live::{Failure, Outcome, Screen};
+use labkit_live::{Client, Failure, Outcome, Screen};
 use serde_json::{Value, json};
 
 use crate::arguments::{FaultArguments, FaultVerb};
-use crate::control::{Connection, block_on};
 
-pub fn run(screen: &Screen, arguments: &FaultArguments) -> Outcome {
-    let lab = Connection::to_cluster(screen, &arguments.selector);
+pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &FaultArguments) -> Outcome {
     match &arguments.verb {
-        Some(verb) => block_on(fault::run(screen, &lab, request(verb)?)),
-        None => block_on(fault::list(screen, &lab)),
+        Some(verb) => fault::run(screen, lab, request(verb)?).await,
+        None => fault::list(screen, lab).await,
     }
 }
 

@@ -9,6 +9,7 @@ pub mod etcdctl;
 mod fault;
 mod grade;
 mod home;
+pub mod in_lab;
 pub mod kubectl;
 mod lint;
 mod new;
@@ -24,16 +25,15 @@ mod snapshot;
 mod start;
 mod stop;
 mod submit;
-mod timeline;
+pub mod timeline;
 mod tour;
 mod up;
 mod watch;
 
-use labkit_lab::steps::Raft;
-use labkit_live::commands::{answer, check, clock, explain, hint, next, raft, status, task};
+use labkit_live::commands::status;
 use labkit_live::{Outcome, Screen};
 
-use crate::arguments::{Arguments, Command, ExplainArguments, ExplainVerb, NewCommand, RaftVerb};
+use crate::arguments::{Arguments, Command, LabSelector, NewCommand};
 use crate::control::{Connection, block_on};
 use crate::progress;
 
@@ -41,43 +41,13 @@ use crate::progress;
 pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
     let global = &arguments.global;
     let Some(command) = arguments.command else { return home::run(screen, global) };
-    let lab = |selector: &_| Connection::to_lab(screen, selector);
-    let cluster = |selector: &_| Connection::to_cluster(screen, selector);
+    let lab = |selector: &LabSelector| Connection::to_lab(screen, selector);
+    let cluster = |selector: &LabSelector| Connection::to_cluster(screen, selector);
     match command {
         Command::Tour(arguments) => tour::run(screen, global, &arguments),
         Command::Shell(arguments) => shell::run(screen, global, &arguments),
         Command::Start(arguments) => start::run(screen, global, &arguments),
-        Command::Task(arguments) => block_on(task::run(screen, &lab(&arguments.selector), arguments.task)),
-        Command::Check(arguments) => block_on(check::run(screen, &lab(&arguments.selector))),
         Command::Watch(arguments) => watch::run(screen, global, &arguments),
-        Command::Next(arguments) => block_on(next::run(screen, &lab(&arguments.selector))),
-        Command::Hint(arguments) => block_on(hint::run(screen, &lab(&arguments.selector))),
-        Command::Answer(arguments) => {
-            let (lab, words) =
-                (lab(&arguments.selector), Vec::from_iter(arguments.value.into_iter().chain(arguments.more)));
-            match arguments.id {
-                Some(id) => block_on(answer::run(screen, &lab, &id, &words)),
-                None => block_on(answer::list(screen, &lab)),
-            }
-        }
-        Command::Fault(arguments) => fault::run(screen, &arguments),
-        Command::Clock(arguments) => {
-            block_on(clock::run(screen, &cluster(&arguments.selector), arguments.by.as_deref()))
-        }
-        Command::Pause(arguments) => block_on(clock::pause(screen, &cluster(&arguments.selector))),
-        Command::Step(arguments) => {
-            block_on(clock::step(screen, &cluster(&arguments.selector), arguments.by.as_deref()))
-        }
-        Command::Resume(arguments) => block_on(clock::resume(screen, &cluster(&arguments.selector))),
-        Command::Raft(arguments) => {
-            let verb = arguments.verb.map(|verb| match verb {
-                RaftVerb::Hold => Raft::Hold,
-                RaftVerb::Deliver { count } => Raft::Deliver(count),
-                RaftVerb::Release => Raft::Release,
-            });
-            block_on(raft::run(screen, &cluster(&arguments.selector), verb))
-        }
-        Command::Explain(arguments) => block_on(run_explain(screen, arguments)),
         Command::Timeline(arguments) => timeline::run(screen, &arguments),
         Command::Reset(arguments) => reset::run(screen, &arguments),
         Command::Snapshot(arguments) => snapshot::run(screen, &arguments),
@@ -106,21 +76,6 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Book(command) => book::run(screen, global, command),
         Command::Daemon(arguments) => start::daemon(screen, global, &arguments),
         Command::GradeWorker(arguments) => grade::worker(screen, global, &arguments),
-    }
-}
-
-async fn run_explain(screen: &Screen, arguments: ExplainArguments) -> Outcome {
-    let cluster = Connection::to_cluster(screen, &arguments.selector);
-    match arguments.verb {
-        ExplainVerb::Schedule(pod) => {
-            let screen = screen.with_json(screen.json || pod.output.is_some());
-            explain::schedule::run(&screen, &cluster, &pod.namespace, &pod.pod).await
-        }
-        ExplainVerb::Packet(packet) => {
-            explain::packet::run(screen, &cluster, &packet.packet_from, &packet.packet_to, packet.udp).await
-        }
-        ExplainVerb::Request(request) => {
-            explain::request::run(screen, &cluster, request.audit_id.as_deref()).await
-        }
+        command => block_on(in_lab::run(screen, command, lab, cluster)),
     }
 }

@@ -13,9 +13,13 @@ pub fn run(screen: &Screen, arguments: &TimelineArguments) -> Outcome {
         arguments.last || (arguments.selector.name.is_none() && State::open()?.running().is_empty());
     let lab: &dyn Client =
         if shows_last_run { &LastRun } else { &Connection::to_cluster(screen, &arguments.selector) };
+    block_on(show(screen, lab, arguments))
+}
+
+pub async fn show(screen: &Screen, lab: &dyn Client, arguments: &TimelineArguments) -> Outcome {
     let object = arguments.object.as_deref();
     if let Some(revision) = arguments.at {
-        return block_on(timeline::at(screen, lab, revision, object));
+        return timeline::at(screen, lab, revision, object).await;
     }
     let filter = Filter { object, component: arguments.component.as_deref(), limit: arguments.limit };
     let json = match arguments.format {
@@ -24,9 +28,9 @@ pub fn run(screen: &Screen, arguments: &TimelineArguments) -> Outcome {
         Some(TimelineFormat::Json) => true,
         #[cfg(feature = "book")]
         Some(format @ (TimelineFormat::Mermaid | TimelineFormat::Html)) => {
-            let (report, _) = block_on(timeline::report(screen, lab, &filter))?;
+            let (report, _) = timeline::report(screen, lab, &filter).await?;
             return Ok(super::book::print_run(screen, &report, format == TimelineFormat::Html));
         }
     };
-    block_on(timeline::run(&screen.with_json(json), lab, &filter))
+    timeline::run(&screen.with_json(json), lab, &filter).await
 }

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use labkit_cluster::node::WORKSTATION;
 use labkit_lab::{Snapshot, text};
 use labkit_live::Failure;
 use labkit_live::protocol::{Reply, Request};
@@ -11,7 +12,7 @@ use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::mpsc::unbounded_channel;
 
-use super::{Daemon, read_snapshot};
+use super::{Daemon, read_snapshot, workstation};
 use crate::control::json_line;
 use crate::files::cannot_create;
 use crate::node_session;
@@ -92,7 +93,15 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
             Ok(Request::Node(request)) => {
                 let mut input = lines.into_inner();
                 input.get_mut().set_limit(u64::MAX);
-                return node_session::server::serve(session, options.language, request, input, write).await;
+                let workstation = (request.node == WORKSTATION).then(|| workstation::of(&daemon));
+                return node_session::server::serve(
+                    (session, workstation),
+                    options.language,
+                    request,
+                    input,
+                    write,
+                )
+                .await;
             }
             Ok(request @ Request::CheckOnChange { .. }) => tokio::select! {
                 biased;

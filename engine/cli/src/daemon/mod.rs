@@ -9,13 +9,15 @@ mod interruptions;
 mod journal_writer;
 mod ports;
 mod without_tasks;
+mod workstation;
 
 use std::hash::{BuildHasher, RandomState};
 use std::io::Write;
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 
+use labkit_cluster::node::Workstation;
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
 use labkit_lab::{LabFolder, Query, Session, Snapshot, Text, text};
 use labkit_live::journal::{EndReason, parse_snapshot};
@@ -116,6 +118,7 @@ struct Daemon {
     lab: LiveLab,
     /// `None` for a lab without tasks.
     writer: Option<JournalWriter>,
+    workstation: OnceLock<Workstation>,
     stop: Notify,
     reset: Notify,
     shared: Mutex<SharedState>,
@@ -366,6 +369,7 @@ impl Daemon {
         Arc::new(Daemon {
             lab,
             writer,
+            workstation: OnceLock::new(),
             stop: Notify::new(),
             reset: Notify::new(),
             shared: Mutex::new(shared),

@@ -434,7 +434,10 @@ const ARGUMENTS: &[(&str, &str)] = &[
         "kube-apiserver의 다른 플래그. 예: oidc-client-id=kubernetes. 여러 번 쓸 수 있습니다.",
     ),
     ("control_plane", "컨트롤 플레인을 master 노드의 스태틱 Pod로 보여 주기."),
-    ("node", "노드의 이름. `kubectl get nodes`에 나옵니다."),
+    (
+        "node",
+        "노드의 이름. `kubectl get nodes`에 나옵니다. `workstation`은 kubectl이 있는 시뮬레이션 컴퓨터입니다.",
+    ),
     ("node_command", "실행할 명령. 한 단어로 주면 노드의 셸이 한 줄로 실행합니다 [기본값: 대화형 셸]."),
     ("metrics_server", "`kubectl top`에 필요한 메트릭 서버를 설치."),
     ("controllers", "실행할 컨트롤러. *는 전부, -NAME은 그것만 빼고 전부 [기본값: *]."),

@@ -149,6 +149,8 @@ const EXAMPLES: &[(&str, &[&str])] = &[
         "node",
         &[
             "labkit node master",
+            "labkit node workstation",
+            "labkit node master -- vi /etc/kubernetes/manifests/kube-scheduler.yaml",
             "labkit node master -- cat /etc/kubernetes/manifests/kube-apiserver.yaml",
             "labkit node worker1 -- journalctl -u kubelet -f",
             "labkit node worker1 -- 'ps aux | grep kubelet'",
@@ -232,7 +234,25 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
         failure.report(&screen);
         failure.exit
     })?;
-    let parse = |command: Command| Arguments::from_arg_matches(&command.try_get_matches_from(&arguments)?);
+    parse_on(screen, &arguments)
+}
+
+/// Parses a command line of the workstation. Its global options change the given screen.
+pub fn parse_for(screen: Screen, words: &[String]) -> Result<(Arguments, Screen), Exit> {
+    let arguments: Vec<OsString> = words.iter().map(OsString::from).collect();
+    let early = EarlyOptions::of(&arguments);
+    let screen = Screen {
+        language: early.language.map_or(screen.language, |tag| Language::of_tag(&tag)),
+        json: early.json,
+        color: screen.color && !early.no_color,
+        color_errors: screen.color_errors && !early.no_color,
+        ..screen
+    };
+    parse_on(screen, &arguments)
+}
+
+fn parse_on(screen: Screen, arguments: &[OsString]) -> Result<(Arguments, Screen), Exit> {
+    let parse = |command: Command| Arguments::from_arg_matches(&command.try_get_matches_from(arguments)?);
     // Only help and errors are wrapped, so a valid command line does not wait for that preparation.
     match parse(command(&screen)).or_else(|_| parse(with_protected_commands(command(&screen)))) {
         Ok(arguments) => Ok((arguments, screen)),
@@ -267,7 +287,7 @@ fn print_help_or_error(screen: &Screen, error: &clap::Error) -> Exit {
         screen.print_error(text.trim_end());
         return Exit::Usage;
     }
-    terminal::print_raw(&text);
+    screen.terminal.write_output(&text);
     Exit::Passed
 }
 

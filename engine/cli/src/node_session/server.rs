@@ -5,6 +5,7 @@ use std::sync::Arc;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use labkit_cluster::client::{Input, Output, Session};
+use labkit_cluster::node::{SessionOptions, Workstation};
 use labkit_cluster::shell::Editor;
 use labkit_lab::{Language, Session as LabSession, text};
 use labkit_live::Failure;
@@ -17,9 +18,9 @@ use super::remote_editor::RemoteEditor;
 use super::{NodeInput, NodeOutput};
 use crate::control::json_line;
 
-/// Runs a session until the command ends or the client disconnects. A lab records it.
+/// Runs a session until the command ends or the client disconnects. It is on the workstation if that is given.
 pub async fn serve(
-    lab: &LabSession,
+    (lab, workstation): (&LabSession, Option<Workstation>),
     language: Language,
     request: NodeRequest,
     input: impl tokio::io::AsyncBufRead + Unpin,
@@ -30,7 +31,14 @@ pub async fn serve(
         requests.send(NodeOutput::SizeWanted).expect("the receiver exists");
     }
     let editor = Arc::new(RemoteEditor::new(requests));
-    let session = match open(lab, request, Some(editor.clone())) {
+    let opened = match workstation {
+        None => open(lab, request, Some(editor.clone())),
+        Some(workstation) => Ok(workstation.open_session(SessionOptions {
+            editor: Some(editor.clone()),
+            ..SessionOptions::on_machine(request.command, request.tty)
+        })),
+    };
+    let session = match opened {
         Ok(session) => session,
         Err(failure) => {
             let _ = send(&mut output, &NodeOutput::Failed(ErrorReply::of(&failure, language))).await;
@@ -100,7 +108,12 @@ async fn forward_output(
 /// Exit code of a command that could not start, as in a shell.
 const NOT_STARTED: i32 = 127;
 
-fn open(lab: &LabSession, request: NodeRequest, editor: Option<Arc<dyn Editor>>) -> Result<Session, Failure> {
+/// Opens a session on a node. The lab records it.
+pub fn open(
+    lab: &LabSession,
+    request: NodeRequest,
+    editor: Option<Arc<dyn Editor>>,
+) -> Result<Session, Failure> {
     let (cluster, NodeRequest { node, command, tty }) = (lab.cluster(), request);
     if cluster.machine(&node).is_none() {
         let known = cluster.node_names().join(", ");

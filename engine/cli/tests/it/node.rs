@@ -58,3 +58,26 @@ fn a_terminal_edits_lines_and_opens_the_editor() {
     wait_for("the check passes", || home.json(&["check"])["points"] == 1);
     assert_eq!(home.json(&["submit"])["points"], 1);
 }
+
+#[test]
+fn the_workstation_reaches_the_lab_and_keeps_its_files_after_a_reset() {
+    let home = start_lab();
+    let run = |script: &str| {
+        CommandOutput::of(
+            home.command(&["node", "workstation", "--", script]).env("EDITOR", "echo on >").output().unwrap(),
+        )
+    };
+    assert_eq!(run("kubectl get nodes -o json | jq -r .items[].metadata.name | tee nodes").out, "worker1\n");
+    assert!(
+        run("curl --cacert nodes https://localhost:6443")
+            .exits_with(60)
+            .err
+            .contains("SSL certificate problem")
+    );
+    assert!(run("labkit submit").exits_with(2).err.contains("not available on the workstation"));
+    run("labkit pause; for i in 1 2 3; do true; done; labkit resume").exits_with(0);
+    run("labkit node worker1 -- vi switch; until labkit check; do sleep 0.2; done").exits_with(0);
+    assert_eq!(home.json(&["submit"])["points"], 1);
+    home.run(&["reset"]).exits_with(0);
+    assert_eq!(run("cat nodes").out, "worker1\n");
+}

@@ -28,10 +28,12 @@ const TOOLS: [&str; 18] = [
 enum Clients {
     Real,
     BuiltIn,
+    Workstation,
 }
 
 struct Walkthrough {
     home: Home,
+    clients: Clients,
     /// The variables of the student's terminal.
     env: Vec<(String, String)>,
     /// The folder of the reference solution.
@@ -43,6 +45,9 @@ struct Walkthrough {
 
 impl Walkthrough {
     fn shell(&self, script: &str) -> Command {
+        if self.clients == Clients::Workstation {
+            return self.home.command(&["node", "workstation", "--", script]);
+        }
         let mut shell = Command::new("bash");
         shell.args(["-c", script]).current_dir(self.home.path()).env_clear().stdin(Stdio::null());
         shell.env("HOME", self.home.path()).envs(self.env.iter().cloned());
@@ -92,7 +97,15 @@ impl Walkthrough {
     /// Finds an answer as a student would, with the clients: runs the lab's script `solution/find/ID.sh`.
     fn find_answer(&self, id: &str) -> String {
         let script = self.solution.join(format!("find/{id}.sh"));
-        let ran = CommandOutput::of(self.shell(&format!("sh {}", script.display())).output().unwrap());
+        let mut shell = self.shell(&format!("sh {}", script.display()));
+        if self.clients == Clients::Workstation {
+            shell =
+                self.shell(&format!("cat > {OUTPUT_FILE}\n{}", std::fs::read_to_string(&script).unwrap()));
+            shell.stdin(
+                std::fs::File::open(self.home.path().join(OUTPUT_FILE)).map_or(Stdio::null(), Stdio::from),
+            );
+        }
+        let ran = CommandOutput::of(shell.output().unwrap());
         let answer = ran.out.trim().to_owned();
         assert!(ran.code == Some(0) && !answer.is_empty(), "{}: {ran:?}", script.display());
         answer
@@ -119,7 +132,7 @@ impl Walkthrough {
         let submitted = self.home.json(&["submit", "--out", "handin"]);
         assert_eq!(submitted["points"], live["pointsMax"], "{submitted:#}");
         self.home.run(&["stop"]).exits_with(0);
-        if clients == Clients::BuiltIn {
+        if clients != Clients::Real {
             return;
         }
         // The grades must not depend on the seed, so this is not the default seed.
@@ -179,7 +192,8 @@ fn follow_readme(lab: &Path, clients: Clients) {
     let home = Home::new();
     let env = connect(&home, name, clients);
     let answers = solution["answers"].clone();
-    let mut play = Walkthrough { home, env, solution: lab.join("solution"), answers, watching: Vec::new() };
+    let mut play =
+        Walkthrough { home, clients, env, solution: lab.join("solution"), answers, watching: Vec::new() };
     for block in blocks(&read("README.md")) {
         play.run_block(&block);
         // A student needs some time to read.
@@ -196,6 +210,31 @@ fn follow_session(session: &str, clients: Clients) {
         return;
     }
     let labs = sessions().into_iter().filter(|(id, _)| id == session).flat_map(|(_, labs)| labs);
+    follow_labs(labs, clients);
+}
+
+/// The workstation cannot run `labkit etcd`, which restore-a-snapshot needs. Unless `LABKIT_SEEDS` is above 1, this test
+/// follows only the pages that use its own programs most.
+#[test]
+fn pages_work_on_the_workstation() {
+    let chosen = [
+        "apply-twice",
+        "leases-and-locks",
+        "raft-in-slow-motion",
+        "rest-by-curl",
+        "the-pod-that-returns",
+        "who-are-you",
+    ];
+    let follows_all = std::env::var("LABKIT_SEEDS").is_ok_and(|seeds| seeds != "1");
+    let is_chosen = |lab: &String| chosen.iter().any(|name| lab.ends_with(name));
+    let labs =
+        sessions().into_iter().flat_map(|(_, labs)| labs).filter(|lab| !lab.ends_with("restore-a-snapshot"));
+    let labs: Vec<String> = labs.filter(|lab| follows_all || is_chosen(lab)).collect();
+    labs.chunks(13).for_each(|labs| follow_labs(labs.iter().cloned(), Clients::Workstation));
+}
+
+#[track_caller]
+fn follow_labs(labs: impl Iterator<Item = String>, clients: Clients) {
     let play = |lab: String| {
         let (thread, folder) = (std::thread::Builder::new().name(lab.clone()), course_folder().join(&lab));
         (lab, thread.spawn(move || follow_readme(&folder, clients)).unwrap())

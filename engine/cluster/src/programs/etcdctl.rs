@@ -1,4 +1,4 @@
-//! `etcdctl` in etcd's containers and on the nodes of the control plane.
+//! `etcdctl` in etcd's containers, on the nodes of the control plane, and on the workstation.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,6 +10,7 @@ use labkit_shell::{Call, CommandResult, Program, StreamError, flag_value, progra
 use labkit_sim::Disk;
 use tokio::sync::mpsc;
 
+use super::etcd_lock;
 use crate::layout::{SystemComponent, address, control_plane_nodes, target_of};
 use crate::spec::ClusterSpec;
 use crate::target::Target;
@@ -29,6 +30,14 @@ struct Etcdctl {
     hosts: BTreeMap<String, String>,
     /// The name of the client in the trace.
     client: String,
+    /// Whether it runs on the workstation, where it needs no certificates and can hold locks.
+    is_external: bool,
+}
+
+/// Returns the student's etcdctl. A live lab records its requests like those of the real one.
+pub(crate) fn external(etcd: Option<Etcd>) -> Arc<dyn Program> {
+    let etcdctl = Etcdctl { etcd, hosts: BTreeMap::new(), client: "etcdctl".to_owned(), is_external: true };
+    program_fn(etcdctl, |etcdctl, call| Box::pin(run(etcdctl, call)))
 }
 
 pub(super) fn program(spec: &ClusterSpec, etcd: Option<Etcd>, own_node: &str) -> Arc<dyn Program> {
@@ -44,11 +53,13 @@ pub(super) fn program(spec: &ClusterSpec, etcd: Option<Etcd>, own_node: &str) ->
     }
     // A replay repeats the command itself, so the recorder must be able to tell its requests from the student's.
     let client = format!("etcdctl/{own_node}");
-    program_fn(Etcdctl { etcd, hosts, client }, |etcdctl, call| Box::pin(run(etcdctl, call)))
+    program_fn(Etcdctl { etcd, hosts, client, is_external: false }, |etcdctl, call| {
+        Box::pin(run(etcdctl, call))
+    })
 }
 
 async fn run(etcdctl: &Etcdctl, call: &Call<'_>) -> CommandResult {
-    let words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
+    let mut words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
     let operands: Vec<&str> = words.iter().copied().filter(|word| !word.starts_with('-')).collect();
     if call.context.variable("ETCDCTL_API").is_some_and(|version| !matches!(version, "" | "3")) {
         return print(failure("unsupported API version: labkit's etcdctl has only version 3\n"), call).await;
@@ -56,7 +67,7 @@ async fn run(etcdctl: &Etcdctl, call: &Call<'_>) -> CommandResult {
     if let Some(output) = ctl::run_unconnected(&words) {
         return print(output, call).await;
     }
-    for (flag, variable) in TLS_FILES {
+    for (flag, variable) in TLS_FILES.into_iter().filter(|_| !etcdctl.is_external) {
         let Some(file) = flag_value(call.arguments(), flag).or_else(|| call.context.variable(variable))
         else {
             // Without TLS, etcd closes each connection. A watch has no timeout, and connects again and again.
@@ -74,7 +85,21 @@ async fn run(etcdctl: &Etcdctl, call: &Call<'_>) -> CommandResult {
             .await;
         }
     }
-    let input = if words.contains(&"txn") { call.io.stdin.read_to_end(INPUT_MAX).await? } else { Vec::new() };
+    let endpoints = call.context.variable("ETCDCTL_ENDPOINTS").filter(|endpoints| !endpoints.is_empty());
+    let endpoints = format!("--endpoints={}", endpoints.unwrap_or("127.0.0.1:2379"));
+    if !words.iter().any(|word| word.starts_with("--endpoints") || *word == "--cluster") {
+        words.insert(words.iter().position(|word| *word == "--").unwrap_or(words.len()), &endpoints);
+    }
+    if let Some(etcd) = etcdctl.etcd.as_ref().filter(|_| etcdctl.is_external && ctl::is_lock_or_elect(&words))
+    {
+        return print(etcd_lock::contend(&etcd.client(&etcdctl.client), &words, call).await?, call).await;
+    }
+    let reads_value = matches!(operands[..], [.., "put", _]) && !words.contains(&"--ignore-value");
+    let input = if words.contains(&"txn") || reads_value {
+        call.io.stdin.read_to_end(INPUT_MAX).await?
+    } else {
+        Vec::new()
+    };
     let files = Disk::default();
     for name in operands {
         if let Ok(content) = call.files().read(&call.path(name)) {
@@ -107,15 +132,12 @@ impl Etcdctl {
     /// Executes a command with its stdin and its files. `events` receives what `watch` prints while it runs.
     async fn execute(
         &self,
-        mut words: Vec<&str>,
+        words: Vec<&str>,
         input: String,
         files: Disk,
         events: mpsc::Sender<String>,
     ) -> CtlOutput {
         let Some(etcd) = &self.etcd else { return failure(TIMED_OUT) };
-        if !words.iter().any(|word| word.starts_with("--endpoints") || *word == "--cluster") {
-            words.push("--endpoints=127.0.0.1:2379");
-        }
         let client = etcd.client(&self.client);
         if ctl::is_watch(&words) {
             return ctl::watch(&client, &self.hosts, &words, events).await;

@@ -1,13 +1,15 @@
 //! The programs that need the cluster: clients of its API, and its own components. An image names them in the catalogue.
 //!
 //! - `core_dns`, `metrics_server`: the add-ons. `etcdctl`, `kubectl`: the clients of the control plane.
+//!   `etcd_lock`: the locks of `etcdctl`.
 //! - `etcd`: an etcd with one member, for the other containers of its pod. `sample_api_server`: an extension API server
 //!   that keeps its objects there. `flags`: the command lines of both.
 //! - `pod_program`: what the programs in ordinary pods have in common.
 
 mod core_dns;
 mod etcd;
-mod etcdctl;
+mod etcd_lock;
+pub(crate) mod etcdctl;
 mod flags;
 mod kubectl;
 mod metrics_server;

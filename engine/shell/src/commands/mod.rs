@@ -14,6 +14,7 @@ mod file_system;
 mod find;
 mod grep;
 mod hexdump;
+mod jq;
 mod lines;
 mod listing;
 mod lookup;
@@ -38,6 +39,7 @@ use futures::future::BoxFuture;
 use futures::{FutureExt, TryFutureExt};
 
 pub use self::diff::{ChangedLines, changed_lines, lines_of};
+pub use self::jq::jq;
 pub(crate) use self::lookup::{Lookup, find_builtin, is_shell, look_up, names};
 use self::usage::Usage;
 use crate::call::{Call, CommandLine};

@@ -2,6 +2,7 @@
 
 mod awk;
 mod disks;
+mod jq;
 mod network;
 mod terminal;
 

@@ -1,0 +1,153 @@
+//! Connects the student's simulated computer to a cluster. Its clients are external, like the real ones: a lab records
+//! their requests, not the commands that sent them.
+
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::StreamExt;
+use futures::future::BoxFuture;
+use labkit_client::{Body, Response};
+use labkit_kubectl::{Connection, Endpoint};
+use labkit_network::Sender;
+use labkit_node::{HOME, WORKSTATION, Workstation, WorkstationDisk};
+use labkit_pki::Certificate;
+use labkit_shell::{
+    ClientTls, ConnectError, HttpsError, Message, ProcessContext, Processes, Reply, Sink, Sockets, parent,
+};
+
+use crate::api_connection::{ApiConnection, Origin};
+use crate::cluster::Cluster;
+use crate::connections::API_SERVER_PORT;
+use crate::layout::OUTSIDE_ADDRESS;
+use crate::programs::etcdctl;
+
+impl Cluster {
+    /// Starts a workstation with kubectl and etcdctl, and writes their configuration.
+    pub fn workstation(&self, disk: WorkstationDisk) -> Workstation {
+        let now = self.world().clock().now();
+        let nodes =
+            self.inner.machines.iter().map(|(name, node)| format!("{}\t{name}\n", node.config().internal_ip));
+        let hosts = format!("127.0.0.1\tlocalhost {WORKSTATION}\n{}", nodes.collect::<String>());
+        let kubeconfig = self.kubeconfig().map(|text| (format!("{HOME}/.kube/config"), text));
+        for (path, text) in kubeconfig.into_iter().chain([("/etc/hosts".to_owned(), hosts)]) {
+            let files = disk.files(now);
+            // The student may have filled the disk before a reset.
+            let _ = files
+                .make_directories(parent(&path), now)
+                .and_then(|()| files.write(&path, text.as_bytes(), false, now));
+        }
+        let members = self.inner.etcd.iter().flat_map(|etcd| etcd.members());
+        let endpoints: Vec<String> = members.map(|member| format!("https://{}:2379", member.name)).collect();
+        Workstation {
+            component: self.world().component(WORKSTATION),
+            disk,
+            environment: BTreeMap::from([("ETCDCTL_ENDPOINTS".to_owned(), endpoints.join(","))]),
+            programs: vec![
+                ("etcdctl", etcdctl::external(self.inner.etcd.clone())),
+                ("jq", labkit_shell::jq()),
+                ("kubectl", self.kubectl_program()),
+            ],
+            sockets: Arc::new(WorkstationSockets(self.clone())),
+            processes: Processes::default(),
+        }
+    }
+}
+
+/// Reaches the API servers at 127.0.0.1, and the ports of nodes at their addresses.
+struct WorkstationSockets(Cluster);
+
+impl Sockets for WorkstationSockets {
+    fn send(
+        &self,
+        address: Ipv4Addr,
+        port: u16,
+        message: Message,
+    ) -> BoxFuture<'static, Result<Reply, ConnectError>> {
+        let inner = self.0.inner.clone();
+        Box::pin(async move {
+            let node = inner.machines.iter().find(|(_, node)| node.config().internal_ip == address);
+            match (node.map(|(name, _)| name.clone()), message) {
+                (Some(node), message) => {
+                    let sender = Sender { node, address: OUTSIDE_ADDRESS, has_host_network: false };
+                    inner.carry(sender, address, port, message).await
+                }
+                _ if !address.is_loopback() => Err(ConnectError::NoRoute),
+                (_, Message::Ping) => Ok(Reply::Pong { ttl: 64 }),
+                _ if port != API_SERVER_PORT || inner.balancer.is_empty() => Err(ConnectError::Refused),
+                (_, Message::Connect) => Ok(Reply::Connected),
+                _ => Err(ConnectError::Reset),
+            }
+        })
+    }
+
+    fn send_https(
+        &self,
+        (address, port): (Ipv4Addr, u16),
+        tls: ClientTls,
+        request: http::Request<Bytes>,
+        progress: Option<Sink>,
+    ) -> BoxFuture<'static, Result<Reply, HttpsError>> {
+        let cluster = self.0.clone();
+        if port != API_SERVER_PORT
+            || !(address.is_loopback() || cluster.inner.api_server_at(address).is_some())
+        {
+            return labkit_shell::send_unverified(self, (address, port), &tls, request);
+        }
+        Box::pin(async move {
+            let connection = connect(&cluster, (address, port), tls)?;
+            let response = connection.send(request).await.map_err(|why| match why.split_once("x509: ") {
+                Some((_, why)) => HttpsError::ServerCertificate(why.to_owned()),
+                None if why.contains("refused") => HttpsError::Connect(ConnectError::Refused),
+                None => HttpsError::Connect(ConnectError::TimedOut),
+            })?;
+            Ok(read_body(response, progress).await)
+        })
+    }
+}
+
+/// Returns the connection of curl to an API server.
+fn connect(
+    cluster: &Cluster,
+    (address, port): (Ipv4Addr, u16),
+    tls: ClientTls,
+) -> Result<ApiConnection, HttpsError> {
+    if let Some(Err(why)) = tls.authorities.as_deref().map(Certificate::parse_all) {
+        return Err(HttpsError::ServerCertificate(why));
+    }
+    let (certificate, key) = tls.identity.unwrap_or_default();
+    let endpoint = Endpoint {
+        is_tls: true,
+        host: address.to_string(),
+        port,
+        server_name: Some(tls.server_name),
+        skips_verification: tls.authorities.is_none(),
+        authority_pem: tls.authorities.unwrap_or_default().into_bytes(),
+        certificate_pem: certificate.into_bytes(),
+        key_pem: key.into_bytes(),
+    };
+    let component = cluster.world().find(WORKSTATION).ok_or(HttpsError::Connect(ConnectError::NoRoute))?;
+    let origin = Origin::External { name: "curl", user: None };
+    ApiConnection::new(Arc::downgrade(&cluster.inner), origin, ProcessContext::new(&component), endpoint)
+        .map_err(HttpsError::ClientCertificate)
+}
+
+async fn read_body(response: Response, progress: Option<Sink>) -> Reply {
+    let (parts, body) = response.into_parts();
+    let mut bytes = Vec::new();
+    match body.into_full() {
+        Body::Full(whole) => bytes.extend(whole),
+        Body::Stream(mut chunks) => {
+            while let Some(chunk) = chunks.next().await {
+                match &progress {
+                    None => bytes.extend(chunk.bytes),
+                    Some(progress) if progress.write(&chunk.bytes).await.is_err() => break,
+                    Some(_) => {}
+                }
+            }
+        }
+        Body::Pieces(_) | Body::Upgraded(_) => {}
+    }
+    Reply::Http(http::Response::from_parts(parts, bytes.into()))
+}
