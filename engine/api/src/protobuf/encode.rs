@@ -100,6 +100,9 @@ fn message(descriptor: &MessageDescriptor, value: &Value, out: &mut Vec<u8>) {
                 value => field(&of(other), value, out),
             }
         }
+        (_, Value::Array(items)) if descriptor.name() == "ExtraValue" => {
+            items.iter().filter_map(Value::as_str).for_each(|item| text(1, item, out));
+        }
         (_, Value::Object(fields)) => object(descriptor, fields, out),
         _ => {}
     }

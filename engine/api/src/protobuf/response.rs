@@ -133,6 +133,14 @@ mod tests {
     }
 
     #[test]
+    fn the_extra_values_of_a_user_survive() {
+        check(json!({
+            "apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest", "metadata": {"name": "a"},
+            "spec": {"signerName": "example.com/a", "extra": {"scopes": ["read", "write"]}},
+        }));
+    }
+
+    #[test]
     fn a_watch_event_is_encoded_as_a_frame() {
         let frame = watch_event("ADDED", b"k8s\0");
         assert_eq!(frame, b"\0\0\0\x0f\x0a\x05ADDED\x12\x06\x0a\x04k8s\0");
