@@ -45,7 +45,7 @@ pub(super) fn put_request(args: &Args, input: &[u8]) -> Result<PutRequest, Failu
         [key, value] if !ignore_value => (key, Bytes::from(value.clone())),
         _ => {
             return Err(Failure::bad_args(
-                "put command requires 1 argument and input from stdin or 2 arguments.",
+                "put command needs 1 argument and input from stdin or 2 arguments",
             ));
         }
     };
