@@ -74,7 +74,7 @@ fn not_responding(lab: &LabState, error: &io::Error) -> Failure {
         "실습 {name}이(가) 응답하지 않습니다: {error}"
     ))
     .next(text!(
-        "run labkit status to see whether it still runs; its log is in {log}",
+        "run labkit status to check whether it is still running; see the log at {log}",
         "아직 실행 중인지 보기: labkit status. 로그: {log}"
     ))
 }

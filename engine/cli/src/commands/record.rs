@@ -133,7 +133,7 @@ fn warnings(submitted: &ExportedSubmission, recorded: &Recorded) -> Vec<Text> {
     });
     let variants = recorded.differs_on_seed.map(|seed| {
         text!(
-            "With the variants of seed {seed}, the recording earns different points. Edit it to replace the values that depend on a variant.",
+            "With the variants of seed {seed}, the recording gets a different score. Edit the recording and replace the values of variants with their variables.",
             "시드 {seed}의 변형 값으로는 점수가 달라집니다. 파일에서 변형 값에 따라 달라지는 부분을 직접 고치세요."
         )
     });
