@@ -11,7 +11,7 @@
 //! - [`patch`]: merge patch, strategic merge patch, and the patch of kubectl's client-side apply.
 //! - [`pod_amounts`]: requests and limits in the JSON of a pod spec.
 //! - [`pod_resources`]: resources and QoS class of a pod.
-//! - [`protobuf`]: Kubernetes' protobuf encoding.
+//! - [`protobuf`]: Kubernetes' protobuf encoding. [`typed()`]: an object as Go's types write it.
 //! - [`quantity`]: [`Quantity`], exact amounts of CPU, memory and other resources.
 //! - [`quota`]: the usage of resource quotas.
 //! - [`int_or_string`]: fields with a number or a percentage.
@@ -46,6 +46,7 @@ pub mod resource;
 pub mod resource_path;
 pub mod selector;
 pub mod status;
+mod typed;
 pub mod user;
 pub mod validation;
 pub mod version;
@@ -59,5 +60,6 @@ pub use quantity::Quantity;
 pub use resource::{GroupVersionKind, Resource, Scope, Verb};
 pub use selector::{FieldRequirement, FieldSelector, LabelSelector};
 pub use status::{Status, StatusCause, StatusDetails};
+pub use typed::typed;
 pub use user::UserInfo;
 pub use version::{KUBERNETES_MINOR, KUBERNETES_VERSION};

@@ -30,7 +30,7 @@ pub(crate) const SUBJECTS: &[Flag] = &[
 
 /// Returns the object as Go encodes its type, for example with `resources: {}` in each container.
 pub(crate) fn typed(object: &Value) -> Result<Value> {
-    Ok(labkit_api::protobuf::typed(object).map_err(String::from)?)
+    Ok(labkit_api::typed(object).map_err(String::from)?)
 }
 
 /// Applies `--overrides` to a typed object.

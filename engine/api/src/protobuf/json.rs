@@ -7,7 +7,7 @@ use prost_reflect::{DynamicMessage, FieldDescriptor, MapKey, ReflectMessage, Val
 use serde_json::{Map, Value, json};
 
 /// Fields whose message is inlined in the JSON object. Upstream embeds these structs.
-pub(super) const INLINE: [&str; 9] = [
+pub(crate) const INLINE: [&str; 9] = [
     "deviceConfiguration",
     "ephemeralContainerCommon",
     "handler",

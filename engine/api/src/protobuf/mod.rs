@@ -11,7 +11,6 @@ mod json;
 mod response;
 pub(crate) mod schema;
 mod texts;
-mod typed;
 
 use std::sync::LazyLock;
 
@@ -24,8 +23,8 @@ use crate::status::Status;
 
 pub use fields::{TypeError, go_name, has_spec, is_known, prune_unknown};
 pub use internal::internal_json;
+pub(crate) use json::INLINE;
 pub use response::{envelope, list, object, partial, status, watch_event};
-pub use typed::typed;
 
 const MAGIC: &[u8] = b"k8s\0";
 /// The name of upstream's scheme in error messages.

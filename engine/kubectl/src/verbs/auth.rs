@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::Scope;
 use labkit_api::canonical::go_text;
-use labkit_api::{Scope, protobuf};
 use serde_json::{Value, json};
 
 use crate::command::shared::{ALL_NAMESPACES, OUTPUT, SUBRESOURCE};
@@ -61,7 +61,7 @@ async fn who_am_i(kubectl: &Kubectl) -> Result {
         if error.is("Forbidden") { text.into() } else { error }
     })?;
     if kubectl.flags.is_set("output") {
-        return printer.print(&protobuf::typed(&answer).map_err(String::from)?, "").await;
+        return printer.print(&labkit_api::typed(&answer).map_err(String::from)?, "").await;
     }
     let user = &answer["status"]["userInfo"];
     let rows = [("Username", "username"), ("UID", "uid"), ("Groups", "groups")];

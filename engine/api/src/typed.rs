@@ -3,10 +3,9 @@
 use prost_reflect::{Kind, MessageDescriptor};
 use serde_json::{Map, Value, json};
 
-use super::fields::{TypeError, prune_unknown};
-use super::json::INLINE;
-use super::schema::{Cardinality, Element, Field, Struct};
 use crate::canonical::sorted;
+use crate::protobuf::schema::{Cardinality, Element, Field, Struct};
+use crate::protobuf::{INLINE, TypeError, prune_unknown};
 use crate::resource::GroupVersionKind;
 
 /// Returns the object as Go encodes it after decoding it: without unknown fields and empty optional fields, with the
