@@ -31,7 +31,10 @@ impl Key {
 
     /// Parses a P-256 key in PKCS #8 format.
     pub fn parse(pem: &str) -> Result<Key, String> {
-        let signing = SigningKey::from_pkcs8_pem(pem);
+        // The file may also contain certificates, or the parameters of the curve.
+        let block = pem.find("-----BEGIN PRIVATE KEY-----").map_or(pem, |start| &pem[start..]);
+        let block = block.split_inclusive("-----END PRIVATE KEY-----").next().unwrap_or_default();
+        let signing = SigningKey::from_pkcs8_pem(block);
         signing.map(Key::from).map_err(|_| "data does not contain a P-256 key in PKCS #8 format".to_owned())
     }
 
@@ -99,6 +102,13 @@ mod tests {
     use p256::pkcs8::EncodePrivateKey;
 
     use super::*;
+
+    #[test]
+    fn a_key_is_found_among_other_blocks() {
+        let key = Key::generate(&mut labkit_sim::Seed(1).stream("key"));
+        let file = [key.public_pem(), key.pem(), key.public_pem()].concat();
+        assert_eq!(Key::parse(&file).unwrap().pem(), key.pem());
+    }
 
     #[test]
     fn a_key_is_encoded_as_by_the_library() {
