@@ -24,8 +24,9 @@ const MESSAGE_MAX: usize = 1 << 20;
 const CLOSE_MAX: Duration = Duration::from_secs(5);
 /// How long the server waits for the answer to its ping before it sends anyway.
 const PONG_MAX: Duration = Duration::from_secs(1);
-/// How long kubectl may still take to create its streams after it has answered the ping.
-const STREAMS_MAX: Duration = Duration::from_millis(10);
+/// How long kubectl may still take to create its streams after it has answered the ping. On a busy computer, the
+/// thread that creates them may have to wait for a processor.
+const STREAMS_MAX: Duration = Duration::from_millis(150);
 /// The GUID of RFC 6455, section 1.3.
 const ACCEPT_SUFFIX: &str = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
