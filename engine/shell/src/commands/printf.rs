@@ -39,7 +39,8 @@ pub(super) fn unescape(text: &str) -> String {
 
 /// Applies the format repeatedly until all arguments are used.
 pub(super) async fn printf(call: &Call<'_>) -> CommandResult {
-    let Some((format, mut arguments)) = call.arguments().split_first() else {
+    let is_separated = call.arguments().first().is_some_and(|first| first == "--");
+    let Some((format, mut arguments)) = call.arguments()[usize::from(is_separated)..].split_first() else {
         call.print_error("usage: printf FORMAT [ARG]...").await?;
         return Ok(2);
     };
