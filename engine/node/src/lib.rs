@@ -27,9 +27,10 @@ pub use config::NodeConfig;
 pub use kubelet::run_kubelet;
 pub use kubelet_call::KUBELET_PORT;
 pub use labkit_images::{Catalogue, Image};
+pub use machine::host::workstation::{HOME, WORKSTATION, Workstation, WorkstationDisk};
 pub use machine::{
-    HOME, LogError, LogOptions, Machine, PodContainer, PreviewSockets, SessionError, SessionOptions,
-    WORKSTATION, Workstation, WorkstationDisk, streaming_reply,
+    LogError, LogOptions, Machine, PodContainer, PreviewSockets, SessionError, SessionOptions,
+    streaming_reply,
 };
 pub use system_files::SystemFiles;
 pub use usage::{ContainerUsage, ResourceMetrics, Usage};

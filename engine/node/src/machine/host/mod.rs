@@ -9,8 +9,6 @@ mod files;
 mod journal;
 mod programs;
 mod session;
-mod workstation;
+pub(crate) mod workstation;
 
 pub(super) use journal::Journal;
-pub use session::HOME;
-pub use workstation::{WORKSTATION, Workstation, WorkstationDisk};

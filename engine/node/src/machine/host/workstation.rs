@@ -13,6 +13,7 @@ use labkit_sim::{Component, watch};
 use super::super::session::{Place, SessionOptions};
 use super::files::with_bash;
 use super::programs::{Programs, of_every_machine};
+pub use super::session::HOME;
 use super::session::login_context;
 
 /// The name of the workstation, wherever that of a node is expected.
