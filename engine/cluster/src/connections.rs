@@ -18,7 +18,7 @@ use tokio::sync::oneshot;
 use tower::ServiceExt;
 
 use crate::cluster::Inner;
-use crate::control_plane::{listener, send_to_node};
+use crate::control_plane::processes::{listener, send_to_node};
 use crate::layout::{OUTSIDE_ADDRESS, node_range, pod_range};
 use crate::target::Target;
 

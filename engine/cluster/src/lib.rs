@@ -1,14 +1,14 @@
 //! Builds a running [`Cluster`] from a [`ClusterSpec`]. Only the components that the spec names are started.
 //!
 //! - [`spec`]: [`ClusterSpec`], the field `cluster` of a lab file.
-//! - [`cluster`]: [`Cluster`], which starts the components and gives access to them.
+//! - [`cluster`]: [`Cluster`], which gives access to the components. `boot`: starts them.
 //! - [`target`]: [`Target`], a component by the name that faults and steps use.
 //! - `layout`: the nodes, their addresses and the components on each, computed from the spec.
 //! - [`process`]: starts and stops single components.
 //! - `kubelet_ports`: connections from an API server to a kubelet, for logs, sessions and ports. `pod_network`:
 //!   connections from and to pods. `connections`: messages between containers.
 //! - `programs`: the list of the programs that need the cluster, such as CoreDNS and `kubectl`.
-//!   `api_connection`: the connection from such a program to an API server.
+//!   `api_connection`: the connection from such a program to an API server. `pod_stores`: etcd in pods.
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
 //! - `dns`: creates the objects of CoreDNS for `network: {}`. `add_on`: creates the objects of a manifest.
@@ -28,6 +28,7 @@
 mod add_on;
 mod api_connection;
 pub mod balancer;
+mod boot;
 pub mod cluster;
 mod connections;
 mod control_plane;
@@ -39,6 +40,7 @@ mod layout;
 mod metrics_server;
 mod node_ports;
 mod pod_network;
+mod pod_stores;
 mod policy_agent;
 mod preview;
 pub mod process;

@@ -16,7 +16,8 @@ use labkit_sim::ComponentState;
 use tokio::sync::oneshot;
 
 use crate::cluster::{Cluster, Inner};
-use crate::control_plane::{self, CONTROLLER_MANAGER_PORT, SCHEDULER_PORT};
+use crate::control_plane;
+use crate::control_plane::processes::{self, CONTROLLER_MANAGER_PORT, SCHEDULER_PORT};
 use crate::process;
 use crate::programs::{self, Placement};
 use crate::target::Target;
@@ -141,7 +142,7 @@ impl ClusterAccess for PodNetwork {
     ) -> BoxFuture<'static, Result<Reply, ConnectError>> {
         let cluster = self.cluster.upgrade();
         Box::pin(async move {
-            control_plane::send(cluster.ok_or(ConnectError::NoRoute)?, sender, address, port, message).await
+            processes::send(cluster.ok_or(ConnectError::NoRoute)?, sender, address, port, message).await
         })
     }
 

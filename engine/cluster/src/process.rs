@@ -10,7 +10,7 @@ use labkit_etcd::grpc;
 use labkit_network::ProxyMode;
 use labkit_node::Machine;
 use labkit_scheduler::SchedulerConfig;
-use labkit_sim::{Component, ComponentState, World};
+use labkit_sim::{Component, World};
 use rand::RngCore;
 
 use crate::cluster::{BootError, Cluster, Inner};
@@ -123,19 +123,6 @@ pub(crate) async fn end(cluster: &Cluster, target: &Target) {
         }
         Target::ControllerManager(_) | Target::Scheduler(_) | Target::Kubelet(_) | Target::KubeProxy(_) => {
             end_component(&cluster.inner.world, target).await;
-        }
-    }
-}
-
-/// Whether the component's process is running or paused.
-pub(crate) fn is_up(cluster: &Cluster, target: &Target) -> bool {
-    let killed = |state: ComponentState| state == ComponentState::Killed;
-    match target {
-        Target::Etcd(name) => {
-            cluster.etcd().members().iter().any(|member| member.name == *name && !killed(member.state))
-        }
-        other => {
-            cluster.inner.world.find(&other.component()).is_some_and(|component| !killed(component.state()))
         }
     }
 }

@@ -14,12 +14,12 @@ mod certificates;
 mod files;
 pub(crate) mod flag_files;
 mod kube_proxy;
-mod kubeadm;
+pub(crate) mod kubeadm;
 mod locations;
 mod logs;
 mod manifests;
 mod ports;
-mod processes;
+pub(crate) mod processes;
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -37,13 +37,9 @@ pub(crate) use self::certificates::{
 };
 pub(crate) use self::files::write as write_files;
 pub(crate) use self::kube_proxy::install as install_kube_proxy;
-pub(crate) use self::kubeadm::{program as kubeadm, upload_config};
 pub(crate) use self::locations::locate;
 use self::logs::ComponentLog;
 use self::manifests::NAMESPACE;
-pub(crate) use self::processes::{
-    CONTROLLER_MANAGER_PORT, SCHEDULER_PORT, listener, program as component, send, send_to_node,
-};
 use crate::layout::{control_plane_nodes, targets_on};
 use crate::spec::{ClusterSpec, Flags};
 use crate::target::Target;

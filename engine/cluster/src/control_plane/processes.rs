@@ -70,7 +70,7 @@ impl Program for ComponentProgram {
         Box::pin(async move {
             let Some(cluster) = self.cluster.upgrade().map(|inner| Cluster { inner }) else { return };
             let target = target_of(&cluster.inner.spec, &self.node, self.component);
-            if let Some(target) = target.filter(|target| process::is_up(&cluster, target)) {
+            if let Some(target) = target.filter(|target| cluster.is_up(target)) {
                 process::end(&cluster, &target).await;
             }
         })
@@ -175,7 +175,7 @@ async fn start(
     let cluster = Cluster { inner: inner.clone() };
     let first = Settings { flags: at_start.own, verbosity: manifests::VERBOSITY };
     let before = inner.control_plane.settings().insert(target.clone(), settings.clone()).unwrap_or(first);
-    let is_up = process::is_up(&cluster, &target);
+    let is_up = cluster.is_up(&target);
     if is_up && before == settings {
         return Ok(target);
     }

@@ -45,7 +45,7 @@ pub(super) async fn heal(cluster: &Cluster, files: &[SavedFile], readers: &[Targ
 /// Ends the components. Their kubelets start them again.
 async fn restart(cluster: &Cluster, targets: &[Target]) {
     for target in targets {
-        if process::is_up(cluster, target) {
+        if cluster.is_up(target) {
             process::end(cluster, target).await;
         }
     }

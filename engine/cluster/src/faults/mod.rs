@@ -168,7 +168,7 @@ impl Cluster {
     pub fn start<'a>(&'a self, target: &'a str) -> BoxFuture<'a, Result<Target, FaultError>> {
         Box::pin(async move {
             let target = self.resolve(target)?;
-            if process::is_up(self, &target) {
+            if self.is_up(&target) {
                 return Err(FaultError::AlreadyRunning(target));
             }
             if let Target::Etcd(member) = &target
@@ -202,7 +202,7 @@ impl Cluster {
 
     fn running(&self, text: &str) -> Result<Target, FaultError> {
         let target = self.resolve(text)?;
-        if process::is_up(self, &target) { Ok(target) } else { Err(FaultError::NotRunning(target)) }
+        if self.is_up(&target) { Ok(target) } else { Err(FaultError::NotRunning(target)) }
     }
 
     /// Returns a running machine and its name.
@@ -234,10 +234,8 @@ impl InjectedFault {
     /// Whether the component that the fault ended runs again.
     pub fn is_over(&self) -> bool {
         match &self.remedy {
-            Remedy::Start(target) => process::is_up(&self.cluster, target),
-            Remedy::StartAfter(target, shutdown) => {
-                shutdown.is_finished() && process::is_up(&self.cluster, target)
-            }
+            Remedy::Start(target) => self.cluster.is_up(target),
+            Remedy::StartAfter(target, shutdown) => shutdown.is_finished() && self.cluster.is_up(target),
             _ => false,
         }
     }
@@ -257,7 +255,7 @@ impl InjectedFault {
             }
             match remedy {
                 Remedy::Start(target) | Remedy::StartAfter(target, _) => {
-                    if process::is_up(&cluster, &target) {
+                    if cluster.is_up(&target) {
                         return Ok(());
                     }
                     process::start(&cluster, &target)

@@ -16,7 +16,7 @@ use labkit_shell::{Sockets, preview_refusal};
 use labkit_sim::ComponentState;
 
 use crate::cluster::Inner;
-use crate::control_plane::listener;
+use crate::control_plane::processes::listener;
 use crate::target::Target;
 
 /// Maximum number of servers that pass a message on to each other, such as DNS servers that forward in a loop.

@@ -2,30 +2,15 @@
 //!
 //! Not implemented: its ports. Only servers of the same pod reach it.
 
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
-
 use labkit_etcd::{Etcd, EtcdConfig};
 use labkit_shell::{Call, CommandResult, program_fn};
 use tokio::sync::oneshot;
 
 use super::flags;
 use super::pod_program::{Created, InPod, fail, process_name};
+use crate::pod_stores::{PodPort, PodStores};
 
 const LISTEN: &str = "listen-client-urls";
-
-/// The uid of a pod, and a port of its loopback address.
-pub(super) type PodPort = (String, u16);
-
-/// The stores that run in pods. Clones share them.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct PodStores(Arc<Mutex<BTreeMap<PodPort, Etcd>>>);
-
-impl PodStores {
-    pub(super) fn locked(&self) -> MutexGuard<'_, BTreeMap<PodPort, Etcd>> {
-        self.0.lock().expect("no panic happens under this lock")
-    }
-}
 
 pub(super) fn program(InPod { container, .. }: InPod, stores: PodStores) -> Created {
     // No client asks for the advertised URLs.

@@ -22,11 +22,10 @@ use labkit_api::UserInfo;
 use labkit_node::ContainerInfo;
 use labkit_shell::{Program, program_fn};
 
-pub(crate) use self::etcd::PodStores;
-pub(crate) use self::kubectl::KubectlFiles;
 use self::pod_program::{Created, InPod, fail};
 use crate::cluster::{Cluster, Inner};
-use crate::control_plane::{self, component};
+use crate::control_plane::kubeadm;
+use crate::control_plane::processes::program as component;
 use crate::kubelet_ports::KubeletPorts;
 use crate::layout::SystemComponent;
 use crate::pod_network::PodNetwork;
@@ -54,7 +53,7 @@ pub(crate) fn create(name: &str, placement: Placement) -> Option<Arc<dyn Program
         "kube-controller-manager" => component(placement, SystemComponent::ControllerManager),
         "kube-proxy" => component(placement, SystemComponent::KubeProxy),
         "kube-scheduler" => component(placement, SystemComponent::Scheduler),
-        "kubeadm" => control_plane::kubeadm(placement),
+        "kubeadm" => kubeadm::program(placement),
         "kubectl" => Some(kubectl::program(placement)),
         "metrics-server" => in_pod(name, placement, |pod| {
             let kubelets = KubeletPorts { cluster: Arc::downgrade(&inner) };

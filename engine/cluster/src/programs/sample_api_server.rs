@@ -24,9 +24,9 @@ use labkit_sim::Component;
 use serde_json::{Value, json};
 use tokio::sync::oneshot;
 
-use super::etcd::{PodPort, PodStores};
 use super::flags;
 use super::pod_program::{Created, InPod, fail, process_name};
+use crate::pod_stores::{PodPort, PodStores};
 
 const GROUP: &str = "wardle.example.com";
 const VERSION: &str = "v1alpha1";

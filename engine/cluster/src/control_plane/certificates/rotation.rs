@@ -8,7 +8,6 @@ use labkit_pki::{Authority, Kubeconfig};
 use super::list::{KUBELET_CONF, PKI, kubelet_contents};
 use crate::cluster::{Cluster, Inner};
 use crate::layout::control_plane_nodes;
-use crate::process::is_up;
 use crate::target::Target;
 
 /// Renews the certificate of a kubelet when four fifths of its validity have passed.
@@ -30,7 +29,7 @@ pub(super) fn renew_if_due(inner: &std::sync::Arc<Inner>, target: &Target) {
 fn has_signer(inner: &std::sync::Arc<Inner>) -> bool {
     let cluster = Cluster { inner: inner.clone() };
     let mut targets = inner.booted.iter().filter(|target| matches!(target, Target::ControllerManager(_)));
-    targets.any(|target| is_up(&cluster, target))
+    targets.any(|target| cluster.is_up(target))
 }
 
 fn renew(inner: &Inner, node: &str) -> Result<(), String> {

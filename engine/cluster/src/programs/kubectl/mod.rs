@@ -4,7 +4,7 @@
 mod host;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, OnceLock, Weak};
+use std::sync::{Arc, Mutex, Weak};
 
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
@@ -22,13 +22,6 @@ const NAME: &str = "kubectl";
 const KUBECONFIG: &str = "/root/kubeconfig";
 /// Maximum size of each stream that a step keeps.
 const OUTPUT_BYTES_MAX: usize = 64 << 10;
-
-/// The files of kubectl outside of the cluster. They are created when they are first needed.
-#[derive(Debug, Default)]
-pub(crate) struct KubectlFiles {
-    kubeconfig: OnceLock<String>,
-    of_steps: OnceLock<Files>,
-}
 
 pub(super) fn program(Placement { inner, node, container }: Placement) -> Arc<dyn Program> {
     from(Arc::downgrade(&inner), Origin::Node { name: node, pod: container.map(|container| container.pod) })
@@ -79,7 +72,7 @@ impl Cluster {
     pub fn kubeconfig(&self) -> Option<String> {
         self.inner.spec.api_server.as_ref()?;
         let issue = || admin_kubeconfig(&self.inner.authority, self.world());
-        Some(self.inner.kubectl_files.kubeconfig.get_or_init(issue).clone())
+        Some(self.inner.kubeconfig.get_or_init(issue).clone())
     }
 
     /// Runs the student's kubectl for a step, as the administrator or as `user`. All steps share one kubeconfig and one
@@ -90,7 +83,7 @@ impl Cluster {
         (arguments, input): (Vec<String>, &[u8]),
         user: Option<UserInfo>,
     ) -> BoxFuture<'static, CommandOutput> {
-        let files = self.inner.kubectl_files.of_steps.get_or_init(|| {
+        let files = self.inner.files_of_steps.get_or_init(|| {
             let now = self.world().clock().now();
             let files = Files::new(now);
             files.seed(KUBECONFIG, self.kubeconfig().unwrap_or_default().as_bytes(), now);
