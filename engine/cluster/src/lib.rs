@@ -59,6 +59,7 @@ pub use faults::{Fault, FaultError, InjectedFault};
 pub use kubelet_ports::SessionObserver;
 pub use node_ports::LocalNodePort;
 pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};
+pub use programs::etcdctl::RealSleep;
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};
 pub use slow_motion::{RaftMember, RaftMessage, RaftStep, RaftView, SlowMotionError};
 pub use spec::{ClusterSpec, SpecProblem};

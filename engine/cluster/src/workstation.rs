@@ -21,11 +21,11 @@ use crate::api_connection::{ApiConnection, Origin};
 use crate::cluster::Cluster;
 use crate::connections::API_SERVER_PORT;
 use crate::layout::OUTSIDE_ADDRESS;
-use crate::programs::etcdctl;
+use crate::programs::etcdctl::{self, RealSleep};
 
 impl Cluster {
     /// Starts a workstation with kubectl and etcdctl, and writes their configuration.
-    pub fn workstation(&self, disk: WorkstationDisk) -> Workstation {
+    pub fn workstation(&self, disk: WorkstationDisk, sleep: RealSleep) -> Workstation {
         let now = self.world().clock().now();
         let nodes =
             self.inner.machines.iter().map(|(name, node)| format!("{}\t{name}\n", node.config().internal_ip));
@@ -45,7 +45,7 @@ impl Cluster {
             disk,
             environment: BTreeMap::from([("ETCDCTL_ENDPOINTS".to_owned(), endpoints.join(","))]),
             programs: vec![
-                ("etcdctl", etcdctl::external(self.inner.etcd.clone())),
+                ("etcdctl", etcdctl::external(self.inner.etcd.clone(), self.world().clock().clone(), sleep)),
                 ("jq", labkit_shell::jq()),
                 ("kubectl", self.kubectl_program()),
             ],

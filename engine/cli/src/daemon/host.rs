@@ -98,8 +98,13 @@ impl Host for MachineHost {
     }
 
     async fn sleep(&self, duration: Duration) {
-        // If this future is dropped, the channel closes and the blocking task ends at once.
-        let (_guard, closed) = mpsc::channel::<()>();
-        let _ = tokio::task::spawn_blocking(move || closed.recv_timeout(duration)).await;
+        sleep(duration).await;
     }
+}
+
+/// Waits in real time while the lab's clock is paused.
+pub(super) async fn sleep(duration: Duration) {
+    // If this future is dropped, the channel closes and the blocking task ends at once.
+    let (_guard, closed) = mpsc::channel::<()>();
+    let _ = tokio::task::spawn_blocking(move || closed.recv_timeout(duration)).await;
 }

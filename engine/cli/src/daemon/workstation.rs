@@ -5,6 +5,7 @@ use std::sync::{Arc, LazyLock};
 use async_trait::async_trait;
 use clap::CommandFactory;
 use futures::future::BoxFuture;
+use labkit_cluster::RealSleep;
 use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::node::{Workstation, WorkstationDisk};
 use labkit_cluster::shell::{Call, CommandResult, ProcessContext, Program, Sink, StreamError};
@@ -15,7 +16,7 @@ use labkit_live::{Client, Failure, Screen, Terminal};
 use serde_json::Value;
 use tokio::sync::mpsc;
 
-use super::Daemon;
+use super::{Daemon, host};
 use crate::arguments::{Arguments, Command, LabSelector, NodeArguments};
 use crate::node_session::{notes, server};
 use crate::{commands, help};
@@ -25,7 +26,8 @@ static DISK: LazyLock<WorkstationDisk> = LazyLock::new(WorkstationDisk::default)
 
 /// Returns the lab's workstation. The first call starts it.
 pub(super) fn of(daemon: &Arc<Daemon>) -> Workstation {
-    let start = || daemon.lab.session().cluster().workstation(DISK.clone());
+    let sleep: RealSleep = Arc::new(|duration| Box::pin(host::sleep(duration)));
+    let start = || daemon.lab.session().cluster().workstation(DISK.clone(), sleep);
     let mut workstation = daemon.workstation.get_or_init(start).clone();
     workstation.programs.push(("labkit", Arc::new(Labkit(daemon.clone()))));
     workstation

@@ -213,19 +213,19 @@ fn follow_session(session: &str, clients: Clients) {
     follow_labs(labs, clients);
 }
 
-/// The workstation cannot run `labkit etcd`, which restore-a-snapshot needs. Unless `LABKIT_SEEDS` is above 1, this test
+/// The workstation cannot run `labkit etcd`, which restore-a-snapshot needs. Unless `LABKIT_PAGES` is `all`, this test
 /// follows only the pages that use its own programs most.
 #[test]
 fn pages_work_on_the_workstation() {
     let chosen = [
         "apply-twice",
         "leases-and-locks",
-        "raft-in-slow-motion",
+        "lost-quorum",
         "rest-by-curl",
         "the-pod-that-returns",
         "who-are-you",
     ];
-    let follows_all = std::env::var("LABKIT_SEEDS").is_ok_and(|seeds| seeds != "1");
+    let follows_all = std::env::var("LABKIT_PAGES").is_ok_and(|pages| pages == "all");
     let is_chosen = |lab: &String| chosen.iter().any(|name| lab.ends_with(name));
     let labs =
         sessions().into_iter().flat_map(|(_, labs)| labs).filter(|lab| !lab.ends_with("restore-a-snapshot"));

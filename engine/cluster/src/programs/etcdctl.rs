@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
+use labkit_api::duration::parse_duration;
 use labkit_etcd::Etcd;
 use labkit_etcd::ctl::{self, CtlOutput, Terminal};
 use labkit_shell::{Call, CommandResult, Program, StreamError, flag_value, program_fn};
-use labkit_sim::Disk;
+use labkit_sim::{Clock, Disk};
 use tokio::sync::mpsc;
 
 use super::etcd_lock;
@@ -34,10 +36,39 @@ struct Etcdctl {
     is_external: bool,
 }
 
+/// Waits in real time, even if the lab's clock is paused.
+pub type RealSleep = Arc<dyn Fn(Duration) -> BoxFuture<'static, ()> + Send + Sync>;
+
 /// Returns the student's etcdctl. A live lab records its requests like those of the real one.
-pub(crate) fn external(etcd: Option<Etcd>) -> Arc<dyn Program> {
+pub(crate) fn external(etcd: Option<Etcd>, clock: Clock, sleep: RealSleep) -> Arc<dyn Program> {
     let etcdctl = Etcdctl { etcd, hosts: BTreeMap::new(), client: "etcdctl".to_owned(), is_external: true };
-    program_fn(etcdctl, |etcdctl, call| Box::pin(run(etcdctl, call)))
+    program_fn((etcdctl, clock, sleep), |(etcdctl, clock, sleep), call| {
+        Box::pin(async move {
+            tokio::select! {
+                biased;
+                code = run(etcdctl, call) => code,
+                () = timeout_while_paused(clock, sleep, call) => print(failure(TIMED_OUT), call).await,
+            }
+        })
+    })
+}
+
+/// Ends when a command has timed out in real time. Like the real etcdctl, the student's does not stop with the lab's clock.
+async fn timeout_while_paused(clock: &Clock, sleep: &RealSleep, call: &Call<'_>) {
+    let words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
+    // `txn` may wait for the student to type.
+    let waits = |word: &&str| matches!(*word, "keep-alive" | "txn");
+    if ctl::is_watch(&words) || ctl::is_lock_or_elect(&words) || words.iter().any(waits) {
+        return std::future::pending().await;
+    }
+    let timeout = flag_value(call.arguments(), "command-timeout").and_then(|text| parse_duration(text).ok());
+    loop {
+        clock.frozen().await;
+        sleep(timeout.unwrap_or(TIMEOUT)).await;
+        if clock.is_frozen() {
+            return;
+        }
+    }
 }
 
 pub(super) fn program(spec: &ClusterSpec, etcd: Option<Etcd>, own_node: &str) -> Arc<dyn Program> {
