@@ -78,8 +78,8 @@ tasks:
         en: "Make sure that the controller is running in a separate terminal: sh controller.sh"
         ko: "컨트롤러가 별도의 터미널에서 실행 중인가요? sh controller.sh"
       - afterFailed: repaired
-        en: "In the controller's terminal, first run the `. .../env` line that `labkit start` printed. The script should then print `deployment.apps/shop created`."
-        ko: "컨트롤러를 실행하는 터미널에도 labkit start가 출력한 . .../env 줄을 입력해야 합니다. 그러면 controller.sh가 deployment.apps/shop created라고 출력합니다."
+        en: "In the controller's terminal, first run `labkit shell`. The script should then print `deployment.apps/shop created`."
+        ko: "컨트롤러를 실행하는 터미널에서도 먼저 labkit shell을 실행해야 합니다. 그러면 controller.sh가 deployment.apps/shop created라고 출력합니다."
     checks:
       - id: scaled
         title: {en: The shop Website specifies four replicas, ko: Website shop이 레플리카 4개를 요구한다}
