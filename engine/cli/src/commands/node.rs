@@ -57,7 +57,10 @@ pub(super) fn receive(
             NodeOutput::Failed(error) => return Err(error.into()),
         }
     }
-    Err(lost(&std::io::ErrorKind::UnexpectedEof.into()))
+    Err(Failure::failed(text!(
+        "the session has ended, because the lab was stopped or reset",
+        "실습이 끝났거나 초기화되어 세션이 종료되었습니다"
+    )))
 }
 
 fn lost(error: &std::io::Error) -> Failure {

@@ -131,7 +131,7 @@ pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
             _ => actual,
         };
         let text = text!(
-            "{title} ({check}) earned {live} points in the running lab, but earns {graded} in grading: {actual}",
+            "{title} ({check}) scored {live} in the running lab, but scores {graded} in grading: {actual}",
             "{title} ({check}): 실습할 때는 {live}점, 채점하면 {graded}점입니다. 이유: {actual}"
         );
         lines.extend(wrapped(screen, Style::Yellow, &text));

@@ -31,7 +31,7 @@ fn check_reports_points_that_depend_on_a_verb_that_is_not_allowed() {
         put(student, "other", vec![b'x']).await;
         assert!(!student.check(check::run(screen, lab), Failed, &[]).await.contains("grading"));
         put(student, "a", vec![b'x']).await;
-        let texts = ["but earns 0 in grading", "these actions: etcdctl.", "labkit reset --task one"];
+        let texts = ["but scores 0 in grading", "these actions: etcdctl.", "labkit reset --task one"];
         assert!(!student.check(check::run(screen, lab), Passed, &texts).await.contains("All done"));
     });
 }
