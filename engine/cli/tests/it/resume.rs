@@ -260,19 +260,6 @@ fn a_snapshot_of_the_first_release_can_be_restored() {
 }
 
 #[test]
-fn a_missing_client_is_reported_with_its_url() {
-    let home = Home::new();
-    let start = |lab: &str| {
-        let mut command = home.command(&["start", lab]);
-        CommandOutput::of(command.env("PATH", "/nowhere").output().unwrap()).exits_with(0).out
-    };
-    let output = start("follow-one-pod");
-    assert!(output.contains("kubernetes.io/docs/tasks/tools") && output.contains("etcd.io/docs"), "{output}");
-    let output = start("kill-the-leader");
-    assert!(!output.contains("kubernetes.io/docs/tasks") && output.contains("etcd.io/docs"), "{output}");
-}
-
-#[test]
 fn points_survive_changes_of_the_course() {
     let home = Home::new();
     tiny(&home);

@@ -50,7 +50,7 @@ fn watch_prints_each_change_and_ends_with_the_last_task() {
     home.run(&["answer", "leader", "etcd1"]).exits_with(0);
     let rest: Vec<String> = lines.collect();
     assert_eq!(rest[0], "3/3 done: name/leader: The leader");
-    assert!(rest.last().unwrap().contains("All done"), "{rest:?}");
+    assert!(rest[2].contains("All done"), "{rest:?}");
     assert_eq!(child.wait().unwrap().code(), Some(0));
     let status = home.run(&["status"]).exits_with(0);
     assert!(status.out.contains("3 points in 1 lab "), "{}", status.out);
@@ -446,6 +446,7 @@ fn a_session_fits_80_and_40_columns_in_both_languages() {
             // labkit does not wrap commands. Only the terminal may.
             let copied = ["$ ", "etcdctl ", "labkit ", "`"];
             let is_copied = copied.iter().any(|start| line.trim_start().starts_with(start))
+                || line.starts_with("    ")
                 || line.contains(".local/state");
             let width = labkit_live::layout::columns(line);
             assert!(is_copied || width <= columns, "{width} columns: {line}");

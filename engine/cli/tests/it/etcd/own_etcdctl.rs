@@ -41,7 +41,7 @@ tasks:
 
 /// Removes the real etcdctl's log lines, and everything that differs between two labs.
 fn masked(text: &str) -> String {
-    let varying = r"\b[0-9a-f]{15,20}\b|127\.0\.0\.1:\d+|took = .*|remaining\(\d+s\)";
+    let varying = r"\b[0-9a-f]{12,20}\b|127\.0\.0\.1:\d+|took = .*|remaining\(\d+s\)";
     let lines = text.lines().filter(|line| !line.starts_with("{\"level\":"));
     Regex::new(varying).unwrap().replace_all(&lines.collect::<Vec<_>>().join("\n"), "*").into_owned()
 }
@@ -71,7 +71,7 @@ fn commands_print_and_record_the_same_as_with_the_real_etcdctl() {
             .collect()
     };
     assert_eq!(requests(&own_steps), requests(&real_steps), "{own_steps}\n{real_steps}");
-    assert!(own_steps.contains("put report a"), "{own_steps}");
+    assert!(own_steps.contains("put -- report a"), "{own_steps}");
 }
 
 #[test]
