@@ -1,10 +1,12 @@
 //! `ls` and `stat`.
 
 use jiff::Timestamp;
+use unicode_width::UnicodeWidthStr;
 
 use super::lookup::program_names;
 use crate::call::{Call, CommandResult};
 use crate::files::{Content, FileError, Node, absolute};
+use crate::streams::Sink;
 
 type Entry = (String, Node);
 
@@ -23,7 +25,7 @@ pub(super) async fn list(call: &Call<'_>) -> CommandResult {
     }
     sort(call, &mut files);
     sort(call, &mut directories);
-    call.print(files.iter().map(|entry| line(call, entry)).collect::<String>()).await?;
+    call.print(lines(call, &files)).await?;
     let has_titles = names.len() > 1 || call.has("R");
     let mut is_first = files.is_empty();
     // Used as a stack, so that each directory is followed by its subdirectories.
@@ -38,7 +40,7 @@ pub(super) async fn list(call: &Call<'_>) -> CommandResult {
             let blocks: usize = entries.iter().map(|(_, node)| node.size().div_ceil(4096) * 4).sum();
             call.print(format!("total {blocks}\n")).await?;
         }
-        call.print(entries.iter().map(|entry| line(call, entry)).collect::<String>()).await?;
+        call.print(lines(call, &entries)).await?;
         if call.has("R") {
             let inner = entries
                 .into_iter()
@@ -81,6 +83,30 @@ fn sort(call: &Call<'_>, entries: &mut [Entry]) {
     }
 }
 
+fn lines(call: &Call<'_>, entries: &[Entry]) -> String {
+    let lines: Vec<String> = entries.iter().map(|entry| line(call, entry)).collect();
+    let is_terminal = matches!(call.io.stdout, Sink::Session { is_terminal: true, .. });
+    let has_columns = is_terminal && !call.has("l") && !call.has("1");
+    in_columns(&lines, call.io.stdin.size().filter(|_| has_columns).map_or(0, |(width, _)| width.into()))
+}
+
+/// Fills as many columns as fit, each from the top to the bottom.
+fn in_columns(names: &[String], width: usize) -> String {
+    let column = names.iter().map(|name| name.width() + 2).max().unwrap_or(1);
+    let rows = names.len().div_ceil((width / column).max(1));
+    let mut text = String::new();
+    for (row, index) in (0..rows).flat_map(|row| (row..names.len()).step_by(rows).map(move |at| (row, at))) {
+        if index != row {
+            text += &" ".repeat(column - names[index - rows].width());
+        }
+        text += &names[index];
+        if index + rows >= names.len() {
+            text.push('\n');
+        }
+    }
+    text
+}
+
 fn line(call: &Call<'_>, (name, node): &Entry) -> String {
     let sign = match &node.content {
         _ if !call.has("F") => "",
@@ -90,7 +116,7 @@ fn line(call: &Call<'_>, (name, node): &Entry) -> String {
         Content::File(_) => "",
     };
     if !call.has("l") {
-        return format!("{name}{sign}\n");
+        return format!("{name}{sign}");
     }
     let size = if call.has("h") { short_size(node.size()) } else { node.size().to_string() };
     let date = jiff::fmt::strtime::format("%b %e %H:%M", node.modified).unwrap_or_default();
@@ -98,7 +124,7 @@ fn line(call: &Call<'_>, (name, node): &Entry) -> String {
         Content::Link(target) => format!(" -> {target}"),
         Content::Directory | Content::File(_) => sign.to_owned(),
     };
-    format!("{}    1 root     root     {size:>9} {date} {name}{target}\n", mode(node))
+    format!("{}    1 root     root     {size:>9} {date} {name}{target}", mode(node))
 }
 
 /// Formats a size with one decimal: `1.5K`.
@@ -195,4 +221,17 @@ fn status(format: &str, name: &str, node: &Node) -> Result<String, String> {
         rest = after.get(width + letter.len_utf8()..).unwrap_or_default();
     }
     Ok(text + rest)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_fill_the_columns_of_a_terminal() {
+        let names = ["bin", "dev", "etc", "파일", "root"].map(str::to_owned);
+        assert_eq!(in_columns(&names, 20), "bin   etc   root\ndev   파일\n");
+        assert_eq!(in_columns(&names[..2], 0), "bin\ndev\n");
+        assert_eq!(in_columns(&[], 80), "");
+    }
 }

@@ -51,6 +51,7 @@ fn check(script: &str, code: i32, printed: &str) {
 #[test]
 fn words_are_expanded_and_split() {
     check("echo a  'b  c' \"d $NAME\" $NAME e\\ f", 0, "a b  c d a b a b e f\n");
+    check("echo a | less | more", 0, "a\n");
     check("printf -- '--%s' a", 0, "--a");
     check("printf '%s|' $NAME \"$NAME\" '$NAME'", 0, "a|b|a b|$NAME|");
     check("x=1; echo ${x}2 ${y:-none} $((x + 4)) $?", 0, "12 none 5 0\n");
