@@ -26,7 +26,7 @@ pub use raft::{RaftArguments, RaftVerb};
 pub use shell::{CompletionArguments, ShellArguments};
 pub use up::UpArguments;
 
-/// Hands-on labs for learning Kubernetes internals. Use the real kubectl and etcdctl against a control plane that boots
+/// Hands-on labs for learning Kubernetes internals. Use kubectl and etcdctl against a control plane that boots
 /// in milliseconds.
 #[derive(Debug, Parser)]
 #[command(name = "labkit", version, disable_help_subcommand = false, infer_subcommands = false)]

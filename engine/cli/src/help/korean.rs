@@ -527,7 +527,7 @@ const ARGUMENTS: &[(&str, &str)] = &[
 /// Replaces the English texts with the Korean ones.
 pub(super) fn translate(command: Command) -> Command {
     let command = command.about(
-        "쿠버네티스의 내부 동작을 배우는 실습 도구. 밀리초 만에 시작하는 컨트롤 플레인을 실제 kubectl과 etcdctl로 다룹니다.",
+        "쿠버네티스의 내부 동작을 배우는 실습 도구. 밀리초 만에 시작하는 컨트롤 플레인을 kubectl과 etcdctl로 다룹니다.",
     );
     let command = COMMANDS.iter().fold(command, |command, (path, about, more)| {
         change_subcommand(command, path, |command| {
