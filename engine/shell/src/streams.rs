@@ -1,7 +1,7 @@
 //! The standard streams of a process, and pipes.
 
 use std::fmt;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Weak};
 
 use bytes::{Bytes, BytesMut};
 use futures::future::BoxFuture;
@@ -230,13 +230,13 @@ impl Stdin {
     }
 
     /// Counts an interactive shell on the terminal until the result is dropped.
-    pub(crate) fn enter_shell(&self) -> Option<Arc<()>> {
-        self.terminal().map(|terminal| Arc::clone(&*terminal.shells))
+    pub(crate) fn enter_shell(&self) -> Option<Weak<()>> {
+        self.terminal().map(|terminal| Arc::downgrade(&terminal.shells))
     }
 
     /// Returns the number of interactive shells on the terminal.
     pub(crate) fn interactive_shells(&self) -> usize {
-        self.terminal().map_or(0, |terminal| Arc::strong_count(&*terminal.shells) - 1)
+        self.terminal().map_or(0, |terminal| Arc::weak_count(&terminal.shells))
     }
 
     /// Waits for a Ctrl-C while the terminal has at most `shells` interactive shells. A further shell handles it itself.

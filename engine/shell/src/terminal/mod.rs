@@ -34,8 +34,8 @@ const SIZE_DEFAULT: (u16, u16) = (80, 24);
 pub(crate) struct Terminal {
     state: watch::Sender<State>,
     pub history: History,
-    /// Each interactive shell on the terminal holds a clone of the inner value.
-    pub shells: Arc<Arc<()>>,
+    /// Each interactive shell on the terminal holds a weak reference.
+    pub shells: Arc<()>,
 }
 
 #[derive(Default)]
