@@ -33,8 +33,6 @@ pub(crate) struct Kubectl {
     pub operands: Vec<String>,
     /// The number of operands before `--`, if the command line has it.
     pub dash: Option<usize>,
-    /// The whole command line without the name of the program.
-    pub arguments: Vec<String>,
     settings: OnceLock<Result<Settings>>,
     connection: OnceLock<Result<Arc<dyn Connection>>>,
     pub(crate) discovered: OnceCell<Discovery>,
@@ -70,14 +68,13 @@ pub fn run(host: Arc<dyn Host>, arguments: &[String]) -> BoxFuture<'_, i32> {
 
 impl Kubectl {
     pub fn new(host: Arc<dyn Host>, invocation: Invocation) -> Kubectl {
-        let Invocation { path, flags, operands, dash, arguments } = invocation;
+        let Invocation { path, flags, operands, dash } = invocation;
         Kubectl {
             host,
             path,
             flags,
             operands,
             dash,
-            arguments,
             settings: OnceLock::new(),
             connection: OnceLock::new(),
             discovered: OnceCell::new(),
@@ -154,10 +151,12 @@ impl Kubectl {
         error!("{message}\nSee '{} -h' for help and examples", self.path)
     }
 
-    /// Fails with cobra's message if the command has operands.
-    pub fn expect_no_operands(&self) -> Result {
-        let Some(first) = self.operands.first() else { return Ok(()) };
-        Err(error!("unknown command {first:?} for {:?}", self.path))
+    /// Fails if the command has operands. `heading` starts the message, because upstream's verbs spell it differently.
+    pub fn expect_no_operands(&self, heading: &str) -> Result {
+        match self.operands.as_slice() {
+            [] => Ok(()),
+            operands => Err(self.usage_error(format!("{heading}: [{}]", operands.join(" ")))),
+        }
     }
 
     /// Fails with cobra's message unless the command line has all of these flags.
@@ -222,6 +221,16 @@ impl Kubectl {
         if is_new {
             self.eprintln(format!("Warning: {text}")).await;
         }
+    }
+
+    /// Reports that a command has found no objects.
+    pub async fn report_no_resources(&self, is_namespaced: bool) -> Result {
+        if is_namespaced && !self.flags.bool("all-namespaces") {
+            self.eprintln(format!("No resources found in {} namespace.", self.namespace()?)).await;
+        } else {
+            self.eprintln("No resources found").await;
+        }
+        Ok(())
     }
 
     /// Writes a line in klog's format to the standard error. `severity` is `I`, `W` or `E`.

@@ -6,6 +6,8 @@ use labkit_api::Status;
 
 pub(crate) type Result<T = (), E = Error> = std::result::Result<T, E>;
 
+pub(crate) const TIMED_OUT: &str = "timed out waiting for the condition";
+
 /// Formats an [`Error::Message`].
 macro_rules! error {
     ($($format:tt)*) => { $crate::error::Error::Message(format!($($format)*)) };
@@ -47,6 +49,14 @@ impl Error {
     pub fn unknown_type(name: &str, group: &str) -> Error {
         let group = if group.is_empty() { String::new() } else { format!(" in group {group:?}") };
         Error::Exit { text: format!("the server doesn't have a resource type {name:?}{group}"), code: 1 }
+    }
+
+    /// Reports a manifest whose namespace is not that of the command.
+    pub fn other_namespace(given: &str, expected: &str) -> Error {
+        error!(
+            "the namespace from the provided object {given:?} does not match the namespace {expected:?}. You must pass \
+             '--namespace={given}' to perform this operation."
+        )
     }
 
     /// Combines the errors of several objects. Returns `Ok` if there are none.

@@ -1,5 +1,6 @@
 //! Reads fields of objects as Go does: a missing field has the zero value of its type.
 
+use labkit_api::GroupVersionKind;
 use serde_json::Value;
 
 /// Accessors for use after indexing: `pod["spec"]["containers"].items()`.
@@ -54,8 +55,22 @@ impl Json for Value {
 }
 
 /// Returns the group, version and kind of an object.
-pub(crate) fn kind_of(object: &Value) -> labkit_api::GroupVersionKind {
-    labkit_api::GroupVersionKind::parse(object["apiVersion"].text(), object["kind"].text())
+pub(crate) fn kind_of(object: &Value) -> GroupVersionKind {
+    GroupVersionKind::parse(object["apiVersion"].text(), object["kind"].text())
+}
+
+/// Returns `Pod` or `Deployment.apps`.
+pub(crate) fn group_kind(gvk: &GroupVersionKind) -> String {
+    if gvk.group.is_empty() { gvk.kind.clone() } else { format!("{}.{}", gvk.kind, gvk.group) }
+}
+
+/// Returns the owner reference of an object's controller.
+pub(crate) fn controller_of(object: &Value) -> Option<&Value> {
+    object["metadata"]["ownerReferences"].items().iter().find(|owner| owner["controller"] == true)
+}
+
+pub(crate) fn is_controlled_by(object: &Value, owner: &Value) -> bool {
+    controller_of(object).is_some_and(|controller| controller["uid"] == owner["metadata"]["uid"])
 }
 
 /// Returns the Go type of a built-in object, as in upstream's messages: `*v1.Pod`.

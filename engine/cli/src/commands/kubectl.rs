@@ -10,7 +10,7 @@ use crate::terminal::variable;
 
 pub fn run(arguments: &[OsString]) -> ! {
     let arguments: Vec<String> = arguments.iter().map(|word| word.to_string_lossy().into_owned()).collect();
-    std::process::exit(labkit_kubectl::computer::run_with(&arguments, kubeconfig_of_lab))
+    std::process::exit(labkit_kubectl::computer::run(&arguments, kubeconfig_of_lab))
 }
 
 /// Like all messages of kubectl, the error is in English.

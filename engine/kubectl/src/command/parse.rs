@@ -18,7 +18,6 @@ pub(crate) struct Invocation {
     pub flags: Flags,
     pub operands: Vec<String>,
     pub dash: Option<usize>,
-    pub arguments: Vec<String>,
 }
 
 pub(crate) fn parse(arguments: &[String]) -> Result<Invocation> {
@@ -28,8 +27,7 @@ pub(crate) fn parse(arguments: &[String]) -> Result<Invocation> {
     };
     let (command, path, words) = find_command(words)?;
     let flags = Flags { command, given: BTreeMap::new() };
-    let mut invocation =
-        Invocation { path, flags, operands: Vec::new(), dash: None, arguments: arguments.to_vec() };
+    let mut invocation = Invocation { path, flags, operands: Vec::new(), dash: None };
     let mut words = words.into_iter();
     while let Some(word) = words.next() {
         if word == "--" {

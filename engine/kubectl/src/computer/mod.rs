@@ -31,12 +31,7 @@ use crate::host::{Connection, Endpoint, FileInfo, Host, Listener};
 pub type FindKubeconfig = fn() -> Result<String, String>;
 
 /// Runs kubectl in this process and returns its exit code. `arguments` does not include the name of the program.
-pub fn run(arguments: &[String]) -> i32 {
-    run_with(arguments, || Err("no server is configured. Set KUBECONFIG, or use --kubeconfig.".to_owned()))
-}
-
-/// Like [`run`], with a default kubeconfig.
-pub fn run_with(arguments: &[String], find_kubeconfig: FindKubeconfig) -> i32 {
+pub fn run(arguments: &[String], find_kubeconfig: FindKubeconfig) -> i32 {
     labkit_sim::run(Pace::Wall, 0, |world| {
         let computer = Computer { clock: world.clock().clone(), stdin: OnceLock::new(), find_kubeconfig };
         crate::run(Arc::new(computer), arguments)

@@ -15,13 +15,12 @@ use serde_json::{Value, json};
 pub(crate) use self::session::{Output, Session, upgrade};
 use crate::command::Flag;
 use crate::context::Kubectl;
-use crate::error::{Error, Result, error};
-use crate::json::{Json, kind_of};
+use crate::error::{Error, Result, TIMED_OUT, error};
+use crate::json::{Json, go_type};
 use crate::selection::Selection;
 use crate::server::resource;
 
 pub(crate) const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
-pub(crate) const TIMED_OUT: &str = "timed out waiting for the condition";
 
 pub(crate) const CONTAINER: Flag =
     Flag::string("container", "The container. The default is the Pod's first one.").letter('c');
@@ -56,10 +55,9 @@ pub(crate) async fn only_object(kubectl: &Kubectl, selection: Selection) -> Resu
 /// Returns the Pods of a workload or a Service, and waits until there is one. `failure` starts the error message for
 /// other objects.
 pub(crate) async fn pods_of(kubectl: &Kubectl, object: &Value, failure: &str) -> Result<Vec<Value>> {
-    let kind = kind_of(object);
-    let go_type = format!("*{}.{}", kind.version, kind.kind);
+    let go_type = go_type(object);
     let selector = &object["spec"]["selector"];
-    let selector = match kind.kind.as_str() {
+    let selector = match object["kind"].text() {
         "Pod" => return Ok(vec![object.clone()]),
         "Service" if selector.entries().is_empty() => {
             Err(format!("invalid service '{}': Service is defined without a selector", object.name()))

@@ -4,13 +4,12 @@ use jiff::Timestamp;
 use labkit_api::duration::human_duration;
 use serde_json::Value;
 
-use crate::context::Kubectl;
 use crate::json::Json;
 
 /// Returns the time since a timestamp, such as `5m3s`.
-pub(crate) fn age(kubectl: &Kubectl, time: &Value) -> String {
+pub(crate) fn age(now: Timestamp, time: &Value) -> String {
     let Ok(time) = time.text().parse::<Timestamp>() else { return "<unknown>".to_owned() };
-    let age = kubectl.host.now().duration_since(time);
+    let age = now.duration_since(time);
     if age.as_secs() < -1 {
         "<invalid>".to_owned()
     } else {

@@ -23,7 +23,7 @@ pub(crate) use self::template::{complete_path, split_format};
 pub(crate) use self::yaml::yaml;
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
-use crate::json::{Json, kind_of};
+use crate::json::{Json, group_kind, kind_of};
 
 /// The formats of a [`Printer`] in upstream's error message.
 const FORMATS: &str = "go-template go-template-file json jsonpath jsonpath-as-json jsonpath-file kyaml name template \
@@ -100,9 +100,7 @@ impl<'a> Printer<'a> {
     /// Returns the text that [`Printer::print`] prints.
     pub fn format(&self, object: &Value, operation: &str) -> Result<String> {
         let names = |suffix: &str| {
-            let objects =
-                if is_list(object) { object["items"].items() } else { std::slice::from_ref(object) };
-            objects.iter().map(|object| format!("{}{suffix}\n", qualified_name(object))).collect()
+            objects_in(object).iter().map(|object| format!("{}{suffix}\n", qualified_name(object))).collect()
         };
         Ok(match &self.format {
             Format::Message if !operation.is_empty() => {
@@ -137,6 +135,11 @@ pub(crate) fn is_list(object: &Value) -> bool {
     object["items"].is_array()
 }
 
+/// Returns the items of a list, or else the object itself.
+pub(crate) fn objects_in(value: &Value) -> &[Value] {
+    if is_list(value) { value["items"].items() } else { std::slice::from_ref(value) }
+}
+
 /// Returns the `List` in which kubectl prints several objects.
 pub(crate) fn list_of(items: Vec<Value>) -> Value {
     let mut list = serde_json::json!({"apiVersion": "v1", "items": [], "kind": "List", "metadata": {"resourceVersion": ""}});
@@ -156,10 +159,8 @@ pub(crate) fn remove_managed_fields(object: &mut Value) {
 
 /// Returns `pod/web` or `deployment.apps/web`.
 pub(crate) fn qualified_name(object: &Value) -> String {
-    let gvk = kind_of(object);
-    let dot = if gvk.group.is_empty() { "" } else { "." };
     let name = if object.name().is_empty() { "<unknown>" } else { object.name() };
-    format!("{}{dot}{}/{name}", gvk.kind.to_lowercase(), gvk.group)
+    format!("{}/{name}", group_kind(&kind_of(object)).to_lowercase())
 }
 
 /// Returns the text after an operation, with its leading space.

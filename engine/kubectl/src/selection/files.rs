@@ -223,10 +223,7 @@ async fn item(
     let is_checked =
         kubectl.has_explicit_namespace() && !selection.all_namespaces && !item.namespace.is_empty();
     if is_checked && item.namespace != default_namespace {
-        return Err(error!(
-            "the namespace from the provided object {own:?} does not match the namespace {default_namespace:?}. You \
-             must pass '--namespace={own}' to perform this operation."
-        ));
+        return Err(Error::other_namespace(&own, default_namespace));
     }
     match &mut object["metadata"] {
         metadata if item.namespace.is_empty() => _ = metadata.remove("namespace"),

@@ -13,12 +13,11 @@ mod objects;
 mod operands;
 
 pub(crate) use self::objects::{Item, Objects};
-pub(crate) use self::operands::has_names;
 use crate::context::Kubectl;
 use crate::error::{Result, error};
 
 /// The error for a command line that selects nothing.
-pub(crate) const NOTHING_SELECTED: &str = "You must provide one or more resources by argument or filename.\n\
+const NOTHING_SELECTED: &str = "You must provide one or more resources by argument or filename.\n\
     Example resource specifications include:\n   '-f rsrc.yaml'\n   '--filename=rsrc.json'\n   \
     '<resource> <name>'\n   '<resource>'";
 const LOCAL_NEEDS_FILES: &str = "you must specify resources by --filename when --local is set.\n\

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::Selection;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
+use crate::json::{Json, group_kind};
 use crate::server::Request;
 
 /// A selected object. Counterpart: `resource.Info`.
@@ -67,6 +67,11 @@ impl Item {
     /// Returns the kind, such as `Deployment`.
     pub fn kind(&self) -> &str {
         &self.resource.gvk.kind
+    }
+
+    /// Returns `Pod` or `Deployment.apps`.
+    pub fn group_kind(&self) -> String {
+        group_kind(&self.resource.gvk)
     }
 
     /// Returns the resource as Go prints it: `apps/v1, Resource=deployments`.
@@ -134,16 +139,33 @@ impl<'a> Objects<'a> {
         }
     }
 
-    /// Runs an action for each object, continues after errors, and returns all errors together.
-    pub async fn for_each<F: Future<Output = Result>>(mut self, mut action: impl FnMut(Item) -> F) -> Result {
-        let mut errors = Vec::new();
+    /// Runs an action for each object, continues after errors, and returns all errors together. Returns whether there
+    /// were any objects.
+    pub async fn visit<F: Future<Output = Result>>(
+        mut self,
+        mut action: impl FnMut(Item) -> F,
+    ) -> Result<bool> {
+        let (mut errors, mut has_any) = (Vec::new(), false);
         while let Some(item) = self.next().await {
+            has_any = true;
             match item {
                 Ok(item) => errors.extend(action(item).await.err()),
                 Err(error) => errors.push(error),
             }
         }
-        Error::all(errors)
+        Error::all(errors).map(|()| has_any)
+    }
+
+    pub async fn for_each<F: Future<Output = Result>>(self, action: impl FnMut(Item) -> F) -> Result {
+        self.visit(action).await.map(drop)
+    }
+
+    pub async fn for_at_least_one<F: Future<Output = Result>>(
+        self,
+        verb: &str,
+        action: impl FnMut(Item) -> F,
+    ) -> Result {
+        if self.visit(action).await? { Ok(()) } else { Err(error!("no objects passed to {verb}")) }
     }
 
     /// Returns the objects that were found, and the errors for the others.

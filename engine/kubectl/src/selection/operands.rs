@@ -8,7 +8,7 @@ use crate::context::Kubectl;
 use crate::error::{Result, distinct, error};
 
 /// Whether operands contain the name of an object, and not only types.
-pub(crate) fn has_names(operands: &[String]) -> bool {
+fn has_names(operands: &[String]) -> bool {
     operands.len() > 1 || operands.iter().any(|operand| operand.contains('/'))
 }
 

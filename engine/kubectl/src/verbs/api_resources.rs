@@ -30,17 +30,10 @@ pub(super) static COMMAND: Command = Command {
 
 const HEADER: [&str; 7] = ["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND", "VERBS", "CATEGORIES"];
 
-pub(super) fn expect_no_arguments(kubectl: &Kubectl) -> Result {
-    match kubectl.operands.as_slice() {
-        [] => Ok(()),
-        operands => Err(kubectl.usage_error(format!("unexpected arguments: [{}]", operands.join(" ")))),
-    }
-}
-
 async fn api_resources(kubectl: &Kubectl) -> Result {
     let flags = &kubectl.flags;
     let (output, order) = (flags.string("output"), flags.string("sort-by"));
-    expect_no_arguments(kubectl)?;
+    kubectl.expect_no_operands("unexpected arguments")?;
     let printer = match output {
         "" | "name" | "wide" => None,
         "json" | "kyaml" | "yaml" => Some(Printer::new(kubectl)?.typed()),

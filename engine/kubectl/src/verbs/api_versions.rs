@@ -12,7 +12,7 @@ pub(super) static COMMAND: Command = Command {
 };
 
 async fn api_versions(kubectl: &Kubectl) -> Result {
-    super::api_resources::expect_no_arguments(kubectl)?;
+    kubectl.expect_no_operands("unexpected arguments")?;
     let discovery = kubectl.discovery().await;
     let discovery =
         discovery.map_err(|cause| error!("couldn't get available api versions from server: {cause}"))?;

@@ -14,6 +14,7 @@ use crate::json::Json;
 use crate::output::{Columns, Printer};
 
 const RESOURCE_VERBS: &str = "get list watch create update patch delete deletecollection use bind impersonate * approve sign escalate attest";
+pub(super) const RULES_HEADER: &str = "Resources\tNon-Resource URLs\tResource Names\tVerbs\n";
 const PATH_VERBS: &str = "get put post head options delete patch *";
 
 pub(super) static COMMAND: Command = Command {
@@ -151,43 +152,42 @@ async fn list(kubectl: &Kubectl) -> Result {
     if status["incomplete"] == true {
         kubectl.warn(format!("the list may be incomplete: {}", status["evaluationError"].text())).await;
     }
-    let header =
-        if flags.bool("no-headers") { "" } else { "Resources\tNon-Resource URLs\tResource Names\tVerbs\n" };
-    kubectl.print(Columns::table().align(&format!("{header}{}", rows(status)))).await;
+    let header = if flags.bool("no-headers") { "" } else { RULES_HEADER };
+    let rows = rule_rows(&[status["resourceRules"].items(), status["nonResourceRules"].items()].concat());
+    kubectl.print(Columns::table().align(&format!("{header}{}", rows.concat()))).await;
     Ok(())
 }
 
-/// Returns one row for each resource and name, and for each path and verb. Rows are sorted by their verbs first.
-fn rows(status: &Value) -> String {
-    let texts = |list: &'_ Value| list.items().iter().map(|item| item.text().to_owned()).collect::<Vec<_>>();
-    let mut verbs: BTreeMap<[String; 3], Vec<String>> = BTreeMap::new();
-    for rule in status["resourceRules"].items() {
-        let names = Some(texts(&rule["resourceNames"]))
-            .filter(|names| !names.is_empty())
-            .unwrap_or(vec![String::new()]);
+/// Returns one line for each resource and name with all its verbs, and one for each URL and verb.
+pub(super) fn rule_rows(rules: &[Value]) -> Vec<String> {
+    let texts = |list| Json::items(list).iter().map(Json::text);
+    let mut verbs_of: BTreeMap<(&str, &str, &str), Vec<&str>> = BTreeMap::new();
+    // Verbs, group, resource, name and URL.
+    let mut rows: Vec<(String, &str, &str, &str, &str)> = Vec::new();
+    for rule in rules {
+        let names: Vec<&str> = texts(&rule["resourceNames"]).collect();
         for group in texts(&rule["apiGroups"]) {
             for resource in texts(&rule["resources"]) {
-                for name in &names {
-                    let key = [group.clone(), resource.clone(), name.clone()];
-                    verbs.entry(key).or_default().extend(texts(&rule["verbs"]));
+                for name in if names.is_empty() { [""].as_slice() } else { names.as_slice() } {
+                    verbs_of.entry((group, resource, name)).or_default().extend(texts(&rule["verbs"]));
                 }
             }
         }
-    }
-    let mut rows = Vec::new();
-    for ([group, resource, name], verbs) in verbs {
-        let verbs = distinct(verbs).join(" ");
-        let (plural, subresource) = resource.split_at(resource.find('/').unwrap_or(resource.len()));
-        let dot = if group.is_empty() { "" } else { "." };
-        let row = format!("{plural}{dot}{group}{subresource}\t[]\t[{name}]\t[{verbs}]\n");
-        rows.push((format!("{verbs}]{group}]{resource}]{name}]]"), row));
-    }
-    for rule in status["nonResourceRules"].items() {
-        for path in texts(&rule["nonResourceURLs"]) {
-            let row = |verb| (format!("{verb}]]]]{path}]"), format!("\t[{path}]\t[]\t[{verb}]\n"));
-            rows.extend(texts(&rule["verbs"]).into_iter().map(row));
+        for url in texts(&rule["nonResourceURLs"]) {
+            rows.extend(texts(&rule["verbs"]).map(|verb| (verb.to_owned(), "", "", "", url)));
         }
     }
-    rows.sort();
-    rows.into_iter().map(|(_, row)| row).collect()
+    for ((group, resource, name), verbs) in verbs_of {
+        rows.push((distinct(verbs).join(" "), group, resource, name, ""));
+    }
+    // kubectl sorts the rules by their text in Go, in which a bracket ends each field.
+    rows.sort_by_cached_key(|(verbs, group, resource, name, url)| {
+        format!("{verbs}]{group}]{resource}]{name}]{url}]")
+    });
+    let lines = rows.into_iter().map(|(verbs, group, resource, name, url)| {
+        let (resource, subresource) = resource.split_at(resource.find('/').unwrap_or(resource.len()));
+        let dot = if group.is_empty() { "" } else { "." };
+        format!("{resource}{dot}{group}{subresource}\t[{url}]\t[{name}]\t[{verbs}]\n")
+    });
+    lines.collect()
 }

@@ -47,13 +47,7 @@ async fn autoscale(kubectl: &Kubectl) -> Result {
     kubectl.require_flags(&["max"])?;
     let (spec, printer) = (spec(&kubectl.flags)?, Printer::new(kubectl)?.typed());
     let objects = Selection::from_flags(kubectl, &kubectl.operands).resolve(kubectl).await?;
-    let mut is_empty = true;
-    let create = |item| {
-        is_empty = false;
-        autoscale_item(kubectl, &printer, spec.clone(), item)
-    };
-    objects.for_each(create).await?;
-    if is_empty { Err(error!("no objects passed to autoscale")) } else { Ok(()) }
+    objects.for_at_least_one("autoscale", |item| autoscale_item(kubectl, &printer, spec.clone(), item)).await
 }
 
 async fn autoscale_item(kubectl: &Kubectl, printer: &Printer<'_>, mut spec: Value, item: Item) -> Result {

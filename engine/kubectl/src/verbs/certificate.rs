@@ -66,9 +66,7 @@ async fn decide(kubectl: &Kubectl, decision: Decision) -> Result {
 
 async fn decide_one(kubectl: &Kubectl, printer: &Printer<'_>, decision: &Decision, item: Item) -> Result {
     if item.resource.plural != TYPE {
-        let gvk = &item.resource.gvk;
-        let kind = format!("{}.{}", gvk.kind, gvk.group);
-        let kind = kind.trim_end_matches('.');
+        let kind = item.group_kind();
         return Err(error!(
             "can only handle CertificateSigningRequest.certificates.k8s.io objects, got {kind}"
         ));

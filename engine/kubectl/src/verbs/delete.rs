@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::command::shared::{ALL, ALL_NAMESPACES, DRY_RUN, FIELD_SELECTOR, FILES, SELECTOR};
 use crate::command::{Command, Flag, Operands, parse_bool, run};
 use crate::context::{DryRun, Kubectl};
-use crate::error::{Error, Result, error};
+use crate::error::{Error, Result, TIMED_OUT, error};
 use crate::json::Json;
 use crate::output::dry_run_suffix;
 use crate::selection::{Item, Selection};
@@ -126,15 +126,10 @@ async fn check_flags(kubectl: &Kubectl, grace_period: i64) -> Result {
 async fn confirm(kubectl: &Kubectl, items: &[Item]) -> bool {
     kubectl.println(format!("You are about to delete the following {} resource(s):", items.len())).await;
     for item in items {
-        kubectl.println(format!("{}/{}", qualified_kind(item), item.name)).await;
+        kubectl.println(format!("{}/{}", item.group_kind().to_lowercase(), item.name)).await;
     }
     kubectl.print("Do you want to continue? (y/N): ").await;
     kubectl.host.stdin().read_line().await.is_some_and(|answer| answer.trim().eq_ignore_ascii_case("y"))
-}
-
-/// Returns `pod` or `deployment.apps`.
-fn qualified_kind(item: &Item) -> String {
-    format!("{}.{}", item.kind().to_lowercase(), item.resource.gvk.group).trim_end_matches('.').to_owned()
 }
 
 async fn wait_for_all(kubectl: &Kubectl, items: &[Item], uids: &[Option<String>]) -> Result {
@@ -142,10 +137,7 @@ async fn wait_for_all(kubectl: &Kubectl, items: &[Item], uids: &[Option<String>]
         let gone = wait_until_gone(kubectl, item, uid.as_deref().unwrap_or_default());
         match kubectl.within(kubectl.flags.duration("timeout"), gone).await {
             None => {
-                return Err(error!(
-                    "timed out waiting for the condition on {}/{}",
-                    item.resource.plural, item.name
-                ));
+                return Err(error!("{TIMED_OUT} on {}/{}", item.resource.plural, item.name));
             }
             // A user who may delete an object does not need permission to read it.
             Some(Err(error)) if error.is("Forbidden") || error.is("MethodNotAllowed") => break,
@@ -209,7 +201,7 @@ impl Deletion<'_> {
             DryRun::Client => Value::Null,
             _ => self.send(item).await.map_err(|error| error.when("deleting", &item.source))?,
         };
-        let (kind, Item { name, namespace, .. }) = (qualified_kind(item), item);
+        let (kind, Item { name, namespace, .. }) = (item.group_kind().to_lowercase(), item);
         let line = if self.kubectl.flags.string("output") == "name" {
             format!("{kind}/{name}")
         } else {

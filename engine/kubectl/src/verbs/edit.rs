@@ -12,7 +12,9 @@ use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
 use crate::json::{Json, kind_of};
 use crate::manifest::{decode_text, documents};
-use crate::output::{Printer, go_json, indented_json, is_list, qualified_name, remove_managed_fields, yaml};
+use crate::output::{
+    Printer, go_json, indented_json, objects_in, qualified_name, remove_managed_fields, yaml,
+};
 use crate::patches::{merge_diff, strategic_diff};
 use crate::selection::{Item, Selection};
 use crate::server::PatchType;
@@ -185,10 +187,7 @@ impl Session<'_> {
             (given, expected) if given == expected || expected.is_empty() => {}
             ("", expected) => object["metadata"]["namespace"] = expected.as_str().into(),
             (given, expected) => {
-                return Err(error!(
-                    "the namespace from the provided object {given:?} does not match the namespace {expected:?}. You \
-                     must pass '--namespace={given}' to perform this operation."
-                ));
+                return Err(Error::other_namespace(given, expected));
             }
         }
         Ok(item)
@@ -232,13 +231,10 @@ fn parse(text: &str) -> Result<Vec<Value>, String> {
     if let Some(cause) = failure {
         return Err(cause.trim_start_matches("error converting YAML to JSON: ").to_owned());
     }
-    let flatten = |document: Value| {
-        if is_list(&document) { document["items"].items().to_vec() } else { vec![document] }
-    };
     let check = |object: Value| match ["apiVersion", "kind"].iter().find(|field| object[field].is_null()) {
         _ if !object.is_object() => Err("invalid object to validate".to_owned()),
         Some(field) => Err(format!("{field} not set")),
         None => Ok(object),
     };
-    documents.into_iter().flat_map(flatten).map(check).collect()
+    documents.iter().flat_map(objects_in).cloned().map(check).collect()
 }

@@ -56,8 +56,7 @@ async fn expose(kubectl: &Kubectl) -> Result {
 
 async fn expose_item(kubectl: &Kubectl, printer: &Printer<'_>, item: Item) -> Result {
     if !TYPES.contains(&item.resource.plural.as_str()) {
-        let kind = format!("{}.{}", item.kind(), item.resource.gvk.group);
-        return Err(error!("cannot expose a {}", kind.trim_end_matches('.')));
+        return Err(error!("cannot expose a {}", item.group_kind()));
     }
     let mut service = with_overrides(kubectl, typed(&service(&kubectl.flags, &item.object)?)?)?;
     if kubectl.dry_run() == DryRun::Client {

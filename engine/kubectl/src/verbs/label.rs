@@ -19,7 +19,7 @@ use crate::selection::{Item, Selection};
 use crate::server::PatchType;
 
 /// The only annotation that can be changed without `--overwrite`.
-const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
+pub(super) const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
 
 const FLAGS: &[Flag] = &[
     Flag::bool("list", "Print the keys and values instead of changing them."),

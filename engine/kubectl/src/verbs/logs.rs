@@ -170,7 +170,7 @@ async fn pods(kubectl: &Kubectl) -> Result<Vec<Value>> {
         let selection = Selection::from_flags(kubectl, &["pods".to_owned()]);
         let items = selection.resolve(kubectl).await?.all().await?;
         if items.is_empty() {
-            kubectl.eprintln(format!("No resources found in {namespace} namespace.")).await;
+            kubectl.report_no_resources(true).await?;
         }
         return Ok(items.into_iter().map(|item| item.object).collect());
     };

@@ -17,7 +17,7 @@ mod cp;
 mod create;
 mod debug;
 mod delete;
-pub(crate) mod describe;
+mod describe;
 mod diff;
 mod drain;
 mod edit;
@@ -42,7 +42,6 @@ mod version;
 mod wait;
 
 pub(crate) const VERBS: &[&Command] = &[
-    // One line for each verb.
     &label::ANNOTATE,
     &api_resources::COMMAND,
     &api_versions::COMMAND,

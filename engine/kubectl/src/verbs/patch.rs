@@ -6,9 +6,10 @@ use labkit_api::patch::{merge_patch, strategic_merge_patch};
 use labkit_api::protobuf::is_known;
 use serde_json::Value;
 
+use crate::changes;
 use crate::command::shared::{DRY_RUN, FILES, LOCAL, OUTPUT, SUBRESOURCE, field_manager};
 use crate::command::{Command, Flag, Operands, run};
-use crate::context::{DryRun, Kubectl};
+use crate::context::Kubectl;
 use crate::error::{Result, error};
 use crate::json::kind_of;
 use crate::manifest::{decode_text, parse_json, parse_yaml};
@@ -40,15 +41,10 @@ kubectl patch pod web --type=json -p '[{"op": "remove", "path": "/metadata/label
 
 async fn patch(kubectl: &Kubectl) -> Result {
     let kind = check_flags(kubectl)?;
+    changes::check_flags(kubectl)?;
     let (text, printer) = (read_patch(kubectl)?, Printer::new(kubectl)?);
     let objects = Selection::from_flags(kubectl, &kubectl.operands).resolve(kubectl).await?;
-    let mut is_empty = true;
-    let patch_each = |item| {
-        is_empty = false;
-        patch_one(kubectl, &printer, item, kind, &text)
-    };
-    objects.for_each(patch_each).await?;
-    if is_empty { Err("no objects passed to patch".into()) } else { Ok(()) }
+    objects.for_at_least_one("patch", |item| patch_one(kubectl, &printer, item, kind, &text)).await
 }
 
 fn check_flags(kubectl: &Kubectl) -> Result<PatchType> {
@@ -58,9 +54,6 @@ fn check_flags(kubectl: &Kubectl) -> Result<PatchType> {
         (true, true) => "must specify --patch or --patch-file containing the contents of the patch",
         _ if flags.bool("local") && !kubectl.operands.is_empty() => {
             "cannot specify --local and server resources"
-        }
-        _ if flags.bool("local") && kubectl.dry_run() == DryRun::Server => {
-            "cannot specify --local and --dry-run=server - did you mean --dry-run=client?"
         }
         _ => match flags.string("type").to_lowercase().as_str() {
             "" | "strategic" => return Ok(PatchType::Strategic),
@@ -95,7 +88,7 @@ async fn patch_one(
     kind: PatchType,
     text: &str,
 ) -> Result {
-    let patched = if kubectl.flags.bool("local") || kubectl.dry_run() == DryRun::Client {
+    let patched = if changes::is_offline(kubectl) {
         patch_locally(item.object.clone(), kind, &parse_json(text)?)?
     } else {
         let request =

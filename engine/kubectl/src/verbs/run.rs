@@ -7,9 +7,9 @@ use super::{attach, logs};
 use crate::command::shared::{DRY_RUN, OUTPUT, field_manager};
 use crate::command::{Command, Flag, run};
 use crate::containers::new::{self, PULL_POLICIES, TTY_NEEDS_STDIN};
-use crate::containers::{self, STREAMS, TIMED_OUT, has_ended, phase, pod_running_timeout};
+use crate::containers::{self, STREAMS, has_ended, phase, pod_running_timeout};
 use crate::context::{DryRun, Kubectl};
-use crate::error::{Error, Result, error};
+use crate::error::{Error, Result, TIMED_OUT, error};
 use crate::generate::{
     OVERRIDES, SAVE_CONFIG, parse_labels, parse_number, typed, with_overrides, with_saved_config,
 };
@@ -87,9 +87,8 @@ fn check(kubectl: &Kubectl) -> Result {
     let flags = &kubectl.flags;
     let (image, restart, policy) =
         (flags.string("image"), flags.string("restart"), flags.string("image-pull-policy"));
-    if !flags.is_set("image") {
-        return Err(error!(r#"required flag(s) "image" not set"#));
-    } else if kubectl.operands.is_empty() || kubectl.dash == Some(0) {
+    kubectl.require_flags(&["image"])?;
+    if kubectl.operands.is_empty() || kubectl.dash == Some(0) {
         return Err(kubectl.usage_error("NAME is required for run"));
     } else if image.is_empty() {
         return Err(error!("--image is required"));

@@ -7,7 +7,6 @@ use labkit_api::duration::format_duration;
 use labkit_api::{FieldSelector, LabelSelector, Quantity};
 use serde_json::Value;
 
-use super::get::report_no_resources;
 use crate::command::shared::{ALL_NAMESPACES, FIELD_SELECTOR, SELECTOR};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
@@ -230,7 +229,7 @@ async fn explain_absence(kubectl: &Kubectl, pods: &[Value]) -> Result {
         }
     }
     if pods.is_empty() {
-        report_no_resources(kubectl, true).await
+        kubectl.report_no_resources(true).await
     } else {
         Err(error!("metrics not available yet"))
     }

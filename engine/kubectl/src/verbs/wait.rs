@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::command::shared::{ALL, ALL_NAMESPACES, FIELD_SELECTOR, FILES, OUTPUT, SELECTOR};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
-use crate::error::{Error, Result, error};
+use crate::error::{Error, Result, TIMED_OUT, error};
 use crate::json::Json;
 use crate::output::{Printer, complete_path};
 use crate::selection::{Item, Selection};
@@ -48,7 +48,6 @@ pub(super) static COMMAND: Command = Command {
     ..Command::DEFAULT
 };
 
-const TIMED_OUT: &str = "timed out waiting for the condition";
 const WEEK: Duration = Duration::from_secs(7 * 24 * 3600);
 /// How often `--for=create` looks for the objects.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);

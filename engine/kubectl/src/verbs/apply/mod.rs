@@ -118,9 +118,7 @@ fn check_flags(kubectl: &Kubectl) -> Result {
 /// Checks the command line of `apply` or `diff`, and reads its files.
 pub(super) async fn manifests(kubectl: &Kubectl) -> Result<Objects<'_>> {
     let flags = &kubectl.flags;
-    if !kubectl.operands.is_empty() {
-        return Err(kubectl.usage_error(format!("Unexpected args: [{}]", kubectl.operands.join(" "))));
-    }
+    kubectl.expect_no_operands("Unexpected args")?;
     if !flags.is_set("filename") {
         return Err("must specify one of -f and -k".into());
     }

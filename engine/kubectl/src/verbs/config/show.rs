@@ -62,9 +62,7 @@ pub(super) async fn contexts(kubectl: &Kubectl) -> Result {
 
 pub(super) async fn view(kubectl: &Kubectl) -> Result {
     let flags = &kubectl.flags;
-    if !kubectl.operands.is_empty() {
-        return Err(kubectl.usage_error(format!("unexpected arguments: [{}]", kubectl.operands.join(" "))));
-    }
+    kubectl.expect_no_operands("unexpected arguments")?;
     if !flags.bool("merge") && !flags.is_set("kubeconfig") {
         return Err(error!("if merge==false a precise file must be specified"));
     }

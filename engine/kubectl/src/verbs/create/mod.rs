@@ -58,9 +58,7 @@ pub(super) static COMMAND: Command = Command {
 const GENERATOR: Command = Command { usage: "NAME", flags: &[WRITE, OUTPUT], ..Command::DEFAULT };
 
 async fn create(kubectl: &Kubectl) -> Result {
-    if !kubectl.operands.is_empty() {
-        return Err(kubectl.usage_error(format!("Unexpected args: [{}]", kubectl.operands.join(" "))));
-    }
+    kubectl.expect_no_operands("Unexpected args")?;
     let printer = Printer::new(kubectl)?;
     let selection = Selection::from_flags(kubectl, &[]);
     if selection.files.is_empty() {
@@ -69,13 +67,11 @@ async fn create(kubectl: &Kubectl) -> Result {
     if !kubectl.flags.string("raw").is_empty() {
         return super::raw::send(kubectl, Method::POST).await;
     }
-    let mut is_empty = true;
-    let create = |item| {
-        is_empty = false;
-        create_item(kubectl, &printer, item)
-    };
-    selection.resolve(kubectl).await?.for_each(create).await?;
-    if is_empty { Err(error!("no objects passed to create")) } else { Ok(()) }
+    selection
+        .resolve(kubectl)
+        .await?
+        .for_at_least_one("create", |item| create_item(kubectl, &printer, item))
+        .await
 }
 
 async fn create_item(kubectl: &Kubectl, printer: &Printer<'_>, item: Item) -> Result {

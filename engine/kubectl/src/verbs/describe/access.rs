@@ -1,6 +1,5 @@
 //! ServiceAccounts, roles, their bindings, and CertificateSigningRequests.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use labkit_api::duration::human_duration;
@@ -9,8 +8,9 @@ use serde_json::Value;
 
 use super::config::decoded;
 use super::page::{ANNOTATIONS, CREATED, LABELS, NAME, Page};
-use crate::error::{Result, distinct, error};
+use crate::error::{Result, error};
 use crate::json::Json;
+use crate::verbs::auth::{RULES_HEADER, rule_rows};
 
 const BINDING: &str = "\
 Role:
@@ -44,39 +44,10 @@ pub(super) fn service_account(page: &mut Page, account: &Value) {
     page.column("Image pull secrets", secrets.map(|secret| secret["name"].text().to_owned()));
 }
 
-/// Shows one row for each resource and name with all its verbs, and one row for each URL and verb.
 pub(super) fn role(page: &mut Page, role: &Value) {
-    let texts = |list| Json::items(list).iter().map(Json::text);
-    let mut verbs_of: BTreeMap<(&str, &str, &str), Vec<&str>> = BTreeMap::new();
-    // Verbs, group, resource, name and URL.
-    let mut rows: Vec<(String, &str, &str, &str, &str)> = Vec::new();
-    for rule in role["rules"].items() {
-        let names: Vec<&str> = texts(&rule["resourceNames"]).collect();
-        for group in texts(&rule["apiGroups"]) {
-            for resource in texts(&rule["resources"]) {
-                for name in if names.is_empty() { [""].as_slice() } else { names.as_slice() } {
-                    verbs_of.entry((group, resource, name)).or_default().extend(texts(&rule["verbs"]));
-                }
-            }
-        }
-        for url in texts(&rule["nonResourceURLs"]) {
-            rows.extend(texts(&rule["verbs"]).map(|verb| (verb.to_owned(), "", "", "", url)));
-        }
-    }
-    for ((group, resource, name), verbs) in verbs_of {
-        rows.push((distinct(verbs).join(" "), group, resource, name, ""));
-    }
-    // kubectl sorts the rules by their text in Go, in which a bracket ends each field.
-    rows.sort_by_cached_key(|(verbs, group, resource, name, url)| {
-        format!("{verbs}]{group}]{resource}]{name}]{url}]")
-    });
-    page.put_all(role, &[NAME, LABELS, ANNOTATIONS, "PolicyRule:\n"]);
-    page.line("  Resources\tNon-Resource URLs\tResource Names\tVerbs\n  ---------\t-----------------\t--------------\t-----");
-    for (verbs, group, resource, name, url) in rows {
-        let (resource, subresource) = resource.split_at(resource.find('/').unwrap_or(resource.len()));
-        let dot = if group.is_empty() { "" } else { "." };
-        page.line(format!("  {resource}{dot}{group}{subresource}\t[{url}]\t[{name}]\t[{verbs}]"));
-    }
+    page.put_all(role, &[NAME, LABELS, ANNOTATIONS, "PolicyRule:\n  ", RULES_HEADER]);
+    page.line("  ---------\t-----------------\t--------------\t-----");
+    rule_rows(role["rules"].items()).iter().for_each(|row| page.line(format!("  {}", row.trim_end())));
 }
 
 pub(super) fn binding(page: &mut Page, binding: &Value) {

@@ -1,8 +1,9 @@
 //! Describes an object of any kind as a tree of its fields.
 
+use labkit_api::canonical::go_text;
 use serde_json::Value;
 
-use super::page::{Page, plain};
+use super::page::Page;
 use crate::json::Json;
 
 /// Fields of `metadata` that the tree omits.
@@ -38,20 +39,6 @@ pub(super) fn tree(page: &mut Page, map: &Value, indent: &str) {
                 page.line(format!("{inner}{}", go_text(child)))
             }
         }
-    }
-}
-
-/// Formats a value like Go's `%v`.
-fn go_text(value: &Value) -> String {
-    match value {
-        Value::Null => "<nil>".to_owned(),
-        Value::Array(items) => format!("[{}]", items.iter().map(go_text).collect::<Vec<_>>().join(" ")),
-        Value::Object(_) => {
-            let fields =
-                value.entries().into_iter().map(|(name, value)| format!("{name}:{}", go_text(value)));
-            format!("map[{}]", fields.collect::<Vec<_>>().join(" "))
-        }
-        _ => plain(value),
     }
 }
 

@@ -24,6 +24,7 @@ use serde_json::Value;
 
 use self::page::Page;
 use self::related::Related;
+use super::get::SUGGESTION;
 use crate::command::shared::{ALL_NAMESPACES, CHUNK_SIZE, FILES, SELECTOR};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
@@ -48,10 +49,7 @@ pub(super) static COMMAND: Command = Command {
 async fn describe(kubectl: &Kubectl) -> Result {
     let selection = Selection { all: true, ..Selection::from_flags(kubectl, &kubectl.operands) };
     if selection.operands.is_empty() && selection.files.is_empty() {
-        return Err(error!(
-            "You must specify the type of resource to describe. \
-             Use \"kubectl api-resources\" for a complete list of supported resources."
-        ));
+        return Err(error!("You must specify the type of resource to describe. {SUGGESTION}"));
     }
     let (items, mut errors) = selection.resolve(kubectl).await?.partial().await;
     let is_single = items.len() == 1 && errors.is_empty();
@@ -64,12 +62,7 @@ async fn describe(kubectl: &Kubectl) -> Result {
         return describe_matching(related, resource, prefix, error.clone()).await;
     }
     if items.is_empty() && errors.is_empty() {
-        let place = if flags.bool("all-namespaces") {
-            String::new()
-        } else {
-            format!(" in {} namespace.", kubectl.namespace()?)
-        };
-        kubectl.eprintln(format!("No resources found{place}")).await;
+        kubectl.report_no_resources(true).await?;
     }
     let mut separator = "";
     for item in items {

@@ -13,23 +13,22 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use labkit_api::LabelSelector;
 use labkit_api::cron_schedule::load_time_zone;
-use labkit_api::duration::human_duration;
+use labkit_api::patch::LAST_APPLIED;
 use serde_json::Value;
 
 use crate::host::Host;
-use crate::json::Json;
-use crate::output::Columns;
+use crate::json::{Json, controller_of};
+use crate::output::{Columns, age, escape_terminal};
 
 pub(super) const NAME: &str = "Name:\t{metadata.name}\n";
 pub(super) const NAMESPACE: &str = "Namespace:\t{metadata.namespace}\n";
 pub(super) const CREATED: &str = "CreationTimestamp:\t{metadata.creationTimestamp:time}\n";
 pub(super) const LABELS: &str = "Labels:\t{metadata.labels:labels|<none>}\n";
 pub(super) const ANNOTATIONS: &str = "Annotations:\t{metadata.annotations:annotations|<none>}\n";
-pub(super) const CONTROLLER: &str = "Controlled By:\t{metadata.ownerReferences:controller?}\n";
+pub(super) const CONTROLLER: &str = "Controlled By:\t{:controller?}\n";
 
 /// Annotations that are longer are printed below their keys, and their lines are shortened.
 const ANNOTATION_BYTES_MAX: usize = 140;
-const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 /// Go's zero time.
 const NEVER: &str = "Mon, 01 Jan 0001 00:00:00 +0000";
 
@@ -143,12 +142,12 @@ impl Page {
         match format {
             "" => plain(value),
             "Bool" => if value == true { "True" } else { "False" }.to_owned(),
-            "age" => self.age(value),
+            "age" => age(self.now, value),
             "annotations" => annotations(value),
             "comma" => items().join(","),
             "comma_space" => items().join(", "),
             "controller" => {
-                controller(value).map(|owner| self.render(owner, "{kind}/{name}")).unwrap_or_default()
+                controller_of(value).map(|owner| self.render(owner, "{kind}/{name}")).unwrap_or_default()
             }
             "date" => self.time(value, "%Y-%m-%d %H:%M:%S %z %Z"),
             "labels" => pairs().join("\n\t"),
@@ -166,14 +165,6 @@ impl Page {
             .map_or_else(|| NEVER.to_owned(), |time| time.to_zoned(zone).strftime(pattern).to_string())
     }
 
-    fn age(&self, value: &Value) -> String {
-        match timestamp(value).map(|time| self.now.duration_since(time)) {
-            None => "<unknown>".to_owned(),
-            Some(age) if age.as_secs() < -1 => "<invalid>".to_owned(),
-            Some(age) => human_duration(age.try_into().unwrap_or_default()),
-        }
-    }
-
     /// Returns the aligned text.
     pub fn finish(self) -> String {
         Columns::new(0, 2).align(&self.unaligned())
@@ -181,7 +172,7 @@ impl Page {
 
     /// Returns the text with its tabs. Characters that could control a terminal are escaped.
     pub fn unaligned(self) -> String {
-        self.text.replace('\x1b', "^[").replace('\r', "\\r")
+        escape_terminal(&self.text)
     }
 }
 
@@ -200,11 +191,6 @@ pub(super) fn plain(value: &Value) -> String {
 /// Formats a label selector as in the query of a request. The server has validated it.
 pub(super) fn selector(value: &Value) -> String {
     LabelSelector::from_value(value).map_or_else(|_| "<error>".to_owned(), |selector| selector.to_string())
-}
-
-/// Returns the owner reference of an object's controller.
-pub(super) fn controller(owners: &Value) -> Option<&Value> {
-    owners.items().iter().find(|owner| owner["controller"] == true)
 }
 
 /// Returns the items of a list, sorted by a field.

@@ -6,6 +6,7 @@ use serde_json::Value;
 use super::page::{ANNOTATIONS, CONTROLLER, LABELS, NAME, NAMESPACE, Page, sorted_by};
 use super::related::Related;
 use super::{containers, events, volumes};
+use crate::containers::has_ended;
 use crate::json::Json;
 
 const IDENTITY: &str = "\
@@ -59,8 +60,7 @@ fn summary(page: &mut Page, pod: &Value) {
         pod,
         &[NAME, NAMESPACE, IDENTITY, node, "Start Time:\t{status.startTime:time?}\n", LABELS, ANNOTATIONS],
     );
-    let has_ended = matches!(pod["status"]["phase"].text(), "Failed" | "Succeeded");
-    let is_terminating = !pod["metadata"]["deletionTimestamp"].is_null() && !has_ended;
+    let is_terminating = !pod["metadata"]["deletionTimestamp"].is_null() && !has_ended(pod);
     page.put_all(pod, &[if is_terminating { TERMINATING } else { "Status:\t{status.phase}\n" }, STATUS]);
     if pod["status"]["podIPs"].items().is_empty() {
         page.line("IPs:\t<none>");

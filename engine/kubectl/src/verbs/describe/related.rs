@@ -2,10 +2,9 @@
 
 use serde_json::Value;
 
-use super::page::controller;
 use crate::context::Kubectl;
 use crate::error::Result;
-use crate::json::Json;
+use crate::json::{Json, is_controlled_by};
 use crate::server::resource;
 
 #[derive(Clone, Copy)]
@@ -28,10 +27,7 @@ impl Related<'_> {
     /// Lists the objects that match a label selector and have `owner` as their controller.
     pub async fn controlled(self, path: String, selector: &str, owner: &Value) -> Result<Vec<Value>> {
         let mut objects = self.list(path, ("labelSelector", selector)).await?;
-        objects.retain(|object| {
-            controller(&object["metadata"]["ownerReferences"])
-                .is_some_and(|own| own["uid"] == owner["metadata"]["uid"])
-        });
+        objects.retain(|object| is_controlled_by(object, owner));
         Ok(objects)
     }
 

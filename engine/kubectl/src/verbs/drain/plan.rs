@@ -6,9 +6,10 @@ use jiff::Timestamp;
 use labkit_api::LabelSelector;
 use serde_json::Value;
 
+use crate::containers::has_ended;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
+use crate::json::{Json, controller_of};
 use crate::server::resource;
 
 #[derive(Default)]
@@ -71,11 +72,10 @@ async fn verdict(kubectl: &Kubectl, pod: &Value) -> Verdict {
     if is_overdue(kubectl, pod) || !pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_null() {
         return Verdict::Keep { warning: None };
     }
-    if ["Succeeded", "Failed"].contains(&pod["status"]["phase"].text()) {
+    if has_ended(pod) {
         return Verdict::Evict { warning: None };
     }
-    let controller =
-        pod["metadata"]["ownerReferences"].items().iter().find(|owner| owner["controller"] == true);
+    let controller = controller_of(pod);
     if let Some(owner) =
         controller.filter(|owner| owner["kind"] == "DaemonSet" && owner["apiVersion"] == "apps/v1")
     {

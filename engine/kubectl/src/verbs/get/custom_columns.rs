@@ -6,8 +6,7 @@ use serde_json::Value;
 
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
-use crate::output::{Columns, complete_path, escape_terminal, is_list, split_format};
+use crate::output::{Columns, complete_path, escape_terminal, objects_in, split_format};
 
 pub(super) struct CustomColumns<'a> {
     kubectl: &'a Kubectl,
@@ -48,9 +47,8 @@ impl<'a> CustomColumns<'a> {
     /// Prints an object or a list.
     pub async fn print(&mut self, object: &Value) -> Result {
         let mut text = std::mem::take(&mut self.header);
-        let objects = if is_list(object) { object["items"].items() } else { std::slice::from_ref(object) };
         let result = self.paths.as_ref().map_err(String::clone).and_then(|paths| {
-            objects.iter().try_for_each(|object| line(paths, object).map(|line| text += &line))
+            objects_in(object).iter().try_for_each(|object| line(paths, object).map(|line| text += &line))
         });
         self.kubectl.print(self.columns.align(&text)).await;
         Ok(result?)

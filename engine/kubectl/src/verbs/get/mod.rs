@@ -7,8 +7,6 @@ mod sort;
 mod table;
 mod watch;
 
-use futures::StreamExt;
-use http::Method;
 use labkit_api::Scope;
 use serde_json::Value;
 
@@ -70,7 +68,7 @@ pub(super) const SUGGESTION: &str =
 async fn get(kubectl: &Kubectl) -> Result {
     let flags = &kubectl.flags;
     if !flags.string("raw").is_empty() {
-        return raw(kubectl).await;
+        return super::raw::get(kubectl).await;
     }
     kubectl.namespace()?;
     let (output, is_watch) = (flags.string("output"), flags.bool("watch") || flags.bool("watch-only"));
@@ -115,32 +113,6 @@ async fn get(kubectl: &Kubectl) -> Result {
     Error::all(errors)
 }
 
-async fn raw(kubectl: &Kubectl) -> Result {
-    let (flags, uri) = (&kubectl.flags, kubectl.flags.string("raw"));
-    if !kubectl.operands.is_empty() {
-        return Err(error!("arguments may not be passed when --raw is specified"));
-    }
-    if flags.bool("watch") || flags.bool("watch-only") || !flags.string("selector").is_empty() {
-        return Err(error!(
-            "--raw may not be specified with other flags that filter the server request or alter the output"
-        ));
-    }
-    if !flags.string("output").is_empty() {
-        return Err(error!("--raw and --output are mutually exclusive"));
-    }
-    let path = match uri.split_once("://") {
-        _ if uri.starts_with('/') => uri,
-        // The server is always that of the kubeconfig.
-        Some((_, rest)) => rest.find('/').map_or("/", |at| &rest[at..]),
-        None => return Err(error!("--raw must be a valid URL path: parse {uri:?}: invalid URI for request")),
-    };
-    let mut chunks = kubectl.raw(Method::GET, path).stream().await?;
-    while let Some(chunk) = chunks.next().await {
-        kubectl.print(chunk).await;
-    }
-    Ok(())
-}
-
 /// Prints one table for each run of items of the same type.
 async fn print_tables(kubectl: &Kubectl, mut items: Vec<Item>, has_errors: bool) -> Result {
     let flags = &kubectl.flags;
@@ -157,18 +129,9 @@ async fn print_tables(kubectl: &Kubectl, mut items: Vec<Item>, has_errors: bool)
     }
     if tables.is_empty() && !has_errors && !flags.bool("ignore-not-found") {
         let is_namespaced = items.iter().all(|item| item.resource.scope == Scope::Namespaced);
-        return report_no_resources(kubectl, is_namespaced).await;
+        return kubectl.report_no_resources(is_namespaced).await;
     }
     kubectl.print(tables.join(if flags.bool("no-headers") { "" } else { "\n" })).await;
-    Ok(())
-}
-
-pub(super) async fn report_no_resources(kubectl: &Kubectl, is_namespaced: bool) -> Result {
-    if is_namespaced && !kubectl.flags.bool("all-namespaces") {
-        kubectl.eprintln(format!("No resources found in {} namespace.", kubectl.namespace()?)).await;
-    } else {
-        kubectl.eprintln("No resources found").await;
-    }
     Ok(())
 }
 

@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use super::sort::sort;
 use crate::context::Kubectl;
 use crate::error::Result;
-use crate::json::Json;
-use crate::output::{Columns, age, escape_terminal, is_list};
+use crate::json::{Json, group_kind};
+use crate::output::{Columns, age, escape_terminal, objects_in};
 use crate::selection::Item;
 
 /// Moves the responses for one type into one table, and applies `--sort-by`.
@@ -35,11 +35,9 @@ pub(super) fn into_table(kubectl: &Kubectl, response: Value) -> Value {
     if response["kind"] == "Table" && response["apiVersion"].text().starts_with("meta.k8s.io/") {
         return response;
     }
-    let row = |object: &Value| json!({"cells": [object.name(), age(kubectl, &object["metadata"]["creationTimestamp"])], "object": object});
-    let objects =
-        if is_list(&response) { response["items"].items() } else { std::slice::from_ref(&response) };
+    let row = |object: &Value| json!({"cells": [object.name(), age(kubectl.host.now(), &object["metadata"]["creationTimestamp"])], "object": object});
     let columns = json!([{"name": "Name", "type": "string", "format": "name"}, {"name": "Age"}]);
-    json!({"columnDefinitions": columns, "rows": objects.iter().map(row).collect::<Value>()})
+    json!({"columnDefinitions": columns, "rows": objects_in(&response).iter().map(row).collect::<Value>()})
 }
 
 /// Prints the pages or the watch events of one type under one header.
@@ -57,12 +55,15 @@ pub(super) struct TablePrinter<'a> {
 
 impl<'a> TablePrinter<'a> {
     pub fn new(kubectl: &'a Kubectl, resource: &Resource, has_namespace: bool, has_kind: bool) -> Self {
-        let kind = format!("{}.{}", resource.gvk.kind.to_lowercase(), resource.gvk.group);
         let has_kind = has_kind || kubectl.flags.bool("show-kind");
         TablePrinter {
             columns: Columns::table(),
             kubectl,
-            kind: if has_kind { format!("{}/", kind.trim_end_matches('.')) } else { String::new() },
+            kind: if has_kind {
+                format!("{}/", group_kind(&resource.gvk).to_lowercase())
+            } else {
+                String::new()
+            },
             has_namespace,
             label_columns: kubectl.flags.strings("label-columns"),
             definitions: Vec::new(),

@@ -8,7 +8,7 @@ use super::table::{TablePrinter, into_table, merge};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
 use crate::json::Json;
-use crate::output::{go_json, is_list};
+use crate::output::{go_json, objects_in};
 use crate::selection::{Item, Selection};
 use crate::server::{Request, WatchEvent};
 
@@ -100,10 +100,7 @@ impl Output<'_> {
             kubectl.print(printer.columns.align(&lines)).await;
             return Ok(());
         }
-        let objects = pages.into_iter().flat_map(|Item { object: page, .. }| {
-            if is_list(&page) { page["items"].items().to_vec() } else { vec![page] }
-        });
-        let objects: Vec<Value> = objects.collect();
+        let objects: Vec<Value> = pages.iter().flat_map(|page| objects_in(&page.object)).cloned().collect();
         if let Output::Objects(ObjectPrinter::Columns(columns)) = self
             && !objects.is_empty()
         {

@@ -12,8 +12,7 @@ use crate::generate::typed;
 use crate::output::{Columns, Printer};
 use crate::selection::Item;
 use crate::verbs::describe::pod_template;
-
-const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
+use crate::verbs::label::CHANGE_CAUSE;
 
 pub(super) static COMMAND: Command = Command {
     name: "history",

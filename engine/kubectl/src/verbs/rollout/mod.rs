@@ -44,18 +44,13 @@ enum Workload {
 
 impl Workload {
     fn of(item: &Item) -> Option<Workload> {
-        match group_kind(item).as_str() {
+        match item.group_kind().as_str() {
             "DaemonSet.apps" => Some(Workload::DaemonSet),
             "Deployment.apps" => Some(Workload::Deployment),
             "StatefulSet.apps" => Some(Workload::StatefulSet),
             _ => None,
         }
     }
-}
-
-/// Returns `Pod` or `Deployment.apps`.
-fn group_kind(item: &Item) -> String {
-    format!("{}.{}", item.kind(), item.resource.gvk.group).trim_end_matches('.').to_owned()
 }
 
 async fn select(kubectl: &Kubectl) -> Result<Objects<'_>> {
@@ -72,18 +67,6 @@ async fn select(kubectl: &Kubectl) -> Result<Objects<'_>> {
 }
 
 /// Runs an action for each selected object, and says so if there is none.
-async fn for_each<F: Future<Output = Result>>(
-    kubectl: &Kubectl,
-    mut action: impl FnMut(Item) -> F,
-) -> Result {
-    let mut is_empty = true;
-    let counted = |item| {
-        is_empty = false;
-        action(item)
-    };
-    select(kubectl).await?.for_each(counted).await?;
-    if is_empty {
-        kubectl.eprintln(format!("No resources found in {} namespace.", kubectl.namespace()?)).await;
-    }
-    Ok(())
+async fn for_each<F: Future<Output = Result>>(kubectl: &Kubectl, action: impl FnMut(Item) -> F) -> Result {
+    if select(kubectl).await?.visit(action).await? { Ok(()) } else { kubectl.report_no_resources(true).await }
 }

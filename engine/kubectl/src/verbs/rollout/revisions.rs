@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use labkit_api::LabelSelector;
 use serde_json::Value;
 
-use super::{Workload, group_kind};
+use super::Workload;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
+use crate::json::{Json, is_controlled_by};
 use crate::selection::Item;
 use crate::server::{PatchType, resource};
 use crate::verbs::patch::patch_locally;
@@ -42,11 +42,9 @@ impl History {
             }
             _ => error!("unable to find history controlled by {} {}: {error}", item.kind(), item.name),
         })?;
-        let is_current =
-            |owner: &Value| owner["controller"] == true && owner["uid"] == current["metadata"]["uid"];
         let mut revisions = BTreeMap::new();
         for record in records {
-            if record["metadata"]["ownerReferences"].items().iter().any(is_current) {
+            if is_controlled_by(&record, &current) {
                 let (number, object) = match workload {
                     Workload::Deployment => (deployment_revision(&record), record.clone()),
                     _ => {
@@ -68,7 +66,7 @@ pub(super) fn deployment_revision(object: &Value) -> i64 {
 
 /// Returns kubectl's error for a kind without revisions. `tool` and `subject` are its words for the subcommand.
 pub(super) fn no_revisions(item: &Item, tool: &str, subject: &str) -> Error {
-    let (kind, gvk) = (group_kind(item), &item.resource.gvk);
+    let (kind, gvk) = (item.group_kind(), &item.resource.gvk);
     if ["CronJob.batch", "Job.batch", "Pod", "ReplicaSet.apps", "ReplicationController"]
         .contains(&kind.as_str())
     {

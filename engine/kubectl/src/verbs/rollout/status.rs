@@ -3,11 +3,11 @@
 use serde_json::Value;
 
 use super::revisions::deployment_revision;
-use super::{SUBCOMMAND, Workload, for_each, group_kind};
+use super::{SUBCOMMAND, Workload, for_each};
 use crate::command::shared::{FILES, SELECTOR};
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
-use crate::error::{Result, error};
+use crate::error::{Result, TIMED_OUT, error};
 use crate::json::Json;
 use crate::selection::Item;
 
@@ -39,14 +39,14 @@ use Progress::{Done, Waiting};
 async fn status(kubectl: &Kubectl) -> Result {
     let follow_one = |item| async move {
         let result = kubectl.within(kubectl.flags.duration("timeout"), follow(kubectl, item)).await;
-        result.unwrap_or_else(|| Err("timed out waiting for the condition".into()))
+        result.unwrap_or_else(|| Err(TIMED_OUT.into()))
     };
     for_each(kubectl, follow_one).await
 }
 
 async fn follow(kubectl: &Kubectl, item: Item) -> Result {
     let Some(workload) = Workload::of(&item) else {
-        return Err(error!("no status viewer has been implemented for {}", group_kind(&item)));
+        return Err(error!("no status viewer has been implemented for {}", item.group_kind()));
     };
     let mut observer = kubectl.observe(&item.resource, &item.namespace, &item.name);
     loop {
