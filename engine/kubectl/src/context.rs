@@ -7,12 +7,11 @@ use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
-use futures::future::BoxFuture;
 use labkit_shell::StreamError;
 use tokio::sync::{OnceCell, watch};
 
 use crate::command::parse::{Invocation, parse};
-use crate::command::{Flags, help, parse_bool, respond_to_shell};
+use crate::command::{Command, Flags, help, parse_bool, respond_to_shell};
 use crate::error::{Error, Result, error};
 use crate::host::{Connection, Host};
 use crate::kubeconfig::Settings;
@@ -20,8 +19,8 @@ use crate::server::Discovery;
 
 /// The exit code of a process that SIGPIPE has ended.
 const BROKEN_PIPE: i32 = 141;
-/// Maximum size of the standard input of a command that reads all of it.
-const STDIN_BYTES_MAX: usize = 64 << 20;
+/// Maximum size of a download, or of the standard input of a command that reads all of it.
+pub(crate) const INPUT_BYTES_MAX: usize = 64 << 20;
 
 /// One run of a command.
 pub(crate) struct Kubectl {
@@ -49,21 +48,19 @@ pub(crate) enum DryRun {
     Server,
 }
 
-/// Runs kubectl and returns its exit code. `arguments` does not include the name of the program.
-pub fn run(host: Arc<dyn Host>, arguments: &[String]) -> BoxFuture<'_, i32> {
-    Box::pin(async move {
-        let result = match arguments.first().map(String::as_str) {
-            Some("__complete" | "__completeNoDesc") => respond_to_shell(&host, arguments).await,
-            _ => match parse(arguments) {
-                Ok(invocation) => Kubectl::new(host.clone(), invocation).run().await,
-                Err(error) => Err(error),
-            },
-        };
-        let Err(error) = result else { return 0 };
-        // There is no other place to report the error.
-        let _ = host.stderr().write(error.report()).await;
-        error.exit_code()
-    })
+/// Runs a command line with the verbs of `root`, and returns its exit code.
+pub(crate) async fn run(root: &'static Command, host: Arc<dyn Host>, arguments: &[String]) -> i32 {
+    let result = match arguments.first().map(String::as_str) {
+        Some("__complete" | "__completeNoDesc") => respond_to_shell(root, &host, arguments).await,
+        _ => match parse(root, arguments) {
+            Ok(invocation) => Kubectl::new(host.clone(), invocation).run().await,
+            Err(error) => Err(error),
+        },
+    };
+    let Err(error) = result else { return 0 };
+    // There is no other place to report the error.
+    let _ = host.stderr().write(error.report()).await;
+    error.exit_code()
 }
 
 impl Kubectl {
@@ -249,8 +246,8 @@ impl Kubectl {
 
     /// Reads the standard input to its end.
     pub async fn read_stdin(&self) -> Result<Vec<u8>> {
-        let read = self.host.stdin().read_to_end(STDIN_BYTES_MAX).await;
-        read.map_err(|_| error!("the standard input exceeds the limit of {} MiB", STDIN_BYTES_MAX >> 20))
+        let read = self.host.stdin().read_to_end(INPUT_BYTES_MAX).await;
+        read.map_err(|_| error!("the standard input exceeds the limit of {} MiB", INPUT_BYTES_MAX >> 20))
     }
 
     /// Runs a watch. Ctrl-C ends it with the exit code 1 and without a message.

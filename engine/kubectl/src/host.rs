@@ -4,6 +4,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use jiff::Timestamp;
@@ -75,6 +76,11 @@ pub trait Host: Send + Sync {
         Err("this machine cannot listen on ports".to_owned())
     }
 
+    /// Requests a URL without credentials, and follows redirects.
+    fn download<'a>(&'a self, _url: &'a str) -> BoxFuture<'a, Result<http::Response<Bytes>, String>> {
+        Box::pin(async { Err("this machine cannot download files".to_owned()) })
+    }
+
     /// Prepares requests to a server without contacting it. Fails if a certificate or key is invalid.
     fn connect(&self, endpoint: &Endpoint) -> Result<Arc<dyn Connection>, String>;
 }
@@ -97,11 +103,25 @@ pub struct Endpoint {
     /// The name that the server's certificate must have, if it is not `host`.
     pub server_name: Option<String>,
     pub skips_verification: bool,
-    /// The certificates of the trusted authorities. Empty if the kubeconfig has none.
+    /// The certificates of the trusted authorities. If there are none, the host uses its own.
     pub authority_pem: Vec<u8>,
     /// The client's certificate. Empty if the kubeconfig has none.
     pub certificate_pem: Vec<u8>,
     pub key_pem: Vec<u8>,
+}
+
+impl Endpoint {
+    /// Returns the server of a URL, without any certificates.
+    pub(crate) fn of(uri: &http::Uri) -> Endpoint {
+        let is_tls = uri.scheme_str() == Some("https");
+        let host = uri.host().unwrap_or_default().trim_matches(['[', ']']).to_owned();
+        Endpoint {
+            is_tls,
+            host,
+            port: uri.port_u16().unwrap_or(if is_tls { 443 } else { 80 }),
+            ..Endpoint::default()
+        }
+    }
 }
 
 /// The properties of a file or directory.

@@ -36,6 +36,20 @@ mod server;
 mod tests;
 mod verbs;
 
-pub use command::{Candidate, complete};
-pub use context::run;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+
+pub use command::Candidate;
 pub use host::{Connection, Endpoint, FileInfo, Host, Listener};
+
+/// Runs kubectl and returns its exit code. `arguments` does not include the name of the program.
+pub fn run(host: Arc<dyn Host>, arguments: &[String]) -> BoxFuture<'_, i32> {
+    Box::pin(context::run(&verbs::ROOT, host, arguments))
+}
+
+/// Completes the last word of a command line, which can be empty. `words` does not include the name of the program.
+/// The result is empty where a file name fits, and after any error.
+pub fn complete(host: Arc<dyn Host>, words: &[String]) -> BoxFuture<'_, Vec<Candidate>> {
+    Box::pin(async move { command::candidates(&verbs::ROOT, host, words).await.unwrap_or_default() })
+}

@@ -12,7 +12,8 @@ use jiff::Timestamp;
 use labkit_client::{Request, Response};
 use labkit_shell::{Sink, Stdin};
 
-use crate::command::{Command, ROOT};
+use crate::command::Command;
+use crate::verbs::ROOT;
 use crate::{Connection, Endpoint, FileInfo, Host};
 
 const KUBECONFIG: &str = "{current-context: a, clusters: [{name: a, cluster: {server: 'https://a:1'}}], \
@@ -129,10 +130,10 @@ fn the_server_comes_from_the_kubeconfig_or_the_pod_or_is_localhost() {
 fn features_of_the_real_kubectl_are_refused_by_name() {
     check("kustomize .", 1, "does not support the command \"kubectl kustomize\"");
     check("certificate approve -k app", 1, "does not support the flag --kustomize");
-    check("config set-cluster a --proxy-url=x", 1, "does not support the flag --proxy-url");
+    check("config set-credentials a --exec-command=x", 1, "does not support the flag --exec-command");
     check("auth whoami --user cloud", 1, "does not support the field exec of a kubeconfig");
     check("config view -o kyaml", 1, "does not support the output format kyaml");
-    check("certificate deny -f https://example.com/a.yaml", 1, "does not support URLs");
+    check("certificate deny -f https://example.com/a.yaml", 1, "this machine cannot download files");
 }
 
 #[test]

@@ -3,10 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::BoxFuture;
-
-use super::Operands;
 use super::parse::parse;
+use super::{Command, Operands};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, distinct};
 use crate::host::Host;
@@ -24,15 +22,9 @@ pub struct Candidate {
     pub description: &'static str,
 }
 
-/// Completes the last word of a command line, which can be empty. `words` does not include the name of the program.
-/// The result is empty where a file name fits, and after any error.
-pub fn complete(host: Arc<dyn Host>, words: &[String]) -> BoxFuture<'_, Vec<Candidate>> {
-    Box::pin(async move { candidates(host, words).await.unwrap_or_default() })
-}
-
 /// Answers `kubectl __complete WORD...` in cobra's protocol, so that the real kubectl's completion scripts work too.
-pub(crate) async fn respond(host: &Arc<dyn Host>, arguments: &[String]) -> Result {
-    let found = candidates(host.clone(), &arguments[1..]).await;
+pub(crate) async fn respond(root: &'static Command, host: &Arc<dyn Host>, arguments: &[String]) -> Result {
+    let found = candidates(root, host.clone(), &arguments[1..]).await;
     let line = |candidate: &Candidate| match candidate.description {
         description if !description.is_empty() && arguments[0] == "__complete" => {
             format!("{}\t{description}\n", candidate.word)
@@ -45,17 +37,21 @@ pub(crate) async fn respond(host: &Arc<dyn Host>, arguments: &[String]) -> Resul
 }
 
 /// Returns `None` where the shell is to complete file names.
-async fn candidates(host: Arc<dyn Host>, words: &[String]) -> Option<Vec<Candidate>> {
+pub(crate) async fn candidates(
+    root: &'static Command,
+    host: Arc<dyn Host>,
+    words: &[String],
+) -> Option<Vec<Candidate>> {
     let (partial, before) = words.split_last()?;
     // The flag whose value is being written, and the text before that value in the same word.
-    let (invocation, flag, prefix) = match (parse(before), partial.split_once('=')) {
+    let (invocation, flag, prefix) = match (parse(root, before), partial.split_once('=')) {
         (Ok(invocation), Some((flag, _))) if flag.starts_with('-') => {
             (invocation, Some(flag), flag.len() + 1)
         }
         (Ok(invocation), _) => (invocation, None, 0),
         (Err(_), _) => {
             let (flag, before) = before.split_last()?;
-            (parse(before).ok()?, Some(flag.as_str()), 0)
+            (parse(root, before).ok()?, Some(flag.as_str()), 0)
         }
     };
     let (kubectl, partial) = (Kubectl::new(host, invocation), &partial[prefix..]);

@@ -1,7 +1,7 @@
 //! The help texts, which are generated from the table of commands.
 
 use super::flags::Kind;
-use super::{Command, Flag, ROOT, shared};
+use super::{Command, Flag, PROGRAM, shared};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, distinct};
 use crate::output::Columns;
@@ -9,13 +9,13 @@ use crate::output::Columns;
 /// Handles `--help`, and a command that only groups its subcommands.
 pub(crate) async fn show(kubectl: &Kubectl) -> Result {
     let (command, path) = (kubectl.flags.command, kubectl.path.as_str());
-    if path == ROOT.name && !kubectl.operands.is_empty() {
+    if path == PROGRAM && !kubectl.operands.is_empty() {
         kubectl
             .print(
                 section("Every command has these flags", &flag_lines(shared::GLOBAL.iter()))[1..].to_owned(),
             )
             .await;
-    } else if path == ROOT.name || kubectl.flags.bool("help") {
+    } else if path == PROGRAM || kubectl.flags.bool("help") {
         kubectl.print(text(command, path)).await;
     } else if kubectl.operands.is_empty() {
         return Err(Error::Exit { text: text(command, path), code: 1 });
@@ -26,7 +26,7 @@ pub(crate) async fn show(kubectl: &Kubectl) -> Result {
 }
 
 /// Returns the help of a command.
-pub(crate) fn text(command: &Command, path: &str) -> String {
+fn text(command: &Command, path: &str) -> String {
     let mut usage = Vec::new();
     usage.extend(command.run.map(|_| format!("{path} {}", command.usage).trim_end().to_owned() + " [flags]"));
     usage.extend(command.subcommands.first().map(|_| format!("{path} COMMAND")));

@@ -36,8 +36,8 @@ pub(crate) mod shared;
 
 use futures::future::BoxFuture;
 
-pub(crate) use self::completion::respond as respond_to_shell;
-pub use self::completion::{Candidate, complete};
+pub use self::completion::Candidate;
+pub(crate) use self::completion::{candidates, respond as respond_to_shell};
 pub(crate) use self::flags::{Flag, Flags, parse_bool};
 use crate::context::Kubectl;
 use crate::error::Result;
@@ -128,11 +128,5 @@ impl Command {
     }
 }
 
-/// The command `kubectl`.
-pub(crate) static ROOT: Command = Command {
-    name: "kubectl",
-    summary: "labkit's built-in kubectl controls a Kubernetes cluster",
-    subcommands: crate::verbs::VERBS,
-    refused_subcommands: &["alpha", "kuberc", "kustomize", "plugin", "proxy"],
-    ..Command::DEFAULT
-};
+/// The name of the command at the root of the table.
+pub(crate) const PROGRAM: &str = "kubectl";

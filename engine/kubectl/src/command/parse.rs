@@ -6,7 +6,7 @@ use std::num::IntErrorKind;
 use labkit_api::duration::parse_duration;
 
 use super::flags::{Kind, parse_int};
-use super::{Command, Flag, Flags, ROOT, Run, parse_bool};
+use super::{Command, Flag, Flags, PROGRAM, Run, parse_bool};
 use crate::error::{Error, Result, error};
 
 /// Words that are not similar to the verb that people mean by them.
@@ -20,12 +20,12 @@ pub(crate) struct Invocation {
     pub dash: Option<usize>,
 }
 
-pub(crate) fn parse(arguments: &[String]) -> Result<Invocation> {
+pub(crate) fn parse(root: &'static Command, arguments: &[String]) -> Result<Invocation> {
     let words = match arguments.split_first() {
         Some((first, rest)) if first == "help" => [rest, &["--help".to_owned()]].concat(),
         _ => arguments.to_vec(),
     };
-    let (command, path, words) = find_command(words)?;
+    let (command, path, words) = find_command(root, words)?;
     let flags = Flags { command, given: BTreeMap::new() };
     let mut invocation = Invocation { path, flags, operands: Vec::new(), dash: None };
     let mut words = words.into_iter();
@@ -45,8 +45,11 @@ pub(crate) fn parse(arguments: &[String]) -> Result<Invocation> {
 }
 
 /// Returns the command, its path, and the remaining words.
-fn find_command(mut words: Vec<String>) -> Result<(&'static Command, String, Vec<String>)> {
-    let (mut command, mut path) = (&ROOT, ROOT.name.to_owned());
+fn find_command(
+    root: &'static Command,
+    mut words: Vec<String>,
+) -> Result<(&'static Command, String, Vec<String>)> {
+    let (mut command, mut path) = (root, PROGRAM.to_owned());
     while let Some(index) = first_operand(command, &words) {
         let word = words[index].as_str();
         match command.subcommand(word) {
@@ -54,7 +57,7 @@ fn find_command(mut words: Vec<String>) -> Result<(&'static Command, String, Vec
             None if command.refused_subcommands.contains(&word) => {
                 return Err(Error::unsupported(format!("the command \"{path} {word}\"")));
             }
-            None if path == ROOT.name && word != "options" => return Err(unknown_verb(word)),
+            None if path == PROGRAM && word != "options" => return Err(unknown_verb(root, word)),
             None => break,
         }
         words.remove(index);
@@ -77,14 +80,14 @@ fn first_operand(command: &Command, words: &[String]) -> Option<usize> {
     }
 }
 
-fn unknown_verb(word: &str) -> Error {
+fn unknown_verb(root: &Command, word: &str) -> Error {
     let typed = word.to_lowercase();
     let is_similar = |name: &&str| {
         strsim::levenshtein(&typed, name) <= 2
             || name.starts_with(&typed)
             || SYNONYMS.contains(&(&typed, name))
     };
-    let similar = ROOT.subcommands.iter().map(|verb| verb.name).filter(is_similar);
+    let similar = root.subcommands.iter().map(|verb| verb.name).filter(is_similar);
     let lines: String = similar.map(|name| format!("\t{name}\n")).collect();
     let question = if lines.is_empty() { "" } else { "\n\nDid you mean this?\n" };
     error!("unknown command {word:?} for \"kubectl\"{question}{lines}")

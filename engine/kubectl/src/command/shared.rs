@@ -3,7 +3,8 @@
 use super::Flag;
 
 pub(crate) const FILES: &[Flag] = &[
-    Flag::slice("filename", "A file or directory with manifests, or - for the standard input.").letter('f'),
+    Flag::slice("filename", "A file, directory or URL with manifests, or - for the standard input.")
+        .letter('f'),
     Flag::bool("recursive", "Also read the subdirectories of a directory.").letter('R'),
     Flag::refused("kustomize").letter('k'),
 ];

@@ -64,7 +64,7 @@ impl Pool {
         })
     }
 
-    async fn open(&self) -> Result<Sender, String> {
+    pub async fn open(&self) -> Result<Sender, String> {
         let address = &self.address;
         let stream = TcpStream::connect(address).await.map_err(|error| match error.raw_os_error() {
             Some(_) => format!("dial tcp {address}: connect: {}", os_message(&error)),
@@ -117,7 +117,7 @@ trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
 
-fn message(error: &hyper::Error) -> String {
+pub(super) fn message(error: &hyper::Error) -> String {
     let cause = std::error::Error::source(error).and_then(|cause| cause.downcast_ref::<io::Error>());
     cause.map_or("EOF".to_owned(), super::tls::message)
 }

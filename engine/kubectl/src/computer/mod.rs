@@ -1,11 +1,12 @@
 //! The [`Host`] for a real computer: the files, the terminal and the sockets of this process.
 //!
 //! - `connection`: HTTP and WebSocket. `tls`: certificates. `terminal`: the standard streams and the editor.
-//!   `listener`: ports for `port-forward`.
+//!   `listener`: ports for `port-forward`. `download`: URLs in `--filename`.
 //!
 //! Invariant: `~/.kube/config` is read only if a flag or a variable names it, and is never changed.
 
 mod connection;
+mod download;
 mod listener;
 mod terminal;
 mod tls;
@@ -154,6 +155,10 @@ impl Host for Computer {
 
     fn listen(&self, address: IpAddr, port: u16) -> Result<Listener, String> {
         listener::listen((address, port).into())
+    }
+
+    fn download<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<http::Response<bytes::Bytes>, String>> {
+        Box::pin(download::get(url, &self.clock))
     }
 
     fn connect(&self, endpoint: &Endpoint) -> Result<Arc<dyn Connection>, String> {

@@ -1,5 +1,5 @@
-//! TLS with the certificates of a kubeconfig, and with Go's error messages. The authorities of the operating system are
-//! not used.
+//! TLS with the certificates of a kubeconfig, and with Go's error messages. Without an authority in the
+//! kubeconfig, those of the operating system are trusted.
 
 use std::io;
 use std::sync::Arc;
@@ -11,13 +11,24 @@ use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signat
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
-use rustls::{ClientConfig, DigitallySignedStruct, Error, InconsistentKeys, SignatureScheme};
+use rustls::{
+    CertificateError, ClientConfig, DigitallySignedStruct, Error, InconsistentKeys, RootCertStore,
+    SignatureScheme,
+};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use crate::error::os_message;
 use crate::host::Endpoint;
+
+/// The files in which Linux distributions and macOS keep their authorities.
+const BUNDLES: [&str; 4] = [
+    "/etc/ssl/certs/ca-certificates.crt",
+    "/etc/pki/tls/certs/ca-bundle.crt",
+    "/etc/ssl/ca-bundle.pem",
+    "/etc/ssl/cert.pem",
+];
 
 pub(super) struct Tls {
     connector: TlsConnector,
@@ -28,18 +39,25 @@ impl Tls {
     pub fn new(endpoint: &Endpoint, clock: &Clock) -> Result<Tls, String> {
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let name = endpoint.server_name.clone().unwrap_or_else(|| endpoint.host.clone());
-        let authorities = match String::from_utf8_lossy(&endpoint.authority_pem) {
-            pem if pem.is_empty() => Vec::new(),
-            pem => Certificate::parse_all(&pem)
-                .map_err(|_| "unable to load root certificates: unable to parse bytes as PEM block")?,
-        };
-        let authorities = (!endpoint.skips_verification).then_some(authorities);
-        let verifier =
-            Verifier { name: name.clone(), authorities, clock: clock.clone(), provider: provider.clone() };
         let builder =
             ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
-        let builder = builder.expect("ring has the default versions").dangerous();
-        let builder = builder.with_custom_certificate_verifier(Arc::new(verifier));
+        let builder = builder.expect("ring has the default versions");
+        let builder = if endpoint.authority_pem.is_empty() && !endpoint.skips_verification {
+            builder.with_root_certificates(system_authorities())
+        } else {
+            let pem = String::from_utf8_lossy(&endpoint.authority_pem);
+            let authorities =
+                (!endpoint.skips_verification).then(|| Certificate::parse_all(&pem)).transpose();
+            let authorities = authorities
+                .map_err(|_| "unable to load root certificates: unable to parse bytes as PEM block")?;
+            let verifier = Verifier {
+                name: name.clone(),
+                authorities,
+                clock: clock.clone(),
+                provider: provider.clone(),
+            };
+            builder.dangerous().with_custom_certificate_verifier(Arc::new(verifier))
+        };
         let config = if endpoint.certificate_pem.is_empty() {
             builder.with_no_client_auth()
         } else {
@@ -53,6 +71,14 @@ impl Tls {
     pub async fn connect(&self, stream: TcpStream) -> Result<TlsStream<TcpStream>, String> {
         self.connector.connect(self.name.clone(), stream).await.map_err(|error| message(&error))
     }
+}
+
+fn system_authorities() -> RootCertStore {
+    let paths = std::env::var("SSL_CERT_FILE").into_iter().chain(BUNDLES.map(str::to_owned));
+    let bundle = paths.flat_map(CertificateDer::pem_file_iter).next();
+    let mut authorities = RootCertStore::empty();
+    authorities.add_parsable_certificates(bundle.into_iter().flatten().flatten());
+    authorities
 }
 
 fn identity(endpoint: &Endpoint, provider: &CryptoProvider) -> Result<CertifiedKey, &'static str> {
@@ -77,6 +103,10 @@ fn identity(endpoint: &Endpoint, provider: &CryptoProvider) -> Result<CertifiedK
 pub(super) fn message(error: &io::Error) -> String {
     match error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) {
         Some(Error::General(text)) => format!("tls: failed to verify certificate: {text}"),
+        Some(Error::InvalidCertificate(CertificateError::UnknownIssuer)) => {
+            "tls: failed to verify certificate: x509: certificate signed by unknown authority".to_owned()
+        }
+        Some(Error::InvalidCertificate(cause)) => format!("tls: failed to verify certificate: x509: {cause}"),
         Some(Error::InvalidMessage(_)) => "http: server gave HTTP response to HTTPS client".to_owned(),
         Some(other) => format!("remote error: tls: {other}"),
         None if error.kind() == io::ErrorKind::UnexpectedEof => "EOF".to_owned(),

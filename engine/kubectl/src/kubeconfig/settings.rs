@@ -156,19 +156,17 @@ impl<'a> Fields<'a> {
         if let Some(field) = UNSUPPORTED.iter().find(|field| !self.values[**field].is_null()) {
             return Err(Error::unsupported(format!("the field {field} of a kubeconfig")));
         }
-        let (is_tls, mut problems) = (uri.scheme_str() == Some("https"), Vec::new());
+        let mut problems = Vec::new();
         let mut pem = |field: &str, label: &str, owner: &str| {
             self.pem(field, label, owner).map_err(|problem| problems.push(problem)).unwrap_or_default()
         };
         let endpoint = Endpoint {
-            is_tls,
-            host: uri.host().unwrap_or_default().trim_matches(['[', ']']).to_owned(),
-            port: uri.port_u16().unwrap_or(if is_tls { 443 } else { 80 }),
             server_name: self.values["tls-server-name"].as_str().map(str::to_owned),
             skips_verification: self.values["insecure-skip-tls-verify"] == true,
             certificate_pem: pem("client-certificate", "client-cert", &self.user),
             key_pem: pem("client-key", "client-key", &self.user),
             authority_pem: pem("certificate-authority", "certificate-authority", &self.cluster),
+            ..Endpoint::of(uri)
         };
         if self.has("client-certificate") && !self.has("client-key") {
             let user = &self.user;
@@ -179,6 +177,11 @@ impl<'a> Fields<'a> {
         match problems.as_slice() {
             [] if endpoint.skips_verification && !endpoint.authority_pem.is_empty() => {
                 Err(error!("specifying a root certificates file with the insecure flag is not allowed"))
+            }
+            [] if self.has("client-certificate") && endpoint.certificate_pem.is_empty() => {
+                let text =
+                    "Unable to connect to the server: tls: failed to find any PEM data in certificate input";
+                Err(Error::Exit { text: text.to_owned(), code: 1 })
             }
             [] => Ok(endpoint),
             problems => Err(Error::Exit { text: bulleted("Error in configuration: ", problems), code: 1 }),

@@ -18,18 +18,19 @@ const EXTENSIONS: [&str; 3] = [".json", ".yaml", ".yml"];
 /// Limits the search in a directory that contains a link to itself.
 const DEPTH_MAX: usize = 32;
 
+pub(crate) fn is_url(path: &str) -> bool {
+    path.starts_with("http://") || path.starts_with("https://")
+}
+
 /// Replaces directories and patterns with their files.
 pub(super) fn expand(kubectl: &Kubectl, selection: &Selection) -> Result<Vec<String>> {
     let (mut paths, mut errors) = (Vec::new(), Vec::new());
     for path in &selection.files {
-        if path.starts_with("http://") || path.starts_with("https://") {
-            return Err(Error::unsupported("URLs in --filename"));
-        }
         match kubectl.host.metadata(path) {
             _ if path == "-" && paths.contains(path) => {
                 errors.push(error!("standard input cannot be used for multiple arguments"));
             }
-            _ if path == "-" => paths.push(path.clone()),
+            _ if path == "-" || is_url(path) => paths.push(path.clone()),
             Ok(info) if info.is_directory => {
                 walk(kubectl, path, if selection.recursive { DEPTH_MAX } else { 0 }, &mut paths)?;
             }
@@ -88,7 +89,7 @@ pub(super) async fn resolve<'a>(
     let text = &selection.selector;
     let selector = LabelSelector::parse(text)
         .map_err(|cause| error!("the provided selector {text:?} is not valid: {cause}"))?;
-    let (mut steps, mut resources) = (Vec::new(), Vec::new());
+    let mut steps = Vec::new();
     for path in &paths {
         let source = if path == "-" { "STDIN" } else { path };
         for object in read(kubectl, path, source).await {
@@ -97,8 +98,6 @@ pub(super) async fn resolve<'a>(
                 Ok(object) => item(kubectl, &selection, namespace, source, object).await,
                 Err(error) => Err(error),
             };
-            let resource = item.iter().map(|item| item.resource.clone()).find(|new| !resources.contains(new));
-            resources.extend(resource);
             steps.push(match item {
                 Ok(item) if selection.latest && !selection.local && !item.name.is_empty() => {
                     Step::Fetch(item)
@@ -107,8 +106,8 @@ pub(super) async fn resolve<'a>(
             });
         }
     }
-    let is_single = paths.len() == 1 && paths[0] != "-";
-    Ok(Objects { is_single, is_by_name: true, resources, kubectl, selection, steps: steps.into() })
+    let is_single = paths.len() == 1 && paths[0] != "-" && !is_url(&paths[0]);
+    Ok(Objects { is_single, is_by_name: true, kubectl, selection, steps: steps.into() })
 }
 
 fn labels(object: &Value) -> BTreeMap<String, String> {
@@ -118,7 +117,11 @@ fn labels(object: &Value) -> BTreeMap<String, String> {
 
 /// Returns the objects in a file, with the items of lists in place of the lists.
 async fn read(kubectl: &Kubectl, path: &str, source: &str) -> Vec<Result<Value>> {
-    let bytes = if path == "-" { kubectl.read_stdin().await } else { kubectl.read_file(path) };
+    let bytes = match path {
+        "-" => kubectl.read_stdin().await,
+        url if is_url(url) => download(kubectl, url).await,
+        _ => kubectl.read_file(path),
+    };
     let (values, syntax_error) = match bytes {
         Ok(bytes) => documents(&bytes),
         Err(error) => return vec![Err(error)],
@@ -137,6 +140,18 @@ async fn read(kubectl: &Kubectl, path: &str, source: &str) -> Vec<Result<Value>>
     }
     objects.extend(syntax_error.map(|cause| Err(error!("error parsing {source}: {cause}"))));
     objects
+}
+
+async fn download(kubectl: &Kubectl, url: &str) -> Result<Vec<u8>> {
+    let failed = |cause| Error::Connection { method: "Get".to_owned(), url: url.to_owned(), cause };
+    let response = kubectl.host.download(url).await.map_err(failed)?;
+    match response.status() {
+        http::StatusCode::OK => Ok(response.into_body().into()),
+        status => Err(error!(
+            "unable to read URL {url:?}, server reported {status}, status code={}",
+            status.as_u16()
+        )),
+    }
 }
 
 fn flatten(value: Value, objects: &mut Vec<Result<Value>>) {

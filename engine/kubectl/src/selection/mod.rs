@@ -12,6 +12,7 @@ mod files;
 mod objects;
 mod operands;
 
+pub(crate) use self::files::is_url;
 pub(crate) use self::objects::{Item, Objects};
 use crate::context::Kubectl;
 use crate::error::{Result, error};

@@ -113,8 +113,6 @@ pub(crate) struct Objects<'a> {
     pub is_single: bool,
     /// Whether the objects are named by operands or files, instead of listed.
     pub is_by_name: bool,
-    /// The selected types, each once.
-    pub resources: Vec<Resource>,
     pub(super) kubectl: &'a Kubectl,
     pub(super) selection: Selection,
     pub(super) steps: VecDeque<Step>,

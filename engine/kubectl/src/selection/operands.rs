@@ -42,7 +42,7 @@ pub(super) async fn resolve<'a>(
         return Err(error!("resource(s) were provided, but no name was specified"));
     }
     let is_single = is_by_name && steps.len() == 1;
-    Ok(Objects { is_single, is_by_name, resources, kubectl, selection, steps: steps.into() })
+    Ok(Objects { is_single, is_by_name, kubectl, selection, steps: steps.into() })
 }
 
 fn has_selector(selection: &Selection) -> bool {

@@ -12,6 +12,8 @@ mod response;
 mod watch;
 
 pub(crate) use self::discovery::{ApiResource, Discovery, resource};
-pub(crate) use self::request::{PatchType, Request, TABLE, user_agent};
+#[cfg(feature = "edge")]
+pub(crate) use self::request::user_agent;
+pub(crate) use self::request::{PatchType, Request, TABLE};
 pub(crate) use self::response::into_items;
-pub(crate) use self::watch::{Observer, Watch, WatchEvent};
+pub(crate) use self::watch::WatchEvent;

@@ -34,8 +34,9 @@ use crate::output::go_json;
 pub(crate) const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io,\
     application/json;as=Table;v=v1beta1;g=meta.k8s.io,application/json";
 const JSON: &str = "application/json";
-/// How often a request is repeated if the response has `Retry-After`.
+/// How often a request is repeated if the response has `Retry-After`, or if the connection breaks during a read.
 const RETRIES_MAX: usize = 10;
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 const ESCAPED_IN_QUERY: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 const ESCAPED_IN_URI: &AsciiSet = &CONTROLS.add(b' ').add(b'"').add(b'<').add(b'>').add(b'`').add(b'#');
 const ESCAPED_IN_PATH: &AsciiSet = &ESCAPED_IN_URI.add(b'?').add(b'%').add(b'{').add(b'}');
@@ -199,9 +200,15 @@ impl<'a> Request<'a> {
         Ok(self.pages(chunk_size).await?.into_iter().flat_map(response::into_items).collect())
     }
 
-    /// Returns the body of the response as it arrives.
+    /// Returns the body of the response as it arrives, until `--request-timeout` expires.
     pub async fn stream(self) -> Result<BoxStream<'static, Bytes>> {
-        Ok(response::chunks(self.send().await?.into_body()))
+        let (host, timeout) = (self.kubectl.host.clone(), self.kubectl.settings()?.timeout);
+        let chunks = response::chunks(self.send().await?.into_body());
+        Ok(if timeout.is_zero() {
+            chunks
+        } else {
+            chunks.take_until(async move { host.sleep(timeout).await }).boxed()
+        })
     }
 
     /// Adds `watch=true` and returns the events.
@@ -226,7 +233,16 @@ impl<'a> Request<'a> {
         Box::pin(async move {
             let (kubectl, mut retries) = (self.kubectl, 0);
             loop {
-                let response = self.exchange().await?;
+                let response = match self.exchange().await {
+                    Err(error)
+                        if self.method == Method::GET && is_cut_off(&error) && retries < RETRIES_MAX =>
+                    {
+                        kubectl.host.sleep(RETRY_DELAY).await;
+                        retries += 1;
+                        continue;
+                    }
+                    response => response?,
+                };
                 for warning in response::warnings(response.headers()) {
                     kubectl.warn(warning).await;
                 }
@@ -289,4 +305,9 @@ impl<'a> Request<'a> {
         }
         target
     }
+}
+
+/// Whether the server closed the connection without a response, as it does when it restarts.
+fn is_cut_off(error: &Error) -> bool {
+    matches!(error, Error::Connection { cause, .. } if cause.ends_with("EOF") || cause.contains("connection reset"))
 }

@@ -1,6 +1,6 @@
 //! The list of verbs, sorted by name.
 
-use crate::command::Command;
+use crate::command::{Command, PROGRAM};
 
 mod api_resources;
 mod api_versions;
@@ -41,7 +41,15 @@ mod top;
 mod version;
 mod wait;
 
-pub(crate) const VERBS: &[&Command] = &[
+pub(crate) static ROOT: Command = Command {
+    name: PROGRAM,
+    summary: "labkit's built-in kubectl controls a Kubernetes cluster",
+    subcommands: VERBS,
+    refused_subcommands: &["alpha", "kuberc", "kustomize", "plugin", "proxy"],
+    ..Command::DEFAULT
+};
+
+const VERBS: &[&Command] = &[
     &label::ANNOTATE,
     &api_resources::COMMAND,
     &api_versions::COMMAND,

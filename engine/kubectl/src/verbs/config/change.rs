@@ -110,6 +110,19 @@ pub(super) async fn set_credentials(kubectl: &Kubectl) -> Result {
     if flags.bool("embed-certs") && !flags.is_set("client-certificate") && !flags.is_set("client-key") {
         return Err(error!("you must specify a --client-certificate or --client-key to embed"));
     }
+    let has = |flag| !flags.string(flag).is_empty();
+    let outdated: &[&str] = match (has("token"), has("username") || has("password")) {
+        (true, true) => {
+            let methods = "--token, --username/--password";
+            return Err(error!(
+                "you cannot specify more than one authentication method at the same time: {methods}"
+            ));
+        }
+        (true, false) => &["username", "password"],
+        (false, true) => &["token"],
+        (false, false) => &[],
+    };
+    outdated.iter().for_each(|field| _ = kubeconfig.entry(Section::User, name).remove(field));
     copy_flags(kubectl, &mut kubeconfig, Section::User, name)?;
     save(kubectl, kubeconfig, format!("User {name:?} set.")).await
 }

@@ -52,11 +52,11 @@ pub(super) static COMMAND: Command = Command {
                     "The file with the certificate of the cluster's authority.",
                 ),
                 Flag::bool("insecure-skip-tls-verify", "Accept any certificate from the server."),
+                Flag::string("proxy-url", "The URL of a proxy. Only the real kubectl can use it."),
                 Flag::string("server", "The URL of the API server."),
                 Flag::string("tls-server-name", "The name that the server's certificate must have."),
                 EMBED,
             ]],
-            refused: &["proxy-url"],
             ..named("set-cluster", "Add or change a cluster", "clusters", run!(change::set_cluster))
         },
         &Command {
@@ -74,7 +74,9 @@ pub(super) static COMMAND: Command = Command {
             flags: &[&[
                 Flag::string("client-certificate", "The file with the user's certificate."),
                 Flag::string("client-key", "The file with the user's key."),
+                Flag::string("password", "The user's password. Only the real kubectl can use it."),
                 Flag::string("token", "The user's bearer token."),
+                Flag::string("username", "The name that belongs to the password."),
                 EMBED,
             ]],
             refused: &[

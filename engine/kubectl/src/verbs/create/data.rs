@@ -170,7 +170,14 @@ fn check_key_pair(kubectl: &Kubectl, certificate: &[u8], key: &[u8]) -> Result {
         _ => {
             let (certificate_pem, key_pem, host) =
                 (certificate.to_vec(), key.to_vec(), "localhost".to_owned());
-            let endpoint = Endpoint { is_tls: true, host, certificate_pem, key_pem, ..Endpoint::default() };
+            let endpoint = Endpoint {
+                is_tls: true,
+                skips_verification: true,
+                host,
+                certificate_pem,
+                key_pem,
+                ..Endpoint::default()
+            };
             return Ok(kubectl.host.connect(&endpoint).map(drop)?);
         }
     };

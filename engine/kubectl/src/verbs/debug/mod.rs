@@ -12,7 +12,7 @@ use crate::command::{Command, Flag, Operands, run};
 use crate::containers::new::{self, PULL_POLICIES, TTY_NEEDS_STDIN, is_image_name};
 use crate::containers::{self, STREAMS, all_containers};
 use crate::context::Kubectl;
-use crate::error::{Result, error};
+use crate::error::{Error, Result, error};
 use crate::generate::typed;
 use crate::json::{Json, kind_of};
 use crate::patches::strategic_diff;
@@ -100,8 +100,10 @@ async fn debug(kubectl: &Kubectl) -> Result {
         let kind = kind_of(&object);
         let (pod, name) = match kind.kind.as_str() {
             "Node" => debugger.start_on_node(object.name()).await?,
-            "Pod" if flags.string("copy-to").is_empty() => debugger.add_ephemeral_container(&object).await?,
-            "Pod" => debugger.copy(&object).await?,
+            "Pod" if flags.string("copy-to").is_empty() => {
+                debugger.add_ephemeral_container(&typed(&object)?).await?
+            }
+            "Pod" => debugger.copy(&typed(&object)?).await?,
             name => {
                 return Err(error!(
                     "\"{}/{}, Kind={name}\" not supported by debug",
@@ -231,10 +233,15 @@ impl Debugger<'_> {
 
     async fn add_ephemeral_container(&self, pod: &Value) -> Result<Started> {
         let name = self.new_name(pod).await;
+        // The patch would merge the new container into the old one, and the server would accept it.
+        if pod["spec"]["ephemeralContainers"].items().iter().any(|container| container["name"] == name) {
+            let cause = format!("Forbidden: existing ephemeral containers {name:?} may not be changed");
+            let text = format!("The Pod {:?} is invalid: spec.ephemeralContainers: {cause}\n\n", pod.name());
+            return Err(Error::Exit { text, code: 1 });
+        }
         let changed = self.configure(Style::Ephemeral, &mut pod.clone(), &name)?;
         self.warn_of_lost_privileges(&changed, &name).await;
-        let (path, patch) =
-            (containers::path_of(pod, "ephemeralcontainers"), strategic_diff(&typed(pod)?, &changed));
+        let (path, patch) = (containers::path_of(pod, "ephemeralcontainers"), strategic_diff(pod, &changed));
         Ok((self.kubectl.patch(path, PatchType::Strategic, &patch).json().await?, name))
     }
 
