@@ -1,4 +1,4 @@
-//! Turns the commands in the book into scripts: the page of each lab, and the tables of the page on kubectl.
+//! Turns the commands in the book into scripts: those of each page, and the tables of the reference page on kubectl.
 
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
@@ -7,72 +7,131 @@ use labkit_lab::shell_quoted;
 use regex::Regex;
 use serde_json::Value;
 
-/// Commands that need other servers, run in the background, or never end.
-const LEFT_OUT: [&str; 8] = [
-    "etcdctl ",
-    "labkit etcd",
-    "curl ",
-    "controller.sh",
-    "until ",
-    "kubectl proxy",
-    "port-forward",
-    "kustomize",
-];
-/// Commands that only the real kubectl supports.
-const REFUSED: [&str; 3] = [" -k ", "auth reconcile", "cluster-info dump"];
+/// Starts the comment that replaces a command of kubectl that cannot be compared.
+pub const LEFT_OUT: &str = "# left out: ";
+/// Commands that connect to other ports.
+const OTHER_CLIENTS: [&str; 3] = ["etcdctl ", "labkit etcd", "curl "];
 
-static WAITS: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"kubectl (-n \S+ )?(delete|wait|drain|rollout status|replace --force|debug \S+ -i)").unwrap()
+/// Patterns in commands and their replacements, most of which add a prefix.
+static REWRITES: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
+    [
+        (r"^labkit (kubectl .*)", "$1"),
+        (r"^curl .*(\$\(kubectl [^)]*\)).*", "echo $1"),
+        (r"^until (.*); do sleep 1; done", "$1"),
+        (r"^sh (controller.sh)", "sed 's/while true/for once in 1/' $1 >once.sh; sh once.sh"),
+        // A restart puts the client's time into the template, so the names of the new Pods would differ.
+        (r"(.*)rollout restart (.*)", "# left out: $0\nsince 99 ${1}set env $2 RESTARTED=yes"),
+        (
+            r"kubectl (-n \S+ )?(delete|wait|drain|rollout status|replace --force|scale .*--timeout|debug \S+ -i)",
+            "waiting unordered $0",
+        ),
+        (r"kubectl (kustomize|\w+ -k |apply edit-last|auth reconcile|cluster-info dump)", "refused $0"),
+        (r"kubectl get --raw .*timeoutSeconds=", "waiting $0"),
+        (r"kubectl logs (--selector|-l) ", "unordered $0"),
+        (r"^kubectl certificate approve .*", "$0; advance 5s"),
+        (r"(?s)^.*openssl req .*", "# mask: all LS0tLS1CRUdJTi[\\w+/=]+|X509SHA256=\\w+ => RANDOM_KEY\nopenssl() { command openssl \"$$@\" 2>/dev/null; }\n$0"),
+        (r"kubectl .*--token=nonsense", "differs 'discovery is not cached, so it fails first' $0"),
+        (r"^kubectl exec .*-c nope.*", "# left out: before 1.36: $0\nsince 36 $0"),
+        (r"^kubectl cp \S+/nope ", "differs 'the real kubectl can miss the failure of tar' $0"),
+        (r"^kubectl debug .*=probe --profile=general$", "differs 'debug rejects a used name itself' $0"),
+        (r"kubectl version", "differs 'the client has its own version' $0"),
+        (r"kubectl .*--watch($| )", "following 1 $0"),
+    ]
+    .map(|(pattern, replacement)| (Regex::new(pattern).unwrap(), replacement))
+    .into()
 });
-static RESTARTS: LazyLock<Regex> = LazyLock::new(|| Regex::new("rollout restart (.*)").unwrap());
 
 pub fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// Returns the script for a lab such as `session-3/apply-twice`.
-pub fn lab(folder: &str) -> String {
-    let page = std::fs::read_to_string(repository().join("labs").join(folder).join("README.md")).unwrap();
-    let mut script = format!("# lab: {folder}\n");
-    for block in page.split("\n```").skip(1).step_by(2).filter_map(|block| block.strip_prefix('\n')) {
-        let block = block.replace("|\n", "| ").replace("\\\n", " ");
-        if !block.contains("etcdctl get --print-value-only") {
-            script.extend(block.lines().map(|line| command(line, line.contains("--watch"))));
-        }
-        script += "advance 3s\n";
+/// Returns the name and the script of each English page and of each table.
+pub fn scripts() -> Vec<(String, String)> {
+    let read = |folder: &str, ending| files(&repository().join(folder), ending);
+    let mut pages = [read("book/src/en", ".md"), read("book/src/en/using", ".md")].concat();
+    let mut scripts = Vec::new();
+    for (session, labs) in crate::readmes::sessions() {
+        pages.extend(
+            read(&format!("labs/{session}"), ".md").into_iter().filter(|(name, _)| !name.ends_with(".ko")),
+        );
+        scripts.extend(labs.into_iter().map(|folder| (folder.clone(), lab(&folder))));
     }
-    script
+    scripts.extend(pages.into_iter().map(|(name, page)| (name, chapter(&page))));
+    scripts.extend(
+        read("tests/suite/kubectl_table", ".yaml").into_iter().map(|(name, text)| (name, table(&text))),
+    );
+    scripts
+}
+
+/// Returns the files in a folder that have this ending, as `FOLDER/NAME` without it and their texts.
+pub fn files(folder: &Path, ending: &str) -> Vec<(String, String)> {
+    let file = |path: PathBuf| {
+        let name = path.file_name()?.to_str()?.strip_suffix(ending)?;
+        Some((format!("{}/{name}", folder.file_name()?.display()), std::fs::read_to_string(&path).unwrap()))
+    };
+    let mut files: Vec<_> =
+        folder.read_dir().unwrap().filter_map(|entry| file(entry.unwrap().path())).collect();
+    files.sort();
+    files
+}
+
+/// Returns the commands in each code block of a page. The loop of a controller is also in a lab's `controller.sh`.
+fn blocks(page: &str) -> impl Iterator<Item = Vec<String>> {
+    page.split("\n```").skip(1).step_by(2).filter_map(|block| {
+        let block = block.replace("|\n", "| ").replace("\\\n", " ");
+        let (prompt, lines) = match block.split_once('\n')? {
+            ("" | "sh", lines) if !lines.starts_with("while true") => ("", lines),
+            ("console", lines) => ("$ ", lines),
+            _ => return None,
+        };
+        Some(lines.lines().filter_map(|line| Some(line.strip_prefix(prompt)?.to_owned())).collect())
+    })
+}
+
+/// Returns the script for a lab such as `session-3/apply-twice`.
+fn lab(folder: &str) -> String {
+    let page = std::fs::read_to_string(repository().join("labs").join(folder).join("README.md")).unwrap();
+    let script = blocks(&page)
+        .map(|lines| lines.iter().map(|line| command(line)).collect::<String>() + "advance 3s\n");
+    format!("# lab: {folder}\n{}", script.collect::<String>())
+}
+
+/// Returns a script with only the kubectl commands of a page.
+fn chapter(page: &str) -> String {
+    let lines =
+        blocks(page).flatten().filter(|line| line.trim_start_matches("labkit ").starts_with("kubectl "));
+    format!("# up: --nodes=3\n{}", lines.map(|line| command(&line) + "advance 5s\n").collect::<String>())
 }
 
 /// Returns the script for a file of `tests/suite/kubectl_table`.
-pub fn table(name: &str) -> String {
-    let path = repository().join(format!("tests/suite/kubectl_table/{name}.yaml"));
-    let table: Value = serde_yaml::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
+fn table(text: &str) -> String {
+    let table: Value = serde_yaml::from_str(text).unwrap();
     let flag = |field: &str, flag| if table[field] == true { flag } else { "" };
     let flags = [flag("rbac", "--authorization-mode=Node,RBAC"), flag("metrics_server", "--metrics-server")];
-    let mut script = format!("# up: --nodes={} {}\n", table["nodes"], flags.join(" "));
+    let mut script = format!("# up: --nodes={} {}\nadvance 30s\n", table["nodes"], flags.join(" "));
     for row in table["rows"].as_array().unwrap() {
         for (path, content) in row["files"].as_object().into_iter().flatten() {
             let content = shell_quoted(content.as_str().unwrap());
             script += &format!("mkdir -p $(dirname {path}); printf %s {content} >{path}\n");
         }
-        script += &command(row["before"].as_str().unwrap_or_default(), false);
+        script += &command(row["before"].as_str().unwrap_or_default());
         script += &format!("advance {}s\n", row["forward"].as_u64().unwrap_or(1));
-        script += &command(row["run"].as_str().unwrap(), row["stop_after"].is_u64());
+        let run = row["run"].as_str().unwrap();
+        let never_ends = row["stop_after"].is_u64() && !run.contains("--watch");
+        script += &command(&run.replacen("kubectl ", "following 1 kubectl ", never_ends.into()));
     }
     script
 }
 
-/// Adds the prefixes that a command needs.
-fn command(line: &str, never_ends: bool) -> String {
-    if LEFT_OUT.iter().chain(&REFUSED).any(|part| line.contains(part)) {
-        return String::new();
+fn command(original: &str) -> String {
+    let rewrite =
+        |line: String, (pattern, new): &(Regex, &str)| pattern.replace_all(&line, *new).into_owned();
+    let line = REWRITES.iter().fold(original.to_owned(), rewrite);
+    if line.starts_with("kubectl exec") || !OTHER_CLIENTS.iter().any(|client| line.contains(client)) {
+        line + "\n"
+    } else if line.contains("kubectl ") {
+        format!("{LEFT_OUT}{}\n", original.replace('\n', " "))
+    } else {
+        String::new()
     }
-    // A restart puts the client's time into the template, so the names of the new Pods would differ.
-    let line = RESTARTS.replace(line, "set env $1 RESTARTED=yes");
-    let line = match never_ends {
-        true => line.replacen("kubectl ", "following 1 kubectl ", 1),
-        false => WAITS.replace_all(&line, "waiting unordered $0").into_owned(),
-    };
-    line + "\n"
 }

@@ -27,8 +27,7 @@ pub struct SteppedCluster {
     pub kubeconfig: String,
     /// The port of [`relay`].
     pub port: u16,
-    /// Counts the chunks that clients have sent and received.
-    pub traffic: Arc<AtomicUsize>,
+    traffic: Arc<AtomicUsize>,
     /// Held while the cluster works, so that no request arrives in the meantime.
     gate: Arc<Mutex<()>>,
     brake: Option<mpsc::Sender<()>>,
@@ -82,21 +81,24 @@ impl SteppedCluster {
         if flags.contains("--storage") {
             cluster.install_storage_class().await.unwrap();
         }
+        // The setup of a lab can stop API servers, whose ports must be known by then.
+        let served = cluster.serve(&ServeOptions::default()).await.unwrap();
         let lab = match lab {
             Some(lab) => Some(Session::start(lab, cluster.clone(), 1).await),
             None => None,
         };
         tokio::time::sleep(Duration::from_secs(2)).await;
         let brake = brake();
-        let served = cluster.serve(&ServeOptions::default()).await.unwrap();
         let server = served.api_server_url.unwrap().replace("https://", "");
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let kubeconfig = served.kubeconfig.unwrap().replace(&server, &address.to_string());
         let (gate, traffic) = (Arc::default(), Arc::default());
-        let shared = (world.clone(), Arc::clone(&gate), Arc::clone(&traffic));
+        let shared: Shared = (world.clone(), Arc::clone(&gate), Arc::clone(&traffic));
         labkit_sim::spawn(async move {
             while let Ok((client, _)) = listener.accept().await {
+                // While the clock runs, the server's timeout for the handshake would expire.
+                let _gate = shared.1.lock().await;
                 if let Ok(server) = TcpStream::connect(&server).await {
                     labkit_sim::spawn(relay(client, server, shared.clone()));
                 }
@@ -112,6 +114,13 @@ impl SteppedCluster {
             lab,
             _cluster: cluster,
         }
+    }
+
+    /// Waits until no component can run. Returns a number that grows whenever a client sends or receives something.
+    pub async fn traffic(&self) -> usize {
+        let _gate = self.gate.lock().await;
+        self.world.settle().await;
+        self.traffic.load(Ordering::Relaxed)
     }
 
     pub async fn advance(&mut self, by: Duration) {
@@ -138,8 +147,8 @@ impl SteppedCluster {
                     }
                 }
                 _ => {
-                    let fault = serde_json::from_value(json!({verb.replace("-off", "Off"): target})).unwrap();
-                    lab.fault(fault).await.unwrap();
+                    let fault = json!({"id": "", verb.replace("-off", "Off"): target});
+                    lab.fault(serde_json::from_value(fault).unwrap()).await.unwrap();
                 }
             }
         };

@@ -14,11 +14,12 @@ const LINE_LENGTH_MAX: usize = 400;
 struct Masks(Vec<(Regex, String)>);
 
 impl Masks {
-    fn load(minor: u32, start: Timestamp) -> Masks {
+    fn load(script: &str, minor: u32, start: Timestamp) -> Masks {
         let day = |hours: i64| (start + AGE + SignedDuration::from_hours(hours)).strftime("%F").to_string();
         let today = format!("(?:{}|{})", day(0), day(24));
         let text = std::fs::read_to_string(data("masks.txt")).unwrap().replace("TODAY", &today);
         let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
+        let lines = lines.chain(script.lines().filter_map(|line| line.strip_prefix("# mask: ")));
         let masks = lines.filter_map(|line| {
             let (versions, mask) = line.split_once(' ').unwrap();
             let (pattern, replacement) = mask.trim_start().split_once(" =>").unwrap();
@@ -37,8 +38,8 @@ impl Masks {
 }
 
 /// Returns a report for each call that differs.
-pub fn differences(real: &[Call], own: &[Call], minor: u32, start: Timestamp) -> Vec<String> {
-    let masks = Masks::load(minor, start);
+pub fn differences(script: &str, real: &[Call], own: &[Call], minor: u32, start: Timestamp) -> Vec<String> {
+    let masks = Masks::load(script, minor, start);
     let mut reports = Vec::new();
     for (real, own) in real.iter().zip(own).filter(|(call, _)| !call.has("differs")) {
         let parts = parts(real).into_iter().zip(parts(own)).filter(|(real, own)| real != own);

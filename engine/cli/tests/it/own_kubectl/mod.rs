@@ -28,11 +28,15 @@
 //!   stopped after it has printed that many lines.
 //! - `unordered kubectl ...` compares the lines and the requests of a command in any order.
 //! - `differs REASON kubectl ...` declares a known difference, which the book's page on fidelity must list.
+//! - `refused kubectl ...` declares a feature that only the real kubectl has.
 //! - `since MINOR kubectl ...` compares a command only if the real kubectl has at least the version 1.MINOR. Otherwise
 //!   labkit's kubectl runs on both clusters.
 //!
+//! Commands that later ones do not depend on can be put into `if $SOAK; then ... fi`. They run only with
+//! `LABKIT_PAGES=all`, as in `just soak`.
+//!
 //! These prefixes can be combined. Requests for discovery and OpenAPI are not compared. `masks.txt` lists the text that
-//! is masked, and the differences of older versions of kubectl.
+//! is masked, and the differences of older versions of kubectl. A line `# mask:` adds a mask for one script.
 //!
 //! - `cluster`: the cluster with its stopped clock. `script`: runs a script and records its calls. `requests`: their
 //!   requests as text. `compare`: masks and reports. `book`: scripts from the commands in the book.
@@ -46,7 +50,7 @@ mod script;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use self::script::Side;
+use self::script::{Call, Side};
 
 fn data(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/own_kubectl").join(name)
@@ -63,29 +67,40 @@ fn real_kubectl() -> (PathBuf, u32) {
     (path, minor)
 }
 
-/// Runs a script with both programs. Returns the number of its commands, and a report if some of them differ.
-fn compare(name: &str, script: &str) -> (usize, Option<String>) {
-    let ((real, minor), start) = (real_kubectl(), cluster::start_date());
-    let [real, own] = std::thread::scope(|scope| {
-        let sides = [Side { real: Some(&real), minor }, Side { real: None, minor }];
-        sides.map(|side| scope.spawn(move || script::run(script, side, start))).map(|run| run.join().unwrap())
+/// Runs a script with both programs. Returns its calls of labkit's kubectl, and a report for each one that differs.
+fn compare(script: &str, installed: &Path, minor: u32) -> (Vec<Call>, Vec<String>) {
+    let start = cluster::start_date();
+    let runs = std::thread::scope(|scope| {
+        let sides = [true, false].map(|is_real| Side { installed, is_real, minor });
+        sides.map(|side| scope.spawn(move || script::run(script, side, start))).map(|run| run.join())
     });
-    let differences = compare::differences(&real, &own, minor, start);
-    let declared = own.iter().filter(|call| call.has("differs")).count();
-    println!("{name}: {} commands, {declared} declared as different, with kubectl 1.{minor}", own.len());
-    let count = differences.len();
-    let report = format!("{name}: {count} commands differ (- real, + labkit):\n\n{}", differences.join("\n"));
-    (own.len(), (count > 0).then_some(report))
+    let [Ok(real), Ok(own)] = runs else { return (Vec::new(), vec!["the test has panicked".to_owned()]) };
+    let differences = compare::differences(script, &real, &own, minor, start);
+    (own, differences)
 }
 
+/// Compares scripts, which are pairs of a name and a text, and prints the numbers of their commands.
 fn check(scripts: impl Iterator<Item = (String, String)>) {
-    if crate::live::has("kubectl") {
-        let (counts, reports): (Vec<_>, Vec<_>) =
-            scripts.map(|(name, script)| compare(&name, &script)).unzip();
-        let reports: Vec<String> = reports.into_iter().flatten().collect();
-        assert!(reports.is_empty(), "{}", reports.join("\n"));
-        assert!(counts.iter().sum::<usize>() > 0, "the scripts call kubectl");
+    if !crate::live::has("kubectl") {
+        return;
     }
+    let ((installed, minor), mut compared, mut declared, mut left_out, mut failed) =
+        (real_kubectl(), 0, 0, 0, 0);
+    for (name, script) in scripts {
+        let (mut calls, differences) = compare(&script, &installed, minor);
+        calls.retain(|call| !call.has("uncompared"));
+        let known = calls.iter().filter(|call| call.has("differs") || call.has("refused"));
+        declared += known
+            .inspect(|call| println!("{name}: declared as different: kubectl {}", call.arguments))
+            .count();
+        let omitted = script.lines().filter_map(|line| line.strip_prefix(book::LEFT_OUT));
+        left_out += omitted.inspect(|line| println!("{name}: left out: {line}")).count();
+        differences.iter().for_each(|report| println!("{name}: (- real, + labkit) {report}"));
+        (compared, failed) = (compared + calls.len(), failed + differences.len());
+    }
+    println!("kubectl 1.{minor}: {compared} compared, {declared} declared as different, {left_out} left out");
+    assert!(compared > 0, "the scripts call kubectl");
+    assert_eq!(failed, 0, "the commands that differ are above");
 }
 
 macro_rules! scripts {
@@ -100,14 +115,15 @@ macro_rules! scripts {
 
 scripts!(access apply change create describe get outputs rollout streams);
 
-/// `LABKIT_PAGES` selects labs and tables by name, separated by commas, or is `all`.
+/// `LABKIT_PAGES` selects pages and tables by the ends of their names, separated by commas, or is `all`. If
+/// `LABKIT_SCRIPTS` names a folder, its `.sh` files replace the book.
 #[test]
 fn commands_of_the_book() {
-    let labs = crate::readmes::sessions().into_iter().flat_map(|(_, labs)| labs);
-    let labs = labs.map(|lab| (lab.clone(), book::lab(&lab)));
-    let tables = ["reads", "writes", "workloads", "nodes", "access", "streams", "metrics"];
-    let scripts = labs.chain(tables.into_iter().map(|name| (name.to_owned(), book::table(name))));
-    let pages = std::env::var("LABKIT_PAGES").unwrap_or("apply-twice".to_owned());
+    let (scripts, default) = match std::env::var_os("LABKIT_SCRIPTS") {
+        Some(folder) => (book::files(Path::new(&folder), ".sh"), "all"),
+        None => (book::scripts(), "apply-twice"),
+    };
+    let pages = std::env::var("LABKIT_PAGES").unwrap_or(default.to_owned());
     let is_selected = |name: &str| pages.split(',').any(|page| page == "all" || name.ends_with(page));
-    check(scripts.filter(|(name, script)| is_selected(name) && script.contains("kubectl ")));
+    check(scripts.into_iter().filter(|(name, script)| is_selected(name) && script.contains("kubectl ")));
 }

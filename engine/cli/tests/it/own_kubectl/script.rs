@@ -3,7 +3,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -29,8 +28,9 @@ const SESSION: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy)]
 pub struct Side<'a> {
-    /// The real kubectl, or `None` for labkit's.
-    pub real: Option<&'a Path>,
+    /// The path of the real kubectl.
+    pub installed: &'a Path,
+    pub is_real: bool,
     pub minor: u32,
 }
 
@@ -110,7 +110,10 @@ impl Runner {
         shell.env("PATH", format!("{}:{}", data("bin").display(), std::env::var("PATH").unwrap()));
         shell.env("HOME", &self.folder).env("KUBECONFIG", path("kubeconfig")).env("TMPDIR", path("tmp"));
         shell.env("CALLS", path("calls")).env("LABKIT", env!("CARGO_BIN_EXE_labkit")).env("TZ", "UTC");
-        shell.env("REAL_KUBECTL", side.real.unwrap_or(Path::new(""))).env("MINOR", side.minor.to_string());
+        shell.env("REAL_KUBECTL", if side.is_real { side.installed } else { Path::new("") });
+        shell.env("INSTALLED_KUBECTL", side.installed).env("MINOR", side.minor.to_string());
+        let is_soak = std::env::var("LABKIT_PAGES").is_ok_and(|pages| pages == "all");
+        shell.env("SOAK", is_soak.to_string());
         // See tests/run.
         shell.envs(std::env::vars().filter(|(name, _)| name == "GOGC" || name == "GOMEMLIMIT"));
         shell.kill_on_drop(true).spawn().unwrap()
@@ -208,7 +211,7 @@ impl Runner {
     /// Lets time pass if kubectl waits for it, and stops a kubectl that will not end.
     async fn observe(&mut self) {
         let Some(running) = self.running.last_mut() else { return };
-        let traffic = self.cluster.traffic.load(Ordering::Relaxed);
+        let traffic = self.cluster.traffic().await;
         let is_quiet =
             std::mem::replace(&mut running.traffic, traffic) == traffic && is_sleeping(running.pid);
         running.quiet =

@@ -2,22 +2,26 @@
 # up: --authorization-mode=Node,RBAC
 
 # Mistakes on the command line
-kubectl confgi view
+since 34 kubectl confgi view
 kubectl nothing
 kubectl config nothing
 kubectl auth can-i --bogus
 kubectl auth can-i -z
-kubectl auth can-i get pods -qz
-kubectl auth can-i get pods -n
-kubectl auth can-i get pods --namespace
-kubectl auth can-i --list=maybe
-kubectl auth can-i get pods ---quiet
+if $SOAK; then
+  kubectl auth can-i get pods -qz
+  kubectl auth can-i get pods -n
+  kubectl auth can-i get pods --namespace
+  kubectl auth can-i --list=maybe
+  kubectl auth can-i get pods ---quiet
+fi
 kubectl auth whoami -o table
-kubectl auth whoami --request-timeout=soon
-kubectl version extra
-kubectl version -o wide
-kubectl completion
-kubectl completion tcsh
+if $SOAK; then
+  kubectl auth whoami --request-timeout=soon
+  kubectl version extra
+  kubectl version -o wide
+  kubectl completion
+  kubectl completion tcsh
+fi
 differs "the client has its own version" kubectl version
 
 # auth
@@ -30,12 +34,14 @@ kubectl auth can-i '*' '*'
 kubectl auth can-i list pods --as kim
 kubectl auth can-i get pods/web --subresource=log --as kim --quiet
 kubectl auth can-i delete nodes
-kubectl auth can-i get sc.storage
-kubectl auth can-i update Deployment.v1.apps
-kubectl auth can-i eat gadgets.example.com
-kubectl auth can-i impersonate users
-kubectl auth can-i list /healthz --as kim
-kubectl auth can-i pods
+if $SOAK; then
+  kubectl auth can-i get sc.storage
+  kubectl auth can-i update Deployment.v1.apps
+  kubectl auth can-i eat gadgets.example.com
+  kubectl auth can-i impersonate users
+  kubectl auth can-i list /healthz --as kim
+  kubectl auth can-i pods
+fi
 kubectl auth can-i --list
 kubectl auth can-i --list --as system:kube-scheduler -n kube-system --no-headers
 kubectl auth can-i --list pods
@@ -45,11 +51,13 @@ kubectl config view
 kubectl config view --raw -o json
 kubectl config current-context
 kubectl config get-contexts
-kubectl config get-clusters
-kubectl config get-contexts other
-kubectl auth whoami --cluster other
-kubectl auth whoami --user other
-kubectl auth whoami --kubeconfig missing
+if $SOAK; then
+  kubectl config get-clusters
+  kubectl config get-contexts other
+  kubectl auth whoami --cluster other
+  kubectl auth whoami --user other
+  kubectl auth whoami --kubeconfig missing
+fi
 printf 'clusters:\n- name: a\n   cluster: {}\n' >broken
 kubectl auth whoami --kubeconfig broken
 
@@ -64,6 +72,10 @@ export KUBECONFIG=second:new/config:$KUBECONFIG
 kubectl config set-credentials admin --client-certificate=admin.crt --client-key=admin.key
 kubectl config set-credentials guest --token=wrong
 kubectl config set-credentials guest --client-key=missing --embed-certs
+kubectl config set-credentials old --token=a
+kubectl config set-credentials old --username=kim --password=secret
+kubectl config set-credentials old --username=kim --token=a
+kubectl config set-cluster far --proxy-url=http://proxy.example
 kubectl config set-context work --cluster=lab --user=admin
 kubectl config use work
 kubectl config use-context nowhere
@@ -88,6 +100,10 @@ kubectl auth whoami --tls-server-name kubernetes.default
 kubectl auth whoami --tls-server-name elsewhere
 kubectl auth whoami --certificate-authority admin.crt
 since 33 kubectl auth whoami -v=7
+: >empty.crt
+# mask: all ^E\] "(Loading client cert failed|Unhandled Error" err="key failed).*\n =>
+kubectl config set-credentials early --client-certificate=empty.crt --client-key=admin.key
+since 34 kubectl get --raw /version --user early
 
 # Manifests, and certificate
 kubectl certificate approve
@@ -135,15 +151,21 @@ printf 'metadata: {name: a}\n' | kubectl create -f -
 printf -- '- a\n' | kubectl create -f -
 printf '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}} {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}}' >two.json
 kubectl create -f 'tw?.json'
+printf 'apiVersion: v1\r\nkind: ConfigMap\r\nmetadata: {name: a}\r\ndata:\r\n  a: |\r\n    한글\r\n    b\r\n---\r\n' >crlf.yaml
+printf '\357\273\277' | cat - crlf.yaml >bom.yaml
+iconv -f UTF-8 -t UTF-16LE bom.yaml >little.yaml
+iconv -f UTF-8 -t UTF-16BE bom.yaml | kubectl create --dry-run=client -o yaml -f crlf.yaml -f bom.yaml -f little.yaml -f -
 kubectl label cm,secret a a=b --context other
 kubectl label cm,secret a a=b --client-key admin.key --client-certificate admin.crt
 kubectl label cm,secret a a=b --dry-run
-kubectl label cm a a=b -n nowhere
-kubectl label cm a b=c --as kim
-kubectl label cm cm/a a=b
-kubectl label cm a -l a=b b=c
-kubectl label cm --field-selector size=1 b=c
-kubectl label cm b=c
+if $SOAK; then
+  kubectl label cm a a=b -n nowhere
+  kubectl label cm a b=c --as kim
+  kubectl label cm cm/a a=b
+  kubectl label cm a -l a=b b=c
+  kubectl label cm --field-selector size=1 b=c
+  kubectl label cm b=c
+fi
 cat >csr.yaml <<END
 apiVersion: certificates.k8s.io/v1
 kind: CertificateSigningRequest

@@ -32,6 +32,7 @@ kubectl apply -f web.yaml
 kubectl apply -f web.yaml
 kubectl diff -f web.yaml
 kubectl diff -f missing.yaml
+kubectl rollout undo deployment web --dry-run=server
 kubectl apply view-last-applied deployment web
 sed -i '/replicas/d' web.yaml
 kubectl apply set-last-applied -f web.yaml
@@ -56,6 +57,7 @@ kubectl apply -f seats.json
 config_map seats '"c": "4"' | kubectl apply --server-side -f - -o yaml --show-managed-fields
 
 # Custom resources
+yaml '{apiVersion: example.com/v1, kind: Database, metadata: {name: early}}' | kubectl apply -f -
 kubectl apply -f - <<'END'
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -117,6 +119,10 @@ edits 's/name: seats/name: chairs/'
 kubectl edit configmap seats
 edits 's/"resourceVersion": .*/"resourceVersion": "1",/'
 kubectl edit configmap seats -o json
+edits 's/^  a: .*/  a: unsaved/'
+echo false >> editor
+differs "the real kubectl does not name the saved copy" kubectl edit configmap seats 2> errors
+grep -c unsaved "$(ls -t "$TMPDIR"/kubectl-edit-*.yaml | head -n 1)"
 KUBE_EDITOR=false
 kubectl edit configmap seats
 

@@ -228,6 +228,7 @@ items:
 END
 advance 60s
 kubectl create -f - <<'END'
+---
 {apiVersion: example.com/v1, kind: Menu, metadata: {name: lunch}, spec: {baseUrl: x, dishes: [{name: soup, price: 2.5}, {name: rice}], grid: [[1, 2]], open: true, side-note: {}}}
 END
 # A new revision, so that the Deployment has an old ReplicaSet.
@@ -246,8 +247,10 @@ kubectl describe deploy idle
 echo '{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}}' > web.json
 kubectl describe -f web.json
 kubectl describe rs -l app=web --show-events
-kubectl describe rs idle --show-events
-kubectl describe rc old
+if $SOAK; then
+  kubectl describe rs idle --show-events
+  kubectl describe rc old
+fi
 since 34 kubectl describe ds agent
 kubectl describe sts db
 kubectl describe job once
@@ -258,15 +261,17 @@ kubectl describe pdb web
 kubectl describe priorityclass high
 kubectl describe nodes --show-events
 kubectl describe service web
-kubectl describe svc headless outside kubernetes --show-events
-kubectl describe endpoints web headless --show-events
-kubectl describe endpointslices --show-events
-since 34 kubectl describe servicecidr kubernetes
-since 34 kubectl describe ipaddresses --show-events
-kubectl describe ingress shop
-kubectl describe ingress plain
-kubectl describe ingressclass edge
-kubectl describe networkpolicy deny
+if $SOAK; then
+  kubectl describe svc headless outside kubernetes --show-events
+  kubectl describe endpoints web headless --show-events
+  kubectl describe endpointslices --show-events
+  since 34 kubectl describe servicecidr kubernetes
+  since 34 kubectl describe ipaddresses --show-events
+  kubectl describe ingress shop
+  kubectl describe ingress plain
+  kubectl describe ingressclass edge
+  kubectl describe networkpolicy deny
+fi
 kubectl describe netpol allow
 TZ=Asia/Seoul kubectl describe netpol/deny job/once --show-events
 since 34 kubectl describe configmap settings
@@ -274,11 +279,13 @@ kubectl describe cm binary
 kubectl describe secret login
 kubectl describe sa robot
 kubectl describe pv disk
-kubectl describe pv local
-kubectl describe pvc data
-kubectl describe pvc --show-events
-kubectl describe storageclass --show-events
-kubectl describe csinodes --show-events
+if $SOAK; then
+  kubectl describe pv local
+  kubectl describe pvc data
+  kubectl describe pvc --show-events
+  kubectl describe storageclass --show-events
+  kubectl describe csinodes --show-events
+fi
 kubectl describe role reader
 kubectl describe rolebinding reader
 kubectl describe clusterrole cluster-admin admin system:discovery system:kube-scheduler
@@ -301,13 +308,15 @@ kubectl describe pod/pending pvc/data --show-events
 # Mistakes.
 kubectl describe
 kubectl describe pod absent
-kubectl describe pod absent -n nowhere
-kubectl describe secret login absent gone
-kubectl describe secret/login secret/absent
-kubectl describe podz
-kubectl describe pods -n shop
-kubectl describe menus -A -l a=b
-kubectl describe pod full -A
-kubectl describe pod full -o yaml
-kubectl describe pods -l 'a b'
+if $SOAK; then
+  kubectl describe pod absent -n nowhere
+  kubectl describe secret login absent gone
+  kubectl describe secret/login secret/absent
+  kubectl describe podz
+  kubectl describe pods -n shop
+  kubectl describe menus -A -l a=b
+  kubectl describe pod full -A
+  kubectl describe pod full -o yaml
+  kubectl describe pods -l 'a b'
+fi
 sed 's/"name": "web"/"name": "absent"/' web.json | kubectl describe -f -

@@ -84,13 +84,15 @@ differs "the real kubectl reports no resources for an invalid --sort-by" kubectl
 # Nothing found, and mistakes
 kubectl get secrets
 kubectl get pv
-kubectl get jobs -A
-kubectl get pod none --ignore-not-found
-kubectl get pod none -n nowhere
-kubectl get pods --as jane
-kubectl get pods -l 'app in web'
-kubectl get pods --field-selector spec.color=red
-kubectl get pod web -A
+if $SOAK; then
+  kubectl get jobs -A
+  kubectl get pod none --ignore-not-found
+  kubectl get pod none -n nowhere
+  kubectl get pods --as jane
+  kubectl get pods -l 'app in web'
+  kubectl get pods --field-selector spec.color=red
+  kubectl get pod web -A
+fi
 kubectl get pots
 kubectl get
 kubectl get pods -o name --show-labels
@@ -104,6 +106,7 @@ following 3 kubectl get lease worker1 -n kube-node-lease -w -o custom-columns=NO
 following 2 kubectl get lease worker1 -n kube-node-lease --watch-only
 following 4 kubectl get leases -n kube-node-lease --watch -o name
 following 1 kubectl get services -w -o json --output-watch-events
+kubectl get services --watch --request-timeout=1s
 kubectl get pods,services --watch
 kubectl get services web kubernetes -w
 
@@ -117,29 +120,35 @@ kubectl wait --for=condition=Ready pods --all --timeout=0
 kubectl wait --for='jsonpath={.status.conditions[?(@.type=="Available")].status}=True' deploy/web --timeout=0 -o name
 kubectl wait --for='jsonpath={.status.conditions[*].status}=True' deploy/web --timeout=0
 waiting kubectl wait --for=jsonpath=.status.podIP pod/huge --timeout=1s
-kubectl wait --for=create service/web
-kubectl wait --for=delete pod/none
-kubectl wait --for=condition=Ready pods -l app=none
-kubectl wait --for=ready pod/late
-kubectl wait --for='jsonpath={.status.phase}=' pod/late
+if $SOAK; then
+  kubectl wait --for=create service/web
+  kubectl wait --for=delete pod/none
+  kubectl wait --for=condition=Ready pods -l app=none
+  kubectl wait --for=ready pod/late
+  kubectl wait --for='jsonpath={.status.phase}=' pod/late
+fi
 
 # events
 kubectl events --for deployment/web
 kubectl events -A --types=warning --for pod/huge --no-headers
-kubectl events --for deploy/web -o yaml
-following 2 kubectl events --for deploy/web --watch
-kubectl events -n kube-public
-kubectl events --for web
-kubectl events --types=Error
+if $SOAK; then
+  kubectl events --for deploy/web -o yaml
+  following 2 kubectl events --for deploy/web --watch
+  kubectl events -n kube-public
+  kubectl events --for web
+  kubectl events --types=Error
+fi
 
 # top
 kubectl top nodes
 kubectl top node worker1 --show-capacity --no-headers
 kubectl top pods -A --sort-by=memory --sum
-kubectl top pod -l app=web --containers
-kubectl top pod huge
-kubectl top pods -n kube-public
-kubectl top pods --sort-by=name
+if $SOAK; then
+  kubectl top pod -l app=web --containers
+  kubectl top pod huge
+  kubectl top pods -n kube-public
+  kubectl top pods --sort-by=name
+fi
 
 # Discovery
 kubectl api-resources -o wide
@@ -149,9 +158,11 @@ kubectl api-versions
 kubectl cluster-info -n default
 kubectl explain pods
 kubectl explain deployments.apps.spec.strategy --recursive
-kubectl explain po.spec.containers.imagePullPolicy
-kubectl explain hpa.spec --api-version=autoscaling/v1
-kubectl explain pizza.spec
-kubectl explain pod.spec.container
-kubectl explain pod --api-version=v2
-kubectl explain pots
+if $SOAK; then
+  kubectl explain po.spec.containers.imagePullPolicy
+  kubectl explain hpa.spec --api-version=autoscaling/v1
+  kubectl explain pizza.spec
+  kubectl explain pod.spec.container
+  kubectl explain pod --api-version=v2
+  kubectl explain pots
+fi

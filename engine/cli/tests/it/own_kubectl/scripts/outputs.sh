@@ -41,8 +41,10 @@ kubectl get pods,secrets --no-headers -o 'custom-columns=KIND:.kind,APP:.metadat
 kubectl get jobs -o custom-columns=JOB:.metadata.name
 printf 'POD   NODE\r\nmetadata.name   spec.nodeName\r\n' > columns.txt
 kubectl get pods -o custom-columns-file=columns.txt
-kubectl get pods -o custom-columns-file=objects.yaml
-kubectl get pods -o custom-columns=POD
+if $SOAK; then
+  kubectl get pods -o custom-columns-file=objects.yaml
+  kubectl get pods -o custom-columns=POD
+fi
 kubectl get pods -o 'custom-columns=POD:.spec.containers[0'
 kubectl get pods -o 'custom-columns=POD:.metadata.name[0]'
 kubectl get pods -o custom-columns

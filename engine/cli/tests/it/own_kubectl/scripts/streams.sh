@@ -16,16 +16,18 @@ kubectl run web --image=nginx --override-type=json --overrides='[{"op": "remove"
 # run: mistakes
 kubectl run web
 kubectl run --image=nginx
-kubectl run web --image=NGINX
-kubectl run web --image=nginx -t
-kubectl run web --image=nginx --rm
-kubectl run web --image=nginx --restart=never
-kubectl run web --image=nginx --expose
-kubectl run web --image=nginx --port=http
-kubectl run web --image=nginx --env=A
-kubectl run web --image=nginx -l app
-kubectl run web --image=nginx --overrides='{spec'
-kubectl run Web --image=nginx
+if $SOAK; then
+  kubectl run web --image=NGINX
+  kubectl run web --image=nginx -t
+  kubectl run web --image=nginx --rm
+  kubectl run web --image=nginx --restart=never
+  kubectl run web --image=nginx --expose
+  kubectl run web --image=nginx --port=http
+  kubectl run web --image=nginx --env=A
+  kubectl run web --image=nginx -l app
+  kubectl run web --image=nginx --overrides='{spec'
+  kubectl run Web --image=nginx
+fi
 
 kubectl run web --image=nginx:1.27 --labels=app=web --port=80 --expose
 kubectl run web --image=nginx
@@ -61,14 +63,16 @@ kubectl logs -l app=none
 kubectl logs deployment/shop
 unordered kubectl logs deploy/shop --all-pods
 kubectl logs svc/web
-kubectl logs web -p
-kubectl logs web -p --ignore-errors
-kubectl logs nobody
-kubectl logs
-kubectl logs web -l app=web
-kubectl logs cm/kube-root-ca.crt
-kubectl logs -f two --all-containers --max-log-requests=2
-since 36 kubectl logs two -c third
+if $SOAK; then
+  kubectl logs web -p
+  kubectl logs web -p --ignore-errors
+  kubectl logs nobody
+  kubectl logs
+  kubectl logs web -l app=web
+  kubectl logs cm/kube-root-ca.crt
+  kubectl logs -f two --all-containers --max-log-requests=2
+  kubectl logs two -c third
+fi
 
 # exec and attach
 kubectl exec web -- cat /etc/hostname
@@ -77,11 +81,13 @@ kubectl exec deploy/shop -- hostname
 printf 'a\nb c\n' | kubectl exec -it two -c side -- wc -w
 kubectl exec web cat /etc/hostname
 kubectl exec web
-kubectl exec once -- true
-kubectl exec unplaced -- true
-kubectl exec svc/kubernetes -- true
-kubectl exec web -- no-such-program
-kubectl attach once
+if $SOAK; then
+  kubectl exec once -- true
+  kubectl exec unplaced -- true
+  kubectl exec svc/kubernetes -- true
+  kubectl exec web -- no-such-program
+  kubectl attach once
+fi
 kubectl run reader --image=busybox -i --attach=false --restart=Never -- sh -c 'read line; echo "got $line"'
 advance 10s
 echo hello | kubectl attach -iq reader
@@ -94,6 +100,7 @@ kubectl exec web -- find /tmp/site
 kubectl cp web:/tmp/site back && find back | sort && cat back/css/a.css
 kubectl cp two:tmp/page.html page.html -c app && cat page.html
 kubectl cp missing web:/tmp
+differs "the real kubectl can miss the failure of tar" kubectl cp web:/missing back
 kubectl cp site web:/no/such/folder
 kubectl cp site back
 kubectl cp site nobody:/tmp
@@ -101,9 +108,11 @@ kubectl cp site nobody:/tmp
 # debug
 kubectl debug web --profile=general --image=busybox -- sleep 100
 kubectl debug web --profile=netadmin --image=busybox -c second --target=web --env=A=1 --arguments-only -- sleep 1
+differs "debug rejects a used name itself" kubectl debug web --profile=general --image=busybox -c second 2>errors
+cat errors
 echo 'securityContext: {runAsUser: 0}' > root.yaml
 kubectl debug two --profile=sysadmin --image=busybox -c root --custom=root.yaml
-kubectl debug two --profile=general --image=busybox -c more --copy-to=copy
+since 34 kubectl debug two --profile=general --image=busybox -c more --copy-to=copy
 kubectl debug two --profile=restricted -c app --copy-to=other --keep-labels --same-node --share-processes=false -- sleep 5
 kubectl debug once --profile=baseline --copy-to=again '--set-image=*=alpine' --replace
 since 34 kubectl debug node/worker1 --profile=general --image=busybox -- sh -c 'ls /host'
@@ -118,6 +127,10 @@ kubectl port-forward unplaced 8080:80
 kubectl port-forward svc/web 8080:81
 kubectl port-forward web :https
 
-# run with a session. The Pod never becomes ready, so kubectl does not race with its end to attach.
+# run with a session
+printf 'echo hello\nexit\n' | waiting kubectl run shell --image=busybox --rm -it --restart=Never -- sh
+waiting kubectl run quick --image=busybox --rm -it --restart=Never -- echo hello
+
+# The Pod never becomes ready, so kubectl does not race with its end to attach.
 waiting kubectl run short --image=busybox --rm -i --restart=Never \
   --overrides='{"spec": {"readinessGates": [{"conditionType": "never"}]}}' -- sh -c 'echo bye; exit 4'
