@@ -189,7 +189,7 @@ impl<'a> Kubeconfig<'a> {
     pub fn resolve(&self, section: Section, name: &str, path: &str) -> String {
         let file =
             absolute(&self.kubectl.host.working_directory(), &self.files[self.index_of(section, name)].path);
-        absolute(&parent(&file), path)
+        absolute(parent(&file), path)
     }
 
     /// Returns the path of the file for new entries.
