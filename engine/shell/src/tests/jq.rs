@@ -25,6 +25,7 @@ fn jq_filters_documents() {
     check_jq(&["--arg", "to", "x", ".items[0].name | sub(\"[0-9]\"; $to)"], PODS, 0, "\"web-x\"\n");
     check_jq(&["-e", ".items[1].ready"], PODS, 1, "false\n");
     check_jq(&["-sc", "."], "1\n2\n", 0, "[1,2]\n");
+    check_jq(&["-r", "@csv, @tsv"], r#"["a\"\tb", 1, null]"#, 0, "\"a\"\"\tb\",1,\na\"\\tb\t1\t\n");
 }
 
 #[test]

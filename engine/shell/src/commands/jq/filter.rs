@@ -41,6 +41,14 @@ const COUNTED_LOOPS: &str = "
     def _while(condition; f): while(condition; f); def while(condition; f): _while(condition; _step | f);
     def _until(condition; f): until(condition; f); def until(condition; f): _until(condition; _step | f);";
 
+/// The formats for rows of a table.
+const TABLES: &str = r#"
+    def _cells(f): map(if type == "string" then f elif . == null then "" else tojson end);
+    def _replace($old; $new): split($old) | join($new);
+    def @csv: _cells("\"" + _replace("\""; "\"\"") + "\"") | join(",");
+    def @tsv: _cells(_replace("\\"; "\\\\") | _replace("\t"; "\\t") | _replace("\r"; "\\r") | _replace("\n"; "\\n"))
+        | join("\t");"#;
+
 thread_local! {
     /// The iterations of the current run. A native function of jaq cannot capture state.
     static STEPS: Cell<u32> = const { Cell::new(0) };
@@ -121,8 +129,9 @@ impl Settings<'_> {
             return Err("labkit does not support `def`".to_owned());
         }
         let standard = jaq_std::defs().filter(|def| !UNAVAILABLE.split(' ').any(|name| name == def.name));
-        let loops = load::parse(COUNTED_LOOPS, |parser| parser.defs()).expect("the definitions are valid");
-        let loader = Loader::new(jaq_core::defs().chain(standard).chain(jaq_json::defs()).chain(loops));
+        let parse = |code| load::parse(code, |parser| parser.defs()).expect("the definitions are valid");
+        let own = [COUNTED_LOOPS, TABLES].into_iter().flat_map(parse);
+        let loader = Loader::new(jaq_core::defs().chain(standard).chain(jaq_json::defs()).chain(own));
         let arena = Arena::default();
         let modules =
             loader.load(&arena, File { code, path: () }).map_err(|_| format!("syntax error in {code}"))?;
