@@ -6,6 +6,7 @@
 //! - `previous.json`, `previous-2.json` and so on: journals of labs that were stopped or restarted, the latest first.
 //! - `damaged.json`: a journal that could not be read.
 //! - `reserve`: disk space for the last journal of a running lab, in case the disk fills up.
+//! - `ports.json`, `secret.json` and `kubeconfig.json`: values that keep the student's clients working after a restart.
 //!
 //! A file is written and synced under another name, then renamed. Only the process that runs the lab writes journals.
 

@@ -19,7 +19,7 @@
 //! - `preview`: runs commands and sends messages for checks, without any effect on the cluster.
 //! - [`slow_motion`]: delivers Raft messages one at a time.
 //! - [`serve`]: opens sockets for real clients, in wall pace. `node_ports`: those of services.
-//! - `workstation`: connects the student's simulated computer.
+//! - `workstation`: connects the student's simulated computer. `kubeconfig`: keeps the student's changes to that file.
 //! - [`timeline`]: formats the trace as one line per message.
 //!
 //! Invariant: components interact only through the API. If a component needs a service of a higher layer, this crate
@@ -35,6 +35,7 @@ mod control_plane;
 mod dns;
 mod explain;
 pub mod faults;
+mod kubeconfig;
 mod kubelet_ports;
 mod layout;
 mod metrics_server;
@@ -56,6 +57,7 @@ pub use cluster::{BootError, Cluster, ComponentInfo};
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};
+pub use kubeconfig::renew_kubeconfig;
 pub use kubelet_ports::SessionObserver;
 pub use node_ports::LocalNodePort;
 pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};

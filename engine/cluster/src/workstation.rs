@@ -20,6 +20,7 @@ use labkit_shell::{
 use crate::api_connection::{ApiConnection, Origin};
 use crate::cluster::Cluster;
 use crate::connections::API_SERVER_PORT;
+use crate::kubeconfig::renew_kubeconfig;
 use crate::layout::OUTSIDE_ADDRESS;
 use crate::programs::etcdctl::{self, RealSleep};
 
@@ -30,7 +31,10 @@ impl Cluster {
         let nodes =
             self.inner.machines.iter().map(|(name, node)| format!("{}\t{name}\n", node.config().internal_ip));
         let hosts = format!("127.0.0.1\tlocalhost {WORKSTATION}\n{}", nodes.collect::<String>());
-        let kubeconfig = self.kubeconfig().map(|text| (format!("{HOME}/.kube/config"), text));
+        let path = format!("{HOME}/.kube/config");
+        let earlier = disk.files(now).read(&path).unwrap_or_default();
+        let kubeconfig =
+            self.kubeconfig().map(|text| (path, renew_kubeconfig(&String::from_utf8_lossy(&earlier), &text)));
         for (path, text) in kubeconfig.into_iter().chain([("/etc/hosts".to_owned(), hosts)]) {
             let files = disk.files(now);
             // The student may have filled the disk before a reset.

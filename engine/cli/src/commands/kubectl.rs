@@ -15,14 +15,15 @@ pub fn run(arguments: &[OsString]) -> ! {
 
 /// Like all messages of kubectl, the error is in English.
 fn kubeconfig_of_lab() -> Result<String, String> {
-    if let Some(path) = variable("KUBECONFIG") {
-        return Err(format!(
+    match (select_cluster(&LabSelector { name: None }), variable("KUBECONFIG")) {
+        (Ok(lab), _) if !lab.kubeconfig().exists() => {
+            Err(format!("the lab {} has no API server. Use etcdctl instead.", lab.name))
+        }
+        (_, Some(path)) => Err(format!(
             "KUBECONFIG is {path}, which selects no server. If its lab has stopped, run labkit shell."
-        ));
-    }
-    match select_cluster(&LabSelector { name: None }) {
-        Ok(lab) => Ok(lab.kubeconfig().to_string_lossy().into_owned()),
-        Err(failure) => Err(format!(
+        )),
+        (Ok(lab), None) => Ok(lab.kubeconfig().to_string_lossy().into_owned()),
+        (Err(failure), None) => Err(format!(
             "KUBECONFIG is not set, and {}. To start or select a lab, run labkit shell.",
             failure.message.for_language(Language::En)
         )),

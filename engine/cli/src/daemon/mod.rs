@@ -164,8 +164,10 @@ pub fn run(
 ) -> Outcome {
     open_files::raise_limit();
     // Private keys are derived from the secret, not from the seed: submissions contain the seed, because grading needs
-    // it.
-    let secret = RandomState::new().hash_one(std::process::id());
+    // it. The secret is kept, so that the student's certificates are still valid when the lab continues.
+    let secret = options.journals.load_value("secret");
+    let secret = secret.unwrap_or_else(|| RandomState::new().hash_one(std::process::id()));
+    options.journals.store_value("secret", &secret);
     // Two students never draw the same 52 bits, and every JSON parser reads the number exactly.
     let seed = RandomState::new().hash_one(std::process::id()) >> 12;
     let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
@@ -198,6 +200,7 @@ pub fn run(
             }
         }
     };
+    ports::save_kubeconfig(&options);
     drop(running);
     outcome
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
 
-use labkit_cluster::{Cluster, ServeOptions, ServedEndpoints};
+use labkit_cluster::{Cluster, ServeOptions, ServedEndpoints, renew_kubeconfig};
 use labkit_lab::shell_quoted;
 use labkit_live::commands::status::UP_FOLDER;
 use labkit_live::{Failure, LiveOptions};
@@ -15,6 +15,9 @@ use super::DaemonOptions;
 use crate::journal::Journals;
 use crate::state::{LAB_VARIABLE, LabState};
 use crate::terminal::{LAB_LANGUAGE_VARIABLE, language_of_system};
+
+/// The name of the saved kubeconfig among the lab's journals.
+const KUBECONFIG: &str = "kubeconfig";
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -56,10 +59,27 @@ pub(super) async fn serve(
         ..ServeOptions::default()
     };
     let served = cluster.serve(&serve_options).await;
-    let served = served.map_err(|error| Failure::failed(format!("cannot open the lab's ports: {error}")))?;
+    let mut served =
+        served.map_err(|error| Failure::failed(format!("cannot open the lab's ports: {error}")))?;
     options.journals.store_value("ports", &Ports::of(&served));
+    if options.snapshot.is_some()
+        && let Some(earlier) = read_kubeconfig(place).or_else(|| options.journals.load_value(KUBECONFIG))
+    {
+        served.kubeconfig = served.kubeconfig.map(|issued| renew_kubeconfig(&earlier, &issued));
+    }
     let env = write_files(place, &options.live, &served)?;
     Ok((served, env))
+}
+
+/// Saves the kubeconfig of a lab that ends, because the student may have added users and contexts.
+pub(super) fn save_kubeconfig(options: &DaemonOptions) {
+    if let Some(text) = read_kubeconfig(&options.place) {
+        options.journals.store_value(KUBECONFIG, &text);
+    }
+}
+
+fn read_kubeconfig(place: &LabState) -> Option<String> {
+    std::fs::read_to_string(place.kubeconfig()).ok()
 }
 
 /// Writes the kubeconfig, the certificates and the env file. Returns the variables that the env file exports.

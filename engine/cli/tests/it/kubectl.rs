@@ -26,14 +26,13 @@ fn kubectl_finds_the_running_lab_and_explains_why_it_cannot_connect() {
     let own = home.write(".kube/config", "not for labkit");
     check_error(&home, "auth whoami", "labkit shell");
     check_error(&home, "config set-context shop", "labkit shell");
-    let earlier = start_lab(&home);
-    assert!(home.run(&["kubectl", "auth", "whoami"]).exits_with(0).out.contains("kubernetes-admin"));
-    home.run(&["stop"]).exits_with(0);
-
-    // A new run of the lab has another authority.
     let current = start_lab(&home);
+    assert!(home.run(&["kubectl", "auth", "whoami"]).exits_with(0).out.contains("kubernetes-admin"));
+
+    // The lab of another student has another authority.
+    let other = start_lab(&Home::new());
     let line = |text: &str, field| text.lines().find(|line| line.contains(field)).unwrap().to_owned();
-    home.write("other", earlier.replace(&line(&earlier, "server:"), &line(&current, "server:")));
+    home.write("other", other.replace(&line(&other, "server:"), &line(&current, "server:")));
     check_error(&home, "--kubeconfig other auth whoami", "x509: certificate signed by unknown authority");
     home.run(&["stop"]).exits_with(0);
     let mut stale = home.command(&["kubectl", "auth", "whoami"]);

@@ -48,6 +48,26 @@ fn a_command_runs_in_the_lab_with_the_built_in_clients() {
     let kubeconfig = shell(&home, &["./two", "-c", "echo $KUBECONFIG"]).exits_with(0).out;
     assert!(kubeconfig.ends_with("/two/kubeconfig\n"), "{kubeconfig}");
     assert!(shell(&home, &["-c", "true"]).exits_with(2).err.contains("several labs"));
+    let refused = shell(&home, &["two", "-c", "labkit kubectl get pods"]).exits_with(1);
+    assert!(refused.err.contains("the lab two has no API server"), "{refused:?}");
+}
+
+#[test]
+fn the_students_credentials_work_when_the_lab_continues() {
+    let home = home_with_labs();
+    let add_user = "for part in certificate key; do
+          kubectl config set users.jane.client-$part-data $(kubectl config view --raw -o jsonpath={..client-$part-data})
+        done
+        kubectl config set-context --current --user=jane --namespace=kube-public; labkit answer a 1";
+    shell(&home, &["./one", "--", "sh", "-ec", add_user]).exits_with(0);
+    let user = ["./one", "-c", "kubectl get configmaps && kubectl config view --minify"];
+    for restart in [&["stop"][..], &["reset", "--task"]] {
+        home.run(restart).exits_with(0);
+        let shown = shell(&home, &user).exits_with(0).out;
+        assert!(shown.contains("user: jane") && shown.contains("namespace: kube-public"), "{shown}");
+    }
+    home.run(&["reset"]).exits_with(0);
+    assert!(!shell(&home, &user).exits_with(0).out.contains("jane"));
 }
 
 #[test]
