@@ -73,7 +73,7 @@ pub trait Host: Send + Sync {
 
     /// Listens on a TCP port of an IP address. For port 0, the host chooses one.
     fn listen(&self, _address: std::net::IpAddr, _port: u16) -> Result<Listener, String> {
-        Err("this machine cannot listen on ports".to_owned())
+        Err("labkit cannot forward ports on a simulated machine".to_owned())
     }
 
     /// Requests a URL without credentials, and follows redirects.
