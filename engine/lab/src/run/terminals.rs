@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 use tokio::task::AbortHandle;
 
 use super::Run;
-use crate::steps::FileEdit;
+use crate::steps::file_edit::FileEdit;
 
 /// Maximum size of the text that a terminal keeps, in bytes.
 const TEXT_MAX: usize = 64 * 1024;

@@ -10,7 +10,7 @@ mod etcdctl;
 mod exec;
 mod fast_forward;
 mod fault;
-mod file_edit;
+pub(crate) mod file_edit;
 mod heal;
 mod kubectl;
 mod load;
