@@ -11,6 +11,7 @@ check:
 # Fixes the problems that `check` reports, where that can be automated.
 fix:
     cargo fmt --all
+    .ci/npm && npm run --silent fix
     cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
     cargo run --quiet -p labkit-cli -- schema
 
