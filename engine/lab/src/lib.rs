@@ -51,6 +51,7 @@ mod play;
 pub mod policy;
 mod probes;
 mod query;
+pub mod quoted;
 mod record;
 pub mod report;
 mod run;

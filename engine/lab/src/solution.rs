@@ -1,13 +1,15 @@
 //! The directive `{{solution}}` in a README. It marks the section that contains it as the solution. The book collapses
 //! this section, and the copy for students omits it.
 
+use crate::quoted::{is_directive, without_notes};
+
 /// Returns the level of a heading: 2 for `## The way`.
 pub fn heading_level(line: &str) -> Option<usize> {
     let level = line.chars().take_while(|letter| *letter == '#').count();
     (level > 0 && line[level..].starts_with(' ')).then_some(level)
 }
 
-/// Returns a README without its solution sections.
+/// Returns a README without its solution sections and speaker notes.
 pub fn without_solution(readme: &str) -> String {
     let mut kept: Vec<&str> = Vec::new();
     // The position and level of the last heading that was kept, and the level of the section being omitted.
@@ -19,7 +21,7 @@ pub fn without_solution(readme: &str) -> String {
             left_out = left_out.filter(|section| level > *section);
             heading = if left_out.is_none() { (kept.len(), level) } else { heading };
         }
-        if !is_code && is_directive(line) {
+        if !is_code && is_directive(line, "solution") {
             kept.truncate(heading.0);
             left_out = Some(heading.1);
         }
@@ -27,12 +29,7 @@ pub fn without_solution(readme: &str) -> String {
             kept.push(line);
         }
     }
-    kept.concat()
-}
-
-fn is_directive(line: &str) -> bool {
-    let inner = line.trim().strip_prefix("{{").and_then(|rest| rest.strip_suffix("}}"));
-    inner.is_some_and(|name| name.trim() == "solution")
+    without_notes(&kept.concat())
 }
 
 #[cfg(test)]

@@ -1,15 +1,19 @@
 //! Extracts plain text from a lab's README, for a terminal: the introduction, or one task. The book's directives
 //! (`{{results}}`, `{{diagram}}`) are removed.
 
+use labkit_lab::quoted::{without_notes, without_outcomes};
+use labkit_lab::solution::without_solution;
+
 /// Returns the text before the first task, without the title.
 pub fn introduction(readme: &str) -> String {
+    let readme = without_outcomes(&without_notes(readme));
     let lines = readme.lines().skip_while(|line| line.is_empty() || line.starts_with("# "));
     plain(lines.take_while(|line| !line.starts_with("{{task ") && !line.starts_with("## ")))
 }
 
 /// Returns the text after `{{task ID}}`.
 pub fn task(readme: &str, id: &str) -> String {
-    let readme = labkit_lab::solution::without_solution(readme);
+    let readme = without_outcomes(&without_solution(readme));
     let directive = format!("{{{{task {id}}}}}");
     let lines = readme.lines().skip_while(|line| line.trim() != directive).skip(1);
     plain(lines.take_while(|line| !line.starts_with("{{task ") && !line.starts_with("## ")))

@@ -12,11 +12,13 @@ use crate::document::{decode, list_of, suggestion};
 use crate::files::{Files, is_absent, join};
 use crate::lab::Lab;
 use crate::links::{self, Link};
+use crate::quoted::Quoted;
 use crate::solution::heading_level;
 use crate::text::{Language, Text, text};
 
 /// Directives without an argument.
-const WITHOUT_ARGUMENT: [&str; 5] = ["diagram", "objectives", "results", "solution", "timeline"];
+const WITHOUT_ARGUMENT: [&str; 7] =
+    ["diagram", "notes", "objectives", "quiz", "results", "solution", "timeline"];
 /// Directives with a task id as argument.
 const WITH_TASK: [&str; 2] = ["hints", "task"];
 
@@ -103,6 +105,14 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
                     "the solution must be in its own section; add a `## ...` heading before it",
                     "풀이에는 별도의 절이 필요합니다. 앞에 제목 `## ...`을 넣으세요",
                 )),
+                None if matches!(name, "notes" | "quiz")
+                    && Quoted::parse(text[start..].lines().skip(1)).is_none() =>
+                {
+                    problem(text!(
+                        "`{name}` must be followed by a quotation: lines that start with `>`",
+                        "`{name}` 뒤에는 `>`로 시작하는 인용문이 있어야 합니다"
+                    ))
+                }
                 None if WITHOUT_ARGUMENT.contains(&name) => {}
                 Some(_) if WITHOUT_ARGUMENT.contains(&name) => {
                     problem(text!("`{name}` takes no argument", "`{name}`에는 인자를 쓰지 않습니다"))
