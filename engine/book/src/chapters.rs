@@ -7,14 +7,13 @@ use std::path::Path;
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::Value;
 
-use crate::Language;
-use crate::custom_course;
 use crate::directive::{Scope, expand};
 use crate::error::{BookError, DirectiveError};
 use crate::glossary::Glossary;
 use crate::page::{AuthorPage, CoursePage, LabPage, LinkedPage};
 use crate::templates::Templates;
 use crate::words::Words;
+use crate::{Audience, Language, custom_course, lab_numbers, plain};
 
 /// Everything that the book in one language needs besides the chapters on disk.
 #[derive(Debug)]
@@ -26,6 +25,7 @@ pub struct Contents {
     /// Pages written by the author of a course. `None` for labkit's own course, whose chapters are all in the book's
     /// folder.
     pub pages: Option<Vec<AuthorPage>>,
+    pub audience: Audience,
     /// JSON schemas by file name: `lab.schema.json`.
     pub schemas: BTreeMap<String, Value>,
     /// Files that the pages link to, by their path in the book.
@@ -36,7 +36,8 @@ pub struct Contents {
 pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> {
     let templates = Templates::new(contents.language);
     let (course, schemas) = (&contents.course, &contents.schemas);
-    let scope = Scope { templates: &templates, course, depth: 0, lab: None, schemas };
+    let scope =
+        Scope { templates: &templates, course, audience: contents.audience, depth: 0, lab: None, schemas };
     let mut errors: Vec<DirectiveError> = Vec::new();
     if contents.pages.is_some() {
         book.items = custom_course::keep_student_chapters(std::mem::take(&mut book.items), course);
@@ -72,9 +73,15 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
     }
     book.items.splice(0..0, pages);
     book.for_each_chapter_mut(|chapter| {
-        if let Some(path) = &chapter.path {
-            chapter.content.insert_str(0, &language_switch(path, contents));
+        let Some(path) = &mut chapter.path else { return };
+        // The theme builds its links from the paths.
+        path.set_extension("html");
+        // In a custom course, the numbers in labkit's chapters do not refer to the labs of that course.
+        if contents.pages.is_none() || chapter.source_path.is_none() {
+            chapter.content =
+                lab_numbers::link(&chapter.content, course, &"../".repeat(path.components().count() - 1));
         }
+        chapter.content.insert_str(0, &language_switch(path, contents));
     });
     if errors.is_empty() { Ok(book) } else { Err(BookError::Directives(errors)) }
 }
@@ -132,7 +139,9 @@ fn lab_chapter(lab: &LabPage, language: Language, scope: Scope<'_>) -> Result<Ch
     let scope = Scope { depth: depth(&place), lab: Some(lab), ..scope };
     let prose = expand(&format!("labs/{}/{readme}", lab.folder), &lab.prose, scope)?;
     let head = scope.templates.render("lab", lab);
-    let content = format!("# {}\n\n{head}\n\n{}", lab.title, without_title(&prose));
+    let number = lab.number.as_ref().map(|number| format!("<span class=\"number\">{number}</span> "));
+    let title = number.unwrap_or_default() + &plain::to_markdown(&lab.name);
+    let content = format!("# {title}\n\n{head}\n\n{}", without_title(&prose));
     chapter(&lab.title, content, &place, &lab.linked_pages, scope)
 }
 
@@ -189,17 +198,19 @@ fn without_title(prose: &str) -> &str {
     }
 }
 
-/// Links to the translations of a page. The theme's script moves them to the menu bar.
-fn language_switch(path: &Path, contents: &Contents) -> String {
-    let page = path.with_extension("html");
-    let up = "../".repeat(path.components().count());
+/// Links to the translations of a page. The theme's script moves them to the header.
+fn language_switch(page: &Path, contents: &Contents) -> String {
+    let up = "../".repeat(page.components().count());
     let others = contents.languages.iter().filter(|other| **other != contents.language);
     let links = others.map(|other| {
         let (tag, name) = (other.code(), Words(*other).language_name());
-        format!(r#"<a href="{up}{tag}/{}" lang="{tag}" hreflang="{tag}">{name}</a>"#, page.display())
+        format!(
+            r#"<a class="button quiet" href="{up}{tag}/{}" lang="{tag}" hreflang="{tag}">{name}</a>"#,
+            page.display()
+        )
     });
     match links.collect::<Vec<_>>().join(" ") {
         links if links.is_empty() => links,
-        links => format!("<nav class=\"language-switch\">{links}</nav>\n\n"),
+        links => format!("<div class=\"language-switch\">{links}</div>\n\n"),
     }
 }

@@ -51,8 +51,7 @@ pub fn keep_student_chapters(items: Vec<BookItem>, course: &CoursePage) -> Vec<B
 
 /// The first page of a course without a README.
 pub fn welcome_page(course: &CoursePage, templates: &Templates) -> AuthorPage {
-    let first = course.first_lab().map(|lab| lab.id.as_str());
-    let text = templates.render("welcome", &json!({"title": course.title, "first": first}));
+    let text = templates.render("welcome", &json!({"title": course.title}));
     AuthorPage {
         file: "README.md".to_owned(),
         place: "index.md".to_owned(),

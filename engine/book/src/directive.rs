@@ -4,15 +4,18 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use labkit_lab::quoted::Quoted;
 use labkit_lab::solution::heading_level;
 use regex::Regex;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::Audience;
 use crate::diagram::draw;
 use crate::error::DirectiveError;
 use crate::kubectl::commands;
 use crate::page::{CoursePage, LabPage, RunPage, TaskPage};
+use crate::quiz::Quiz;
 use crate::schema::Schema;
 use crate::templates::Templates;
 use crate::timeline::timeline;
@@ -30,6 +33,7 @@ const DETAILS_END: &str = "\n</details>\n";
 pub struct Scope<'a> {
     pub templates: &'a Templates,
     pub course: &'a CoursePage,
+    pub audience: Audience,
     /// Number of folders between the book's root and the chapter, for relative links.
     pub depth: usize,
     /// The lab that the chapter belongs to.
@@ -45,7 +49,8 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec
     let mut fence: Option<Fence> = None;
     // The level of the last heading, and the level of the collapsed section if this line is inside one.
     let (mut section, mut folded) = (0, None);
-    for (number, line) in (1..).zip(content.lines()) {
+    let mut lines = (1..).zip(content.lines());
+    while let Some((number, line)) = lines.next() {
         if let Some(open) = &mut fence {
             if !open.is_closed_by(line) {
                 open.push(line, &mut expanded);
@@ -63,7 +68,11 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec
             if &directive[1] == "solution" && folded.is_none() {
                 folded = Some(section);
             }
-            match text_of(&directive[1], argument, scope) {
+            let text = match (&directive[1], argument) {
+                (name @ ("notes" | "quiz"), None) => quoted(name, &mut lines, scope),
+                (name, argument) => text_of(name, argument, scope),
+            };
+            match text {
                 Ok(text) => push_line(&mut expanded, &format!("\n{}\n", text.trim_end())),
                 Err(message) => errors.push(DirectiveError { file: file.to_owned(), line: number, message }),
             }
@@ -87,14 +96,34 @@ fn push_line(text: &mut String, line: &str) {
     text.push('\n');
 }
 
+/// Expands a directive that applies to the lines after it, and consumes these lines.
+fn quoted<'a>(
+    name: &str,
+    lines: &mut (impl Iterator<Item = (usize, &'a str)> + Clone),
+    scope: Scope<'_>,
+) -> Result<String, String> {
+    let quoted = Quoted::parse(lines.clone().map(|(_, line)| line)).ok_or_else(|| {
+        format!("{{{{{name}}}}} must be followed by a quotation: lines that start with `>`")
+    })?;
+    lines.nth(quoted.line_count() - 1);
+    Ok(match (name, scope.audience) {
+        ("quiz", _) => scope.templates.render("quiz", &Quiz::new(&quoted)?),
+        (_, Audience::Students) => String::new(),
+        _ => format!(
+            "<aside class=\"notes\" hidden>\n\n{}\n\n</aside>",
+            [quoted.lead, quoted.quotation].concat().join("\n")
+        ),
+    })
+}
+
 fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<String, String> {
     let templates = scope.templates;
     match (name, argument) {
         // `chapters` inserts the lab chapters here.
         ("labs", None) => Ok(String::new()),
-        ("course", None) => {
-            let up = "../".repeat(scope.depth);
-            Ok(templates.render("course", &json!({"up": up, "course": scope.course})))
+        ("begin" | "course", None) => {
+            let (up, course) = ("../".repeat(scope.depth), scope.course);
+            Ok(templates.render(name, &json!({"up": up, "course": course, "first": course.first_lab()})))
         }
         ("schema", Some(file)) => schema(file, scope),
         ("kubectl", Some(table)) => Ok(templates.render("kubectl", &commands(table, templates.words.0)?)),
@@ -105,6 +134,7 @@ fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<Strin
             let title = templates.words.get("solution");
             lab(name, scope).map(|_| format!("<details class=\"solution\"><summary>{title}</summary>"))
         }
+        ("results", None) if scope.audience == Audience::Students => Ok(String::new()),
         ("results", None) => Ok(render_run("results", lab(name, scope)?, scope, RunPage::clone)),
         ("timeline", None) => {
             Ok(render_run("timeline", lab(name, scope)?, scope, |run| timeline(run, templates.words)))
@@ -116,11 +146,13 @@ fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<Strin
         ("task" | "hints", None) => Err(format!("{{{{{name}}}}} requires a task id: {{{{{name} ID}}}}")),
         ("kubectl", None) => Err("{{kubectl}} requires a table name: {{kubectl reads}}".to_owned()),
         ("schema", None) => Err("{{schema}} requires the name of a file in schemas/".to_owned()),
-        ("labs" | "course" | "objectives" | "results" | "solution" | "timeline", Some(_)) => {
-            Err(format!("{{{{{name}}}}} takes no argument"))
-        }
+        (
+            "begin" | "labs" | "course" | "notes" | "objectives" | "quiz" | "results" | "solution"
+            | "timeline",
+            Some(_),
+        ) => Err(format!("{{{{{name}}}}} takes no argument")),
         _ => Err(format!(
-            "unknown directive {{{{{name}}}}}; available: course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, objectives, results, schema FILE, solution, task ID, timeline"
+            "unknown directive {{{{{name}}}}}; available: begin, course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, notes, objectives, quiz, results, schema FILE, solution, task ID, timeline"
         )),
     }
 }
@@ -217,6 +249,7 @@ mod tests {
         let scope = Scope {
             templates: &templates,
             course: &contents.course,
+            audience: contents.audience,
             depth: 0,
             lab: Some(&lab),
             schemas: &contents.schemas,
@@ -261,6 +294,19 @@ mod tests {
     }
 
     #[test]
+    fn a_quiz_and_speaker_notes_end_with_their_quotation() {
+        let quiz =
+            "{{quiz}}\n\nWhich **color**?\n\n- [ ] `red`,\n  <or> pink\n- [x] blue\n\n> It is blue.\n\n";
+        check("quiz", Language::En, &format!("{quiz}{{{{notes}}}}\n> Ask first.\n\nThe text goes on.\n"));
+        let errors = expanded(Language::En, "{{quiz}}\n- [ ] a\n> b\n\n{{notes}}\nc\n").unwrap_err();
+        let expected = [
+            "labs/x/README.md:1: the quiz has no right option; mark one with `- [x]`",
+            "labs/x/README.md:5: {{notes}} must be followed by a quotation: lines that start with `>`",
+        ];
+        assert_eq!(errors.iter().map(DirectiveError::to_string).collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
     fn code_blocks_are_unchanged_except_mermaid() {
         let code = "````md\n{{task x}}\n```mermaid\n````\n";
         assert_eq!(expanded(Language::En, code).unwrap(), code);
@@ -278,7 +324,7 @@ mod tests {
         let errors: Vec<String> = errors.iter().map(DirectiveError::to_string).collect();
         let expected = [
             "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
-            "labs/x/README.md:3: unknown directive {{taks}}; available: course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, objectives, results, schema FILE, solution, task ID, timeline",
+            "labs/x/README.md:3: unknown directive {{taks}}; available: begin, course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, notes, objectives, quiz, results, schema FILE, solution, task ID, timeline",
             "labs/x/README.md:4: {{hints}} requires a task id: {{hints ID}}",
             "labs/x/README.md:5: {{results}} takes no argument",
             "labs/x/README.md:6: unknown schema y; available: course.schema.json, grading.schema.json, lab.schema.json, submission.schema.json",

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Report, Task, Text, Verdict};
 
-use crate::Language;
 use crate::chapters::{Contents, heading};
 use crate::custom_course;
 use crate::links::{LinkedFiles, Places, Source, follow_links};
@@ -14,6 +13,7 @@ use crate::page::{
 };
 use crate::templates::Templates;
 use crate::words::Words;
+use crate::{Audience, Language, plain};
 
 /// Input for the book in all languages.
 #[derive(Clone, Copy)]
@@ -25,15 +25,16 @@ pub(crate) struct BookInput<'a> {
     pub pages: Option<&'a [Page]>,
     /// Reports of the reference solutions, by lab name.
     pub reports: &'a BTreeMap<String, Report>,
+    pub audience: Audience,
 }
 
 /// Converts a course to the contents of the book in one language. `languages` are all languages of the book.
 pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[Language]) -> Contents {
-    let BookInput { course, reports, .. } = input;
+    let BookInput { course, reports, audience, .. } = input;
     let places = places(input);
     let mut files = BTreeMap::new();
     let mut followed = |file: &str, place: &str, text: &str| {
-        let (text, linked) = follow_links(input.files, &places, Source { file, place, text });
+        let (text, linked) = follow_links(input.files, &places, Source { file, place, text, audience });
         let LinkedFiles { files: taken, linked_pages } = linked;
         files.extend(taken);
         (text, linked_pages)
@@ -56,16 +57,11 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
             Some(page)
         };
         let chapter = page(pages.and_then(|pages| pages.chapter.as_ref()));
-        let lecturer = page(pages.and_then(|pages| pages.lecturer.as_ref()));
+        let lecturer = pages.and_then(|pages| pages.lecturer.as_ref());
+        let lecturer = page(lecturer.filter(|_| audience == Audience::Everyone));
         sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
     }
-    let labs = || sessions.iter().flat_map(|session| &session.labs);
-    let course = CoursePage {
-        title: translated(&course.course.title, language),
-        minutes: labs().map(|lab| lab.minutes).sum(),
-        points_max: labs().map(|lab| lab.points_max).sum(),
-        sessions,
-    };
+    let course = CoursePage { title: translated(&course.course.title, language), sessions };
     let pages = input.pages.map(|pages| {
         let written = pages.iter().filter_map(|page| {
             let mut page = author_page(page, &course.title, language)?;
@@ -79,7 +75,7 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
         welcome.into_iter().chain(written).collect()
     });
     let schemas = labkit_lab::schemas().into_iter().map(|(file, schema)| (file.to_owned(), schema)).collect();
-    Contents { language, languages: languages.to_vec(), course, pages, schemas, files }
+    Contents { language, languages: languages.to_vec(), course, pages, audience, schemas, files }
 }
 
 /// Maps the files of pages to their paths in the book. Both languages of a page have the same path.
@@ -135,6 +131,8 @@ fn lab_page(path: &str, folder: &LabFolder, report: Option<&Report>, language: L
             Some(number) => format!("{number} {}", translated(&lab.title, language)),
             None => translated(&lab.title, language),
         },
+        number: lab.metadata.number.clone(),
+        name: translated(&lab.title, language),
         minutes: lab.minutes.into(),
         points_max: lab.points_max().into(),
         objectives: lab.objectives.iter().map(|objective| translated(objective, language)).collect(),
@@ -178,9 +176,10 @@ fn task_page(task: &Task, language: Language) -> TaskPage {
             points: check.points.into(),
         })
         .collect();
-    let hints = (1..)
-        .zip(&task.hints)
-        .map(|(number, hint)| HintPage { number, text: translated(&hint.text(), language) });
+    let hints = (1..).zip(&task.hints).map(|(number, hint)| HintPage {
+        number,
+        text: plain::to_markdown(hint.text().for_language(language)),
+    });
     TaskPage {
         id: task.id.clone(),
         title: task.title.as_ref().map(|title| translated(title, language)),

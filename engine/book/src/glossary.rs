@@ -8,8 +8,9 @@ use std::sync::LazyLock;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use regex::Regex;
 
-static ANCHOR: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r#"^<a id="([^"]+)"( class="everyday")?></a>$"#).expect("the pattern is valid")
+/// Matches the heading of an entry: `### 요청량 (request) {#request .everyday}`.
+static HEADING: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^### (.+?)\)? \{#([^\s}]+)( \.everyday)?\}").expect("the pattern is valid")
 });
 
 /// Prefixes of the particles and endings that can follow a Korean noun.
@@ -34,19 +35,12 @@ struct Entry {
 }
 
 impl Glossary {
-    /// Reads the page. Each term is a heading after its anchor. A Korean heading also has the English term in parentheses.
+    /// Reads the page. Each term is a heading with an id. A Korean heading also has the English term in parentheses.
     pub fn parse(page: &str) -> Glossary {
-        let (mut entries, mut entry) = (BTreeMap::new(), None);
-        for line in page.lines() {
-            if let Some(found) = ANCHOR.captures(line) {
-                entry = Some(Entry { anchor: found[1].to_owned(), is_everyday_word: found.get(2).is_some() });
-            } else if let Some(heading) = line.strip_prefix("### ")
-                && let Some(entry) = entry.take()
-            {
-                for term in heading.trim_end_matches(')').split(" (") {
-                    entries.insert(term.to_ascii_lowercase(), entry.clone());
-                }
-            }
+        let mut entries = BTreeMap::new();
+        for found in page.lines().filter_map(|line| HEADING.captures(line)) {
+            let entry = Entry { anchor: found[2].to_owned(), is_everyday_word: found.get(3).is_some() };
+            entries.extend(found[1].split(" (").map(|term| (term.to_ascii_lowercase(), entry.clone())));
         }
         // The regex takes the first alternative that matches, so the terms are in reverse alphabetical order:
         // `controller manager` is tried before `controller`.
@@ -90,7 +84,7 @@ impl Glossary {
 }
 
 /// Returns the parts of a page that can contain links, in order: text outside of code, headings, links and HTML.
-fn prose(page: &str) -> Vec<Range<usize>> {
+pub(crate) fn prose(page: &str) -> Vec<Range<usize>> {
     let (mut texts, mut depth) = (Vec::new(), 0_usize);
     for (event, range) in Parser::new_ext(page, Options::ENABLE_TABLES).into_offset_iter() {
         match event {
@@ -129,14 +123,10 @@ mod tests {
     use super::*;
 
     const GLOSSARY: &str = r#"
-<a id="controller"></a>
-### Controller
-<a id="manager"></a>
-### Controller manager
-<a id="lease"></a>
-### 리스 (lease)
-<a id="request" class="everyday"></a>
-### Request
+### Controller {#controller}
+### Controller manager {#manager}
+### 리스 (lease) {#lease}
+### Request {#request .everyday}
 "#;
 
     /// In `expected`, `(#lease)` is short for the address of a term.

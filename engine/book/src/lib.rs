@@ -5,14 +5,17 @@
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
 //! - `summary`: selects and groups the messages of a run. `diagram` and `timeline` show them.
 //! - `schema`: reference tables for lab files, from their JSON schemas.
-//! - `glossary`: links terms to their explanation.
-//! - `search`: the search index, with words of every language.
+//! - `quiz`: the parts of a quiz. `plain`: formats titles and hints.
+//! - `glossary` links terms to their explanation, and `lab_numbers` links the numbers of labs to their pages.
+//! - `search`: the text of each section, for the search dialog.
 //! - `links`: copies the files that pages link to.
 //! - `chapters`: completes the book in one language. `custom_course` adapts it to a course other than labkit's own.
-//! - `site`: writes the books of all languages. `preprocess`: the preprocessor for plain mdBook.
+//! - `site`: writes the books of all languages, and `assets` the scripts that they share.
+//! - `preprocess`: the preprocessor for plain mdBook.
 //!
-//! Invariants: the built book needs no network. The same reports give the same pages. Only `site` writes files.
+//! Invariants: the built book needs no network. The same reports give the same pages.
 
+mod assets;
 mod chapters;
 mod custom_course;
 mod diagram;
@@ -21,9 +24,12 @@ mod error;
 mod from_lab;
 mod glossary;
 mod kubectl;
+mod lab_numbers;
 mod links;
 mod page;
+mod plain;
 mod preprocess;
+mod quiz;
 #[cfg(test)]
 mod sample;
 mod schema;
@@ -44,6 +50,14 @@ pub use error::{BookError, DirectiveError};
 pub use labkit_lab::Language;
 pub use preprocess::{root, supports};
 
+/// The readers of a book.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Audience {
+    Everyone,
+    /// The book has no results of reference runs, solutions, speaker notes or pages for lecturers.
+    Students,
+}
+
 /// Options for building a book.
 pub struct BuildOptions<'a> {
     /// Folder with `book.toml`.
@@ -56,6 +70,7 @@ pub struct BuildOptions<'a> {
     /// Pages written by the author of a course. If set, only the chapters at `root` that students need are included.
     /// `None` for labkit's own course, which uses all of them.
     pub pages: Option<Vec<Page>>,
+    pub audience: Audience,
     /// Reports of the reference solutions, by lab name. The page of a lab without a report says so.
     pub reports: BTreeMap<String, Report>,
 }
@@ -70,7 +85,13 @@ pub struct BuiltBook {
 /// Builds the book in all languages of the course. It is written next to `out` and moved there when it is complete.
 pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
     let BuildOptions { course, files, reports, .. } = &options;
-    let input = BookInput { course, files: *files, pages: options.pages.as_deref(), reports };
+    let input = BookInput {
+        course,
+        files: *files,
+        pages: options.pages.as_deref(),
+        reports,
+        audience: options.audience,
+    };
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
     let languages: Vec<Language> = course.languages().into_iter().filter(is_authored).collect();
     let contents = |language: &Language| from_lab::contents(input, *language, &languages);
@@ -102,7 +123,13 @@ pub fn preprocess(
     course: &LoadedCourse,
     reports: &BTreeMap<String, Report>,
 ) -> Result<String, BookError> {
-    // A preprocessor can only return text, so linked files cannot be copied here.
-    let book_input = BookInput { course, files: &MemoryFiles::default(), pages: None, reports };
+    // mdBook empties the output folder after its preprocessors have run, so linked files cannot be copied here.
+    let book_input = BookInput {
+        course,
+        files: &MemoryFiles::default(),
+        pages: None,
+        reports,
+        audience: Audience::Everyone,
+    };
     preprocess::process(input, |language| from_lab::contents(book_input, language, &course.languages()))
 }

@@ -1,11 +1,13 @@
 //! Follows the links of a page. Links to other pages are changed to their path in the book, and linked files are copied
-//! into it.
+//! into it. A book for students gets neither the solutions on a page nor files that contain solutions.
 
 use std::collections::BTreeMap;
 
 use labkit_lab::Files;
 use labkit_lab::links::{Link, links, within};
+use labkit_lab::solution::without_solution;
 
+use crate::Audience;
 use crate::page::LinkedPage;
 
 /// Paths of pages in the book, by their paths relative to `course.yaml`.
@@ -19,6 +21,7 @@ pub struct Source<'a> {
     /// Path in the book: `labs/session-2/kill-the-leader/index.md`.
     pub place: &'a str,
     pub text: &'a str,
+    pub audience: Audience,
 }
 
 /// Everything that a page links to.
@@ -40,14 +43,16 @@ pub fn follow_links(files: &dyn Files, places: &Places, page: Source<'_>) -> (St
 
 fn follow_page(files: &dyn Files, places: &Places, page: Source<'_>, linked: &mut LinkedFiles) -> String {
     let (folder, place) = (folder_of(page.file), folder_of(page.place));
-    let mut text = page.text.to_owned();
+    let is_for_students = page.audience == Audience::Students;
+    let mut text = if is_for_students { without_solution(page.text) } else { page.text.to_owned() };
     // Replace the links from the end, so that the positions of the others do not change.
-    for link in links(page.text).into_iter().rev() {
+    for link in links(&text).into_iter().rev() {
         let Some(file) = link.file() else { continue };
         let Some(source) = within(folder, &file) else { continue };
         match places.get(&source) {
+            _ if is_for_students && is_for_lecturers(&source) => text.replace_range(link.span, "#"),
             Some(other) => text.replace_range(link.span.clone(), &relative_link(place, other, &link)),
-            None => add_file(files, places, &source, within(place, &file), linked),
+            None => add_file(files, places, &source, within(place, &file), page.audience, linked),
         }
     }
     text
@@ -60,6 +65,7 @@ fn add_file(
     places: &Places,
     source: &str,
     place: Option<String>,
+    audience: Audience,
     linked: &mut LinkedFiles,
 ) {
     let Some(place) = place.filter(|place| !linked.files.contains_key(place)) else { return };
@@ -75,12 +81,18 @@ fn add_file(
                 text: String::new(),
             });
             let index = linked.linked_pages.len() - 1;
-            let page = Source { file: source, place: &place, text: &text };
+            let page = Source { file: source, place: &place, text: &text, audience };
             linked.linked_pages[index].text = follow_page(files, places, page, linked);
         }
         Ok(text) => drop(linked.files.insert(place, text.into_bytes())),
         Err(no_text) => drop(linked.files.insert(place, no_text.into_bytes())),
     }
+}
+
+/// Whether a file of the course contains answers, a solution or notes for lecturers.
+fn is_for_lecturers(file: &str) -> bool {
+    let names = ["solution", "right", "wrong", "lab.yaml", "lecturer.md", "lecturer.ko.md"];
+    file.split('/').any(|name| names.contains(&name))
 }
 
 fn folder_of(file: &str) -> &str {
@@ -114,7 +126,8 @@ mod tests {
         let places = places.map(|(file, place)| (file.to_owned(), place.to_owned())).into();
         let text =
             "![](plan.svg) [two](../two/README.md#a) [home](../README.md) [more](more.md) [gone](x.yaml)";
-        let page = Source { file: "one/README.md", place: "labs/one/index.md", text };
+        let page =
+            Source { file: "one/README.md", place: "labs/one/index.md", text, audience: Audience::Everyone };
         let (text, linked) = follow_links(&MemoryFiles(files.into()), &places, page);
         assert_eq!(
             text,

@@ -2,15 +2,13 @@
 //! creates them from the lab engine's types.
 
 use labkit_lab::Verdict;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 #[derive(Debug, Clone, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CoursePage {
     pub title: String,
-    pub minutes: u64,
-    pub points_max: u64,
     pub sessions: Vec<SessionPage>,
 }
 
@@ -20,8 +18,8 @@ pub struct SessionPage {
     pub id: String,
     pub title: String,
     pub labs: Vec<LabPage>,
-    /// The chapter that precedes the labs.
-    #[serde(skip)]
+    /// The chapter that precedes the labs. Templates get its path in the book.
+    #[serde(serialize_with = "serialize_place")]
     pub chapter: Option<AuthorPage>,
     /// The page for lecturers.
     #[serde(skip)]
@@ -38,6 +36,9 @@ pub struct LabPage {
     pub folder: String,
     /// Title with the lab's number: `2.4 Kill the leader mid-write`.
     pub title: String,
+    pub number: Option<String>,
+    /// Title without the number.
+    pub name: String,
     pub minutes: u64,
     pub points_max: u64,
     pub objectives: Vec<String>,
@@ -179,6 +180,10 @@ pub struct Message {
     /// Whether this is a heartbeat or a lease renewal, or was caused by one.
     pub noise: bool,
     pub fields: Value,
+}
+
+fn serialize_place<S: Serializer>(page: &Option<AuthorPage>, serializer: S) -> Result<S::Ok, S::Error> {
+    page.as_ref().map(|page| &page.place).serialize(serializer)
 }
 
 impl CoursePage {

@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use mdbook_preprocessor::book::Book;
 use mdbook_preprocessor::{PreprocessorContext, parse_input};
 
-use crate::Language;
 use crate::chapters::{Contents, complete};
 use crate::error::BookError;
+use crate::{Language, assets, search};
 
 /// Whether the preprocessor supports a renderer. `labkit book preprocess supports html` exits with 0.
 pub fn supports(renderer: &str) -> bool {
@@ -31,11 +31,16 @@ fn parse(input: &str) -> Result<(PreprocessorContext, Book), BookError> {
     })
 }
 
-/// Completes the book from mdBook's input. `contents` is called with the language in book.toml.
+/// Completes the book from mdBook's input. `contents` is called with the language in book.toml. The scripts are
+/// written next to the output folder, because the books of all languages share them.
 pub(crate) fn process(input: &str, contents: impl FnOnce(Language) -> Contents) -> Result<String, BookError> {
     let (context, book) = parse(input)?;
     let language = Language::of_tag(context.config.book.language.as_deref().unwrap_or("en"));
     let book = complete(book, &contents(language))?;
+    let out = context.root.join(&context.config.build.build_dir);
+    let site = out.parent().unwrap_or(&out);
+    assets::write(&context.root, site)?;
+    search::write(&book, language, site)?;
     serde_json::to_string(&book).map_err(|error| BookError::Protocol(error.into()))
 }
 
@@ -50,13 +55,22 @@ mod tests {
 
     #[test]
     fn the_preprocessor_returns_the_same_book_as_a_direct_build() {
-        let book = MDBook::load(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../book")).unwrap();
+        let mut book = MDBook::load(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../book")).unwrap();
+        let site = tempfile::tempdir().unwrap();
+        book.config.build.build_dir = site.path().join("en");
         let context = PreprocessorContext::new(book.root.clone(), book.config.clone(), "html".to_owned());
         let sent = serde_json::to_string(&(context, &book.book)).unwrap();
         let answered = process(&sent, sample::contents).unwrap();
         let completed = complete(book.book, &sample::contents(Language::En)).unwrap();
         assert_eq!(answered, serde_json::to_string(&completed).unwrap());
         assert!(answered.contains("labkit shell kill-the-leader"));
+        assert!(
+            ["book/main.js", "search-en.js"].iter().all(|file| site
+                .path()
+                .join("assets")
+                .join(file)
+                .is_file())
+        );
         assert_eq!(root(&sent).unwrap(), book.root);
     }
 

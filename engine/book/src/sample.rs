@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use labkit_lab::Verdict;
 use serde_json::{Value, json};
 
-use crate::Language;
 use crate::chapters::Contents;
 use crate::page::{
     AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, Message, ResultRow, RunPage, SessionPage,
     TaskPage,
 };
+use crate::{Audience, Language};
 
 pub(crate) fn contents(language: Language) -> Contents {
     Contents {
@@ -18,6 +18,7 @@ pub(crate) fn contents(language: Language) -> Contents {
         languages: Language::ALL.to_vec(),
         course: course(language),
         pages: None,
+        audience: Audience::Everyone,
         schemas: schemas(),
         files: BTreeMap::new(),
     }
@@ -67,7 +68,7 @@ fn course(language: Language) -> CoursePage {
         chapter: Some(page("index", "What a quorum is")),
         lecturer: Some(page("lecturer", "Teach the session")),
     };
-    CoursePage { title, minutes: 15, points_max: 10, sessions: vec![session] }
+    CoursePage { title, sessions: vec![session] }
 }
 
 pub(crate) fn lab(language: Language) -> LabPage {
@@ -79,7 +80,9 @@ pub(crate) fn lab(language: Language) -> LabPage {
     LabPage {
         id: "kill-the-leader".to_owned(),
         folder: "session-2/kill-the-leader".to_owned(),
-        title: say("Kill the leader mid-write", "쓰기 도중 리더 죽이기"),
+        title: say("2.4 Kill the leader mid-write", "2.4 쓰기 도중 리더 죽이기"),
+        number: Some("2.4".to_owned()),
+        name: say("Kill the leader mid-write", "쓰기 도중 리더 죽이기"),
         minutes: 15,
         points_max: 10,
         objectives: vec![say(

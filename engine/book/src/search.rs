@@ -1,175 +1,159 @@
-//! The search index. mdBook's own index contains only ASCII words, so this one replaces it: it contains the words of
-//! every language, and ranks labs and chapters before the reference.
+//! Collects the text of each section for the search dialog, which does the matching and ranking in the browser.
+//! Pictures, controls and collapsed text are left out, so that an excerpt never reveals a hint or an answer.
 
-use std::collections::BTreeMap;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::LazyLock;
 
-use elasticlunr::lang::English;
-use elasticlunr::{IndexBuilder, Language, Pipeline};
+use mdbook_preprocessor::book::{Book, Chapter};
+use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 use regex::Regex;
-use serde::Deserialize;
-use serde_json::Value;
+use serde::Serialize;
+use serde_json::json;
 
+use crate::Language;
 use crate::error::BookError;
+use crate::site::write_file;
 
-/// mdBook writes the index as a script: this text, the JSON in a string literal, and [`END`].
-const START: &str = "window.search = Object.assign(window.search, JSON.parse('";
-const END: &str = "'));";
+/// Matches the tags of elements whose content is left out, including any Markdown between them.
+static CONCEALING: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"<(/?)(?:details|aside|figure|script|style)\b").expect("the pattern is valid")
+});
 
-/// Fields of a text, in mdBook's order.
-const FIELDS: [&str; 3] = ["title", "body", "breadcrumbs"];
-
-/// Longest word that is searched for, in bytes. Longer ones are keys and hashes.
-const WORD_MAX: usize = 80;
-
-/// Folders with pages that repeat the words of the labs.
-const REFERENCE: [&str; 2] = ["reference/", "contributing/"];
-
-/// Search ranks longer texts lower. The length of each text in [`REFERENCE`] is multiplied by this factor, so that
-/// these texts rank below the labs.
-const REFERENCE_LENGTH_FACTOR: u64 = 25;
-
-/// The text of the language switch, and of the chips before a lab's command. It is removed from search results.
-static PAGE_HEAD: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^\s*(?:English|한국어)\s+(?:\d.{0,300}?(?<start>labkit shell ))?")
+/// Matches a block of HTML that consists of controls or repeats other pages.
+static CONTROLS: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"data-module=|class="(?:language-switch|lab-head|course|actions|absent)""#)
         .expect("the pattern is valid")
 });
 
-/// The parts of mdBook's index that are needed to build another one.
-#[derive(Deserialize)]
-struct SavedIndex {
-    #[serde(rename = "documentStore")]
-    store: SavedTexts,
+static TAG: LazyLock<Regex> = LazyLock::new(|| Regex::new("<[^>]*>").expect("the pattern is valid"));
+
+/// A heading with the text up to the next one.
+#[derive(Debug, Default, Serialize)]
+struct Section {
+    url: String,
+    /// Title of the page.
+    page: String,
+    title: String,
+    text: String,
 }
 
-#[derive(Deserialize)]
-struct SavedTexts {
-    /// Texts by their number. Each maps the names of the fields to their content.
-    docs: BTreeMap<String, BTreeMap<String, String>>,
+/// Writes the script with the sections of a completed book.
+pub(crate) fn write(book: &Book, language: Language, site: &Path) -> Result<(), BookError> {
+    let sections: Vec<Section> = book.chapters().flat_map(sections).collect();
+    let script = format!("window.labkitSections = {};\n", json!(sections));
+    write_file(&site.join(format!("assets/search-{}.js", language.code())), script.as_bytes())
 }
 
-/// Replaces the index in the folder of a built book.
-pub(crate) fn index_all_words(book: &Path) -> Result<(), BookError> {
-    let Some(path) = find_index(book)? else { return Ok(()) };
-    let script = fs::read_to_string(&path).map_err(BookError::files("read", &path))?;
-    let replaced = replace_index(&script).ok_or_else(|| {
-        BookError::MdBook(anyhow::anyhow!("{} has an unsupported search index format", path.display()))
-    })?;
-    fs::write(&path, replaced).map_err(BookError::files("write", &path))
-}
-
-/// Finds `searchindex-HASH.js`.
-fn find_index(book: &Path) -> Result<Option<PathBuf>, BookError> {
-    for entry in fs::read_dir(book).map_err(BookError::files("read", book))? {
-        let entry = entry.map_err(BookError::files("read", book))?;
-        if entry.file_name().to_string_lossy().starts_with("searchindex") {
-            return Ok(Some(entry.path()));
-        }
-    }
-    Ok(None)
-}
-
-fn replace_index(script: &str) -> Option<String> {
-    let json = unescape(script.trim().strip_prefix(START)?.strip_suffix(END)?);
-    let mut search: Value = serde_json::from_str(&json).ok()?;
-    let mut saved = SavedIndex::deserialize(&search["index"]).ok()?;
-    let mut index =
-        IndexBuilder::with_language(Box::new(AllWords(English::new()))).add_fields(FIELDS).build();
-    for (number, text) in &mut saved.store.docs {
-        if let Some(body) = text.get_mut("body") {
-            *body = PAGE_HEAD.replace(body, "$start").into_owned();
-        }
-        index.add_doc(number, FIELDS.map(|field| text.get(field).map_or("", String::as_str)));
-    }
-    let mut index = serde_json::to_value(&index).ok()?;
-    let urls: Vec<String> = Vec::deserialize(&search["doc_urls"]).ok()?;
-    for (number, lengths) in index["documentStore"]["docInfo"].as_object_mut()? {
-        let url = urls.get(number.parse::<usize>().ok()?)?;
-        if REFERENCE.iter().any(|folder| url.starts_with(folder)) {
-            for length in lengths.as_object_mut()?.values_mut() {
-                *length = Value::from(length.as_u64()? * REFERENCE_LENGTH_FACTOR);
+fn sections(chapter: &Chapter) -> Vec<Section> {
+    let Some(path) = &chapter.path else { return Vec::new() };
+    let (url, page) = (path.display().to_string(), &chapter.name);
+    let mut sections = Vec::new();
+    let mut section =
+        Section { url: url.clone(), page: page.clone(), title: page.clone(), text: String::new() };
+    // The id that the author gave to the current heading, and the length of the text before that heading.
+    let mut heading = (None, 0);
+    let (mut ids, mut concealed) = (BTreeSet::new(), 0_usize);
+    let options = Options::ENABLE_TABLES | Options::ENABLE_HEADING_ATTRIBUTES | Options::ENABLE_FOOTNOTES;
+    for (event, range) in Parser::new_ext(&chapter.content, options).into_offset_iter() {
+        match event {
+            Event::Start(Tag::HtmlBlock) => {
+                let html = &chapter.content[range];
+                if concealed == 0 && !CONCEALING.is_match(html) && !CONTROLS.is_match(html) {
+                    section.text.push_str(&text_of(html));
+                }
+                for tag in CONCEALING.captures_iter(html) {
+                    concealed = concealed.saturating_add_signed(if tag[1].is_empty() { 1 } else { -1 });
+                }
             }
-        }
-    }
-    search["index"] = index;
-    let json = search.to_string().replace('\\', "\\\\").replace('\'', "\\'");
-    Some(format!("{START}{json}{END}"))
-}
-
-/// Reads the content of a string literal in which only backslashes and quotes are escaped.
-fn unescape(literal: &str) -> String {
-    let mut text = String::with_capacity(literal.len());
-    let mut characters = literal.chars();
-    while let Some(character) = characters.next() {
-        text.extend(if character == '\\' { characters.next() } else { Some(character) });
-    }
-    text
-}
-
-/// Splits texts into the words of any language. English words are also reduced to their stem.
-struct AllWords(English);
-
-impl Language for AllWords {
-    fn name(&self) -> String {
-        self.0.name()
-    }
-
-    fn code(&self) -> String {
-        self.0.code()
-    }
-
-    /// Splits at spaces and hyphens, as the browser splits a query. The parts of a word such as `etcd/leader` are
-    /// indexed, too.
-    fn tokenize(&self, text: &str) -> Vec<String> {
-        let is_separator = |c: char| c.is_whitespace() || c == '-';
-        let mut words = Vec::new();
-        for word in text.split(is_separator) {
-            let word = word.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
-            let parts: Vec<&str> = word.split(|c: char| !c.is_alphanumeric()).collect();
-            if parts.len() > 1 {
-                words.extend(parts.iter().map(|part| (*part).to_owned()));
+            _ if concealed > 0 => {}
+            Event::Start(Tag::Heading { id, .. }) => heading = (id, section.text.len()),
+            Event::End(TagEnd::Heading(level)) => {
+                let title = section.text[heading.1..].trim().to_owned();
+                let id = heading.0.take().map_or_else(|| new_id(&title, &mut ids), String::from);
+                if level <= HeadingLevel::H3 {
+                    section.text.truncate(heading.1);
+                    let next = Section {
+                        url: format!("{url}#{id}"),
+                        page: page.clone(),
+                        title,
+                        text: String::new(),
+                    };
+                    sections.push(std::mem::replace(&mut section, next));
+                }
+                section.text.push(' ');
             }
-            words.push(word);
+            Event::Text(text) | Event::Code(text) => section.text.push_str(&text),
+            Event::End(TagEnd::Emphasis | TagEnd::Strong | TagEnd::Link) => {}
+            Event::End(_) | Event::SoftBreak | Event::HardBreak => section.text.push(' '),
+            _ => {}
         }
-        words.retain(|word| !word.is_empty() && word.len() <= WORD_MAX);
-        words
     }
+    sections.push(section);
+    for section in &mut sections {
+        section.text = section.text.split_whitespace().collect::<Vec<_>>().join(" ");
+    }
+    sections.retain(|section| section.url != url || !section.text.is_empty());
+    sections
+}
 
-    /// Returns the English pipeline without its trimmer, which removes non-ASCII letters.
-    fn make_pipeline(&self) -> Pipeline {
-        let mut pipeline = self.0.make_pipeline();
-        pipeline.queue.retain(|step| step.name() != "trimmer");
-        pipeline
+/// Returns the id that mdBook gives to a heading.
+fn new_id(title: &str, used: &mut BTreeSet<String>) -> String {
+    let id = title.to_lowercase().replace(char::is_whitespace, "-");
+    let id = id.replace(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter), "");
+    let (mut unused, mut count) = (id.clone(), 0);
+    while !used.insert(unused.clone()) {
+        count += 1;
+        unused = format!("{id}-{count}");
     }
+    unused
+}
+
+/// Removes the tags, and reverses the escaping of the templates.
+fn text_of(html: &str) -> String {
+    let entities = [
+        ("&lt;", "<"),
+        ("&gt;", ">"),
+        ("&quot;", "\""),
+        ("&#x27;", "'"),
+        ("&#x60;", "`"),
+        ("&#x3D;", "="),
+        ("&amp;", "&"),
+    ];
+    let text = TAG.replace_all(&html.replace("<code>", "").replace("</code>", ""), " ").into_owned();
+    entities.into_iter().fold(text, |text, (entity, character)| text.replace(entity, character))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn words_of_every_language_are_indexed() {
-        let words = AllWords(English::new()).tokenize("리더를 죽인 뒤의 `etcd/leader`, kube-apiserver");
-        assert_eq!(words, ["리더를", "죽인", "뒤의", "etcd", "leader", "etcd/leader", "kube", "apiserver"]);
+    /// Each expected section is `URL|TITLE|TEXT`.
+    #[track_caller]
+    fn check(content: &str, expected: &[&str]) {
+        let found = sections(&Chapter::new("Page", content.to_owned(), "a.html", Vec::new()));
+        let found: Vec<String> =
+            found.iter().map(|found| format!("{}|{}|{}", found.url, found.title, found.text)).collect();
+        assert_eq!(found, expected);
     }
 
     #[test]
-    fn the_new_index_keeps_the_texts_and_ranks_the_reference_lower() {
-        let text = |title: &str| serde_json::json!({"id": "", "title": title, "body": "한국어 15 min 10 points labkit shell a It's a \"스냅샷\"", "breadcrumbs": ""});
-        let search = serde_json::json!({
-            "doc_urls": ["labs/a/index.html#a", "reference/b.html#b"],
-            "index": {"documentStore": {"docs": {"0": text("A"), "1": text("B")}}},
-        });
-        let json = search.to_string().replace('\\', "\\\\").replace('\'', "\\'");
-        let replaced = replace_index(&format!("{START}{json}{END}")).unwrap();
-        let json = unescape(replaced.strip_prefix(START).unwrap().strip_suffix(END).unwrap());
-        let index = &serde_json::from_str::<Value>(&json).unwrap()["index"];
-        assert_eq!(index["pipeline"], serde_json::json!(["stopWordFilter", "stemmer"]));
-        assert!(json.contains("스"), "{json}");
-        let lengths = &index["documentStore"]["docInfo"];
-        assert!(lengths["1"]["body"].as_u64() > lengths["0"]["body"].as_u64(), "{lengths}");
-        assert_eq!(index["documentStore"]["docs"]["0"]["body"], "labkit shell a It's a \"스냅샷\"");
+    fn each_heading_starts_a_section() {
+        check(
+            "a\n\n## `kubectl` 쓰기?\n\n**리더**를\nb\n\n#### c\n\nd\n\n### 쿼럼 {#quorum}\n\n## kubectl 쓰기\n",
+            &[
+                "a.html|Page|a",
+                "a.html#kubectl-쓰기|kubectl 쓰기?|리더를 b c d",
+                "a.html#quorum|쿼럼|",
+                "a.html#kubectl-쓰기-1|kubectl 쓰기|",
+            ],
+        );
+    }
+
+    #[test]
+    fn collapsed_text_pictures_and_controls_are_left_out() {
+        let page = "# A\n\n<div class=\"lab-head\">5 min</div>\n\n<details><summary>Hint</summary>\n\n## B\n\nsecret\n\n</details>\n\n\
+            <figure><svg>label</svg></figure>\n\n<ul><li><code>a&lt;b</code>s</li><li>c</li></ul>\n";
+        check(page, &["a.html#a|A|a<bs c"]);
     }
 }

@@ -3,7 +3,6 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use mdbook_driver::MDBook;
 use mdbook_driver::config::Config;
@@ -14,11 +13,10 @@ use serde_json::json;
 use crate::BuiltBook;
 use crate::Language;
 use crate::chapters::{Contents, complete};
-use crate::custom_course;
 use crate::error::BookError;
-use crate::search::index_all_words;
 use crate::templates::Templates;
 use crate::words::Words;
+use crate::{assets, custom_course, search};
 
 /// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
 const PREPROCESSOR: &str = "labkit";
@@ -76,6 +74,7 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
     for (path, bytes) in files {
         write_file(&path, &bytes)?;
     }
+    assets::write(root, fresh)?;
     let mermaid = root.join(MERMAID);
     let script = fs::read(&mermaid).map_err(BookError::files("read", &mermaid))?;
     write_file(&fresh.join("assets/mermaid.min.js"), &script)?;
@@ -88,7 +87,7 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
     write_file(&fresh.join(MARKER), b"")
 }
 
-fn write_file(path: &Path, bytes: &[u8]) -> Result<(), BookError> {
+pub(crate) fn write_file(path: &Path, bytes: &[u8]) -> Result<(), BookError> {
     let folder = path.parent().unwrap_or(path);
     fs::create_dir_all(folder).map_err(BookError::files("create", folder))?;
     fs::write(path, bytes).map_err(BookError::files("write", path))
@@ -137,15 +136,13 @@ fn remove_copied(source: &Path, built: &Path) -> Result<(), BookError> {
 
 fn build_language(root: &Path, fresh: &Path, contents: Contents) -> Result<(), BookError> {
     let config = config(root, fresh, &contents).map_err(BookError::MdBook)?;
-    let built = config.build.build_dir.clone();
     let mut book = MDBook::load_with_config(root, config).map_err(BookError::MdBook)?;
     // Replaces the preprocessor command from book.toml.
-    book.with_preprocessor(InProcess(Arc::new(contents)));
+    book.with_preprocessor(InProcess { contents, site: fresh.to_owned() });
     book.build().map_err(|error| match error.downcast::<BookError>() {
         Ok(ours) => ours,
         Err(error) => BookError::MdBook(error),
-    })?;
-    index_all_words(&built)
+    })
 }
 
 fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Config> {
@@ -166,7 +163,10 @@ fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Conf
 }
 
 /// Runs the preprocessor in this process instead of as a command.
-struct InProcess(Arc<Contents>);
+struct InProcess {
+    contents: Contents,
+    site: PathBuf,
+}
 
 impl Preprocessor for InProcess {
     fn name(&self) -> &str {
@@ -174,7 +174,9 @@ impl Preprocessor for InProcess {
     }
 
     fn run(&self, _: &PreprocessorContext, book: Book) -> anyhow::Result<Book> {
-        Ok(complete(book, &self.0)?)
+        let book = complete(book, &self.contents)?;
+        search::write(&book, self.contents.language, &self.site)?;
+        Ok(book)
     }
 }
 
@@ -241,6 +243,7 @@ mod tests {
         assert!(out.join("ko/labs/session-2/kill-the-leader/index.html").is_file());
         needs_no_network(&out);
         every_link_leads_somewhere(&out);
+        assert!(out.join("assets/book/main.js").is_file() && !out.join("assets/css").exists());
         let left: Vec<_> =
             fs::read_dir(folder.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
         assert_eq!(left, ["book"], "nothing is left beside the book");
@@ -263,11 +266,22 @@ mod tests {
     #[track_caller]
     fn every_link_leads_somewhere(out: &Path) {
         let link = regex::Regex::new(r#"(?:href|src)="([^"]*)""#).unwrap();
-        let id = regex::Regex::new(r#"\bid="?([^"\s>]+)"#).unwrap();
+        let result = regex::Regex::new(r#""url":"([^"]*)""#).unwrap();
+        let id = regex::Regex::new(r#"<\w[^<>]*\sid="([^"]+)"#).unwrap();
         let mut broken = Vec::new();
         for path in pages(out) {
             let text = fs::read_to_string(out.join(&path)).unwrap();
-            for found in link.captures_iter(&text) {
+            let mut ids = std::collections::BTreeSet::new();
+            let twice = id.captures_iter(&text).map(|id| id[1].to_owned()).find(|id| !ids.insert(id.clone()));
+            assert_eq!(twice, None, "{} has this id twice", path.display());
+            // The results of the search are relative to the first page of each language.
+            let index = path
+                .to_str()
+                .unwrap()
+                .strip_suffix("/index.html")
+                .map(|tag| format!("assets/search-{tag}.js"));
+            let index = index.and_then(|index| fs::read_to_string(out.join(index)).ok()).unwrap_or_default();
+            for found in link.captures_iter(&text).chain(result.captures_iter(&index)) {
                 let target = &found[1];
                 if target.contains("://") || target.starts_with("data:") || target.starts_with("javascript:")
                 {
@@ -279,8 +293,8 @@ mod tests {
                 } else {
                     out.join(&path).parent().unwrap().join(file)
                 };
-                let there = fs::read_to_string(&file).ok().filter(|_| !fragment.is_empty());
-                let has_id = there.is_none_or(|text| id.captures_iter(&text).any(|id| id[1] == *fragment));
+                let there = (!fragment.is_empty()).then(|| fs::read_to_string(&file).ok()).flatten();
+                let has_id = there.is_none_or(|text| text.contains(&format!(" id=\"{fragment}\"")));
                 if !file.exists() || !has_id {
                     broken.push(format!("{} -> {target}", path.display()));
                 }

@@ -2,16 +2,16 @@
 //! word, `{{n 3 "nPoints"}}` a number with its unit, `{{duration ms}}` a duration, and `{{md text}}` a line with `code`
 //! and **bold** text.
 
-use std::fmt::Write;
-
 use handlebars::{Context, Handlebars, Helper, HelperResult, Output, RenderContext, RenderErrorReason};
 use serde::Serialize;
 
 use crate::Language;
+use crate::plain;
 use crate::words::Words;
 
 /// Name and content of each template.
-const TEMPLATES: [(&str, &str); 13] = [
+const TEMPLATES: &[(&str, &str)] = &[
+    ("begin", include_str!("../../../book/templates/begin.hbs")),
     ("course", include_str!("../../../book/templates/course.hbs")),
     ("diagram", include_str!("../../../book/templates/diagram.hbs")),
     ("hints", include_str!("../../../book/templates/hints.hbs")),
@@ -19,6 +19,7 @@ const TEMPLATES: [(&str, &str); 13] = [
     ("kubectl", include_str!("../../../book/templates/kubectl.hbs")),
     ("lab", include_str!("../../../book/templates/lab.hbs")),
     ("objectives", include_str!("../../../book/templates/objectives.hbs")),
+    ("quiz", include_str!("../../../book/templates/quiz.hbs")),
     ("results", include_str!("../../../book/templates/results.hbs")),
     ("run", include_str!("../../../book/templates/run.hbs")),
     ("schema", include_str!("../../../book/templates/schema.hbs")),
@@ -49,7 +50,7 @@ impl Templates {
             let unit = helper.param(1).and_then(|unit| unit.value().as_str()).unwrap_or_default();
             Ok(out.write(&words.get(unit).replace('#', &number))?)
         });
-        register(&mut registry, "md", |helper, out| Ok(out.write(&inline(text(helper)?))?));
+        register(&mut registry, "md", |helper, out| Ok(out.write(&plain::to_html(text(helper)?))?));
         register(&mut registry, "duration", move |helper, out| {
             let ms = helper.param(0).and_then(|ms| ms.value().as_u64()).unwrap_or(0);
             Ok(out.write(&words.duration(ms))?)
@@ -82,34 +83,9 @@ fn text<'a>(helper: &'a Helper<'_>) -> Result<&'a str, RenderErrorReason> {
     Ok(param.value().as_str().unwrap_or_default())
 }
 
-/// Converts a line of Markdown to HTML. Only `code` and **bold** text are supported.
-pub fn inline(text: &str) -> String {
-    let mut html = String::with_capacity(text.len());
-    for (index, part) in text.split('`').enumerate() {
-        let part = handlebars::html_escape(part);
-        if index % 2 == 1 {
-            write!(html, "<code>{part}</code>").expect("writing to a String cannot fail");
-            continue;
-        }
-        for (index, part) in part.split("**").enumerate() {
-            let (open, close) = if index % 2 == 1 { ("<strong>", "</strong>") } else { ("", "") };
-            write!(html, "{open}{part}{close}").expect("writing to a String cannot fail");
-        }
-    }
-    html
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn inline_markdown_supports_code_and_bold_text() {
-        assert_eq!(
-            inline("see `a<b` and **this** <b>"),
-            "see <code>a&lt;b</code> and <strong>this</strong> &lt;b&gt;"
-        );
-    }
 
     #[test]
     fn every_word_in_a_template_exists() {

@@ -609,6 +609,9 @@ pub struct BookBuildArguments {
     /// The folder to write the book to [default: target/book in a source checkout, otherwise labkit-book].
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
+    /// Leave out the answers, the solutions and the notes for lecturers. The pictures are kept.
+    #[arg(long = "student")]
+    pub for_students: bool,
 }
 
 #[cfg(feature = "book")]

@@ -221,7 +221,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
             "ETCDCTL_API=3 etcdctl --endpoints 127.0.0.1:2379 endpoint status -w table",
         ],
     ),
-    ("book build", &["labkit book build --out ~/public/labkit"]),
+    ("book build", &["labkit book build --student --out ~/public/labkit"]),
     ("book serve", &["labkit book serve --port 3000"]),
 ];
 

@@ -46,6 +46,31 @@ fn a_new_course_has_one_language_and_its_own_book() {
 }
 
 #[test]
+fn a_book_for_students_has_pictures_but_no_answers() {
+    let home = Home::new();
+    home.run(&["new", "course", "notes"]).exits_with(0);
+    let more = "\n[Steps](solution/submission.yaml), [plan](../session-1/lecturer.md), [more](more.md)\n\n\
+        {{notes}}\n> secret-1\n\n## The way\n\n{{solution}}\n\nsecret-2 [file](way.txt)\n";
+    home.write("notes/two-replicas/README.md", text(&home, "notes/two-replicas/README.md") + more);
+    home.write("notes/two-replicas/way.txt", "secret-3");
+    home.write("notes/two-replicas/more.md", "# More\n\n{{notes}}\n> secret-4\n");
+    home.write("notes/session-1/lecturer.md", "# Plan\n\nsecret-5\n");
+    // The search index and the print page are among the files that grep reads.
+    let secrets = |flags: &[&str]| {
+        home.run(&[&["book", "build", "--course", "notes", "--out", "site"], flags].concat()).exits_with(0);
+        let mut grep = std::process::Command::new("grep");
+        grep.args(["-rhoE", "secret-[0-9]|class=\"results\"|who-made-them: ", "site"])
+            .current_dir(home.path());
+        let found = String::from_utf8(grep.output().unwrap().stdout).unwrap();
+        found.lines().map(str::to_owned).collect::<std::collections::BTreeSet<_>>()
+    };
+    assert_eq!(secrets(&[]).len(), 7);
+    assert_eq!(secrets(&["--student"]).first(), None);
+    let lab = text(&home, "site/en/labs/two-replicas/index.html");
+    assert!(lab.contains("<figure class=\"diagram") && lab.contains("class=\"hint\""), "{lab}");
+}
+
+#[test]
 fn an_untranslated_page_is_marked() {
     let home = Home::new();
     home.run(&["new", "course", "notes"]).exits_with(0);

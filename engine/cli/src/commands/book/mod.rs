@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use labkit_book::{BookError, BuildOptions};
+use labkit_book::{Audience, BookError, BuildOptions};
 use labkit_lab::{Files, GradeOptions, LoadedCourse, Page, Report, grade, text};
 use labkit_live::layout::{format_duration, truncate};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
@@ -92,6 +92,7 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
         course: &course.loaded,
         files: source.files.as_ref(),
         pages,
+        audience: if arguments.for_students { Audience::Students } else { Audience::Everyone },
         reports: by_lab(&reports),
     });
     drop(progress);

@@ -1,0 +1,81 @@
+// Code blocks: colors, and a button that copies the commands without their prompts and output.
+
+import { element, icon, loadScript, word } from "./page.js";
+
+/** A command of a terminal session: the prompt, and the line with its continuations. */
+const COMMAND = /^\$ ((?:.*\\\n)*.*)/m;
+
+const COPY = "M9 9h11v11H9zM5 15H4V4h11v1";
+const COPIED = "m5 12.5 4.5 4.5L19 7.5";
+
+/**
+ * Returns the commands of a terminal session, or the whole text of any other block.
+ * @param {Element} code
+ */
+export function commandsOf(code) {
+  const text = code.textContent ?? "";
+  const commands = text.split(COMMAND).filter((_, index) => index % 2 === 1);
+  return commands.length > 0 ? commands.join("\n") : text.trimEnd();
+}
+
+/** @param {Element} code */
+function markCommands(code) {
+  const parts = (code.textContent ?? "").split(COMMAND).flatMap((part, index) => {
+    if (index % 2 === 0) return [part];
+    const [, command = part, comment = ""] = part.match(/^(.*?)( {2,}# .*)$/) ?? [];
+    return [element("span", { class: "prompt" }, "$ "), element("span", { class: "command" }, command), comment];
+  });
+  code.replaceChildren(...parts);
+}
+
+/** @param {string} text */
+async function copy(text) {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    // A page that is served over plain HTTP has no clipboard API.
+    const field = document.body.appendChild(element("textarea", { class: "visually-hidden" }, text));
+    field.focus({ preventScroll: true });
+    field.select();
+    const isCopied = document.execCommand("copy");
+    field.remove();
+    return isCopied;
+  }
+}
+
+/** @param {Element} code */
+function copyButton(code) {
+  const attributes = { type: "button", class: "button icon small clip-button", title: word("Copy", "복사") };
+  const button = element("button", { ...attributes, "aria-live": "polite" }, icon(COPY));
+  button.addEventListener("click", async () => {
+    const isCopied = await copy(commandsOf(code));
+    button.focus();
+    if (!isCopied) return getSelection()?.selectAllChildren(code);
+    button.replaceChildren(icon(COPIED), element("span", { class: "visually-hidden" }, word("Copied", "복사했습니다")));
+    setTimeout(() => button.replaceChildren(icon(COPY)), 1500);
+  });
+  return button;
+}
+
+/**
+ * Colors blocks with mdBook's copy of highlight.js, which most pages do not need.
+ * @param {Element[]} blocks
+ */
+async function highlight(blocks) {
+  await loadScript(new URL(document.documentElement.dataset.highlighter ?? "", location.href));
+  /** @type {{highlightBlock(block: Element): void}} */
+  const highlighter = Reflect.get(window, "hljs");
+  for (const block of blocks) highlighter.highlightBlock(block);
+}
+
+export function enhanceCode() {
+  const blocks = [...document.querySelectorAll("main pre > code")];
+  for (const code of blocks) {
+    if (code.matches(".language-console")) markCommands(code);
+    code.parentElement?.classList.add("code");
+    code.after(element("div", { class: "code-actions" }, copyButton(code)));
+  }
+  const colored = blocks.filter((code) => code.matches("[class*=language-]:not(.language-console, .language-text)"));
+  if (colored.length > 0) highlight(colored).catch(console.error);
+}

@@ -1,0 +1,86 @@
+// The frame around a chapter: the switches for theme and language, the contents, and the outline of the page.
+
+import { element, store, stored, word } from "./page.js";
+
+const root = document.documentElement;
+
+/** Local storage has a theme only while it differs from the system's. index.hbs reads it before the first paint. */
+const THEME = "mdbook-theme";
+
+function switchThemes() {
+  const button = document.getElementById("switch-theme");
+  const system = matchMedia("(prefers-color-scheme: dark)");
+  /** @param {boolean} isDark */
+  const setDark = (isDark) => {
+    root.dataset.theme = isDark ? "dark" : "light";
+    button?.setAttribute("aria-pressed", `${isDark}`);
+    document.dispatchEvent(new Event("themechange"));
+  };
+  button?.setAttribute("aria-pressed", `${root.dataset.theme === "dark"}`);
+  button?.addEventListener("click", () => {
+    const isDark = root.dataset.theme !== "dark";
+    setDark(isDark);
+    store(THEME, isDark === system.matches ? null : (root.dataset.theme ?? null));
+  });
+  system.addEventListener("change", () => stored(THEME) === null && setDark(system.matches));
+}
+
+/** Moves the links to the translations into the header. The site's start page opens the language chosen last. */
+function switchLanguages() {
+  if (root.classList.contains("print")) return;
+  document.querySelector(".site-header")?.append(document.querySelector(".language-switch") ?? "");
+  for (const link of document.querySelectorAll(".language-switch a")) {
+    link.addEventListener("click", () => store("labkit-language", link.getAttribute("lang")));
+  }
+}
+
+function revealCurrentPage() {
+  const contents = document.getElementById("contents");
+  const current = contents?.querySelector("[aria-current]");
+  if (!contents || !(current instanceof HTMLElement)) return;
+  // `scrollIntoView` would also move the place where the Tab key starts.
+  const reveal = () => contents.scrollTo(0, current.offsetTop - contents.clientHeight * 0.6);
+  contents.addEventListener("toggle", reveal);
+  reveal();
+}
+
+/** Lists the sections and tasks of the page, and highlights the one that is being read. */
+function addOutline() {
+  const sections = [...document.querySelectorAll("html:not(.print) main > :is(h2, .task)[id]")];
+  if (sections.length < 2) return;
+  const links = sections.map((section) => {
+    const title = section.matches(".task") ? section.querySelector(".label > .title, .label > .id") : section;
+    return element("a", { href: `#${section.id}` }, title?.textContent ?? "");
+  });
+  const name = word("On this page", "이 페이지의 내용");
+  const outline = element("nav", { class: "outline", "aria-label": name }, element("p", {}, name), ...links);
+  document.querySelector("main")?.after(outline);
+  const highlight = () => {
+    const current = sections.findLastIndex((section) => section.getBoundingClientRect().top < innerHeight / 3);
+    for (const [index, link] of links.entries()) link.ariaCurrent = index === current ? "location" : null;
+  };
+  addEventListener("scroll", highlight, { passive: true });
+}
+
+/** Lets the keyboard reach code blocks and tables, but only while they are too wide and can scroll. */
+function focusScrollingBlocks() {
+  const observer = new ResizeObserver((entries) => {
+    const scrolls = entries.map(({ target }) => target.scrollWidth > target.clientWidth);
+    for (const [index, { target }] of entries.entries()) {
+      if (scrolls[index]) target.setAttribute("tabindex", "0");
+      else target.removeAttribute("tabindex");
+    }
+  });
+  // The fonts change the widths.
+  document.fonts.ready.then(() => {
+    for (const block of document.querySelectorAll("main :is(pre > code, .table-wrapper)")) observer.observe(block);
+  });
+}
+
+export function enhanceFrame() {
+  switchThemes();
+  switchLanguages();
+  revealCurrentPage();
+  addOutline();
+  focusScrollingBlocks();
+}

@@ -1,0 +1,111 @@
+// Functions that all scripts of the book share: the language and address of the page, elements, and local storage.
+
+/** @type {"en" | "ko"} */
+export const language = document.documentElement.lang === "ko" ? "ko" : "en";
+
+/** The folder of the book in this language. */
+export const bookUrl = new URL(document.documentElement.dataset.book ?? "./", location.href);
+
+/** The folder that contains all languages and `assets/`. */
+export const siteUrl = new URL("../", bookUrl);
+
+/**
+ * Returns the text in the language of the page.
+ * @param {string} english
+ * @param {string} korean
+ */
+export function word(english, korean) {
+  return language === "ko" ? korean : english;
+}
+
+/**
+ * Creates an element. Children that are strings become text, never markup.
+ * @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag
+ * @param {Record<string, string>} attributes
+ * @param {(Node | string)[]} children
+ */
+export function element(tag, attributes = {}, ...children) {
+  const created = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) created.setAttribute(name, value);
+  created.append(...children);
+  return created;
+}
+
+/**
+ * Creates an icon from a path on a grid of 24 by 24.
+ * @param {string} path
+ */
+export function icon(path) {
+  const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
+  svg.setAttribute("class", "icon");
+  svg.setAttribute("viewBox", "0 0 24 24");
+  svg.setAttribute("aria-hidden", "true");
+  svg.appendChild(document.createElementNS(svg.namespaceURI, "path")).setAttribute("d", path);
+  return svg;
+}
+
+/** @type {Map<string, Promise<void>>} */
+const loading = new Map();
+
+/**
+ * Adds an element that loads a file, unless an earlier call has loaded that file.
+ * @param {string} url
+ * @param {HTMLElement} loader
+ */
+function loadOnce(url, loader) {
+  /** @type {Promise<void>} */
+  const loaded =
+    loading.get(url) ??
+    new Promise((resolve, reject) => {
+      loader.onload = () => resolve();
+      loader.onerror = () => {
+        loading.delete(url);
+        loader.remove();
+        reject(new Error(word(`Cannot load ${url}`, `파일을 불러올 수 없습니다: ${url}`)));
+      };
+      document.head.append(loader);
+    });
+  loading.set(url, loaded);
+  return loaded;
+}
+
+/** @param {URL} url */
+export function loadStyle(url) {
+  return loadOnce(url.href, element("link", { rel: "stylesheet", href: url.href }));
+}
+
+/**
+ * Loads a script that is not a module. Unlike `fetch`, this also works without a server.
+ * @param {URL} url
+ */
+export function loadScript(url) {
+  return loadOnce(url.href, element("script", { src: url.href }));
+}
+
+/**
+ * Reads from local storage. Returns `null` if the key is missing or storage is forbidden.
+ * @param {string} key
+ */
+export function stored(key) {
+  try {
+    return localStorage.getItem(key);
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Writes to local storage; `null` removes the key. Returns false if storage is full or forbidden.
+ * @param {string} key
+ * @param {string | null} value
+ */
+export function store(key, value) {
+  try {
+    if (value === null) localStorage.removeItem(key);
+    else localStorage.setItem(key, value);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,103 @@
+// The reader's points in each lab. They are kept in local storage, and shown in the contents and the table of labs.
+
+import { element, siteUrl, store, stored, word } from "./page.js";
+
+/** @typedef {{points: number, pointsMax: number, changed: number}} Progress */
+
+/**
+ * Several courses can share an origin, so the key has the site's path.
+ * @param {string} lab
+ */
+const keyOf = (lab) => `labkit-progress:${siteUrl.pathname}:${lab}`;
+
+/**
+ * @param {string} lab
+ * @returns {Progress | null}
+ */
+function progressOf(lab) {
+  const [points = Number.NaN, pointsMax = 0, changed = 0] = (stored(keyOf(lab)) ?? "").split(" ").map(Number);
+  return points >= 0 && pointsMax > 0 ? { points, pointsMax, changed } : null;
+}
+
+/** @param {Progress | null} progress */
+const isDone = (progress) => progress !== null && progress.points >= progress.pointsMax;
+
+/**
+ * @param {string} lab
+ * @param {number} points
+ * @param {number} pointsMax
+ */
+export function recordProgress(lab, points, pointsMax) {
+  store(keyOf(lab), `${points} ${pointsMax} ${Date.now()}`);
+  render();
+}
+
+/** @param {string} lab */
+export function forgetProgress(lab) {
+  store(keyOf(lab), null);
+  render();
+}
+
+/** @param {Progress | null} progress */
+function mark(progress) {
+  if (progress === null) return element("span", { class: "mark" });
+  const [state, name] = isDone(progress) ? ["passed", word("done", "완료")] : ["started", word("started", "진행 중")];
+  const style = `--done: ${progress.points / progress.pointsMax}`;
+  return element("span", { class: `mark ${state}`, style, role: "img", "aria-label": name });
+}
+
+/**
+ * The page of a lab is `labs/.../NAME/index.html`.
+ * @param {Element} link
+ */
+function progressOfLink(link) {
+  const lab = link.getAttribute("href")?.match(/([^/]+)\/index\.html$/)?.[1];
+  return lab === undefined ? null : progressOf(lab);
+}
+
+/** @param {Element} session */
+function renderSession(session) {
+  const links = [...session.querySelectorAll("li a")];
+  for (const link of links) {
+    const progress = progressOfLink(link);
+    const points = link.querySelector(".points");
+    link.querySelector(".mark")?.replaceWith(mark(progress));
+    if (!(points instanceof HTMLElement)) continue;
+    points.dataset.initial ??= points.textContent ?? "";
+    points.textContent = progress ? `${progress.points} / ${progress.pointsMax}` : points.dataset.initial;
+  }
+  const done = links.filter((link) => isDone(progressOfLink(link))).length;
+  const count = word(`${done} of ${links.length} done`, `${links.length}개 중 ${done}개 완료`);
+  session.querySelector(".count")?.replaceChildren(done > 0 ? count : "");
+  session.querySelector("progress")?.setAttribute("value", `${done}`);
+}
+
+/** Points the button for the first lab at the lab used last, or at the next one if that is done. */
+function renderContinue() {
+  const labs = [...document.querySelectorAll(".course li a")].map((link) => ({ link, progress: progressOfLink(link) }));
+  const changes = labs.map(({ progress }) => progress?.changed ?? 0);
+  const latest = Math.max(0, ...changes);
+  const next = labs.slice(changes.indexOf(latest)).find(({ progress }) => !isDone(progress))?.link;
+  const button = document.querySelector("a.begin");
+  if (latest === 0 || !next || !button) return;
+  const name = (next.querySelector(".number") ?? next.querySelector(".title"))?.textContent;
+  button.setAttribute("href", next.getAttribute("href") ?? "");
+  button.textContent = word(`Continue with lab ${name}`, `실습 ${name} 이어서 하기`);
+}
+
+function render() {
+  for (const link of document.querySelectorAll("#contents li a")) {
+    const progress = progressOfLink(link);
+    link.querySelector(".mark")?.remove();
+    if (progress) link.append(mark(progress));
+  }
+  for (const session of document.querySelectorAll(".course .session")) renderSession(session);
+  renderContinue();
+}
+
+/** Shows the progress now, and again when another tab changes it or the reader comes back to this page. */
+export function showProgress() {
+  render();
+  addEventListener("storage", render);
+  addEventListener("pageshow", render);
+}

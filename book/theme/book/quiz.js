@@ -1,0 +1,30 @@
+// A quiz reveals its outcome when the reader has chosen a prediction. Without this script, the outcome is only collapsed.
+
+import { element, word } from "./page.js";
+
+/** @param {HTMLElement} quiz */
+export function mount(quiz) {
+  const options = [...quiz.querySelectorAll(".options > li")];
+  const outcome = quiz.querySelector("details");
+  if (options.length === 0 || outcome === null) return;
+  const buttons = options.map((option) => {
+    const button = element("button", { type: "button", class: "button" }, element("span", {}, ...option.childNodes));
+    button.addEventListener("click", () => outcome.hidden && reveal(option));
+    return option.appendChild(button);
+  });
+  /** @param {Element} chosen */
+  const reveal = (chosen) => {
+    for (const [index, option] of options.entries()) {
+      const isRight = option.hasAttribute("data-right");
+      const verdict = isRight ? word("Correct", "정답") : word("Your prediction", "내 예측");
+      const badge = element("span", { class: `badge ${isRight ? "passed" : "failed"}` }, verdict);
+      buttons[index]?.setAttribute("aria-disabled", "true");
+      if (isRight || option === chosen) buttons[index]?.append(badge);
+    }
+    outcome.hidden = false;
+    outcome.open = true;
+  };
+  quiz.setAttribute("aria-live", "polite");
+  outcome.hidden = true;
+  outcome.querySelector("summary")?.setAttribute("hidden", "");
+}
