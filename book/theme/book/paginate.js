@@ -1,4 +1,4 @@
-// Divides a chapter into slides. A heading starts a slide, and text that does not fit continues on the next one.
+// Divides a chapter into slides. A heading or task starts a slide, and text that does not fit continues on the next one.
 
 /**
  * @typedef {object} Slide
@@ -61,6 +61,8 @@ export function paginate(main) {
     if (!isNotes && block.getClientRects().length === 0) continue;
     const heading = block.matches("h1, h2, h3") ? block : undefined;
     if (heading || sections.length === 0) sections.push({ heading, parts: [], notes: [] });
+    const last = sections.at(-1);
+    if (block.matches(".task") && last?.parts.length) sections.push({ ...last, parts: [] });
     if (isNotes) sections.at(-1)?.notes.push(block);
     else if (!heading) sections.at(-1)?.parts.push(...partsOf(block));
   }

@@ -37,7 +37,9 @@ function marked(text, matches) {
 function result({ url, page, title, text }, matches) {
   const first = text.search(matches);
   const start = first < EXCERPT / 2 ? 0 : text.lastIndexOf(" ", first - EXCERPT / 4) + 1;
-  const excerpt = `${start > 0 ? "…" : ""}${text.slice(start, start + EXCERPT)}${text.length > start + EXCERPT ? "…" : ""}`;
+  const rest = text.slice(start);
+  const end = rest.length > EXCERPT ? `${rest.slice(0, EXCERPT).replace(/ \S{0,20}$/, "")} …` : rest;
+  const excerpt = start > 0 ? `… ${end}` : end;
   const link = element(
     "a",
     { href: new URL(url, bookUrl).href },

@@ -1,6 +1,6 @@
 //! Converts the lab engine's types to the types of the templates, with all texts in one language.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Report, Task, Text, Verdict};
 
@@ -48,7 +48,7 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
                 followed(&format!("{path}/README.md"), &page.chapter(), &page.prose);
             page
         });
-        let labs = labs.collect();
+        let labs: Vec<LabPage> = labs.collect();
         let title = translated(&session.title, language);
         let pages = course.sessions.get(&session.id);
         let mut page = |page: Option<&Page>| {
@@ -59,6 +59,7 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
         let chapter = page(pages.and_then(|pages| pages.chapter.as_ref()));
         let lecturer = pages.and_then(|pages| pages.lecturer.as_ref());
         let lecturer = page(lecturer.filter(|_| audience == Audience::Everyone));
+        let title = numbered(title, &labs);
         sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
     }
     let course = CoursePage { title: translated(&course.course.title, language), sessions };
@@ -76,6 +77,15 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
     });
     let schemas = labkit_lab::schemas().into_iter().map(|(file, schema)| (file.to_owned(), schema)).collect();
     Contents { language, languages: languages.to_vec(), course, pages, audience, schemas, files }
+}
+
+/// Prefixes the title of a session with the number that its labs share, unless the author has numbered it.
+fn numbered(title: String, labs: &[LabPage]) -> String {
+    let numbers: BTreeSet<_> = labs.iter().map(|lab| lab.number.as_deref()?.split('.').next()).collect();
+    match numbers.first() {
+        Some(Some(number)) if numbers.len() == 1 && !title.contains(number) => format!("{number}. {title}"),
+        _ => title,
+    }
 }
 
 /// Maps the files of pages to their paths in the book. Both languages of a page have the same path.
