@@ -30,7 +30,7 @@ const SPELLINGS = new Map([
 const PARTICLE = /(?<=[가-힣]{2}|\w)(?:이란|으로|에서|[은는이가을를의와과에로란])$/;
 
 /** Endings are removed only if at least three letters remain: `pods`, `policies`, `scheduling`, but not `dns`. */
-const ENDING = /(?<=[a-z]{3})(?:ies|(?<=ch|sh|ss|x)es|(?<![su])s)$|(?<=[a-z]{4})(?:ing|ed)$/;
+const ENDING = /(?<=[a-z]{3})(?:ies|(?<=ch|sh|ss|x)es|(?<![su])s)$|(?<=[a-z]{4})(?:ing|ed|y)$/;
 
 /** These pages repeat the words of the labs, so they rank lower. */
 const REFERENCE = /^(?:reference|contributing)\//;
@@ -61,7 +61,7 @@ function score({ url, page, title, text }, patterns) {
   let total = 0;
   for (const pattern of patterns) {
     const count = text.match(pattern)?.length ?? 0;
-    const inTitle = title.search(pattern) >= 0 ? 3 : 0;
+    const inTitle = title.search(pattern) >= 0 ? (title === page ? 4 : 3) : 0;
     const inPage = page.search(pattern) >= 0 ? 0.5 : 0;
     if (count + inTitle + inPage === 0) return 0;
     // As in BM25, repetitions count less and less, and less in a long text.
