@@ -28,6 +28,18 @@ function markCommands(code) {
   code.replaceChildren(...parts);
 }
 
+/**
+ * Prevents line breaks at the hyphens of short words, where `--all` would look like `-- all`.
+ * @param {Element} code
+ */
+function keepWordsWhole(code) {
+  const words = (code.textContent ?? "").split(/(\s+)/);
+  /** @param {string} text */
+  const isKept = (text) => text.includes("-") && text.length <= 24;
+  if (code.childElementCount > 0 || !words.some(isKept)) return;
+  code.replaceChildren(...words.map((text) => (isKept(text) ? element("span", { class: "word" }, text) : text)));
+}
+
 /** @param {string} text */
 async function copy(text) {
   try {
@@ -70,6 +82,7 @@ async function highlight(blocks) {
 }
 
 export function enhanceCode() {
+  for (const code of document.querySelectorAll("main :is(p, li, td) > code")) keepWordsWhole(code);
   const blocks = [...document.querySelectorAll("main pre > code")];
   for (const code of blocks) {
     if (code.matches(".language-console")) markCommands(code);
