@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use labkit_lab::{shell_quoted, text};
+use labkit_live::arguments::LabSelector;
 use labkit_live::commands::status::UP_FOLDER;
 use labkit_live::layout::format_duration;
 use labkit_live::protocol::{Reply, Request, parse_result};
@@ -16,7 +17,6 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 
-use crate::arguments::LabSelector;
 use crate::progress_bar::Progress;
 use crate::state::{LAB_VARIABLE, LabState, State, with_socket_path};
 use crate::suspended;

@@ -228,7 +228,8 @@ fn archive_name(number: usize) -> String {
 }
 
 fn read_summary(file: &Path) -> io::Result<JournalSummary> {
-    let Journal { header, snapshot }: Journal<SnapshotOutline> = serde_json::from_slice(&fs::read(file)?)?;
+    let Journal { header, snapshot, .. }: Journal<SnapshotOutline> =
+        serde_json::from_slice(&fs::read(file)?)?;
     let moments = snapshot.tasks.iter().copied().chain(snapshot.steps.iter().map(|step| step.at_ms));
     Ok(JournalSummary {
         last_change_ms: moments.max().unwrap_or(0),
@@ -280,7 +281,7 @@ mod tests {
             student: None,
             end: None,
         };
-        Journal { header, snapshot: serde_json::from_value(snapshot).unwrap() }
+        Journal { header, snapshot: serde_json::from_value(snapshot).unwrap(), files: Default::default() }
     }
 
     fn journals() -> (tempfile::TempDir, Journals) {

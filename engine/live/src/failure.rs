@@ -1,5 +1,6 @@
 //! Exit codes, and errors for the user.
 
+use labkit_cluster::BootError;
 use labkit_lab::{Diagnostic, Text, text};
 use serde_json::json;
 
@@ -32,6 +33,12 @@ pub struct Failure {
     pub next: Option<Text>,
     /// Problems in files, with their positions.
     pub diagnostics: Vec<Diagnostic>,
+}
+
+impl From<BootError> for Failure {
+    fn from(error: BootError) -> Failure {
+        Failure::bug(format!("the lab's control plane did not start: {error}"))
+    }
 }
 
 impl Failure {

@@ -4,25 +4,44 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use labkit_lab::{GradeOptions, LabFolder, Report, Snapshot, Submission, Text};
+use jiff::Timestamp;
+use labkit_lab::{GradeOptions, LabFolder, Report, Submission, Text};
 use serde::{Deserialize, Serialize};
 
 use crate::failure::Failure;
-use crate::journal::EndReason;
+use crate::journal::Journal;
 use crate::protocol::replies::HostStatus;
 
-/// The storage and the real time of a lab.
+/// The storage of a lab.
 #[async_trait]
 pub trait Host: Send + Sync {
-    /// Stores the student's work, and returns once it is durable. `end` is set for the last write.
-    async fn write_journal(&self, snapshot: Snapshot, end: Option<EndReason>) -> Result<(), Text>;
+    fn machine(&self) -> &dyn Machine;
+
+    /// Stores the student's work, and returns once it is durable.
+    async fn write_journal(&self, journal: Journal) -> Result<(), Text>;
+
+    /// Decides whether the lab may end although the last write has failed.
+    fn permit_loss(&self) -> Result<(), Failure> {
+        Ok(())
+    }
 
     /// Records the lab's points, unless the student had more before.
     fn record_score(&self, score: BestScore) -> Result<(), Text>;
 
     /// Returns the host's part of `labkit status`.
-    fn status(&self) -> HostStatus;
+    fn status(&self) -> HostStatus {
+        HostStatus::default()
+    }
 
+    /// Notes that the lab is in use. Returns a warning for the student, for example after the computer has slept.
+    fn note_request(&self) -> Option<Text> {
+        None
+    }
+}
+
+/// The computer that runs a lab.
+#[async_trait]
+pub trait Machine: Send + Sync {
     /// Calls [`labkit_lab::grade()`], which cannot run inside the lab's own runtime.
     async fn grade(
         &self,
@@ -34,8 +53,11 @@ pub trait Host: Send + Sync {
     /// Returns the real time since a fixed moment.
     fn uptime(&self) -> Duration;
 
-    /// Waits in real time. The lab calls this only while its own time is paused.
+    /// Waits in real time, even while the lab's time is paused.
     async fn sleep(&self, duration: Duration);
+
+    /// Returns a function that reads the real date.
+    fn calendar(&self) -> fn() -> Timestamp;
 }
 
 /// Best scores by lab name.

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::home::HomeFiles;
 
 /// A snapshot of a lab with a header.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -13,6 +14,15 @@ pub struct Journal<S = Snapshot> {
     #[serde(rename = "kept")]
     pub header: JournalHeader,
     pub snapshot: S,
+    /// The home folder of the workstation.
+    #[serde(default, skip_serializing_if = "HomeFiles::is_empty")]
+    pub files: HomeFiles,
+}
+
+impl Journal {
+    pub(crate) fn to_json(&self) -> String {
+        serde_json::to_string(self).expect("a journal is plain data")
+    }
 }
 
 /// What a journal records in addition to the snapshot.
@@ -47,26 +57,52 @@ pub enum EndReason {
     Signal,
 }
 
-/// Parses a journal or a snapshot, and checks that it fits the lab's current files. `file` is its name in errors.
-pub fn parse_snapshot(file: &str, bytes: &[u8], lab: &LabFolder) -> Result<Snapshot, Failure> {
-    let (mut snapshot, digest): (Snapshot, _) = match serde_json::from_slice(bytes) {
-        Ok(Journal { header, snapshot }) => Ok((snapshot, Some(header.grading_digest))),
-        Err(_) => serde_json::from_slice(bytes).map(|snapshot| (snapshot, None)),
+/// The state from which a lab continues.
+#[derive(Debug, Clone)]
+pub struct Work {
+    pub snapshot: Snapshot,
+    pub(crate) student: Option<String>,
+    pub(crate) files: HomeFiles,
+}
+
+impl From<Snapshot> for Work {
+    fn from(snapshot: Snapshot) -> Work {
+        Work { snapshot, student: None, files: HomeFiles::default() }
     }
-    .map_err(|error| {
-        Failure::usage(text!("{file} is not a snapshot: {error}", "{file}은(는) 스냅샷이 아닙니다: {error}"))
-    })?;
-    let is_same = snapshot.digest == lab.digest() || digest == Some(grading_digest(&lab.lab));
-    if snapshot.lab != lab.name() || !is_same {
-        let (own, name) = (&snapshot.lab, lab.name());
-        let failure = Failure::usage(text!(
-            "the snapshot is from another version of {own}: the files of {name} have changed since it was taken",
-            "다른 버전의 {own}에서 만든 스냅샷입니다. 그 뒤로 {name}의 파일이 바뀌었습니다"
-        ));
-        return Err(failure.next("labkit reset; labkit snapshot"));
+}
+
+impl Work {
+    /// Parses a journal or a snapshot, and checks that it fits the lab's current files. `file` is its name in errors.
+    pub fn parse(file: &str, bytes: &[u8], lab: &LabFolder) -> Result<Work, Failure> {
+        let (mut work, digest) = match serde_json::from_slice(bytes) {
+            Ok(Journal { header, snapshot, files }) => {
+                Ok((Work { snapshot, student: header.student, files }, Some(header.grading_digest)))
+            }
+            Err(_) => serde_json::from_slice::<Snapshot>(bytes).map(|snapshot| (snapshot.into(), None)),
+        }
+        .map_err(|error| {
+            Failure::usage(text!(
+                "{file} is not a snapshot: {error}",
+                "{file}은(는) 스냅샷이 아닙니다: {error}"
+            ))
+        })?;
+        let (own, name) = (&work.snapshot.lab, lab.name());
+        if own != name {
+            return Err(Failure::usage(text!(
+                "{file} belongs to the lab {own}, not to {name}",
+                "{file}은(는) {name}이(가) 아니라 실습 {own}의 기록입니다"
+            )));
+        }
+        if work.snapshot.digest != lab.digest() && digest != Some(grading_digest(&lab.lab)) {
+            let failure = Failure::usage(text!(
+                "the snapshot is from another version of {own}: the files of {name} have changed since it was taken",
+                "다른 버전의 {own}에서 만든 스냅샷입니다. 그 뒤로 {name}의 파일이 바뀌었습니다"
+            ));
+            return Err(failure.next("labkit reset; labkit snapshot"));
+        }
+        work.snapshot.digest = lab.digest();
+        Ok(work)
     }
-    snapshot.digest = lab.digest();
-    Ok(snapshot)
 }
 
 /// Returns a digest of everything in a lab that affects grading. Titles and hints are left out, so that correcting them

@@ -2,26 +2,34 @@
 //!
 //! - [`commands`]: `labkit check`, `labkit fault` and so on. Each sends requests to a [`Client`] and prints the replies
 //!   on a [`Screen`].
-//! - [`protocol`]: the requests and replies.
-//! - [`LiveLab`]: executes the requests. Its [`Host`] stores the journal and the points, and measures real time.
-//! - [`journal`]: the format of saved work. [`readme`]: a lab's page as plain text.
+//! - [`arguments`], [`help`]: their command line. `workstation`: the `labkit` program of the workstation, which runs them.
+//! - [`protocol`]: the requests and replies. [`page`]: the messages of a lab's page, with its terminals and its editor.
+//! - [`LiveLab`]: executes the requests. Its [`Host`] stores the journal and the points, and its [`Machine`] measures
+//!   real time.
+//! - [`journal`]: the format of saved work, with the files of `home`. [`readme`]: a lab's page as plain text.
 //! - [`layout`]: wrapping, columns and durations. [`Failure`]: errors and exit codes.
 //!
 //! Invariants: this crate uses no files, sockets, threads, processes, environment variables or wall clock, so that it can
 //! run in a web page. A message is a `Text` in both languages until it is printed or sent. An error includes the next step.
 
+pub mod arguments;
 pub mod commands;
 mod failure;
+pub mod help;
+mod home;
 mod host;
 pub mod journal;
 mod lab;
 pub mod layout;
+pub mod page;
 pub mod protocol;
 pub mod readme;
 mod screen;
+mod workstation;
 
 pub use failure::{Exit, Failure, Outcome};
-pub use host::{BestScore, BestScores, Host};
-pub use lab::{LiveLab, LiveOptions};
+pub use home::HomeFiles;
+pub use host::{BestScore, BestScores, Host, Machine};
+pub use lab::{Ending, LiveLab, LiveOptions};
 pub use protocol::Client;
 pub use screen::{Localize, Screen, Style, Terminal};

@@ -1,8 +1,7 @@
 //! The command line of `labkit certs`.
 
 use clap::{Args, Subcommand};
-
-use super::LabSelector;
+use labkit_live::arguments::LabSelector;
 
 #[derive(Debug, Args)]
 #[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]

@@ -3,9 +3,9 @@
 use std::ffi::OsString;
 
 use labkit_cluster::etcd::ctl;
+use labkit_live::arguments::LabSelector;
 use labkit_sim::Pace;
 
-use crate::arguments::LabSelector;
 use crate::control::select_cluster;
 use crate::terminal::variable;
 

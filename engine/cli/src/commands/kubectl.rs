@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 
 use labkit_lab::Language;
+use labkit_live::arguments::LabSelector;
 
-use crate::arguments::LabSelector;
 use crate::control::select_cluster;
 use crate::terminal::variable;
 

@@ -6,10 +6,8 @@ mod certs;
 mod completion;
 mod etcd;
 pub mod etcdctl;
-mod fault;
 mod grade;
 mod home;
-pub mod in_lab;
 pub mod kubectl;
 mod lint;
 mod new;
@@ -25,15 +23,16 @@ mod snapshot;
 mod start;
 mod stop;
 mod submit;
-pub mod timeline;
+mod timeline;
 mod tour;
 mod up;
 mod watch;
 
+use labkit_live::arguments::{HostCommand, LabSelector};
 use labkit_live::commands::status;
 use labkit_live::{Outcome, Screen};
 
-use crate::arguments::{Arguments, Command, LabSelector, NewCommand};
+use crate::arguments::{Arguments, Command, NewCommand};
 use crate::control::{Connection, block_on};
 use crate::progress;
 
@@ -48,19 +47,19 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Shell(arguments) => shell::run(screen, global, &arguments),
         Command::Start(arguments) => start::run(screen, global, &arguments),
         Command::Watch(arguments) => watch::run(screen, global, &arguments),
-        Command::Timeline(arguments) => timeline::run(screen, &arguments),
-        Command::Reset(arguments) => reset::run(screen, &arguments),
-        Command::Snapshot(arguments) => snapshot::run(screen, &arguments),
-        Command::Restore(arguments) => restore::run(screen, &arguments),
-        Command::Node(arguments) => node::run(screen, arguments),
+        Command::Host(HostCommand::Timeline(arguments)) => timeline::run(screen, &arguments),
+        Command::Host(HostCommand::Reset(arguments)) => reset::run(screen, &arguments),
+        Command::Host(HostCommand::Snapshot(arguments)) => snapshot::run(screen, &arguments),
+        Command::Host(HostCommand::Restore(arguments)) => restore::run(screen, &arguments),
+        Command::Host(HostCommand::Node(arguments)) => node::run(screen, arguments),
         Command::Kubectl { arguments } => kubectl::run(&arguments),
         Command::Etcdctl { arguments } => etcdctl::run(&arguments),
         Command::Certs(arguments) => certs::run(screen, &arguments),
-        Command::Status(arguments) => {
+        Command::Host(HostCommand::Status(arguments)) => {
             block_on(status::run(screen, &cluster(&arguments.selector), progress::best_scores_in_course_of))
         }
         Command::Record(arguments) => record::run(screen, global, &arguments),
-        Command::Submit(arguments) => submit::run(screen, &arguments),
+        Command::Host(HostCommand::Submit(arguments)) => submit::run(screen, &arguments),
         Command::Stop(arguments) => stop::run(screen, arguments),
         Command::Completion(arguments) => completion::run(screen, global, arguments.shell),
         Command::Up(arguments) => up::run(screen, &arguments),
@@ -76,6 +75,6 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Book(command) => book::run(screen, global, command),
         Command::Daemon(arguments) => start::daemon(screen, global, &arguments),
         Command::GradeWorker(arguments) => grade::worker(screen, global, &arguments),
-        command => block_on(in_lab::run(screen, command, lab, cluster)),
+        Command::Lab(command) => block_on(labkit_live::commands::run(screen, command, lab, cluster)),
     }
 }

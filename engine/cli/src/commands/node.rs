@@ -6,13 +6,14 @@ use std::os::unix::net::UnixStream;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use labkit_lab::text;
+use labkit_live::arguments::NodeArguments;
+use labkit_live::commands::node::{note_after_failure, note_before};
 use labkit_live::protocol::{NodeRequest, Request};
 use labkit_live::{Failure, Outcome, Screen};
 
-use crate::arguments::NodeArguments;
 use crate::control::{block_on, connect, json_line, select_cluster};
+use crate::node_session::NodeOutput;
 use crate::node_session::client::Console;
-use crate::node_session::{NodeOutput, notes};
 use crate::state::LabState;
 
 pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
@@ -21,13 +22,13 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     let command = arguments.node_command;
     let request = NodeRequest { node: arguments.node, command: command.clone(), tty };
     let stream = open(&place, request)?;
-    notes::before(&command).into_iter().for_each(|note| screen.print_error(note));
+    note_before(&command).into_iter().for_each(|note| screen.print_error(note));
     let mut console = Console::start(screen, stream.try_clone().map_err(|error| lost(&error))?, tty);
     let code = receive(stream, &mut stdout(), &mut stderr(), |message| console.receive(message));
     console.finish();
     let code = code?;
     if code != 0 {
-        notes::after_failure(&command).into_iter().for_each(|note| screen.print_error(note));
+        note_after_failure(&command).into_iter().for_each(|note| screen.print_error(note));
     }
     // The exit code is the command's, which `Exit` cannot express.
     std::process::exit(code)

@@ -1,19 +1,17 @@
 //! `labkit reset`: restarts the lab or one of its tasks, with the same ports and files.
 
 use labkit_lab::text;
+use labkit_live::arguments::ResetArguments;
 use labkit_live::commands::exam;
-use labkit_live::protocol::Request;
 use labkit_live::{Exit, Outcome, Screen};
 
 use super::restore::print_differences;
-use crate::arguments::ResetArguments;
 use crate::control::{ask, select_lab};
 use crate::daemon::Ready;
 
 pub fn run(screen: &Screen, arguments: &ResetArguments) -> Outcome {
     let lab = select_lab(&arguments.selector)?;
-    let request = arguments.task.clone().map_or(Request::Reset {}, |task| Request::ResetTask { task });
-    let ready: Ready = ask(screen, &lab, request)?;
+    let ready: Ready = ask(screen, &lab, arguments.request())?;
     if screen.json {
         screen.print_json(&ready);
     } else if arguments.task.is_some() {

@@ -4,12 +4,11 @@ use std::fs;
 use std::path::Path;
 
 use labkit_lab::{Snapshot, text};
-use labkit_live::layout::{counted, format_duration};
+use labkit_live::arguments::RestoreArguments;
+use labkit_live::commands::snapshot::{not_found, print_list};
 use labkit_live::protocol::Request;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
-use serde_json::json;
+use labkit_live::{Exit, Failure, LiveLab, Outcome, Screen, Style};
 
-use crate::arguments::RestoreArguments;
 use crate::commands::snapshot;
 use crate::control::{ask, select_lab};
 use crate::daemon::Ready;
@@ -40,14 +39,18 @@ pub fn run(screen: &Screen, arguments: &RestoreArguments) -> Outcome {
 /// Prints the steps that had another result than in the snapshot.
 pub fn print_differences(screen: &Screen, ready: &Ready) {
     for trouble in &ready.trouble {
-        let text = text!("different result: {trouble}", "결과가 달라진 것: {trouble}");
+        let text = LiveLab::different_result(trouble);
         screen.print_indented("  ", screen.paint(Style::Yellow, &text));
     }
 }
 
-/// Finds the file of a snapshot or of an archived journal.
+/// Finds the file of a snapshot or of an archived journal. Any other name is the path of an exported file.
 pub fn find_snapshot(lab: &str, name: &str) -> Result<std::path::PathBuf, Failure> {
-    let file = snapshot::file(lab, name)?;
+    let exported = || fs::canonicalize(name).ok().filter(|file| file.is_file());
+    let file = match snapshot::file(lab, name) {
+        Ok(file) => file,
+        Err(failure) => return exported().ok_or(failure),
+    };
     if file.is_file() {
         return Ok(file);
     }
@@ -58,42 +61,15 @@ pub fn find_snapshot(lab: &str, name: &str) -> Result<std::path::PathBuf, Failur
     }
     let own = snapshots(&state.snapshots(lab)).into_iter().map(|(name, _)| name);
     let names: Vec<String> = own.chain(previous.into_iter().map(|(name, _)| name)).collect();
-    let message = text!("{lab} has no snapshot {name}", "{lab}에는 {name} 스냅샷이 없습니다");
-    Err(Failure::usage(message).next(if names.is_empty() {
-        text!("run labkit snapshot to create one", "labkit snapshot으로 만드세요")
-    } else {
-        let names = names.join(", ");
-        text!("available snapshots: {names}", "있는 것: {names}")
-    }))
+    exported().ok_or_else(|| not_found(lab, name, &Vec::from_iter(names.iter().map(String::as_str))))
 }
 
 fn list(screen: &Screen, lab: &str) -> Outcome {
     let state = State::open()?;
-    let (found, previous) = (snapshots(&state.snapshots(lab)), Journals::of(&state, lab).all_previous());
-    if screen.json {
-        let own = found.iter().map(|(name, snapshot)| json!({"snapshot": name, "atMs": snapshot.at_ms}));
-        let previous = previous.iter().map(|(name, found)| json!({"snapshot": name, "atMs": found.at_ms}));
-        screen.print_json(&json!({"lab": lab, "snapshots": own.chain(previous).collect::<Vec<_>>()}));
-        return Ok(Exit::Passed);
-    }
-    if found.is_empty() {
-        screen.print_prose(text!(
-            "{lab} has no snapshots yet. Run labkit snapshot to create one.",
-            "{lab}의 스냅샷이 아직 없습니다. labkit snapshot으로 만드세요."
-        ));
-    }
-    for (name, snapshot) in &found {
-        let (at, count) = (format_duration(snapshot.at_ms), snapshot.steps().len());
-        let steps = counted(count, "step");
-        let what = text!("{at} into the lab, {steps} done", "시작 후 {at}, 한 일 {count}개");
-        screen
-            .print_indented("  ", format!("{}: {}", screen.paint(Style::Bold, name), screen.localize(what)));
-    }
-    for (name, found) in &previous {
-        let what = describe_end(lab, found);
-        screen
-            .print_indented("  ", format!("{}: {}", screen.paint(Style::Bold, name), screen.localize(what)));
-    }
+    let previous = Journals::of(&state, lab).all_previous().into_iter();
+    let previous: Vec<_> =
+        previous.map(|(name, found)| (name, found.at_ms, describe_end(lab, &found))).collect();
+    print_list(screen, lab, &snapshots(&state.snapshots(lab)), &previous);
     Ok(Exit::Passed)
 }
 

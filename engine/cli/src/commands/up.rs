@@ -18,7 +18,7 @@ use labkit_lab::kubeadm::{self, Kubeadm};
 use labkit_lab::text;
 use labkit_live::commands::status::{print_env, public_variables};
 use labkit_live::layout::millis;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_live::{Exit, Failure, LiveLab, Outcome, Screen, Style};
 use labkit_sim::{Pace, World};
 use serde_json::json;
 
@@ -166,9 +166,6 @@ fn read(file: &Path) -> Result<String, Failure> {
     labkit_lab::decode(&file.to_string_lossy(), &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))
 }
 
-/// Number of trace records to keep. No check needs them, so a few minutes of a busy cluster are enough.
-const RECORDS_KEPT: usize = 20_000;
-
 async fn live(
     screen: &Screen,
     place: &LabState,
@@ -177,7 +174,7 @@ async fn live(
     options: ServeOptions,
     storage: bool,
 ) -> Outcome {
-    world.trace().keep(RECORDS_KEPT);
+    world.trace().keep(LiveLab::RECORDS_WITHOUT_TASKS);
     let mut shutdown = ShutdownSignals::listen(true)?;
     let progress = Progress::spinning(screen);
     progress.set_message(text!("booting a cluster", "클러스터 시작하는 중"));

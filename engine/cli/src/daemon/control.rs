@@ -1,25 +1,27 @@
 //! Serves the control socket to any number of terminals at once.
 
+use std::convert::Infallible;
 use std::path::Path;
 use std::sync::Arc;
 
-use labkit_cluster::node::WORKSTATION;
-use labkit_lab::{Snapshot, text};
-use labkit_live::Failure;
+use labkit_lab::text;
 use labkit_live::protocol::{Reply, Request};
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines, Take};
+use labkit_live::{Ending, Failure, LiveLab};
+use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines, Take};
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::mpsc::unbounded_channel;
 
-use super::{Daemon, read_snapshot, workstation};
+use super::{Daemon, page};
 use crate::control::json_line;
-use crate::files::cannot_create;
+use crate::files::{cannot_create, cannot_read};
 use crate::node_session;
 use crate::state::{LabState, make_private, with_socket_path};
 
 /// Maximum size of a request, in bytes.
 const REQUEST_MAX: u64 = 1024 * 1024;
+
+type RequestLines = Lines<BufReader<Take<OwnedReadHalf>>>;
 
 /// Binds the lab's socket. After a reset it reuses the open listener.
 pub(super) fn listen(
@@ -38,7 +40,7 @@ pub(super) fn listen(
 }
 
 /// Serves terminals until the task is dropped.
-pub(super) async fn accept(daemon: &Arc<Daemon>, listener: &UnixListener) {
+pub(super) async fn accept(daemon: &Arc<Daemon>, listener: &UnixListener) -> Infallible {
     loop {
         match listener.accept().await {
             Ok((stream, _)) => {
@@ -53,74 +55,62 @@ pub(super) async fn accept(daemon: &Arc<Daemon>, listener: &UnixListener) {
 async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
     let (read, mut write) = stream.into_split();
     let mut lines = BufReader::new(read.take(REQUEST_MAX)).lines();
-    let (session, options) = (daemon.lab.session(), daemon.lab.options());
     while let Ok(Some(line)) = lines.next_line().await {
-        daemon.note_request();
-        let request = serde_json::from_str(&line).map_err(|error| {
-            Failure::usage(text!(
-                "the running lab does not support this request: {error}",
-                "이 실습이 모르는 요청입니다: {error}"
-            ))
-            .next(text!(
-                "the lab was started by another version of labkit; run labkit stop, then start it again",
-                "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
-            ))
-        });
-        let request = request.and_then(|request| daemon.lab.permit(&request).map(|()| request));
-        let request = match (request, &daemon.writer) {
-            (
-                Ok(
-                    request @ (Request::Reset {}
-                    | Request::ResetTask { .. }
-                    | Request::Restore { .. }
-                    | Request::Stop {}),
-                ),
-                Some(writer),
-            ) => writer.save_before_end(&daemon.lab).await.map(|()| request),
-            (request, _) => request,
-        };
-        let stops = matches!(request, Ok(Request::Stop {}));
-        let result = match request {
-            Ok(Request::Reset {}) => return restart(&daemon, None, lines, write),
-            Ok(Request::ResetTask { task }) => match daemon.lab.snapshot_before_task(task.as_deref()) {
-                Ok(snapshot) => return restart(&daemon, Some(snapshot), lines, write),
-                Err(failure) => Err(failure),
-            },
-            Ok(Request::Restore { file }) => match read_snapshot(Path::new(&file), &options.lab) {
-                Ok(snapshot) => return restart(&daemon, Some(snapshot), lines, write),
-                Err(failure) => Err(failure),
-            },
-            Ok(Request::Node(request)) => {
-                let mut input = lines.into_inner();
-                input.get_mut().set_limit(u64::MAX);
-                let workstation = (request.node == WORKSTATION).then(|| workstation::of(&daemon));
-                return node_session::server::serve(
-                    (session, workstation),
-                    options.language,
-                    request,
-                    input,
-                    write,
-                )
-                .await;
+        daemon.lab.note_request();
+        let planned = plan(&daemon.lab, &line).await;
+        let stops = matches!(planned, Ok((_, Some(Ending::Stop))));
+        let result = match planned {
+            Ok((_, Some(ending @ Ending::Restart(_)))) => return restart(&daemon, ending, lines, write),
+            Ok((Request::Node(request), _)) => {
+                return node_session::server::serve(&daemon.lab, request, without_limit(lines), write).await;
             }
-            Ok(request @ Request::CheckOnChange { .. }) => tokio::select! {
+            Ok((Request::Page { language, notes }, _)) => {
+                return page::serve(&daemon, language, notes, without_limit(lines), write).await;
+            }
+            Ok((request @ Request::CheckOnChange { .. }, _)) => tokio::select! {
                 biased;
                 // A client sends nothing while it waits for a change, so a finished read means that it has
                 // disconnected.
                 _ = lines.next_line() => return,
                 result = execute(&daemon, request, &mut write) => result,
             },
-            Ok(request) => execute(&daemon, request, &mut write).await,
+            Ok((request, _)) => execute(&daemon, request, &mut write).await,
             Err(failure) => Err(failure),
         };
-        let sent = write.write_all(&json_line(&Reply::of(result, options.language))).await;
+        let sent = write.write_all(&json_line(&Reply::of(result, daemon.lab.options().language))).await;
         if stops {
-            daemon.stop.notify_one();
+            daemon.lab.end(Ending::Stop);
         }
         if sent.is_err() {
             return;
         }
     }
+}
+
+/// Parses a request. If it ends the lab's world, also returns how the lab continues.
+async fn plan(lab: &LiveLab, line: &str) -> Result<(Request, Option<Ending>), Failure> {
+    let request = serde_json::from_str(line).map_err(|error| {
+        Failure::usage(text!(
+            "the running lab does not support this request: {error}",
+            "이 실습이 모르는 요청입니다: {error}"
+        ))
+        .next(text!(
+            "the lab was started by another version of labkit; run labkit stop, then start it again",
+            "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
+        ))
+    })?;
+    let mut ending = lab.plan_ending(&request).await?;
+    if let Request::Restore { file } = &request {
+        let bytes = std::fs::read(file).map_err(|error| cannot_read(Path::new(file), &error))?;
+        ending = Some(lab.plan_restore(file, &bytes).await?);
+    }
+    Ok((request, ending))
+}
+
+fn without_limit(lines: RequestLines) -> impl AsyncBufRead + Unpin {
+    let mut input = lines.into_inner();
+    input.get_mut().set_limit(u64::MAX);
+    input
 }
 
 /// Executes a request, and sends its progress and warnings meanwhile. It continues even if the terminal has gone.
@@ -140,14 +130,8 @@ async fn execute(
 }
 
 /// Restarts the lab and passes the connection on to the new one, which replies once it is ready.
-fn restart(
-    daemon: &Daemon,
-    from: Option<Snapshot>,
-    lines: Lines<BufReader<Take<OwnedReadHalf>>>,
-    write: OwnedWriteHalf,
-) {
+fn restart(daemon: &Daemon, ending: Ending, lines: RequestLines, write: OwnedWriteHalf) {
     let stream = lines.into_inner().into_inner().into_inner().reunite(write);
-    daemon.shared().reset_for = stream.ok().and_then(|stream| stream.into_std().ok());
-    daemon.shared().restore = from;
-    daemon.reset.notify_one();
+    *daemon.reset_for() = stream.ok().and_then(|stream| stream.into_std().ok());
+    daemon.lab.end(ending);
 }

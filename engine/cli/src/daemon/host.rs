@@ -4,14 +4,16 @@ use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
+use jiff::Timestamp;
 use labkit_cluster::{LocalNodePort, ServedEndpoints};
-use labkit_lab::{GradeOptions, LabFolder, Report, Snapshot, Submission, Text, grade};
-use labkit_live::journal::{EndReason, Journal, JournalHeader, grading_digest};
+use labkit_lab::{GradeOptions, LabFolder, Report, Submission, Text, grade};
+use labkit_live::journal::Journal;
 use labkit_live::protocol::replies::HostStatus;
-use labkit_live::{BestScore, Failure, Host};
+use labkit_live::{BestScore, Failure, Host, Machine};
 use labkit_sim::watch;
 
 use super::DaemonOptions;
+use super::idle::Activity;
 use super::journal_writer::JournalWriter;
 use crate::files::cannot_write;
 use crate::{progress, real_time};
@@ -21,20 +23,14 @@ pub(super) struct MachineHost {
     work: Option<SavedWork>,
     status: HostStatus,
     node_ports: watch::Receiver<Vec<LocalNodePort>>,
-    started: Instant,
+    activity: Activity,
+    machine: ThisMachine,
 }
 
 /// Where the student's journal and points are stored.
 pub(super) struct SavedWork {
-    options: DaemonOptions,
-    writer: JournalWriter,
-    grading_digest: u64,
-}
-
-impl SavedWork {
-    pub fn new(options: DaemonOptions, writer: JournalWriter) -> SavedWork {
-        SavedWork { grading_digest: grading_digest(&options.live.lab.lab), options, writer }
-    }
+    pub options: DaemonOptions,
+    pub writer: JournalWriter,
 }
 
 impl MachineHost {
@@ -42,6 +38,7 @@ impl MachineHost {
         served: &ServedEndpoints,
         env: Vec<(String, String)>,
         node_ports: watch::Receiver<Vec<LocalNodePort>>,
+        activity: Activity,
         work: Option<SavedWork>,
     ) -> MachineHost {
         let course = work.as_ref().map(|work| &work.options.course);
@@ -54,23 +51,25 @@ impl MachineHost {
             node_ports: Vec::new(),
             env,
         };
-        MachineHost { work, status, node_ports, started: real_time::now() }
+        MachineHost { work, status, node_ports, activity, machine: ThisMachine::new() }
     }
 }
 
 #[async_trait]
 impl Host for MachineHost {
-    async fn write_journal(&self, snapshot: Snapshot, end: Option<EndReason>) -> Result<(), Text> {
-        let Some(SavedWork { options, writer, grading_digest }) = &self.work else { return Ok(()) };
-        let header = JournalHeader {
-            at: real_time::date(),
-            grading_digest: *grading_digest,
-            lab_argument: options.lab_argument.clone(),
-            student: options.live.student.clone(),
-            end,
-        };
-        let written = writer.write(Journal { header, snapshot }).await;
+    fn machine(&self) -> &dyn Machine {
+        &self.machine
+    }
+
+    async fn write_journal(&self, mut journal: Journal) -> Result<(), Text> {
+        let Some(SavedWork { options, writer }) = &self.work else { return Ok(()) };
+        journal.header.lab_argument.clone_from(&options.lab_argument);
+        let written = writer.write(journal).await;
         written.map_err(|error| cannot_write(&options.journals.file("now"), &error).message)
+    }
+
+    fn permit_loss(&self) -> Result<(), Failure> {
+        self.work.as_ref().map_or(Ok(()), |work| work.writer.permit_loss())
     }
 
     fn record_score(&self, score: BestScore) -> Result<(), Text> {
@@ -83,6 +82,23 @@ impl Host for MachineHost {
         HostStatus { node_ports: self.node_ports.borrow().clone(), ..self.status.clone() }
     }
 
+    fn note_request(&self) -> Option<Text> {
+        self.activity.note_request()
+    }
+}
+
+pub(super) struct ThisMachine {
+    started: Instant,
+}
+
+impl ThisMachine {
+    pub fn new() -> ThisMachine {
+        ThisMachine { started: real_time::now() }
+    }
+}
+
+#[async_trait]
+impl Machine for ThisMachine {
     async fn grade(
         &self,
         lab: LabFolder,
@@ -98,13 +114,12 @@ impl Host for MachineHost {
     }
 
     async fn sleep(&self, duration: Duration) {
-        sleep(duration).await;
+        // If this future is dropped, the channel closes and the blocking task ends at once.
+        let (_guard, closed) = mpsc::channel::<()>();
+        let _ = tokio::task::spawn_blocking(move || closed.recv_timeout(duration)).await;
     }
-}
 
-/// Waits in real time while the lab's clock is paused.
-pub(super) async fn sleep(duration: Duration) {
-    // If this future is dropped, the channel closes and the blocking task ends at once.
-    let (_guard, closed) = mpsc::channel::<()>();
-    let _ = tokio::task::spawn_blocking(move || closed.recv_timeout(duration)).await;
+    fn calendar(&self) -> fn() -> Timestamp {
+        real_time::date
+    }
 }

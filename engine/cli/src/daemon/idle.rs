@@ -2,11 +2,13 @@
 //! fast-forwarded.
 
 use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use labkit_lab::Text;
 use labkit_sim::{RecordId, World};
 
-use super::Daemon;
+use super::interruptions::Clocks;
 use crate::real_time;
 
 /// How long a lab runs without being used.
@@ -14,14 +16,39 @@ const IDLE_MAX: Duration = Duration::from_secs(12 * 3600);
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
+/// The requests of terminals and pages. Clones share them.
+#[derive(Clone)]
+pub(super) struct Activity(Arc<Mutex<Requests>>);
+
+struct Requests {
+    count: u64,
+    last: Clocks,
+}
+
+impl Activity {
+    pub fn new() -> Activity {
+        Activity(Arc::new(Mutex::new(Requests { count: 0, last: Clocks::now() })))
+    }
+
+    /// Counts a request. Returns a warning if the computer has slept since the last one.
+    pub fn note_request(&self) -> Option<Text> {
+        let (mut requests, now) = (self.requests(), Clocks::now());
+        requests.count += 1;
+        now.sleep_since(std::mem::replace(&mut requests.last, now))
+    }
+
+    fn requests(&self) -> MutexGuard<'_, Requests> {
+        self.0.lock().expect("no panic happens under this lock")
+    }
+}
+
 /// Returns when the lab has not been used for [`IDLE_MAX`].
-pub(super) async fn wait_until_idle(daemon: &Daemon) {
-    let world = daemon.lab.session().cluster().world();
+pub(super) async fn wait_until_idle(world: &World, activity: &Activity) {
     let mut since = real_time::now();
     let (mut requests, mut record) = (0, 0);
     loop {
         tokio::time::sleep(CHECK_INTERVAL).await;
-        let now = daemon.shared().requests;
+        let now = activity.requests().count;
         let was_used = now != requests || used_since(world, record);
         (requests, record) = (now, world.trace().last_id());
         if was_used {

@@ -3,6 +3,7 @@
 //! not wait for the disk. It pauses after each write, so that writing takes a small share of the time however long the
 //! session gets. A write error does not end the lab: the next command reports it.
 
+use std::convert::Infallible;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,7 +11,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
 use labkit_lab::text;
-use labkit_live::journal::{EndReason, Journal};
+use labkit_live::journal::Journal;
 use labkit_live::{Failure, LiveLab};
 use tokio::sync::{Notify, oneshot};
 
@@ -63,10 +64,9 @@ impl JournalWriter {
         outcome
     }
 
-    /// Saves the lab before it ends, using the reserved space if necessary. Fails if a full disk would lose work.
-    pub async fn save_before_end(&self, lab: &LiveLab) -> Result<(), Failure> {
-        let is_saved = !lab.has_unsaved_work() || lab.save(Some(EndReason::Stopped)).await.is_ok();
-        if is_saved || !self.is_disk_full.load(Ordering::Relaxed) {
+    /// Fails if the last write has failed because the disk is full, which the student can correct.
+    pub fn permit_loss(&self) -> Result<(), Failure> {
+        if !self.is_disk_full.load(Ordering::Relaxed) {
             return Ok(());
         }
         let message = text!(
@@ -80,7 +80,7 @@ impl JournalWriter {
     }
 
     /// Saves the lab after every change, until the future is dropped.
-    pub async fn save_changes(&self, lab: &LiveLab) {
+    pub async fn save_changes(&self, lab: &LiveLab) -> Infallible {
         loop {
             tokio::select! {
                 biased;

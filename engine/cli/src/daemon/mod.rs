@@ -7,40 +7,38 @@ mod host;
 mod idle;
 mod interruptions;
 mod journal_writer;
+mod page;
 mod ports;
 mod without_tasks;
-mod workstation;
 
 use std::hash::{BuildHasher, RandomState};
 use std::io::Write;
 use std::os::unix::net::{UnixListener, UnixStream};
-use std::path::Path;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex};
 
-use labkit_cluster::node::Workstation;
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
-use labkit_lab::{LabFolder, Query, Session, Snapshot, Text, text};
-use labkit_live::journal::{EndReason, parse_snapshot};
+use labkit_lab::{Query, Snapshot, Text};
+use labkit_live::journal::{EndReason, Work};
 use labkit_live::layout::millis;
 use labkit_live::protocol::replies::ExamView;
 use labkit_live::protocol::{ErrorReply, Reply};
-use labkit_live::{Exit, Failure, LiveLab, LiveOptions, Outcome};
+use labkit_live::{Ending, Exit, Failure, LiveLab, LiveOptions, Outcome};
 use labkit_sim::{ComponentState, Pace, World};
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::Notify;
 
 use crate::control::json_line;
-use crate::files::cannot_read;
 use crate::journal::Journals;
 use crate::progress::CourseKey;
 use crate::state::{LabState, RunLock};
-use crate::{last_run, open_files};
+use crate::{last_run, open_files, real_time};
 use host::{MachineHost, SavedWork};
-use interruptions::Clocks;
+use idle::Activity;
 use journal_writer::JournalWriter;
 use ports::{Ports, serve};
 
+#[cfg(feature = "book")]
+pub use page::run_playground;
 pub use without_tasks::serve_without_tasks;
 
 /// What the lab's process reports to the terminal that started it, as one line of JSON.
@@ -115,26 +113,11 @@ pub struct DaemonOptions {
 
 /// A running lab, shared by all requests.
 struct Daemon {
-    lab: LiveLab,
-    /// `None` for a lab without tasks.
-    writer: Option<JournalWriter>,
-    workstation: OnceLock<Workstation>,
-    stop: Notify,
-    reset: Notify,
-    shared: Mutex<SharedState>,
-}
-
-/// State that requests change.
-#[derive(Debug)]
-struct SharedState {
-    /// Number of requests, to detect an unused lab.
-    requests: u64,
-    /// The time of the last request, to detect that the computer has slept.
-    last_request: Clocks,
+    lab: Arc<LiveLab>,
+    /// Steps of a restored snapshot that had another result this time.
+    trouble: Vec<String>,
     /// The connection that asked for a reset or a restore, and waits for its reply.
-    reset_for: Option<UnixStream>,
-    /// The snapshot that the restarted lab begins with.
-    restore: Option<Snapshot>,
+    reset_for: Mutex<Option<UnixStream>>,
 }
 
 enum WorldEnd {
@@ -149,8 +132,8 @@ struct ResetState {
     served: ServedEndpoints,
     /// The connection that waits for the restarted lab.
     caller: Option<UnixStream>,
-    /// The snapshot that the restarted lab begins with.
-    snapshot: Option<Snapshot>,
+    /// The work that the restarted lab begins with.
+    work: Option<Work>,
     /// Tells the student why the lab has restarted, if no request asked for it.
     warning: Option<Text>,
 }
@@ -158,18 +141,15 @@ struct ResetState {
 /// Runs a lab until it is stopped. Calls `announce` when the lab is ready. If that fails, the terminal has gone, and
 /// the lab ends.
 pub fn run(
-    options: DaemonOptions,
+    mut options: DaemonOptions,
     running: RunLock,
     announce: impl FnOnce(&Ready) -> std::io::Result<()>,
 ) -> Outcome {
     open_files::raise_limit();
-    // Private keys are derived from the secret, not from the seed: submissions contain the seed, because grading needs
-    // it. The secret is kept, so that the student's certificates are still valid when the lab continues.
-    let secret = options.journals.load_value("secret");
-    let secret = secret.unwrap_or_else(|| RandomState::new().hash_one(std::process::id()));
+    let (seed, secret) = random_seeds();
+    // The secret is kept, so that the student's certificates are still valid when the lab continues.
+    let secret = options.journals.load_value("secret").unwrap_or(secret);
     options.journals.store_value("secret", &secret);
-    // Two students never draw the same 52 bits, and every JSON parser reads the number exactly.
-    let seed = RandomState::new().hash_one(std::process::id()) >> 12;
     let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
     let outcome = loop {
         let caller = before.as_ref().and_then(|before: &ResetState| before.caller.as_ref()?.try_clone().ok());
@@ -182,12 +162,13 @@ pub fn run(
             }
             (None, None) => Ok(()),
         };
-        let carried: Option<ResetState> = before.take();
-        let snapshot = carried.as_ref().map_or(&options.snapshot, |before| &before.snapshot).clone();
-        let options = DaemonOptions { snapshot, ..options.clone() };
+        let mut carried: Option<ResetState> = before.take();
+        if let Some(carried) = &mut carried {
+            options.snapshot = carried.work.take().map(|work| options.live.adopt(work, real_time::date()));
+        }
         let seed = options.snapshot.as_ref().and_then(|snapshot| snapshot.chance).unwrap_or(seed);
         let played = labkit_sim::run_with_secret(Pace::Wall, seed, secret, |world| {
-            live(world, options, carried, on_ready)
+            live(world, options.clone(), carried, on_ready)
         });
         match played {
             Ok(WorldEnd::Exited(exit)) => break Ok(exit),
@@ -203,6 +184,14 @@ pub fn run(
     ports::save_kubeconfig(&options);
     drop(running);
     outcome
+}
+
+/// Returns a seed and a secret for a world. Private keys are derived from the secret, because submissions contain the
+/// seed.
+fn random_seeds() -> (u64, u64) {
+    let random = || RandomState::new().hash_one(std::process::id());
+    // Two students never draw the same 52 bits, and every JSON parser reads the number exactly.
+    (random() >> 12, random())
 }
 
 fn reply(mut caller: &UnixStream, reply: &Reply) -> std::io::Result<()> {
@@ -221,9 +210,7 @@ async fn live(
     let warning = before.as_ref().and_then(|before| before.warning.clone());
     let variants = options.snapshot.as_ref().map_or(options.live.variants, |snapshot| snapshot.seed);
     let booted = async {
-        let cluster = Cluster::boot(&world, &lab.lab.cluster).await;
-        let cluster = cluster
-            .map_err(|error| Failure::bug(format!("the lab's control plane did not start: {error}")))?;
+        let cluster = Cluster::boot(&world, &lab.lab.cluster).await?;
         let ports = match &before {
             Some(before) => Ports::of(&before.served),
             None => Ports::last_used(&options.journals),
@@ -231,11 +218,7 @@ async fn live(
         let (served, env) = serve(&cluster, &options, ports).await?;
         let listener = control::listen(&options.place, before.map(|before| before.listener))?;
         let boot_ms = millis(world.clock().elapsed());
-        let session = Session::start(lab.clone(), cluster.clone(), variants).await;
-        let trouble = match &options.snapshot {
-            Some(snapshot) => session.restore(snapshot).await,
-            None => Vec::new(),
-        };
+        let (session, trouble) = options.live.start_session(cluster.clone(), options.snapshot.as_ref()).await;
         Ok::<_, Failure>((cluster, served, env, listener, boot_ms, session, trouble))
     };
     let (cluster, served, env, listener, boot_ms, session, trouble) = tokio::select! {
@@ -247,9 +230,14 @@ async fn live(
     if let Some(warning) = warning {
         session.warn(warning);
         for step in &trouble {
-            session.warn(text!("different result: {step}", "결과가 달라진 것: {step}"));
+            session.warn(LiveLab::different_result(step));
         }
     }
+    let (writer, activity) = (JournalWriter::start(options.journals.clone()), Activity::new());
+    let work = SavedWork { options: options.clone(), writer: writer.clone() };
+    let host =
+        MachineHost::new(&served, env.clone(), cluster.serve_node_ports(), activity.clone(), Some(work));
+    let daemon = Daemon::new(LiveLab::new(session.clone(), options.live.clone(), host), trouble.clone());
     let ready = Ready {
         lab: options.place.name.clone(),
         title: lab.lab.title.clone(),
@@ -257,60 +245,48 @@ async fn live(
         boot_ms,
         // In a lab that hides its faults, the line must not reveal what is stopped.
         components: components(&cluster, lab.lab.hides_faults),
-        env: env.clone(),
+        env,
         env_file: options.place.env().display().to_string(),
         trouble,
         resumed: None,
         exam: ExamView::of(&session),
-        task: lab.lab.tasks.iter().take_while(|task| task.id != session.task().id).count() + 1,
+        task: daemon.lab.task_number(),
         later_tasks: session.later_tasks(),
         seed_text: variants.to_string(),
     };
-    let writer = JournalWriter::start(options.journals.clone());
-    let work = SavedWork::new(options.clone(), writer.clone());
-    let host = MachineHost::new(&served, env, cluster.serve_node_ports(), Some(work));
-    let daemon = Daemon::new(LiveLab::new(session, options.live.clone(), host), Some(writer.clone()));
     // Write a first journal, so that an interrupted lab is always found. The first request reports an error.
     let _ = daemon.lab.save(None).await;
     if announce(&ready).is_err() {
         return Ok(WorldEnd::Exited(Exit::Failed));
     }
-    let end = tokio::select! {
+    // A reset or a restore also ends the current lab. Its journal is archived like that of a stopped lab.
+    let (reason, ending) = tokio::select! {
         biased;
         signal = shutdown.first() => {
             let is_ctrl_c = signal == SignalKind::interrupt();
-            Some(if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal })
+            (if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal }, Ending::Stop)
         }
         suspended = interruptions::wait_for_suspension() => {
             let mut snapshot = daemon.lab.session().snapshot(options.live.lab.digest());
             snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
-            daemon.shared().restore = Some(snapshot);
-            return daemon.restart(listener, served, Some(interruptions::suspension_warning(suspended)));
+            let warning = interruptions::suspension_warning(suspended);
+            return daemon.restart((listener, served), Some(snapshot.into()), Some(warning));
         }
-        () = daemon.stop.notified() => Some(EndReason::Stopped),
-        () = daemon.reset.notified() => None,
-        () = idle::wait_until_idle(&daemon) => Some(EndReason::Idle),
-        () = control::accept(&daemon, &listener) => None,
-        () = writer.save_changes(&daemon.lab) => None,
+        ending = daemon.lab.ending() => (EndReason::Stopped, ending),
+        () = idle::wait_until_idle(&world, &activity) => (EndReason::Idle, Ending::Stop),
+        never = control::accept(&daemon, &listener) => match never {},
+        never = writer.save_changes(&daemon.lab) => match never {},
     };
-    // A reset or a restore also ends the current lab. Its journal is archived like that of a stopped lab.
-    let reason = end.unwrap_or(EndReason::Stopped);
     let _ = daemon.lab.save(Some(reason)).await;
     if reason == EndReason::Stopped {
         options.journals.archive_or_log();
     }
     let history = daemon.lab.session().history().await;
     last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
-    if end.is_none() {
-        return daemon.restart(listener, served, None);
+    if let Ending::Restart(work) = ending {
+        return daemon.restart((listener, served), work.map(|work| *work), None);
     }
     Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))
-}
-
-/// Reads a snapshot, and checks that it fits the lab's current files.
-pub fn read_snapshot(file: &Path, lab: &LabFolder) -> Result<Snapshot, Failure> {
-    let bytes = std::fs::read(file).map_err(|error| cannot_read(file, &error))?;
-    parse_snapshot(&file.to_string_lossy(), &bytes, lab)
 }
 
 /// Returns the components in boot order, such as `etcd × 3` and `apiServer`. Without `includes_stopped`, only those that
@@ -367,42 +343,25 @@ impl ShutdownSignals {
 }
 
 impl Daemon {
-    fn new(lab: LiveLab, writer: Option<JournalWriter>) -> Arc<Daemon> {
-        let shared = SharedState { requests: 0, last_request: Clocks::now(), reset_for: None, restore: None };
-        Arc::new(Daemon {
-            lab,
-            writer,
-            workstation: OnceLock::new(),
-            stop: Notify::new(),
-            reset: Notify::new(),
-            shared: Mutex::new(shared),
-        })
-    }
-
-    fn note_request(&self) {
-        let (mut shared, now) = (self.shared(), Clocks::now());
-        shared.requests += 1;
-        if let Some(warning) = now.sleep_since(std::mem::replace(&mut shared.last_request, now)) {
-            self.lab.session().warn(warning);
-        }
+    fn new(lab: LiveLab, trouble: Vec<String>) -> Arc<Daemon> {
+        Arc::new(Daemon { lab: Arc::new(lab), trouble, reset_for: Mutex::default() })
     }
 
     /// Returns the state for the next world.
     fn restart(
         &self,
-        listener: tokio::net::UnixListener,
-        served: ServedEndpoints,
+        (listener, served): (tokio::net::UnixListener, ServedEndpoints),
+        work: Option<Work>,
         warning: Option<Text>,
     ) -> Result<WorldEnd, Failure> {
         let listener = listener.into_std();
         let listener =
             listener.map_err(|error| Failure::failed(format!("cannot reuse the lab's socket: {error}")))?;
-        let mut shared = self.shared();
-        let (caller, snapshot) = (shared.reset_for.take(), shared.restore.take());
-        Ok(WorldEnd::Reset(Box::new(ResetState { listener, served, caller, snapshot, warning })))
+        let caller = self.reset_for().take();
+        Ok(WorldEnd::Reset(Box::new(ResetState { listener, served, caller, work, warning })))
     }
 
-    fn shared(&self) -> std::sync::MutexGuard<'_, SharedState> {
-        self.shared.lock().expect("no panic happens under this lock")
+    fn reset_for(&self) -> std::sync::MutexGuard<'_, Option<UnixStream>> {
+        self.reset_for.lock().expect("no panic happens under this lock")
     }
 }

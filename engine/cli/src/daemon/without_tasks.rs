@@ -8,6 +8,7 @@ use labkit_live::{Failure, LiveLab, LiveOptions, Screen};
 use labkit_sim::watch;
 
 use super::host::MachineHost;
+use super::idle::Activity;
 use super::{Daemon, control, ports};
 use crate::state::LabState;
 
@@ -20,18 +21,18 @@ pub async fn serve_without_tasks(
     announce: impl FnOnce(&[(String, String)]),
 ) -> Result<(), Failure> {
     let lab = LabFolder::without_tasks(&place.name, cluster.spec().clone());
-    let options = LiveOptions { lab: lab.clone(), variants: 0, student: None, language: screen.language };
+    let options = LiveOptions::new(lab.clone(), None, screen.language);
     let env = ports::write_files(place, &options, served)?;
     let listener = control::listen(place, None)?;
     let session = Session::start(lab, cluster.clone(), options.variants).await;
     announce(&env);
     let node_ports = cluster.serve_node_ports();
-    let host = MachineHost::new(served, env, node_ports.clone(), None);
-    let daemon = Daemon::new(LiveLab::new(session, options, host), None);
+    let host = MachineHost::new(served, env, node_ports.clone(), Activity::new(), None);
+    let daemon = Daemon::new(LiveLab::new(session, options, host), Vec::new());
     tokio::select! {
         biased;
-        () = daemon.stop.notified() => {}
-        () = control::accept(&daemon, &listener) => {}
+        _ = daemon.lab.ending() => {}
+        never = control::accept(&daemon, &listener) => match never {},
         () = report_node_ports(screen, node_ports) => {}
     }
     Ok(())

@@ -1,10 +1,10 @@
-//! Builds the help: the texts of `arguments` with examples, grouped commands and a Korean translation.
+//! The help of the `labkit` program: its own examples and Korean texts, added to those of [`labkit_live::help`].
 
 use std::ffi::OsString;
 
-use clap::{Arg, ArgAction, ColorChoice, Command, CommandFactory, FromArgMatches};
-use labkit_lab::{Language, text};
-use labkit_live::layout::{NO_BREAK, pad, protect_commands, wrap};
+use clap::{Command, CommandFactory};
+use labkit_lab::text;
+use labkit_live::help::{self, EarlyOptions, Help};
 use labkit_live::{Exit, Failure, Screen};
 
 use crate::arguments::Arguments;
@@ -12,48 +12,6 @@ use crate::arguments::etcd_flags;
 use crate::terminal::{self, language};
 
 mod korean;
-mod korean_errors;
-
-/// The commands by audience, in the order in which people use them.
-const GROUPS: &[(&str, &str, &[&str])] = &[
-    (
-        "Students",
-        "학생",
-        &[
-            "tour",
-            "shell",
-            "start",
-            "task",
-            "check",
-            "watch",
-            "next",
-            "hint",
-            "answer",
-            "fault",
-            "clock",
-            "pause",
-            "step",
-            "resume",
-            "raft",
-            "timeline",
-            "explain",
-            "node",
-            "kubectl",
-            "etcdctl",
-            "certs",
-            "status",
-            "snapshot",
-            "restore",
-            "reset",
-            "submit",
-            "stop",
-            "completion",
-        ],
-    ),
-    ("Instructors", "강사", &["run", "grade", "lint", "record", "new", "pack", "schema"]),
-    ("Publishers", "출판", &["book"]),
-    ("Experiments", "실험", &["up", "etcd"]),
-];
 
 /// Examples for each command.
 const EXAMPLES: &[(&str, &[&str])] = &[
@@ -85,77 +43,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
             "labkit start kill-the-leader --continue",
         ],
     ),
-    ("task", &["labkit task", "labkit task 1"]),
-    ("check", &["labkit check"]),
     ("watch", &["labkit watch", "labkit watch --json | jq .points"]),
-    ("next", &["labkit next"]),
-    ("hint", &["labkit hint"]),
-    ("answer", &["labkit answer", "labkit answer leader etcd2"]),
-    (
-        "fault",
-        &[
-            "labkit fault",
-            "labkit fault kill etcd/leader",
-            "labkit fault partition \"etcd1 | etcd2, etcd3\"",
-            "labkit fault delay \"etcd1 | etcd2\" 200ms",
-            "labkit fault stop scheduler",
-            "labkit fault heal",
-        ],
-    ),
-    ("clock", &["labkit clock +40s", "labkit clock +5m"]),
-    ("pause", &["labkit pause"]),
-    (
-        "step",
-        &["labkit pause", "kubectl create deployment web --image=nginx", "labkit step", "labkit step 200ms"],
-    ),
-    ("resume", &["labkit resume"]),
-    (
-        "raft",
-        &[
-            "labkit raft hold",
-            "etcdctl --command-timeout=10m put a 1     (in another terminal)",
-            "labkit raft deliver",
-            "labkit raft deliver 3",
-            "labkit raft release",
-        ],
-    ),
-    (
-        "explain",
-        &["labkit explain schedule web", "labkit explain packet client web:80", "labkit explain request"],
-    ),
-    (
-        "timeline",
-        &[
-            "labkit timeline",
-            "labkit timeline --object pod/web",
-            "labkit timeline --component scheduler --limit 20",
-            "labkit timeline --object pod/web --at 42",
-            "labkit timeline --format html > timeline.html",
-        ],
-    ),
-    (
-        "explain packet",
-        &["labkit explain packet client web:80", "labkit explain packet shop/web 10.96.0.10:53 --udp"],
-    ),
-    (
-        "explain request",
-        &["labkit explain request", "labkit explain request 5d0c0a5e-1f0a-4c39-9a5b-2a0b1f8f3d11"],
-    ),
-    (
-        "explain schedule",
-        &["labkit explain schedule web", "labkit explain schedule coredns -n kube-system -o json"],
-    ),
-    (
-        "node",
-        &[
-            "labkit node master",
-            "labkit node workstation",
-            "labkit node master -- vi /etc/kubernetes/manifests/kube-scheduler.yaml",
-            "labkit node master -- cat /etc/kubernetes/manifests/kube-apiserver.yaml",
-            "labkit node worker1 -- journalctl -u kubelet -f",
-            "labkit node worker1 -- 'ps aux | grep kubelet'",
-        ],
-    ),
     ("etcdctl", &["labkit etcdctl put color blue", "labkit etcdctl endpoint status -w table"]),
     ("kubectl", &["labkit kubectl get pods", "labkit kubectl apply -f web.yaml"]),
     (
@@ -166,11 +54,6 @@ const EXAMPLES: &[(&str, &[&str])] = &[
             "labkit certs --node master2 renew apiserver",
         ],
     ),
-    ("snapshot", &["labkit snapshot", "labkit snapshot before-the-crash"]),
-    ("restore", &["labkit restore", "labkit restore before-the-crash", "labkit restore --list"]),
-    ("reset", &["labkit reset", "labkit reset --task", "labkit reset --task 2"]),
-    ("status", &["labkit status", "labkit status --json"]),
-    ("submit", &["labkit submit --out ~/submissions/kill-the-leader"]),
     ("stop", &["labkit stop", "labkit stop --all"]),
     (
         "up",
@@ -234,61 +117,23 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
         failure.report(&screen);
         failure.exit
     })?;
-    parse_on(screen, &arguments)
+    Ok((help::parse(&screen, &arguments, command)?, screen))
 }
 
-/// Parses a command line of the workstation. Its global options change the given screen.
-pub fn parse_for(screen: Screen, words: &[String]) -> Result<(Arguments, Screen), Exit> {
-    let arguments: Vec<OsString> = words.iter().map(OsString::from).collect();
-    let early = EarlyOptions::of(&arguments);
-    let screen = Screen {
-        language: early.language.map_or(screen.language, |tag| Language::of_tag(&tag)),
-        json: early.json,
-        color: screen.color && !early.no_color,
-        color_errors: screen.color_errors && !early.no_color,
-        ..screen
+/// Builds the clap command with its help texts.
+pub fn command(screen: &Screen) -> Command {
+    let footer = text!(
+        "Run `labkit` without a command to see the course and your next step, or `labkit help COMMAND` for details.",
+        "강의와 다음 할 일을 보려면 `labkit`만 입력하세요. 명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
+    );
+    let own = Help {
+        korean_about: "쿠버네티스의 내부 동작을 배우는 실습 도구. 밀리초 만에 시작하는 컨트롤 플레인을 kubectl과 etcdctl로 다룹니다.",
+        footer,
+        examples: EXAMPLES,
+        korean_commands: korean::COMMANDS,
+        korean_arguments: korean::ARGUMENTS,
     };
-    parse_on(screen, &arguments)
-}
-
-fn parse_on(screen: Screen, arguments: &[OsString]) -> Result<(Arguments, Screen), Exit> {
-    let parse = |command: Command| Arguments::from_arg_matches(&command.try_get_matches_from(arguments)?);
-    // Only help and errors are wrapped, so a valid command line does not wait for that preparation.
-    match parse(command(&screen)).or_else(|_| parse(with_protected_commands(command(&screen)))) {
-        Ok(arguments) => Ok((arguments, screen)),
-        Err(error) => Err(print_help_or_error(&screen, &error)),
-    }
-}
-
-/// Keeps clap from wrapping the examples, and the commands in the descriptions.
-fn with_protected_commands(mut command: Command) -> Command {
-    if let Some(text) = command.get_long_about().map(ToString::to_string) {
-        command = command.long_about(protect_commands(&text));
-    }
-    if let Some(examples) = command.get_after_help().map(ToString::to_string) {
-        command = command.after_help(examples.replace(' ', NO_BREAK));
-    }
-    let protect = |argument: Arg| match argument.get_help().map(ToString::to_string) {
-        Some(text) => argument.help(protect_commands(&text)),
-        None => argument,
-    };
-    command.mut_args(protect).mut_subcommands(with_protected_commands)
-}
-
-fn print_help_or_error(screen: &Screen, error: &clap::Error) -> Exit {
-    let in_korean = match screen.language {
-        Language::Ko => korean_errors::report(error, screen),
-        Language::En => None,
-    };
-    let has_color = if error.use_stderr() { screen.color_errors } else { screen.color };
-    let text = if has_color { error.render().ansi().to_string() } else { error.render().to_string() };
-    let text = in_korean.unwrap_or(text).replace(NO_BREAK, " ");
-    if error.use_stderr() {
-        screen.print_error(text.trim_end());
-        return Exit::Usage;
-    }
-    screen.terminal.write_output(&text);
-    Exit::Passed
+    help::command(screen, Arguments::command(), &own)
 }
 
 /// Translates the flags and variables of `labkit etcd` into flags that clap knows.
@@ -303,95 +148,6 @@ fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec
     Ok(words.arguments)
 }
 
-/// Global options, read before clap parses the command line, because they affect how its errors are printed.
-#[derive(Debug, Default)]
-struct EarlyOptions {
-    language: Option<String>,
-    json: bool,
-    no_color: bool,
-}
-
-impl EarlyOptions {
-    fn of(arguments: &[OsString]) -> EarlyOptions {
-        let mut early = EarlyOptions::default();
-        let mut words = arguments.iter().map(|word| word.to_string_lossy());
-        while let Some(word) = words.next() {
-            match word.as_ref() {
-                "--" => break,
-                "--json" => early.json = true,
-                "--no-color" => early.no_color = true,
-                "--lang" => early.language = words.next().map(|language| language.into_owned()),
-                word => {
-                    if let Some(language) = word.strip_prefix("--lang=") {
-                        early.language = Some(language.to_owned());
-                    }
-                }
-            }
-        }
-        early
-    }
-}
-
-/// Builds the clap command with its help texts.
-pub fn command(screen: &Screen) -> Command {
-    let help = screen.localize(text!(
-        "Print help (use --help for more detail than -h)",
-        "도움말 출력. --help가 -h보다 자세합니다"
-    ));
-    let help = Arg::new("help").short('h').long("help").action(ArgAction::Help).global(true).help(help);
-    let version = screen.localize(text!("Print version", "버전 출력"));
-    let version = Arg::new("version").short('V').long("version").action(ArgAction::Version).help(version);
-    let mut command =
-        Arguments::command().disable_help_flag(true).disable_version_flag(true).arg(help).arg(version);
-    let color = if screen.color || screen.color_errors { ColorChoice::Auto } else { ColorChoice::Never };
-    command = command.color(color).max_term_width(100);
-    for (path, lines) in EXAMPLES {
-        let heading = screen.localize(text!("Examples:", "예:"));
-        let text = lines.iter().fold(heading, |text, line| format!("{text}\n  {line}"));
-        command = change_subcommand(command, path, |command| command.after_help(text));
-    }
-    if screen.language == Language::Ko {
-        command = korean::translate(command);
-    }
-    let template = root_template(screen, &command);
-    command.help_template(template)
-}
-
-/// Changes the subcommand at a path such as `book build`. Does nothing if labkit was built without it.
-fn change_subcommand(command: Command, path: &str, change: impl FnOnce(Command) -> Command) -> Command {
-    let (first, rest) = path.split_once(' ').map_or((path, None), |(first, rest)| (first, Some(rest)));
-    if command.find_subcommand(first).is_none() {
-        return command;
-    }
-    command.mut_subcommand(first, |command| match rest {
-        Some(rest) => change_subcommand(command, rest, change),
-        None => change(command),
-    })
-}
-
-fn root_template(screen: &Screen, command: &Command) -> String {
-    let mut groups = String::new();
-    for (english, korean, names) in GROUPS {
-        groups.push_str(&format!("\n{}:\n", screen.language.pick(english, korean)));
-        for command in names.iter().filter_map(|name| command.find_subcommand(name)) {
-            let about = command.get_about().map(ToString::to_string).unwrap_or_default();
-            let about = wrap(&about, screen.prose_width().saturating_sub(14), "");
-            for (index, line) in about.iter().enumerate() {
-                let name = if index == 0 { command.get_name() } else { "" };
-                groups.push_str(&format!("  {}{line}\n", pad(name, 12)));
-            }
-        }
-    }
-    let usage = screen.localize(text!("Usage:", "사용법:"));
-    let options = screen.localize(text!("Options:", "옵션:"));
-    let more = text!(
-        "Run `labkit` without a command to see the course and your next step, or `labkit help COMMAND` for details.",
-        "강의와 다음 할 일을 보려면 `labkit`만 입력하세요. 명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
-    );
-    let more = screen.wrap("", more).join("\n");
-    format!("{{about-with-newline}}\n{usage} {{usage}}\n{groups}\n{options}\n{{options}}\n\n{more}\n")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -404,14 +160,53 @@ mod tests {
     fn every_command_has_a_description_and_an_example() {
         command(&screen("en")).debug_assert();
         let english = command(&screen("en"));
+        let listed = english.clone().render_help().to_string();
         for command in english.get_subcommands().filter(|command| !command.is_hide_set()) {
             let name = command.get_name();
             assert!(command.get_about().is_some(), "{name} says what it does");
-            let grouped = GROUPS.iter().any(|(_, _, names)| names.contains(&name));
+            let grouped = listed.contains(&format!("\n  {name} "));
             assert!(grouped || name == "help", "{name} is in a group");
             let example = |command: &Command| command.get_after_help().is_some();
             assert!(example(command) || command.get_subcommands().any(example) || name == "help", "{name}");
         }
+    }
+
+    #[derive(Debug, Default)]
+    struct Errors(std::sync::Mutex<String>);
+
+    impl labkit_live::Terminal for Errors {
+        fn write_output(&self, _: &str) {}
+
+        fn write_error(&self, text: &str) {
+            self.0.lock().unwrap().push_str(text);
+        }
+    }
+
+    #[track_caller]
+    fn check_error(line: &str, expected: &[&str]) {
+        let errors = std::sync::Arc::new(Errors::default());
+        let screen = Screen::new(errors.clone(), labkit_lab::Language::Ko);
+        let words: Vec<OsString> =
+            std::iter::once("labkit").chain(line.split(' ')).map(OsString::from).collect();
+        help::parse::<Arguments>(&screen, &words, command).unwrap_err();
+        let report = errors.0.lock().unwrap();
+        assert_eq!(report.is_empty(), expected.is_empty(), "{report}");
+        for part in expected {
+            assert!(report.contains(part), "{part}\n{report}");
+        }
+        assert!(!report.contains("error:") && !report.contains("tip:"), "{report}");
+    }
+
+    #[test]
+    fn errors_are_translated_into_korean() {
+        check_error("zzz", &["오류: 모르는 명령 'zzz'", "사용법: labkit ", "'--help'"]);
+        check_error("stat", &["모르는 명령 'stat'", "'status'", "인가요?"]);
+        check_error("start --coarse x", &["모르는 인자 '--coarse'", "'--course'인가요?"]);
+        check_error("grade", &["필요한 인자가 없습니다: '<LAB>', '<DIR>'", "사용법: labkit grade"]);
+        check_error("run 2.4 --seed x", &["'--seed <N>'에 쓸 수 없는 값 'x': "]);
+        check_error("tour --lang de", &["쓸 수 없는 값 'de'", "[쓸 수 있는 것: en, ko]"]);
+        check_error("run 2.4 --seed 1 --seed 2", &["한 번만"]);
+        check_error("--help", &[]);
     }
 
     #[test]

@@ -3,7 +3,6 @@
 
 pub mod client;
 mod editor;
-pub mod notes;
 mod remote_editor;
 pub mod server;
 

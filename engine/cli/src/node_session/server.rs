@@ -4,11 +4,8 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use labkit_cluster::client::{Input, Output, Session};
-use labkit_cluster::node::{SessionOptions, Workstation};
-use labkit_cluster::shell::Editor;
-use labkit_lab::{Language, Session as LabSession, text};
-use labkit_live::Failure;
+use labkit_cluster::client::{Input, Output};
+use labkit_live::LiveLab;
 use labkit_live::protocol::{ErrorReply, NodeRequest};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt};
 use tokio::net::unix::OwnedWriteHalf;
@@ -18,10 +15,9 @@ use super::remote_editor::RemoteEditor;
 use super::{NodeInput, NodeOutput};
 use crate::control::json_line;
 
-/// Runs a session until the command ends or the client disconnects. It is on the workstation if that is given.
+/// Runs a session until the command ends or the client disconnects.
 pub async fn serve(
-    (lab, workstation): (&LabSession, Option<Workstation>),
-    language: Language,
+    lab: &Arc<LiveLab>,
     request: NodeRequest,
     input: impl tokio::io::AsyncBufRead + Unpin,
     mut output: OwnedWriteHalf,
@@ -31,17 +27,11 @@ pub async fn serve(
         requests.send(NodeOutput::SizeWanted).expect("the receiver exists");
     }
     let editor = Arc::new(RemoteEditor::new(requests));
-    let opened = match workstation {
-        None => open(lab, request, Some(editor.clone())),
-        Some(workstation) => Ok(workstation.open_session(SessionOptions {
-            editor: Some(editor.clone()),
-            ..SessionOptions::on_machine(request.command, request.tty)
-        })),
-    };
-    let session = match opened {
+    let session = match lab.open_session(request, editor.clone()) {
         Ok(session) => session,
         Err(failure) => {
-            let _ = send(&mut output, &NodeOutput::Failed(ErrorReply::of(&failure, language))).await;
+            let _ = send(&mut output, &NodeOutput::Failed(ErrorReply::of(&failure, lab.options().language)))
+                .await;
             return;
         }
     };
@@ -107,27 +97,6 @@ async fn forward_output(
 
 /// Exit code of a command that could not start, as in a shell.
 const NOT_STARTED: i32 = 127;
-
-/// Opens a session on a node. The lab records it.
-pub fn open(
-    lab: &LabSession,
-    request: NodeRequest,
-    editor: Option<Arc<dyn Editor>>,
-) -> Result<Session, Failure> {
-    let (cluster, NodeRequest { node, command, tty }) = (lab.cluster(), request);
-    if cluster.machine(&node).is_none() {
-        let known = cluster.node_names().join(", ");
-        let failure = Failure::usage(text!("there is no node {node}", "{node}라는 노드는 없습니다"));
-        return Err(match known.as_str() {
-            "" => failure,
-            known => failure.next(text!("the nodes are {known}", "노드: {known}")),
-        });
-    }
-    lab.open_on_node(node.clone(), command, tty, editor).ok_or_else(|| {
-        Failure::failed(text!("the node {node} is powered off", "노드 {node}의 전원이 꺼져 있습니다"))
-            .next("labkit fault heal")
-    })
-}
 
 async fn send(output: &mut OwnedWriteHalf, message: &NodeOutput) -> std::io::Result<()> {
     output.write_all(&json_line(message)).await

@@ -7,12 +7,12 @@ use std::process::{Child, Command, Stdio};
 use crate::home::{Home, interrupt};
 
 /// Writes the course `notes`. Its book is quick to build, because it has only one lab to grade.
-fn small_course(home: &Home) {
+pub fn small_course(home: &Home) {
     home.run(&["new", "course", "notes"]).exits_with(0);
 }
 
 /// Starts `labkit book serve`, and returns it with its address and its token.
-fn serve(home: &Home, flags: &[&str]) -> (Child, String, String) {
+pub fn serve(home: &Home, flags: &[&str]) -> (Child, String, String) {
     let words = [&["book", "serve", "--port", "0", "--out", "site"], flags].concat();
     let mut child = home.command(&words).stdout(Stdio::piped()).spawn().unwrap();
     let mut lines = BufReader::new(child.stdout.as_mut().unwrap()).lines().map(Result::unwrap);

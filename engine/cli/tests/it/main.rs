@@ -2,6 +2,8 @@
 
 #[cfg(feature = "book")]
 mod book;
+#[cfg(feature = "book")]
+mod book_socket;
 mod certs;
 mod class;
 mod editor;

@@ -75,7 +75,7 @@ fn the_workstation_reaches_the_lab_and_keeps_its_files_after_a_reset() {
             .err
             .contains("SSL certificate problem")
     );
-    assert!(run("labkit submit").exits_with(2).err.contains("not available on the workstation"));
+    assert!(run("labkit up").exits_with(2).err.contains("not available on the workstation"));
     run("labkit pause; for i in 1 2 3; do true; done; labkit resume").exits_with(0);
     run("labkit node worker1 -- vi switch; until labkit check; do sleep 0.2; done").exits_with(0);
     assert_eq!(home.json(&["submit"])["points"], 1);

@@ -27,9 +27,12 @@ pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus)
         status.title.for_language(language)
     ));
     let (elapsed, now, pid) = (format_duration(status.elapsed_ms), &status.now, status.host.pid);
+    // A lab in a web page has no process.
+    let process = if pid == 0 { Text::default() } else { text!("; process {pid}", ", 프로세스 {pid}") };
     screen.print_prose(text!(
-        "running for {elapsed} in lab time; the lab's date is {now}; process {pid}",
-        "시작한 지 {elapsed}(실습 시간), 실습의 시각 {now}, 프로세스 {pid}"
+        "running for {elapsed} in lab time; the lab's date is {now}{process}",
+        "시작한 지 {elapsed}(실습 시간), 실습의 시각 {now}{process}",
+        process
     ));
     if status.points.is_some() || status.points_max > 0 {
         print_points(screen, &status, &best_scores(&status.host));

@@ -3,12 +3,26 @@
 use labkit_lab::{shell_quoted, text};
 
 use super::check::lost_points;
+use crate::failure::Failure;
 use crate::layout::counted;
 use crate::protocol::replies::ExportedSubmission;
 use crate::screen::{Screen, Style};
 
+/// The name of a submission's main file.
+pub const FILE: &str = "submission.yaml";
+
+pub fn already_exists(file: &str) -> Failure {
+    Failure::usage(text!("{file} already exists", "{file}이(가) 이미 있습니다")).next(text!(
+        "choose another folder with --out, or replace it with --force",
+        "--out으로 다른 폴더를 지정하거나 --force로 덮어쓰세요"
+    ))
+}
+
 /// Prints the content and the points of a submission. `out` is the value of `--out`, and `file` the stored file.
 pub fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, file: &str) {
+    if screen.json {
+        return screen.print_json(submitted);
+    }
     let (name, steps, answers) = (&submitted.lab, submitted.steps, submitted.answers);
     let counts = format!("{}, {}", counted(steps, "step"), counted(answers, "answer"));
     screen.print_prose(text!("Wrote {file}: {counts}.", "{file} 작성: 단계 {steps}개, 답 {answers}개."));

@@ -4,6 +4,7 @@ use labkit_cluster::TimelineEntry;
 use labkit_lab::{FaultReport, ObjectOrKey, Query, Report, StepReport, StoreAtRevision, text};
 use serde_json::json;
 
+use crate::arguments::{TimelineArguments, TimelineFormat};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::{pad, truncate};
 use crate::protocol::{Client, Request};
@@ -15,19 +16,21 @@ const MESSAGES_ON_TERMINAL: usize = 60;
 /// Minimum width at which a message takes one line.
 const WIDE_MIN: usize = 70;
 
-/// Selects the messages to show.
-#[derive(Debug, Clone, Default)]
-pub struct Filter<'a> {
-    /// `pod/web`, or `key/NAME` for a key of etcd.
-    pub object: Option<&'a str>,
-    pub component: Option<&'a str>,
-    /// Number of messages, counted from the latest.
-    pub limit: Option<usize>,
-}
-
-pub async fn run(screen: &Screen, lab: &dyn Client, filter: &Filter<'_>) -> Outcome {
+pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) -> Outcome {
+    if let Some(revision) = filter.at {
+        return at(screen, lab, revision, filter.object.as_deref()).await;
+    }
+    let json = match filter.format {
+        None => screen.json,
+        Some(TimelineFormat::Text) => false,
+        Some(TimelineFormat::Json) => true,
+        Some(TimelineFormat::Mermaid | TimelineFormat::Html) => {
+            let message = text!("diagrams are not available here", "여기서는 다이어그램을 만들 수 없습니다");
+            return Err(Failure::usage(message).next("labkit timeline --format text"));
+        }
+    };
     let (report, left_out) = report(screen, lab, filter).await?;
-    if screen.json {
+    if json {
         screen.print_json(&json!({
             "lab": report.lab, "submission": report.submission, "faults": report.faults, "steps": report.steps,
             "timeline": report.timeline,
@@ -42,10 +45,10 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &Filter<'_>) -> Outc
 pub async fn report(
     screen: &Screen,
     lab: &dyn Client,
-    filter: &Filter<'_>,
+    filter: &TimelineArguments,
 ) -> Result<(Report, usize), Failure> {
-    let object = filter.object.map(parse_object).transpose()?;
-    let query = Query { object, component: filter.component.map(str::to_owned) };
+    let object = filter.object.as_deref().map(parse_object).transpose()?;
+    let query = Query { object, component: filter.component.clone() };
     let mut report: Report = lab.ask(Request::Timeline { query }).await?;
     let limit = filter.limit.unwrap_or(if screen.is_terminal { MESSAGES_ON_TERMINAL } else { usize::MAX });
     let left_out = report.timeline.len().saturating_sub(limit);
@@ -73,7 +76,7 @@ enum Line<'a> {
     Gap(usize),
 }
 
-fn print_text(screen: &Screen, report: &Report, filter: &Filter<'_>, left_out: usize) {
+fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left_out: usize) {
     if report.timeline.is_empty() {
         let text = text!(
             "No messages match. Run labkit timeline without a filter to see all messages, or labkit status to list the component names.",
@@ -106,7 +109,11 @@ fn print_text(screen: &Screen, report: &Report, filter: &Filter<'_>, left_out: u
 
 /// Returns messages, faults and steps in order of time. If earlier messages are cut off, earlier faults and steps are
 /// omitted, too.
-fn lines<'a>(report: &'a Report, filter: &Filter<'_>, from_first_message: bool) -> Vec<(u64, Line<'a>)> {
+fn lines<'a>(
+    report: &'a Report,
+    filter: &TimelineArguments,
+    from_first_message: bool,
+) -> Vec<(u64, Line<'a>)> {
     // The order of events at the same time: the id of the message, or of the last message before the event.
     let mut lines: Vec<((u64, u64, u8), Line<'a>)> = Vec::new();
     lines.extend(report.timeline.iter().map(|entry| ((entry.at_ms, entry.id, 0), Line::Message(entry))));

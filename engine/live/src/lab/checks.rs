@@ -89,11 +89,11 @@ pub(super) async fn check_on_change(live: &LiveLab, after: Option<u64>) -> Resul
             () = tokio::time::sleep(CHECK_INTERVAL_MAX) => {}
         }
     }
-    let (change_count, began) = (live.session.change_count(), live.host.uptime());
+    let (change_count, began) = (live.session.change_count(), live.host.machine().uptime());
     let checked = live.with_host_timeout(check(live, false)).await?;
     // In a small terminal, `labkit watch` explains only the first failing check.
     mark_hints_shown(live, &checked, 1);
-    let took_ms = millis(live.host.uptime().saturating_sub(began));
+    let took_ms = millis(live.host.machine().uptime().saturating_sub(began));
     Ok(CheckUpdate { change_count, took_ms, paused: live.clock().is_frozen(), checked })
 }
 

@@ -1,45 +1,43 @@
 //! A running lab. It executes requests on a session, and keeps the journal up to date.
 
 mod checks;
+mod ending;
 mod exam;
 mod faults;
 mod inspection;
+mod options;
 mod replay;
 mod reset;
+mod saving;
 mod submit;
 mod targets;
 mod tasks;
 mod verbs;
 mod without_tasks;
 
-use std::sync::{Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
 use async_trait::async_trait;
 use futures::future::BoxFuture;
-use labkit_lab::{LabFolder, Language, Session, Text, text};
-use labkit_sim::Clock;
+use labkit_cluster::RealSleep;
+use labkit_cluster::node::Workstation;
+use labkit_cluster::shell::Files;
+use labkit_lab::{Session, Text, text};
+use labkit_sim::{Clock, watch};
 use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::host::Host;
-use crate::journal::EndReason;
+use crate::journal::grading_digest;
 use crate::protocol::{Client, Reply, Request};
+
+pub use ending::Ending;
+pub use options::LiveOptions;
+pub(crate) use without_tasks::PLAYGROUND;
 
 /// Real time after which a request fails while the lab's time is paused.
 const PAUSED_TIMEOUT: Duration = Duration::from_secs(4);
-
-/// The running lab and its student.
-#[derive(Debug, Clone)]
-pub struct LiveOptions {
-    pub lab: LabFolder,
-    /// Seed of the lab's variants.
-    pub variants: u64,
-    /// The student whose variants these are, if one was named.
-    pub student: Option<String>,
-    /// Language of the person who started the lab.
-    pub language: Language,
-}
 
 /// A running lab. It serves any number of requests at once.
 pub struct LiveLab {
@@ -47,6 +45,13 @@ pub struct LiveLab {
     options: LiveOptions,
     host: Box<dyn Host>,
     state: Mutex<State>,
+    grading_digest: u64,
+    /// It starts when somebody opens it.
+    workstation: OnceLock<Workstation>,
+    /// The workstation's files, and their changes since the last successful write of the journal.
+    files: Files,
+    unsaved_files: Mutex<watch::Receiver<()>>,
+    ending: watch::Sender<Option<Ending>>,
     /// Number of faults that requests have injected. It is locked during an injection, so that their ids are unique.
     faults_injected: tokio::sync::Mutex<u32>,
 }
@@ -61,6 +66,8 @@ struct State {
     shown_task: usize,
     /// The session's count of changes at the last successful write of the journal.
     saved: Option<u64>,
+    /// The last warning about a file that the journal leaves out.
+    files_warning: Option<Text>,
     /// Points that a replay has confirmed.
     replayed_points: u32,
     /// Number of the session's omissions that the student has been warned about.
@@ -73,9 +80,23 @@ struct State {
 type Events<'a> = &'a (dyn Fn(Reply) + Sync);
 
 impl LiveLab {
+    /// Number of trace records to keep in a lab without tasks. No check needs them, so a few minutes are enough.
+    pub const RECORDS_WITHOUT_TASKS: usize = 20_000;
+
     pub fn new(session: Session, options: LiveOptions, host: impl Host + 'static) -> LiveLab {
-        let faults_injected = faults::last_number(&session).into();
-        LiveLab { session, options, host: Box::new(host), state: Mutex::default(), faults_injected }
+        let files = options.disk.files(session.cluster().world().clock().now());
+        LiveLab {
+            host: Box::new(host),
+            state: Mutex::default(),
+            grading_digest: grading_digest(&options.lab.lab),
+            workstation: OnceLock::new(),
+            unsaved_files: Mutex::new(files.root().changes()),
+            files,
+            ending: watch::Sender::new(None),
+            faults_injected: faults::last_number(&session).into(),
+            session,
+            options,
+        }
     }
 
     pub fn session(&self) -> &Session {
@@ -86,9 +107,35 @@ impl LiveLab {
         &self.options
     }
 
+    /// Returns the number of the current task, from 1.
+    pub fn task_number(&self) -> usize {
+        self.session.lab().tasks.iter().take_while(|task| task.id != self.session.task().id).count() + 1
+    }
+
+    pub(crate) fn workstation(&self) -> &Workstation {
+        self.workstation.get_or_init(|| {
+            let host = self.host.clone();
+            let sleep: RealSleep = Arc::new(move |duration| {
+                let host = host.clone();
+                Box::pin(async move { host.machine().sleep(duration).await })
+            });
+            self.session.cluster().workstation(self.options.disk.clone(), sleep)
+        })
+    }
+
+    /// Returns the files of the workstation.
+    pub(crate) fn files(&self) -> &Files {
+        &self.files
+    }
+
+    /// Tells the host that the student is using the lab.
+    pub fn note_request(&self) {
+        self.host.note_request().into_iter().for_each(|warning| self.session.warn(warning));
+    }
+
     /// Executes a request, and returns its result once the journal is stored. `events` receives progress and warnings.
     ///
-    /// The host itself must act on `Node`, `Restore`, `Reset`, `ResetTask` and `Stop`, because they need a stream or a new world.
+    /// The host itself must act on the requests that need a stream (`Node`, `Page`) or a new world (see [`Ending`]).
     pub fn execute<'a>(
         &'a self,
         request: Request,
@@ -117,42 +164,11 @@ impl LiveLab {
         })
     }
 
-    pub fn has_unsaved_work(&self) -> bool {
-        self.session.lab().has_tasks() && self.state().saved != Some(self.session.snapshot_changes())
-    }
-
-    /// Waits until the journal is out of date, for example after a request of kubectl.
-    pub async fn wait_for_unsaved_work(&self) {
-        let saved = self.state().saved.unwrap_or(0);
-        self.session.wait_for_snapshot_change(saved).await;
-    }
-
-    /// Writes the journal. If the lab ends, this also records its points.
-    pub fn save(&self, end: Option<EndReason>) -> BoxFuture<'_, Result<(), Text>> {
-        Box::pin(async move {
-            if end.is_some() {
-                checks::points(self).await;
-            }
-            let changes = self.session.snapshot_changes();
-            let written =
-                self.host.write_journal(self.session.snapshot(self.options.lab.digest()), end).await;
-            written.map_err(|error| {
-                text!(
-                    "your work is not being saved: {error}. The lab is still running, but if its process exits, it will resume from the last saved state",
-                    "한 일을 저장하지 못하고 있습니다: {error}. 실습은 계속되지만, 프로세스가 끝나면 마지막으로 저장한 곳에서 다시 시작합니다",
-                    error
-                )
-            })?;
-            self.state().saved = Some(changes);
-            Ok(())
-        })
-    }
-
     /// Adds a timeout in real time while the lab's time is paused. A timeout in lab time would never fire.
     async fn with_host_timeout<T>(&self, work: impl Future<Output = T>) -> Result<T, Failure> {
         let timeout = async {
             self.clock().frozen().await;
-            self.host.sleep(PAUSED_TIMEOUT).await;
+            self.host.machine().sleep(PAUSED_TIMEOUT).await;
         };
         tokio::select! {
             biased;
@@ -176,7 +192,7 @@ impl LiveLab {
         }))
     }
 
-    fn clock(&self) -> &Clock {
+    pub(crate) fn clock(&self) -> &Clock {
         self.session.cluster().world().clock()
     }
 

@@ -52,6 +52,7 @@ pub(super) async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<
         Failure::bug(format!("the submission: {}", render_plain(&problems, Language::En)))
     })?;
     live.host
+        .machine()
         .grade(live.options.lab.clone(), submission, GradeOptions { seed, ..GradeOptions::default() })
         .await
 }

@@ -79,6 +79,7 @@ pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>
         Request::Submit {} => json!(submit::submit(live).await?),
         Request::Snapshot {} => json!(session.snapshot(live.options.lab.digest())),
         Request::Node(_)
+        | Request::Page { .. }
         | Request::Restore { .. }
         | Request::Reset {}
         | Request::ResetTask { .. }

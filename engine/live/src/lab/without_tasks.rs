@@ -1,4 +1,5 @@
-//! The limits of a lab without tasks, which is what `labkit up` runs. It has no checks and saves no work.
+//! The limits of a lab without tasks, such as the playground and the cluster of `labkit up`. It has no checks and
+//! records no work.
 
 use labkit_lab::text;
 
@@ -6,22 +7,43 @@ use super::LiveLab;
 use crate::failure::Failure;
 use crate::protocol::Request;
 
+/// The name of the lab that [`playground`](crate::page::playground) returns.
+pub(crate) const PLAYGROUND: &str = "playground";
+
 impl LiveLab {
     /// Rejects the requests that need tasks or saved work, if the lab has none.
-    pub fn permit(&self, request: &Request) -> Result<(), Failure> {
+    pub(super) fn permit(&self, request: &Request) -> Result<(), Failure> {
         let (lab, name) = (self.session.lab(), self.options.lab.name());
         if lab.has_tasks() {
             return Ok(());
         }
         let has_external_etcd = lab.cluster.etcd.as_ref().is_some_and(|etcd| etcd.external.is_some());
-        let failure = match request {
+        let needs_tasks = matches!(
+            request,
             Request::Check {}
-            | Request::CheckOnChange { .. }
-            | Request::Task { .. }
-            | Request::Hint {}
-            | Request::Next {}
-            | Request::Answer { .. }
-            | Request::Submit {} => Failure::usage(text!(
+                | Request::CheckOnChange { .. }
+                | Request::Task { .. }
+                | Request::Hint {}
+                | Request::Next {}
+                | Request::Answer { .. }
+                | Request::Submit {}
+        );
+        let failure = match request {
+            _ if needs_tasks && name == PLAYGROUND => {
+                Failure::usage(text!("the playground has no tasks", "플레이그라운드에는 과제가 없습니다"))
+                    .next(text!("open the page of a lab", "실습 페이지를 여세요"))
+            }
+            Request::Reset {} if name == PLAYGROUND => return Ok(()),
+            Request::Snapshot {} | Request::Restore { .. } | Request::ResetTask { .. }
+                if name == PLAYGROUND =>
+            {
+                Failure::usage(text!(
+                    "the playground does not record your work",
+                    "플레이그라운드는 한 일을 기록하지 않습니다"
+                ))
+                .next(text!("to start over, run labkit reset", "새로 시작하기: labkit reset"))
+            }
+            _ if needs_tasks => Failure::usage(text!(
                 "the cluster {name} has no tasks, because labkit up started it",
                 "클러스터 {name}은(는) labkit up으로 시작해서 과제가 없습니다"
             ))

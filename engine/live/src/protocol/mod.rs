@@ -120,6 +120,12 @@ pub enum Request {
     },
     /// Starts a session on a node. The rest of the connection belongs to it.
     Node(NodeRequest),
+    /// Connects a [page](crate::page). The rest of the connection carries its messages, one per line.
+    Page {
+        language: Language,
+        /// Messages about the start of the lab, for the page to show.
+        notes: Vec<Text>,
+    },
     Submit {},
     /// Returns everything that was done in the lab, as a snapshot.
     Snapshot {},

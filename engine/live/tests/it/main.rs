@@ -1,9 +1,11 @@
 //! Tests of a running lab through the library alone, in virtual time.
 
+mod browser;
 mod exam;
 mod explain;
 mod faults;
 mod no_io;
+mod page;
 mod replay;
 mod reset;
 mod student;

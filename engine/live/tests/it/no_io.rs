@@ -4,9 +4,11 @@
 use std::fs;
 use std::path::Path;
 
-const DEPENDENCIES: &str = "labkit-lab labkit-cluster labkit-sim async-trait futures jiff serde serde_json serde_yaml textwrap tokio";
-const MODULES: [(&str, &str); 2] =
-    [("std::", "cmp collections fmt iter mem ops pin sync time"), ("tokio::", "join select sync time")];
+const DEPENDENCIES: &str = "labkit-lab labkit-cluster labkit-sim async-trait base64 clap futures jiff serde serde_json serde_yaml textwrap tokio";
+const MODULES: [(&str, &str); 2] = [
+    ("std::", "cmp collections ffi fmt future iter mem ops path pin sync time"),
+    ("tokio::", "join select sync time"),
+];
 const FORBIDDEN: [&str; 5] = ["print!", "println!", "dbg!", "disallowed_methods", "labkit_sim::run"];
 
 fn check_folder(folder: &Path) {

@@ -4,16 +4,18 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_lab::{
     GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Snapshot, Submission, Text, grade,
     load_lab,
 };
 use labkit_live::commands::answer;
-use labkit_live::journal::EndReason;
+use labkit_live::journal::Journal;
 use labkit_live::protocol::Request;
-use labkit_live::protocol::replies::HostStatus;
-use labkit_live::{BestScore, Client, Exit, Failure, Host, LiveLab, LiveOptions, Outcome, Screen, Terminal};
+use labkit_live::{
+    BestScore, Client, Exit, Failure, Host, LiveLab, LiveOptions, Machine, Outcome, Screen, Terminal,
+};
 use labkit_sim::Pace;
 use serde_json::Value;
 
@@ -41,12 +43,16 @@ impl Terminal for MemoryHost {
 
 #[async_trait]
 impl Host for MemoryHost {
-    async fn write_journal(&self, snapshot: Snapshot, _: Option<EndReason>) -> Result<(), Text> {
+    fn machine(&self) -> &dyn Machine {
+        &VirtualMachine
+    }
+
+    async fn write_journal(&self, journal: Journal) -> Result<(), Text> {
         let mut memory = self.0.lock().unwrap();
         if memory.is_full {
             return Err("storage is full".into());
         }
-        memory.journal = Some(snapshot);
+        memory.journal = Some(journal.snapshot);
         Ok(())
     }
 
@@ -58,11 +64,13 @@ impl Host for MemoryHost {
         memory.score = Some(score);
         Ok(())
     }
+}
 
-    fn status(&self) -> HostStatus {
-        HostStatus::default()
-    }
+/// A machine whose real time is the lab's.
+pub struct VirtualMachine;
 
+#[async_trait]
+impl Machine for VirtualMachine {
     async fn grade(
         &self,
         lab: LabFolder,
@@ -76,7 +84,13 @@ impl Host for MemoryHost {
         Duration::ZERO
     }
 
-    async fn sleep(&self, _: Duration) {}
+    async fn sleep(&self, duration: Duration) {
+        tokio::time::sleep(duration).await;
+    }
+
+    fn calendar(&self) -> fn() -> Timestamp {
+        || Timestamp::UNIX_EPOCH
+    }
 }
 
 pub struct Student {
@@ -85,8 +99,8 @@ pub struct Student {
     pub memory: Arc<Mutex<Memory>>,
 }
 
-/// Starts a lab, from a snapshot if one is given, and runs `work` in it. `body` is the end of its lab.yaml.
-pub fn play<T>(body: &str, snapshot: Option<&Snapshot>, work: impl AsyncFnOnce(&Student) -> T) -> T {
+/// Loads the lab `tiny`. `body` is the end of its lab.yaml.
+pub fn tiny_lab(body: &str) -> LabFolder {
     let head = "apiVersion: labkit.dev/v1alpha1\n";
     let tasks = body.lines().filter_map(|line| line.strip_prefix("  - id: "));
     let files = [
@@ -102,9 +116,12 @@ pub fn play<T>(body: &str, snapshot: Option<&Snapshot>, work: impl AsyncFnOnce(&
         ),
         ("start/submission.yaml", format!("{head}kind: Submission\nlab: tiny\n")),
     ];
-    let lab =
-        load_lab(&MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into()), "")
-            .unwrap();
+    load_lab(&MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into()), "").unwrap()
+}
+
+/// Starts [`tiny_lab`], from a snapshot if one is given, and runs `work` in it.
+pub fn play<T>(body: &str, snapshot: Option<&Snapshot>, work: impl AsyncFnOnce(&Student) -> T) -> T {
+    let lab = tiny_lab(body);
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
         let session = Session::start(lab.clone(), cluster, 1).await;
@@ -112,8 +129,7 @@ pub fn play<T>(body: &str, snapshot: Option<&Snapshot>, work: impl AsyncFnOnce(&
             assert_eq!(session.restore(snapshot).await, [""; 0]);
         }
         let (host, language) = (MemoryHost::default(), Language::En);
-        let lab =
-            LiveLab::new(session, LiveOptions { lab, variants: 1, student: None, language }, host.clone());
+        let lab = LiveLab::new(session, LiveOptions::new(lab, None, language), host.clone());
         work(&Student { screen: Screen::new(Arc::new(host.clone()), language), lab, memory: host.0 }).await
     })
 }

@@ -2,6 +2,8 @@
 
 mod access;
 mod live;
+mod relay;
+mod socket;
 
 use std::collections::BTreeMap;
 use std::io::{self, Cursor, Read};
@@ -73,6 +75,8 @@ pub fn run(screen: &Screen, global: &Global, command: BookCommand) -> Outcome {
 struct Built {
     index: PathBuf,
     reports: Vec<Report>,
+    /// The names of all labs, including those without a solution.
+    labs: Vec<String>,
     /// Set by Ctrl-C or SIGTERM.
     interrupted: Arc<AtomicBool>,
 }
@@ -100,7 +104,8 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
         // The folder contains a complete book: the new one, or the previous one.
         std::process::exit(INTERRUPTED);
     }
-    Ok(Built { index: built.map_err(failure)?.index, reports, interrupted })
+    let labs = course.labs().map(|(_, lab)| lab.name().to_owned()).collect();
+    Ok(Built { index: built.map_err(failure)?.index, reports, labs, interrupted })
 }
 
 /// Grades each lab's reference solution.
@@ -262,14 +267,16 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
         let listener = listener.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
         screen.print_prose(text!(
-            "Do not share this address: its token gives access to your running labs and your answers.",
-            "이 주소의 토큰이 있으면 실행 중인 실습과 답을 볼 수 있습니다. 다른 사람에게 알려 주지 마세요."
+            "Do not share this address: its token gives full access to your labs and your answers.",
+            "이 주소의 토큰이 있으면 내 실습을 조작하고 답을 볼 수 있습니다. 다른 사람에게 알려 주지 마세요."
         ));
         let url = screen.paint(Style::Cyan, format!("http://{address}/#token={}", token.0));
         screen.print(text!("Serving {url} (press Ctrl-C to stop)", "책의 주소: {url} (Ctrl-C로 종료)"));
-        // The page's script requests live events only if the `Server` header has this value.
+        // The page's script connects to this server only if the `Server` header has this value.
         let name = warp::reply::with::header("server", "labkit");
-        let routes = access::same_origin().and(live::events(token).or(warp::fs::dir(folder)));
+        let labs =
+            socket::route(token.clone(), relay::Labs { global: global.clone(), names: built.labs.clone() });
+        let routes = access::same_origin().and(labs.or(live::events(token)).or(warp::fs::dir(folder)));
         let routes = routes.recover(access::explain).with(name);
         let served = warp::serve(routes).incoming(listener).run();
         let mut interrupted = signal(SignalKind::interrupt()).map_err(failed)?;

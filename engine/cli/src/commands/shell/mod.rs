@@ -12,6 +12,7 @@ use std::io::ErrorKind;
 use std::os::unix::process::CommandExt;
 
 use labkit_lab::{shell_quoted, text};
+use labkit_live::arguments::LabSelector;
 use labkit_live::commands::task;
 use labkit_live::protocol::Request;
 use labkit_live::protocol::replies::{Status, TaskText};
@@ -19,7 +20,7 @@ use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
 use super::home;
 use super::start::{self, Started};
-use crate::arguments::{Global, LabSelector, ShellArguments, StartArguments};
+use crate::arguments::{Global, ShellArguments, StartArguments};
 use crate::control::{ask, select_cluster, terminals_cluster};
 use crate::course;
 use crate::journal::{CurrentJournal, Journals};
@@ -103,14 +104,7 @@ fn find_or_start(
             .next(text!("when you are ready, run labkit shell {word}", "준비되면: labkit shell {word}")));
     }
     let (student, fresh) = (arguments.student.clone(), arguments.fresh);
-    let arguments = StartArguments {
-        lab: wanted,
-        student,
-        fresh,
-        foreground: false,
-        snapshot: None,
-        continue_last: false,
-    };
+    let arguments = StartArguments { lab: wanted, student, fresh, ..Default::default() };
     let started = start::continue_or_start(screen, global, &arguments, lab, &place)?;
     Ok((place, Some(started)))
 }

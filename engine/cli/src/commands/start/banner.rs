@@ -3,7 +3,7 @@
 use labkit_lab::{LabFolder, shell_quoted, text};
 use labkit_live::commands::{exam, task};
 use labkit_live::protocol::replies::ExamView;
-use labkit_live::{Failure, Screen, Style, readme};
+use labkit_live::{Failure, LiveLab, Screen, Style, readme};
 
 use super::start_point::StartPoint;
 use crate::commands::restore;
@@ -21,6 +21,12 @@ pub struct Started {
 impl Started {
     pub(super) fn new(lab: &LabFolder, ready: Ready, start: StartPoint) -> Started {
         Started { lab: lab.with_variants_of(ready.seed_text.parse().unwrap_or_default()), ready, start }
+    }
+
+    /// Returns the messages about the previous lab.
+    #[cfg(feature = "book")]
+    pub fn into_messages(self) -> Vec<labkit_lab::Text> {
+        self.start.messages
     }
 
     /// Prints the introduction and the current task.
@@ -66,7 +72,7 @@ impl Started {
         let name = self.lab.name();
         self.start.messages.iter().for_each(|message| screen.print_error(message));
         for step in &self.ready.trouble {
-            screen.warn(text!("different result: {step}", "결과가 달라진 것: {step}"));
+            screen.warn(LiveLab::different_result(step));
         }
         screen.print_error(text!(
             "Started {name}. To stop it: labkit stop --lab {name}",

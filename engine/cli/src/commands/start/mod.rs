@@ -128,7 +128,11 @@ fn background(
     drop(progress);
     let announcement = line.and_then(Result::ok).and_then(|line| serde_json::from_str(&line).ok());
     match announcement {
-        Some(Announcement::Ready(ready)) => Ok(ready),
+        Some(Announcement::Ready(ready)) => {
+            // `labkit book serve` outlives the lab, whose process would remain a zombie.
+            let _ = std::thread::Builder::new().spawn(move || child.wait());
+            Ok(ready)
+        }
         Some(Announcement::Failed(error)) => {
             // Wait until the process has deleted its files.
             let _ = child.wait();

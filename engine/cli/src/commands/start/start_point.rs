@@ -3,14 +3,17 @@
 
 use std::path::PathBuf;
 
-use labkit_lab::{LabFolder, Text, student_seed, text};
+use labkit_lab::{LabFolder, Text, text};
+use labkit_live::journal::Work;
 use labkit_live::{Failure, LiveOptions, Screen};
 
 use crate::arguments::StartArguments;
 use crate::commands::restore;
 use crate::course::SelectedLab;
-use crate::daemon::{self, DaemonOptions, Resumed};
+use crate::daemon::{DaemonOptions, Resumed};
+use crate::files::cannot_read;
 use crate::journal::{CurrentJournal, JournalSummary, Journals};
+use crate::real_time;
 use crate::state::{LabState, State};
 use crate::terminal::variable;
 use crate::unfinished::{describe_end, is_unfinished};
@@ -45,13 +48,9 @@ impl StartPoint {
                 }
             }
         };
-        let needs_student = lab.lab.exam.is_some() && !lab.lab.variants.is_empty();
-        if needs_student && student.is_none() && !matches!(from, Origin::Journal(_)) {
-            let message = text!(
-                "this exam has different values for each student, so it needs your student ID",
-                "학생마다 값이 다른 시험이므로 학생 ID가 필요합니다"
-            );
-            return Err(Failure::usage(message).next(format!("labkit shell {} --student ID", lab.name())));
+        if !matches!(from, Origin::Journal(_)) {
+            let next = format!("labkit shell {} --student ID", lab.name());
+            LiveOptions::require_student(lab, student.as_deref()).map_err(|failure| failure.next(next))?;
         }
         Ok(StartPoint { student, from, messages })
     }
@@ -106,9 +105,13 @@ impl StartPoint {
             Origin::Snapshot(file) => Some(file),
             Origin::Journal(found) => Some(&found.file),
         };
-        let mut snapshot = file.map(|file| daemon::read_snapshot(file, &lab)).transpose()?;
-        if let (Origin::Journal(found), Some(snapshot)) = (&self.from, &mut snapshot) {
-            snapshot.at_ms = found.resume_at_ms();
+        let read = |file: &PathBuf| {
+            let bytes = std::fs::read(file).map_err(|error| cannot_read(file, &error))?;
+            Work::parse(&file.to_string_lossy(), &bytes, &lab)
+        };
+        let mut work = file.map(read).transpose()?;
+        if let (Origin::Journal(found), Some(work)) = (&self.from, &mut work) {
+            work.snapshot.at_ms = found.resume_at_ms();
         }
         let journals = Journals::of(&State::open()?, lab.name());
         let student = match self.from {
@@ -130,11 +133,11 @@ impl StartPoint {
         } else {
             None
         };
-        let variants = student.as_deref().map_or(1, |student| student_seed(lab.name(), student));
+        let mut live = LiveOptions::new(lab, student, language);
         Ok(DaemonOptions {
-            lab_argument: path.unwrap_or_else(|| lab.name().to_owned()),
-            live: LiveOptions { lab, variants, student, language },
-            snapshot,
+            lab_argument: path.unwrap_or_else(|| live.lab.name().to_owned()),
+            snapshot: work.map(|work| live.adopt(work, real_time::date())),
+            live,
             course,
             place,
             journals,

@@ -7,13 +7,14 @@ mod view;
 use std::time::Duration;
 
 use labkit_lab::text;
+use labkit_live::arguments::LiveArguments;
 use labkit_live::commands::{check, hint};
 use labkit_live::protocol::Request;
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate, Hints};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use tokio::time::Instant;
 
-use crate::arguments::{Global, LiveArguments};
+use crate::arguments::Global;
 use crate::commands::home;
 use crate::control::{ask_if_running, block_on, select_lab};
 use crate::state::LabState;

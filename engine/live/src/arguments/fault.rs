@@ -1,8 +1,12 @@
 //! The command line of `labkit fault`.
 
 use clap::{Args, Subcommand};
+use labkit_lab::duration::{LabDuration, Offset};
+use serde_json::{Value, json};
 
 use super::LabSelector;
+use crate::failure::Failure;
+use crate::protocol::Request;
 
 #[derive(Debug, Args)]
 #[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
@@ -126,4 +130,60 @@ pub enum FaultVerb {
         /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
         target: String,
     },
+}
+
+impl FaultVerb {
+    /// Converts a verb into a request. Faults have the form of lab files.
+    pub(crate) fn request(&self) -> Result<Request, Failure> {
+        let by = |text: &str| LabDuration::parse(text).map(|span| span.to_string()).map_err(Failure::usage);
+        let fault = |fault: Value| Ok(Request::Fault { fault });
+        match self {
+            FaultVerb::Kill { target } => fault(json!({ "kill": target })),
+            FaultVerb::Pause { target } => fault(json!({ "pause": target })),
+            FaultVerb::PowerOff { target } => fault(json!({ "powerOff": target })),
+            FaultVerb::ShutDown { target } => fault(json!({ "shutDown": target })),
+            FaultVerb::PowerLoss { target } => fault(json!({ "powerLoss": target })),
+            FaultVerb::Partition { link } => fault(json!({ "partition": link })),
+            FaultVerb::Delay { link, by: text } => fault(json!({ "delay": {"link": link, "by": by(text)?} })),
+            FaultVerb::Drop { link, probability } => {
+                fault(json!({ "drop": {"link": link, "probability": probability} }))
+            }
+            FaultVerb::SlowDisk { target, by: text } => {
+                fault(json!({ "slowDisk": {"target": target, "by": by(text)?} }))
+            }
+            FaultVerb::FullDisk { target } => fault(json!({ "fullDisk": target })),
+            FaultVerb::FullMemory { target } => fault(json!({ "fullMemory": target })),
+            FaultVerb::CorruptByte { target } => fault(json!({ "corruptByte": target })),
+            FaultVerb::WipeDisk { target } => fault(json!({ "wipeDisk": target })),
+            FaultVerb::ClockSkew { target, by: text } => {
+                let by = Offset::parse(text).map_err(Failure::usage)?;
+                fault(json!({ "clockSkew": {"target": target, "by": by.to_string()} }))
+            }
+            FaultVerb::ExpireCertificate { certificate } => {
+                fault(json!({ "expireCertificate": certificate }))
+            }
+            FaultVerb::SwapAuthority { certificate } => fault(json!({ "swapAuthority": certificate })),
+            FaultVerb::WrongNames { certificate } => fault(json!({ "wrongNames": certificate })),
+            FaultVerb::Heal { id } => Ok(Request::Heal { id: id.clone() }),
+            FaultVerb::Stop { target } => Ok(Request::StopComponent { target: target.clone() }),
+            FaultVerb::Start { target } => Ok(Request::StartComponent { target: target.clone() }),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn faults_are_sent_in_the_form_of_lab_files() {
+        let link = || "etcd1 | etcd2".to_owned();
+        let delay = FaultVerb::Delay { link: link(), by: "0.2s".to_owned() }.request().unwrap();
+        assert_eq!(
+            delay,
+            Request::Fault { fault: json!({"delay": {"link": "etcd1 | etcd2", "by": "200ms"}}) }
+        );
+        let wrong = FaultVerb::Delay { link: link(), by: "soon".to_owned() }.request().unwrap_err();
+        assert!(wrong.exit == crate::Exit::Usage && wrong.message.en.contains("`soon` is not a duration"));
+    }
 }

@@ -1,12 +1,41 @@
-//! Notes of `labkit node` on outdated commands of the lectures. The command still gives what it gives on a real node.
+//! `labkit node`: opens a session on a node, and adds notes to outdated commands of the lectures. These commands still
+//! print the same as on a real node.
 
+use std::sync::Arc;
+
+use labkit_cluster::client::Session;
+use labkit_cluster::shell::Editor;
 use labkit_lab::{Text, text};
+
+use crate::failure::Failure;
+use crate::protocol::NodeRequest;
 
 /// The commands of etcdctl that only version 2 of the API had.
 const VERSION_2: [&str; 5] = ["backup", "cluster-health", "mk", "mkdir", "set"];
 
+/// Opens a session on a node. The lab records it.
+pub fn open(
+    lab: &labkit_lab::Session,
+    request: NodeRequest,
+    editor: Option<Arc<dyn Editor>>,
+) -> Result<Session, Failure> {
+    let (cluster, NodeRequest { node, command, tty }) = (lab.cluster(), request);
+    if cluster.machine(&node).is_none() {
+        let known = cluster.node_names().join(", ");
+        let failure = Failure::usage(text!("there is no node {node}", "{node}라는 노드는 없습니다"));
+        return Err(match known.as_str() {
+            "" => failure,
+            known => failure.next(text!("the nodes are {known}", "노드: {known}")),
+        });
+    }
+    lab.open_on_node(node.clone(), command, tty, editor).ok_or_else(|| {
+        Failure::failed(text!("the node {node} is powered off", "노드 {node}의 전원이 꺼져 있습니다"))
+            .next("labkit fault heal")
+    })
+}
+
 /// Returns a note on a command that will wait forever without output.
-pub fn before(command: &[String]) -> Option<Text> {
+pub fn note_before(command: &[String]) -> Option<Text> {
     let text = command.join(" ");
     let words: Vec<&str> = text.split_whitespace().collect();
     let lacks_tls =
@@ -20,7 +49,7 @@ pub fn before(command: &[String]) -> Option<Text> {
 }
 
 /// Returns a note on a command that has failed.
-pub fn after_failure(command: &[String]) -> Option<Text> {
+pub fn note_after_failure(command: &[String]) -> Option<Text> {
     let text = command.join(" ");
     let words: Vec<&str> = text.split_whitespace().collect();
     Some(match words.as_slice() {

@@ -1,26 +1,26 @@
-//! The commands that only send requests to a running lab. The workstation has them, too.
+//! Runs the commands that only send requests to a running lab.
 
 use labkit_lab::steps::Raft;
-use labkit_lab::text;
-use labkit_live::commands::{answer, check, clock, explain, hint, next, raft, task};
-use labkit_live::{Client, Failure, Outcome, Screen};
 
-use super::fault;
-use crate::arguments::{Command, ExplainVerb, LabSelector, RaftVerb};
+use super::{answer, check, clock, explain, fault, hint, next, raft, task};
+use crate::arguments::{ExplainVerb, LabCommand, LabSelector, RaftVerb};
+use crate::failure::Outcome;
+use crate::protocol::Client;
+use crate::screen::Screen;
 
-/// Runs one of these commands, and refuses all others. `lab` connects to a lab with tasks, and `cluster` to any lab.
+/// Runs a command. `lab` connects to a lab with tasks, and `cluster` to any lab.
 pub async fn run<C: Client>(
     screen: &Screen,
-    command: Command,
+    command: LabCommand,
     lab: impl Fn(&LabSelector) -> C,
     cluster: impl Fn(&LabSelector) -> C,
 ) -> Outcome {
     match command {
-        Command::Task(arguments) => task::run(screen, &lab(&arguments.selector), arguments.task).await,
-        Command::Check(arguments) => check::run(screen, &lab(&arguments.selector)).await,
-        Command::Next(arguments) => next::run(screen, &lab(&arguments.selector)).await,
-        Command::Hint(arguments) => hint::run(screen, &lab(&arguments.selector)).await,
-        Command::Answer(arguments) => {
+        LabCommand::Task(arguments) => task::run(screen, &lab(&arguments.selector), arguments.task).await,
+        LabCommand::Check(arguments) => check::run(screen, &lab(&arguments.selector)).await,
+        LabCommand::Next(arguments) => next::run(screen, &lab(&arguments.selector)).await,
+        LabCommand::Hint(arguments) => hint::run(screen, &lab(&arguments.selector)).await,
+        LabCommand::Answer(arguments) => {
             let (lab, words) =
                 (lab(&arguments.selector), Vec::from_iter(arguments.value.into_iter().chain(arguments.more)));
             match arguments.id {
@@ -28,16 +28,22 @@ pub async fn run<C: Client>(
                 None => answer::list(screen, &lab).await,
             }
         }
-        Command::Fault(arguments) => fault::run(screen, &cluster(&arguments.selector), &arguments).await,
-        Command::Clock(arguments) => {
+        LabCommand::Fault(arguments) => {
+            let cluster = cluster(&arguments.selector);
+            match &arguments.verb {
+                Some(verb) => fault::run(screen, &cluster, verb.request()?).await,
+                None => fault::list(screen, &cluster).await,
+            }
+        }
+        LabCommand::Clock(arguments) => {
             clock::run(screen, &cluster(&arguments.selector), arguments.by.as_deref()).await
         }
-        Command::Pause(arguments) => clock::pause(screen, &cluster(&arguments.selector)).await,
-        Command::Step(arguments) => {
+        LabCommand::Pause(arguments) => clock::pause(screen, &cluster(&arguments.selector)).await,
+        LabCommand::Step(arguments) => {
             clock::step(screen, &cluster(&arguments.selector), arguments.by.as_deref()).await
         }
-        Command::Resume(arguments) => clock::resume(screen, &cluster(&arguments.selector)).await,
-        Command::Raft(arguments) => {
+        LabCommand::Resume(arguments) => clock::resume(screen, &cluster(&arguments.selector)).await,
+        LabCommand::Raft(arguments) => {
             let verb = arguments.verb.map(|verb| match verb {
                 RaftVerb::Hold => Raft::Hold,
                 RaftVerb::Deliver { count } => Raft::Deliver(count),
@@ -45,15 +51,8 @@ pub async fn run<C: Client>(
             });
             raft::run(screen, &cluster(&arguments.selector), verb).await
         }
-        Command::Explain(arguments) => {
+        LabCommand::Explain(arguments) => {
             run_explain(screen, &cluster(&arguments.selector), arguments.verb).await
-        }
-        _ => {
-            let message = text!(
-                "this command is not available on the workstation",
-                "이 명령은 워크스테이션에서 쓸 수 없습니다"
-            );
-            Err(Failure::usage(message).next(text!("run it on your computer", "내 컴퓨터에서 실행하세요")))
         }
     }
 }

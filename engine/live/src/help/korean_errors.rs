@@ -4,7 +4,8 @@ use std::error::Error as _;
 use std::fmt::Write as _;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use labkit_live::{Screen, Style};
+
+use crate::screen::{Screen, Style};
 
 /// Returns the message for a wrong command line, or `None` for something that is not an error, such as `--help`.
 pub(super) fn report(error: &clap::Error, screen: &Screen) -> Option<String> {
@@ -80,40 +81,5 @@ fn allowed_values(error: &clap::Error, kind: ContextKind) -> String {
             format!("\n  [쓸 수 있는 것: {}]", known.join(", "))
         }
         _ => String::new(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[track_caller]
-    fn check(line: &str, expected: &[&str]) {
-        let screen = crate::terminal::screen(labkit_lab::Language::Ko, false, true);
-        let words = std::iter::once("labkit").chain(line.split(' '));
-        let error = super::super::command(&screen).try_get_matches_from(words).unwrap_err();
-        let report = report(&error, &screen).unwrap();
-        for part in expected {
-            assert!(report.contains(part), "{part}\n{report}");
-        }
-        assert!(!report.contains("error:") && !report.contains("tip:"), "{report}");
-    }
-
-    #[test]
-    fn errors_are_translated_into_korean() {
-        check("zzz", &["오류: 모르는 명령 'zzz'", "사용법: labkit ", "'--help'"]);
-        check("stat", &["모르는 명령 'stat'", "'status'", "인가요?"]);
-        check("start --coarse x", &["모르는 인자 '--coarse'", "'--course'인가요?"]);
-        check("grade", &["필요한 인자가 없습니다: '<LAB>', '<DIR>'", "사용법: labkit grade"]);
-        check("run 2.4 --seed x", &["'--seed <N>'에 쓸 수 없는 값 'x': "]);
-        check("tour --lang de", &["쓸 수 없는 값 'de'", "[쓸 수 있는 것: en, ko]"]);
-        check("run 2.4 --seed 1 --seed 2", &["한 번만"]);
-    }
-
-    #[test]
-    fn help_is_not_reported_as_an_error() {
-        let screen = crate::terminal::screen(labkit_lab::Language::Ko, false, true);
-        let error = super::super::command(&screen).try_get_matches_from(["labkit", "--help"]).unwrap_err();
-        assert_eq!(report(&error, &screen), None);
     }
 }

@@ -1,0 +1,147 @@
+//! Connects a page to the lab that it asks for. The lab runs in a background process, as with `labkit start`, so it
+//! outlives the page and the server, and `labkit shell` can join it.
+
+use std::io;
+use std::sync::Arc;
+
+use labkit_lab::{Language, Text, text};
+use labkit_live::page::{self, Channel, Start};
+use labkit_live::protocol::{Reply, Request};
+use labkit_live::{Failure, Screen, Terminal};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::UnixStream;
+
+use crate::arguments::{Global, StartArguments};
+use crate::commands::start;
+use crate::control::{connect, json_line};
+use crate::journal::{CurrentJournal, Journals};
+use crate::state::{LabState, State};
+use crate::{course, daemon, suspended};
+
+/// The labs of the book that is served.
+pub struct Labs {
+    pub global: Global,
+    /// A page can start only these labs. It cannot name a folder.
+    pub names: Vec<String>,
+}
+
+/// Keeps the start of a lab from printing anything but warnings.
+#[derive(Debug)]
+struct NoTerminal;
+
+impl Terminal for NoTerminal {
+    fn write_output(&self, _: &str) {}
+
+    fn write_error(&self, text: &str) {
+        crate::terminal::print_error(text.trim_end());
+    }
+}
+
+impl Labs {
+    /// Waits for the page's `start`, and serves it.
+    pub async fn serve(self: Arc<Self>, mut channel: Channel) {
+        let Some(first) = channel.from_page.recv().await else { return };
+        let start = match Start::parse(&first) {
+            Ok(start) => start,
+            Err(failure) => return drop(channel.to_page.send(page::stopped(&failure, Language::En))),
+        };
+        let Some(name) = start.lab.clone() else {
+            // A world needs a thread of its own, which must not keep the server from exiting.
+            let _ = std::thread::Builder::new().spawn(move || daemon::run_playground(start, channel));
+            return;
+        };
+        let language = start.language;
+        let started = tokio::task::spawn_blocking(move || self.start(&name, start)).await;
+        let failure = match started.unwrap_or_else(|error| Err(Failure::bug(error.to_string()))) {
+            Ok((lab, notes)) => relay(&lab, language, notes, &mut channel).await,
+            Err(failure) => Some(failure),
+        };
+        let _ = channel
+            .to_page
+            .send(failure.map_or_else(page::ended, |failure| page::stopped(&failure, language)));
+    }
+
+    /// Starts or continues a lab, unless it is running. Returns it with the notes for the page.
+    fn start(&self, name: &str, start: Start) -> Result<(LabState, Vec<Text>), Failure> {
+        if !self.names.iter().any(|own| own == name) {
+            return Err(Failure::usage(text!(
+                "this book has no lab {name}",
+                "이 책에는 실습 {name}이(가) 없습니다"
+            )));
+        }
+        let state = State::open()?;
+        let place = state.lab(name);
+        if place.is_running() {
+            suspended::refuse(&place)?;
+            let is_anothers = matches!(Journals::of(&state, name).current(), CurrentJournal::Readable(found)
+                if start.student.is_some() && found.header.student != start.student);
+            let note = text!(
+                "This lab was already running, and it was not started with your student ID.",
+                "이미 실행 중인 실습이며, 입력한 학생 ID로 시작한 것이 아닙니다."
+            );
+            return Ok((place, Vec::from_iter(is_anothers.then_some(note))));
+        }
+        let screen = Screen::new(Arc::new(NoTerminal), start.language);
+        let arguments = StartArguments { lab: name.to_owned(), student: start.student, ..Default::default() };
+        let lab = course::find(&self.global, name)?.folder;
+        match start::continue_or_start(&screen, &self.global, &arguments, lab, &place) {
+            Ok(started) => Ok((place, started.into_messages())),
+            // Another page has started it at the same time.
+            Err(_) if place.is_running() => Ok((place, Vec::new())),
+            Err(failure) => Err(failure),
+        }
+    }
+}
+
+/// Passes messages between the page and the lab until the lab ends. The lab closes its connections when it restarts.
+async fn relay(
+    lab: &LabState,
+    language: Language,
+    mut notes: Vec<Text>,
+    channel: &mut Channel,
+) -> Option<Failure> {
+    loop {
+        let request = Request::Page { language, notes: std::mem::take(&mut notes) };
+        match relay_to_world(lab, &request, channel).await {
+            Ok(None) => drop(channel.to_page.send(page::restarting())),
+            Ok(Some(refusal)) => return Some(refusal),
+            Err(_) => return None,
+        }
+    }
+}
+
+/// Fails if the lab has ended. A lab of an older version refuses the request.
+async fn relay_to_world(
+    lab: &LabState,
+    request: &Request,
+    channel: &mut Channel,
+) -> io::Result<Option<Failure>> {
+    let stream = connect(lab).await?;
+    stream.set_nonblocking(true)?;
+    let (read, mut write) = UnixStream::from_std(stream)?.into_split();
+    write.write_all(&json_line(request)).await?;
+    let mut lines = BufReader::new(read).lines();
+    let started = lines.next_line().await?.ok_or(io::ErrorKind::UnexpectedEof)?;
+    if let Ok(Reply::Failed(refusal)) = serde_json::from_str(&started) {
+        return Ok(Some(refusal.into()));
+    }
+    // These messages were meant for the previous world.
+    while channel.from_page.try_recv().is_ok() {}
+    let _ = channel.to_page.send(started);
+    let receiving = async {
+        while let Ok(Some(line)) = lines.next_line().await {
+            let _ = channel.to_page.send(line);
+        }
+    };
+    let sending = async {
+        while let Some(message) = channel.from_page.recv().await {
+            // JSON has line breaks only between its tokens. After an error, `receiving` ends.
+            let _ = write.write_all((message.replace('\n', " ") + "\n").as_bytes()).await;
+        }
+    };
+    tokio::select! {
+        biased;
+        () = receiving => Ok(None),
+        () = sending => Err(io::ErrorKind::BrokenPipe.into()),
+    }
+}

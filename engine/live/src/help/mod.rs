@@ -1,0 +1,205 @@
+//! Parses a command line of `labkit`, and builds its help: the texts of the arguments with examples, grouped commands and
+//! a Korean translation.
+
+mod examples;
+mod korean;
+mod korean_errors;
+
+use std::ffi::OsString;
+
+use clap::{Arg, ArgAction, ColorChoice, Command, FromArgMatches};
+use labkit_lab::{Language, Text, text};
+
+use crate::failure::Exit;
+use crate::layout::{NO_BREAK, pad, protect_commands, wrap};
+use crate::screen::Screen;
+use examples::EXAMPLES;
+
+/// The commands by audience, in the order in which people use them.
+const GROUPS: &[(&str, &str, &[&str])] = &[
+    (
+        "Students",
+        "학생",
+        &[
+            "tour",
+            "shell",
+            "start",
+            "task",
+            "check",
+            "watch",
+            "next",
+            "hint",
+            "answer",
+            "fault",
+            "clock",
+            "pause",
+            "step",
+            "resume",
+            "raft",
+            "timeline",
+            "explain",
+            "node",
+            "kubectl",
+            "etcdctl",
+            "certs",
+            "status",
+            "snapshot",
+            "restore",
+            "reset",
+            "submit",
+            "stop",
+            "completion",
+        ],
+    ),
+    ("Instructors", "강사", &["run", "grade", "lint", "record", "new", "pack", "schema"]),
+    ("Publishers", "출판", &["book"]),
+    ("Experiments", "실험", &["up", "etcd"]),
+];
+
+/// The texts of a program, in addition to those of [`crate::arguments`].
+#[derive(Debug, Default)]
+pub struct Help {
+    pub korean_about: &'static str,
+    /// The last paragraph of the program's help.
+    pub footer: Text,
+    /// Examples by the path of their command, such as `book build`.
+    pub examples: &'static [(&'static str, &'static [&'static str])],
+    /// Path, summary and description of each command.
+    pub korean_commands: &'static [(&'static str, &'static str, &'static str)],
+    /// Help texts by argument id.
+    pub korean_arguments: &'static [(&'static str, &'static str)],
+}
+
+/// Whether labkit has this command on the student's computer.
+pub(crate) fn is_command(name: &str) -> bool {
+    GROUPS.iter().any(|(_, _, names)| names.contains(&name))
+}
+
+/// Parses a command line. Returns `Err` if help was printed or the command line is wrong.
+pub fn parse<T: FromArgMatches>(
+    screen: &Screen,
+    arguments: &[OsString],
+    command: impl Fn(&Screen) -> Command,
+) -> Result<T, Exit> {
+    let parse = |command: Command| T::from_arg_matches(&command.try_get_matches_from(arguments)?);
+    // Only help and errors are wrapped, so a valid command line does not wait for that preparation.
+    let parsed = parse(command(screen)).or_else(|_| parse(with_protected_commands(command(screen))));
+    parsed.map_err(|error| print_help_or_error(screen, &error))
+}
+
+/// Keeps clap from wrapping the examples, and the commands in the descriptions.
+fn with_protected_commands(mut command: Command) -> Command {
+    if let Some(text) = command.get_long_about().map(ToString::to_string) {
+        command = command.long_about(protect_commands(&text));
+    }
+    if let Some(examples) = command.get_after_help().map(ToString::to_string) {
+        command = command.after_help(examples.replace(' ', NO_BREAK));
+    }
+    let protect = |argument: Arg| match argument.get_help().map(ToString::to_string) {
+        Some(text) => argument.help(protect_commands(&text)),
+        None => argument,
+    };
+    command.mut_args(protect).mut_subcommands(with_protected_commands)
+}
+
+fn print_help_or_error(screen: &Screen, error: &clap::Error) -> Exit {
+    let in_korean = match screen.language {
+        Language::Ko => korean_errors::report(error, screen),
+        Language::En => None,
+    };
+    let has_color = if error.use_stderr() { screen.color_errors } else { screen.color };
+    let text = if has_color { error.render().ansi().to_string() } else { error.render().to_string() };
+    let text = in_korean.unwrap_or(text).replace(NO_BREAK, " ");
+    if error.use_stderr() {
+        screen.print_error(text.trim_end());
+        return Exit::Usage;
+    }
+    screen.terminal.write_output(&text);
+    Exit::Passed
+}
+
+/// Global options, read before clap parses the command line, because they affect how its errors are printed.
+#[derive(Debug, Default)]
+pub struct EarlyOptions {
+    pub language: Option<String>,
+    pub json: bool,
+    pub no_color: bool,
+}
+
+impl EarlyOptions {
+    pub fn of(arguments: &[OsString]) -> EarlyOptions {
+        let mut early = EarlyOptions::default();
+        let mut words = arguments.iter().map(|word| word.to_string_lossy());
+        while let Some(word) = words.next() {
+            match word.as_ref() {
+                "--" => break,
+                "--json" => early.json = true,
+                "--no-color" => early.no_color = true,
+                "--lang" => early.language = words.next().map(|language| language.into_owned()),
+                word => {
+                    if let Some(language) = word.strip_prefix("--lang=") {
+                        early.language = Some(language.to_owned());
+                    }
+                }
+            }
+        }
+        early
+    }
+}
+
+/// Adds the help texts to the clap command of a program.
+pub fn command(screen: &Screen, command: Command, own: &Help) -> Command {
+    let help = screen.localize(text!(
+        "Print help (use --help for more detail than -h)",
+        "도움말 출력. --help가 -h보다 자세합니다"
+    ));
+    let help = Arg::new("help").short('h').long("help").action(ArgAction::Help).global(true).help(help);
+    let version = screen.localize(text!("Print version", "버전 출력"));
+    let version = Arg::new("version").short('V').long("version").action(ArgAction::Version).help(version);
+    let mut command = command.disable_help_flag(true).disable_version_flag(true).arg(help).arg(version);
+    let color = if screen.color || screen.color_errors { ColorChoice::Auto } else { ColorChoice::Never };
+    command = command.color(color).max_term_width(100);
+    for (path, lines) in EXAMPLES.iter().chain(own.examples) {
+        let heading = screen.localize(text!("Examples:", "예:"));
+        let text = lines.iter().fold(heading, |text, line| format!("{text}\n  {line}"));
+        command = change_subcommand(command, path, |command| command.after_help(text));
+    }
+    if screen.language == Language::Ko {
+        command = korean::translate(command, own);
+    }
+    let template = root_template(screen, &command, &own.footer);
+    command.help_template(template)
+}
+
+/// Changes the subcommand at a path such as `book build`. Does nothing if the program does not have it.
+fn change_subcommand(command: Command, path: &str, change: impl FnOnce(Command) -> Command) -> Command {
+    let (first, rest) = path.split_once(' ').map_or((path, None), |(first, rest)| (first, Some(rest)));
+    if command.find_subcommand(first).is_none() {
+        return command;
+    }
+    command.mut_subcommand(first, |command| match rest {
+        Some(rest) => change_subcommand(command, rest, change),
+        None => change(command),
+    })
+}
+
+fn root_template(screen: &Screen, command: &Command, footer: &Text) -> String {
+    let mut groups = String::new();
+    for (english, korean, names) in GROUPS {
+        for (place, command) in names.iter().filter_map(|name| command.find_subcommand(name)).enumerate() {
+            if place == 0 {
+                groups.push_str(&format!("\n{}:\n", screen.language.pick(english, korean)));
+            }
+            let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+            let about = wrap(&about, screen.prose_width().saturating_sub(14), "");
+            for (index, line) in about.iter().enumerate() {
+                let name = if index == 0 { command.get_name() } else { "" };
+                groups.push_str(&format!("  {}{line}\n", pad(name, 12)));
+            }
+        }
+    }
+    let usage = screen.localize(text!("Usage:", "사용법:"));
+    let options = screen.localize(text!("Options:", "옵션:"));
+    let more = screen.wrap("", footer).join("\n");
+    format!("{{about-with-newline}}\n{usage} {{usage}}\n{groups}\n{options}\n{{options}}\n\n{more}\n")
+}

@@ -1,0 +1,110 @@
+//! The files in the workstation's home folder, and their copy in a journal.
+
+use std::collections::BTreeMap;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use jiff::Timestamp;
+use labkit_cluster::node::HOME;
+use labkit_cluster::shell::{FileError, Files, absolute, parent};
+use labkit_lab::{Text, text};
+use serde::{Deserialize, Serialize};
+
+use crate::failure::Failure;
+
+/// Maximum size of the files in a journal, in MiB.
+const SAVED_MIB_MAX: usize = 2;
+
+/// Each cluster writes its own kubeconfig.
+const KUBECONFIG: &str = ".kube/config";
+
+/// Saved files, by their path in the home folder.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct HomeFiles(BTreeMap<String, HomeFile>);
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct HomeFile {
+    mode: u32,
+    base64: String,
+}
+
+impl HomeFiles {
+    /// Copies the files up to the limit, smallest first. The warning names a file that is left out.
+    pub(crate) fn of(files: &Files) -> (HomeFiles, Option<Text>) {
+        let mut found = list(files);
+        found.retain(|(name, _)| name != KUBECONFIG);
+        found.sort_by_key(|(_, size)| *size);
+        let (mut saved, mut total, mut left_out) = (BTreeMap::new(), 0, None);
+        for (name, size) in found {
+            total += name.len() + size;
+            let (root, path) = (files.root(), absolute(HOME, &name));
+            let read = || Some((root.read(&path).ok()?, root.node(&path)?.mode));
+            match (total <= SAVED_MIB_MAX << 20).then(read).flatten() {
+                Some((bytes, mode)) => {
+                    drop(saved.insert(name, HomeFile { mode, base64: STANDARD.encode(bytes) }))
+                }
+                None => left_out = Some(name),
+            }
+        }
+        let warning = left_out.map(|name| {
+            text!(
+                "~/{name} is not saved with your work: labkit saves only regular files, up to {SAVED_MIB_MAX} MiB in total",
+                "~/{name}은(는) 저장되지 않습니다. 일반 파일만 모두 합쳐 {SAVED_MIB_MAX} MiB까지 저장합니다"
+            )
+        });
+        (HomeFiles(saved), warning)
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Writes the files without overwriting any. If `NAME` exists with another content, writes `NAME.restored`.
+    pub(crate) fn restore(&self, files: &Files, now: Timestamp) {
+        for (name, HomeFile { mode, base64 }) in &self.0 {
+            let (path, Ok(bytes)) = (absolute(HOME, name), STANDARD.decode(base64)) else { continue };
+            let path = match files.read(&path) {
+                Ok(present) if present == bytes || is_hidden(name) => continue,
+                Ok(_) => format!("{path}.restored"),
+                Err(_) => path,
+            };
+            // The journal still has the file if the workstation's disk is full.
+            if write(files, &path, &bytes, now).is_ok() {
+                let _ = files.set_mode(&path, *mode);
+            }
+        }
+    }
+}
+
+/// Returns the path and the size of each file in the home folder and below it, sorted. Links are not followed.
+pub(crate) fn list(files: &Files) -> Vec<(String, usize)> {
+    let (root, mut folders, mut found) = (files.root(), vec![HOME.to_owned()], Vec::new());
+    while let Some(folder) = folders.pop() {
+        for path in root.list(&folder).into_iter().flatten().map(|name| format!("{folder}/{name}")) {
+            if root.is_directory(&path) == Some(true) {
+                folders.push(path);
+            } else {
+                found.push((path[HOME.len() + 1..].to_owned(), root.size(&path).unwrap_or(0)));
+            }
+        }
+    }
+    found.sort();
+    found
+}
+
+pub(crate) fn is_hidden(path: &str) -> bool {
+    path.split('/').any(|name| name.starts_with('.'))
+}
+
+/// Writes a file, and creates its folder if necessary.
+pub(crate) fn write(files: &Files, path: &str, bytes: &[u8], now: Timestamp) -> Result<(), Failure> {
+    let written =
+        files.make_directories(parent(path), now).and_then(|()| files.write(path, bytes, false, now));
+    written.map_err(|error| {
+        Failure::failed(text!("cannot write {path}: {error}", "{path}에 쓸 수 없습니다: {error}"))
+    })
+}
+
+pub(crate) fn cannot_read(name: &str, error: FileError) -> Failure {
+    Failure::usage(text!("cannot read {name}: {error}", "{name}을(를) 읽을 수 없습니다: {error}"))
+}

@@ -1,0 +1,73 @@
+//! The requests that end a lab's world: stop, reset and restore. The lab decides how it continues, and its host acts on
+//! that.
+
+use futures::future::BoxFuture;
+use labkit_lab::{Text, text};
+
+use super::LiveLab;
+use crate::failure::Failure;
+use crate::journal::{EndReason, Work};
+use crate::protocol::Request;
+
+/// How a lab continues after its world has ended.
+#[derive(Debug, Clone)]
+pub enum Ending {
+    Stop,
+    /// The lab restarts in a new world, from saved work or from the beginning.
+    Restart(Option<Box<Work>>),
+}
+
+impl LiveLab {
+    /// Saves the work and returns the ending that a request asks for. Returns `None` for all other requests.
+    pub fn plan_ending<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Option<Ending>, Failure>> {
+        Box::pin(async move {
+            self.permit(request)?;
+            let ending = match request {
+                Request::Stop {} => Ending::Stop,
+                Request::Reset {} => Ending::Restart(None),
+                Request::ResetTask { task } => {
+                    Ending::Restart(Some(Box::new(self.snapshot_before_task(task.as_deref())?.into())))
+                }
+                _ => return Ok(None),
+            };
+            self.save_before_end().await.map(|()| Some(ending))
+        })
+    }
+
+    /// Like [`LiveLab::plan_ending`], for the content of a journal or a snapshot. `file` is its name in errors.
+    pub fn plan_restore<'a>(
+        &'a self,
+        file: &'a str,
+        bytes: &'a [u8],
+    ) -> BoxFuture<'a, Result<Ending, Failure>> {
+        Box::pin(async move {
+            self.permit(&Request::Restore { file: file.to_owned() })?;
+            let work = Work::parse(file, bytes, &self.options.lab)?;
+            self.save_before_end().await.map(|()| Ending::Restart(Some(Box::new(work))))
+        })
+    }
+
+    async fn save_before_end(&self) -> Result<(), Failure> {
+        if self.has_unsaved_work() && self.save(Some(EndReason::Stopped)).await.is_err() {
+            return self.host.permit_loss();
+        }
+        Ok(())
+    }
+
+    /// Asks the host to end the world.
+    pub fn end(&self, ending: Ending) {
+        self.ending.send_replace(Some(ending));
+    }
+
+    /// Waits for [`LiveLab::end`].
+    pub async fn ending(&self) -> Ending {
+        let mut changes = self.ending.subscribe();
+        let ending = changes.wait_for(Option::is_some).await.ok().and_then(|ending| ending.clone());
+        ending.expect("the lab holds the sender")
+    }
+
+    /// Describes a step that had another result when it was replayed.
+    pub fn different_result(step: &str) -> Text {
+        text!("different result: {step}", "결과가 달라진 것: {step}")
+    }
+}

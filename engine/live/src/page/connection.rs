@@ -1,0 +1,156 @@
+//! Answers the messages of one page in a running lab.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_lab::{Language, Text, text};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
+
+use super::editor::Edits;
+use super::messages::{FromPage, Outbox, PageRequest, ToPage, malformed};
+use super::terminal::{self, Event};
+use super::{Channel, files};
+use crate::failure::Failure;
+use crate::lab::{Ending, LiveLab};
+use crate::protocol::{Reply, Request};
+use crate::workstation;
+
+const TERMINALS_MAX: usize = 16;
+
+/// Sends `started` with the notes, and serves the page until it disconnects. If the future is dropped, the page's
+/// terminals close, and it gets no further message.
+pub fn serve<'a>(
+    lab: Arc<LiveLab>,
+    language: Language,
+    notes: &'a [Text],
+    channel: &'a mut Channel,
+) -> BoxFuture<'a, ()> {
+    Box::pin(async move {
+        let (sender, mut outgoing) = unbounded_channel();
+        let outbox = Outbox { sender, language };
+        outbox.send(&ToPage::Started {
+            lab: lab.options().lab.name().to_owned(),
+            title: lab.session().lab().title.clone(),
+            has_tasks: lab.session().lab().has_tasks(),
+            task: lab.task_number(),
+            notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
+        });
+        let mut connection = Connection { lab, outbox, edits: Edits::default(), terminals: BTreeMap::new() };
+        loop {
+            tokio::select! {
+                biased;
+                Some(message) = outgoing.recv() => drop(channel.to_page.send(message)),
+                message = channel.from_page.recv() => match message.as_deref().map(FromPage::parse) {
+                    Some(Ok(message)) => connection.receive(message),
+                    Some(Err(failure)) => connection.outbox.warn(&failure.message),
+                    None => return,
+                },
+            }
+        }
+    })
+}
+
+struct Connection {
+    lab: Arc<LiveLab>,
+    outbox: Outbox,
+    edits: Edits,
+    terminals: BTreeMap<u32, UnboundedSender<Event>>,
+}
+
+impl Connection {
+    fn receive(&mut self, message: FromPage) {
+        match message {
+            FromPage::Start(_) => self.outbox.warn(&malformed("the lab has already started").message),
+            // A request continues if the page disconnects, because the lab records it only at its end.
+            FromPage::Request { id, request } => {
+                labkit_sim::spawn(answer(self.lab.clone(), self.outbox.clone(), id, request));
+            }
+            FromPage::Open { terminal, columns, rows } => self.open(terminal, (columns, rows)),
+            FromPage::Input { terminal, text } => self.pass_on(terminal, Event::Input(text)),
+            FromPage::Resize { terminal, columns, rows } => {
+                self.pass_on(terminal, Event::Resize((columns, rows)));
+            }
+            FromPage::Ack { terminal } => self.pass_on(terminal, Event::Ack),
+            FromPage::Close { terminal } => drop(self.terminals.remove(&terminal)),
+            FromPage::Edited { id, text } => self.edits.answer(id, text),
+        }
+    }
+
+    fn open(&mut self, number: u32, size: (u16, u16)) {
+        self.terminals.retain(|other, events| *other != number && !events.is_closed());
+        if self.terminals.len() == TERMINALS_MAX {
+            self.outbox.warn(&text!(
+                "a page can have at most {TERMINALS_MAX} terminals",
+                "터미널은 페이지마다 {TERMINALS_MAX}개까지 열 수 있습니다"
+            ));
+            return self.outbox.send(&ToPage::Exited { terminal: number, code: 1 });
+        }
+        let outbox = self.outbox.clone();
+        let download = move |name, text| outbox.send(&ToPage::Download { name, text });
+        let workstation = workstation::open(&self.lab, self.outbox.language, Some(Arc::new(download)));
+        let editor = self.edits.editor(number, self.outbox.clone());
+        self.terminals.insert(number, terminal::open(number, size, workstation, editor, self.outbox.clone()));
+    }
+
+    /// The terminal may have closed while the message was on its way.
+    fn pass_on(&self, terminal: u32, event: Event) {
+        if let Some(events) = self.terminals.get(&terminal) {
+            let _ = events.send(event);
+        }
+    }
+}
+
+/// The result of a request.
+enum Answer {
+    Done(Value),
+    /// The lab ends after the reply.
+    Ends(Ending),
+}
+
+async fn answer(lab: Arc<LiveLab>, outbox: Outbox, id: u64, request: Value) {
+    lab.note_request();
+    let reply = |reply| outbox.send(&ToPage::Reply { id, reply });
+    let answer = match PageRequest::deserialize(&request) {
+        Ok(request) => execute_for_page(&lab, request).await,
+        Err(_) => execute(&lab, request, &reply).await,
+    };
+    // A page may never send the requests that return these warnings.
+    lab.session().take_warnings().iter().for_each(|warning| outbox.warn(warning));
+    match answer {
+        Ok(Answer::Done(value)) => reply(Reply::Done(value)),
+        Ok(Answer::Ends(ending)) => {
+            reply(Reply::Done(Value::Null));
+            workstation::end(&lab, ending);
+        }
+        Err(failure) => reply(Reply::of(Err(failure), outbox.language)),
+    }
+}
+
+async fn execute(lab: &LiveLab, request: Value, events: &(dyn Fn(Reply) + Sync)) -> Result<Answer, Failure> {
+    match serde_json::from_value(request).map_err(|error| malformed(&error.to_string()))? {
+        Request::Node(_) | Request::Page { .. } | Request::Restore { .. } => {
+            Err(malformed("this verb is for the command line"))
+        }
+        request => match lab.plan_ending(&request).await? {
+            Some(ending) => Ok(Answer::Ends(ending)),
+            None => lab.execute(request, events).await.map(Answer::Done),
+        },
+    }
+}
+
+async fn execute_for_page(lab: &LiveLab, request: PageRequest) -> Result<Answer, Failure> {
+    Ok(Answer::Done(match request {
+        PageRequest::ListFiles => files::list(lab),
+        PageRequest::ReadFile { path } => json!(files::read(lab, &path)?),
+        PageRequest::WriteFile { path, text } => files::write(lab, &path, &text).map(|()| Value::Null)?,
+        PageRequest::Export => json!(lab.journal(None).to_json()),
+        PageRequest::Import { work } => {
+            let name = text!("the file", "이 파일");
+            let name = name.for_language(lab.options().language);
+            return lab.plan_restore(name, work.as_bytes()).await.map(Answer::Ends);
+        }
+    }))
+}

@@ -1,0 +1,200 @@
+//! The messages between a page and a lab. A page sends `start` and waits for `started`. After `restarting`, its terminals,
+//! edits and open requests are gone, and it waits for `started` again.
+
+use labkit_lab::{Language, Text, text};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use tokio::sync::mpsc::UnboundedSender;
+
+use crate::failure::Failure;
+use crate::protocol::{ErrorReply, Reply};
+
+/// The first message of a page.
+#[derive(Debug, Clone, Deserialize)]
+pub struct Start {
+    /// `None` for the playground.
+    pub lab: Option<String>,
+    pub language: Language,
+    pub student: Option<String>,
+    /// The work that the page has stored. A host with its own storage ignores it.
+    pub work: Option<String>,
+}
+
+impl Start {
+    pub fn parse(message: &str) -> Result<Start, Failure> {
+        match FromPage::parse(message)? {
+            FromPage::Start(start) => {
+                let student = start.student.as_deref().map(str::trim).filter(|name| !name.is_empty());
+                Ok(Start { student: student.map(str::to_owned), ..start })
+            }
+            _ => Err(malformed("the first message must be `start`")),
+        }
+    }
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(tag = "type", rename_all = "camelCase")]
+pub(super) enum FromPage {
+    Start(Start),
+    /// A [`PageRequest`] or a [`Request`](crate::protocol::Request).
+    Request {
+        id: u64,
+        request: Value,
+    },
+    Open {
+        terminal: u32,
+        columns: u16,
+        rows: u16,
+    },
+    Input {
+        terminal: u32,
+        text: String,
+    },
+    Resize {
+        terminal: u32,
+        columns: u16,
+        rows: u16,
+    },
+    /// The page has displayed one `output`.
+    Ack {
+        terminal: u32,
+    },
+    Close {
+        terminal: u32,
+    },
+    /// The answer to `edit`. Without a text, the file is unchanged.
+    Edited {
+        id: u64,
+        text: Option<String>,
+    },
+}
+
+impl FromPage {
+    pub fn parse(message: &str) -> Result<FromPage, Failure> {
+        serde_json::from_str(message).map_err(|error| malformed(&error.to_string()))
+    }
+}
+
+pub(super) fn malformed(why: &str) -> Failure {
+    let message = text!(
+        "the lab does not support a message from this page: {why}",
+        "이 페이지가 보낸 메시지를 실습에서 지원하지 않습니다: {why}"
+    );
+    Failure::usage(message).next(text!("reload the page", "페이지를 새로 고치세요"))
+}
+
+/// The requests that only a page sends. A path is absolute, or relative to the home folder.
+#[derive(Debug, Deserialize)]
+#[serde(tag = "verb", rename_all = "camelCase")]
+pub(super) enum PageRequest {
+    ListFiles,
+    ReadFile {
+        path: String,
+    },
+    WriteFile {
+        path: String,
+        text: String,
+    },
+    /// Returns the journal as a text.
+    Export,
+    /// Restarts the lab from the text of a journal or a snapshot.
+    Import {
+        work: String,
+    },
+}
+
+#[derive(Debug, Serialize)]
+#[serde(tag = "type", rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub(super) enum ToPage {
+    Started {
+        lab: String,
+        title: Text,
+        has_tasks: bool,
+        /// Number of the current task, from 1.
+        task: usize,
+        notes: Vec<String>,
+    },
+    Restarting,
+    Stopped {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        error: Option<ErrorReply>,
+        /// Whether the lab could start without the work in `start`.
+        work_rejected: bool,
+    },
+    Reply {
+        id: u64,
+        reply: Reply,
+    },
+    Output {
+        terminal: u32,
+        text: String,
+    },
+    Exited {
+        terminal: u32,
+        code: i32,
+    },
+    /// A program waits until the user has edited a file.
+    Edit {
+        id: u64,
+        terminal: u32,
+        file: String,
+        text: String,
+    },
+    /// That program has ended.
+    EditCancelled {
+        id: u64,
+    },
+    /// The journal, for the page to store. It is a text, because JavaScript would round its numbers.
+    Saved {
+        work: String,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        points: Option<u32>,
+        points_max: u32,
+    },
+    /// A file for the user's own computer.
+    Download {
+        name: String,
+        text: String,
+    },
+    Warning {
+        message: String,
+    },
+}
+
+impl ToPage {
+    fn to_json(&self) -> String {
+        serde_json::to_string(self).expect("messages are plain data")
+    }
+}
+
+/// Returns the message that the cluster is being replaced.
+pub fn restarting() -> String {
+    ToPage::Restarting.to_json()
+}
+
+/// Returns the message that the lab has ended without an error.
+pub fn ended() -> String {
+    ToPage::Stopped { error: None, work_rejected: false }.to_json()
+}
+
+/// Returns the message that the lab has ended with an error, or could not start.
+pub fn stopped(failure: &Failure, language: Language) -> String {
+    ToPage::Stopped { error: Some(ErrorReply::of(failure, language)), work_rejected: false }.to_json()
+}
+
+/// Sends messages to a page. They are dropped if the page has gone.
+#[derive(Debug, Clone)]
+pub(super) struct Outbox {
+    pub sender: UnboundedSender<String>,
+    pub language: Language,
+}
+
+impl Outbox {
+    pub fn send(&self, message: &ToPage) {
+        let _ = self.sender.send(message.to_json());
+    }
+
+    pub fn warn(&self, warning: &Text) {
+        self.send(&ToPage::Warning { message: warning.for_language(self.language).to_owned() });
+    }
+}

@@ -1,0 +1,58 @@
+//! The protocol between a lab's page and the lab. It is the same for a lab in a web worker and behind `labkit book serve`.
+//!
+//! - `messages`: the JSON messages. `connection`: answers them in a running lab.
+//! - `terminal`: a shell on the workstation. `editor`: the page's editor, for `vi` and `kubectl edit`.
+//! - `files`: the requests for the workstation's files.
+//! - `standalone`: runs a lab on a host without storage, so that the page stores the work.
+//!
+//! Invariants: a page reaches only the simulated workstation, never the host's files or shell. A terminal sends output
+//! only as fast as the page acknowledges it.
+
+mod connection;
+mod editor;
+mod files;
+mod messages;
+mod standalone;
+mod terminal;
+
+use labkit_lab::{LabFolder, text};
+use serde_json::json;
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
+
+use crate::lab::PLAYGROUND;
+
+pub use connection::serve;
+pub use messages::{Start, ended, restarting, stopped};
+pub use standalone::Standalone;
+
+/// The lab's end of a connection. Each message is a JSON text.
+#[derive(Debug)]
+pub struct Channel {
+    pub from_page: UnboundedReceiver<String>,
+    pub to_page: UnboundedSender<String>,
+}
+
+impl Channel {
+    /// Returns a new channel, with the sender and the receiver of the page.
+    pub fn open() -> (Channel, UnboundedSender<String>, UnboundedReceiver<String>) {
+        let ((to_lab, from_page), (to_page, from_lab)) = (unbounded_channel(), unbounded_channel());
+        (Channel { from_page, to_page }, to_lab, from_lab)
+    }
+}
+
+/// Returns a lab without tasks, whose cluster is similar to one that kubeadm creates.
+pub fn playground() -> LabFolder {
+    let cluster = json!({
+        "etcd": {"members": 3},
+        "apiServer": {"flags": {"authorization-mode": "Node,RBAC"}},
+        "controllerManager": {},
+        "scheduler": {},
+        "nodes": {"count": 2},
+        "controlPlane": {},
+        "network": {},
+    });
+    let cluster = serde_json::from_value(cluster).expect("the playground's cluster is valid");
+    let mut folder = LabFolder::without_tasks(PLAYGROUND, cluster);
+    folder.lab.title = text!("Playground", "플레이그라운드");
+    folder
+}

@@ -1,0 +1,183 @@
+//! Runs a lab for one page on a host without storage, such as a web worker. The page stores the journal.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use futures::future::BoxFuture;
+use labkit_cluster::Cluster;
+use labkit_lab::{ExamAttempt, LabFolder, Snapshot, Text, text};
+use labkit_sim::World;
+
+use super::Channel;
+use super::connection::serve;
+use super::messages::{Outbox, Start, ToPage};
+use crate::failure::Failure;
+use crate::host::{BestScore, Host, Machine};
+use crate::journal::{Journal, Work};
+use crate::lab::{Ending, LiveLab, LiveOptions};
+use crate::protocol::ErrorReply;
+
+/// Real time between two saves in the background.
+const SAVE_PAUSE: Duration = Duration::from_millis(300);
+
+/// Lab time after which the journal is saved without a change, to record the lab's age.
+const SAVE_INTERVAL_MAX: Duration = Duration::from_secs(30);
+
+/// The part of a lab that outlives its worlds. Each reset needs a new world.
+pub struct Standalone {
+    options: LiveOptions,
+    machine: Arc<dyn Machine>,
+    channel: Channel,
+    outbox: Outbox,
+    /// The state that the next world begins with.
+    snapshot: Option<Snapshot>,
+    /// The latest attempt, so that a reset gains no time in an exam.
+    exam: Option<ExamAttempt>,
+    /// Messages for the next `started`.
+    notes: Vec<Text>,
+}
+
+impl Standalone {
+    /// Returns `None` if the lab cannot start. The page has got the reason then.
+    pub fn new(
+        start: Start,
+        lab: LabFolder,
+        machine: Arc<dyn Machine>,
+        channel: Channel,
+    ) -> Option<Standalone> {
+        let outbox = Outbox { sender: channel.to_page.clone(), language: start.language };
+        let options = LiveOptions::new(lab, start.student, start.language);
+        let mut lab =
+            Standalone { options, machine, channel, outbox, snapshot: None, exam: None, notes: Vec::new() };
+        if let Some(work) = start.work
+            && let Err(failure) = lab.resume(&work)
+        {
+            return lab.stop(Some(&Failure { next: None, ..failure }), true);
+        }
+        match LiveOptions::require_student(&lab.options.lab, lab.options.student.as_deref()) {
+            Ok(()) => Some(lab),
+            Err(failure) => lab.stop(Some(&failure), false),
+        }
+    }
+
+    fn resume(&mut self, work: &str) -> Result<(), Failure> {
+        let LiveOptions { lab, student, language, .. } = &self.options;
+        let name = text!("the saved work", "저장된 기록");
+        let work = Work::parse(name.for_language(*language), work.as_bytes(), lab)?;
+        if student.is_some() && *student != work.student && !lab.lab.variants.is_empty() {
+            return Err(Failure::usage(text!(
+                "the saved work was started with another student ID",
+                "다른 학생 ID로 시작한 기록입니다"
+            )));
+        }
+        if !lab.lab.has_tasks() {
+            self.notes.push(text!(
+                "This is a new cluster. The playground keeps only the files in your home folder.",
+                "새 클러스터입니다. 플레이그라운드는 홈 폴더의 파일만 보관합니다."
+            ));
+        } else if !work.snapshot.steps().is_empty() {
+            self.notes.push(text!("Resuming where you left off.", "하던 곳에서 이어집니다."));
+        }
+        self.begin_with(Some(work));
+        Ok(())
+    }
+
+    fn begin_with(&mut self, work: Option<Work>) {
+        let has_tasks = self.options.lab.lab.has_tasks();
+        self.snapshot =
+            work.map(|work| self.options.adopt(work, self.machine.calendar()())).filter(|_| has_tasks);
+    }
+
+    /// Returns the seed that the next world must have in order to repeat saved work.
+    pub fn seed(&self) -> Option<u64> {
+        self.snapshot.as_ref()?.chance
+    }
+
+    /// Boots the lab and serves the page. Returns the lab if it has to restart in a new world.
+    pub fn run(mut self, world: World) -> BoxFuture<'static, Option<Standalone>> {
+        Box::pin(async move {
+            let lab = match self.boot(&world).await {
+                Ok(lab) => Arc::new(lab),
+                Err(failure) => return self.stop(Some(&failure), false),
+            };
+            // These messages were meant for the previous world.
+            while self.channel.from_page.try_recv().is_ok() {}
+            let notes = std::mem::take(&mut self.notes);
+            let ending = tokio::select! {
+                biased;
+                () = serve(lab.clone(), self.outbox.language, &notes, &mut self.channel) => Ending::Stop,
+                ending = lab.ending() => ending,
+                never = save_changes(&lab, &*self.machine) => never,
+            };
+            let Ending::Restart(work) = ending else { return self.stop(None, false) };
+            self.outbox.send(&ToPage::Restarting);
+            self.begin_with(work.map(|work| *work));
+            Some(self)
+        })
+    }
+
+    async fn boot(&mut self, world: &World) -> Result<LiveLab, Failure> {
+        let lab = &self.options.lab.lab;
+        if !lab.has_tasks() {
+            world.trace().keep(LiveLab::RECORDS_WITHOUT_TASKS);
+        }
+        let cluster = world.clock().run_accelerated(Cluster::boot(world, &lab.cluster)).await?;
+        let (session, trouble) = self.options.start_session(cluster, self.snapshot.as_ref()).await;
+        self.notes.extend(trouble.iter().map(|step| LiveLab::different_result(step)));
+        if lab.exam.is_some() {
+            let (restored, today) =
+                (self.snapshot.as_ref().and_then(|own| own.exam), self.machine.calendar());
+            let attempt = restored.unwrap_or_else(|| ExamAttempt::current(self.exam, lab.minutes, today()));
+            session.limit_time(*self.exam.insert(attempt), today);
+        }
+        let (machine, outbox, points_max) = (self.machine.clone(), self.outbox.clone(), lab.points_max());
+        let host = PageStorage { machine, outbox, points: Mutex::default(), points_max };
+        Ok(LiveLab::new(session, self.options.clone(), host))
+    }
+
+    fn stop(self, failure: Option<&Failure>, work_rejected: bool) -> Option<Standalone> {
+        let error = failure.map(|failure| ErrorReply::of(failure, self.outbox.language));
+        self.outbox.send(&ToPage::Stopped { error, work_rejected });
+        None
+    }
+}
+
+/// Saves the lab now, and after every change. Never returns.
+async fn save_changes(lab: &LiveLab, machine: &dyn Machine) -> Ending {
+    loop {
+        // Sending a journal to the page cannot fail.
+        let _ = lab.save(None).await;
+        machine.sleep(SAVE_PAUSE).await;
+        tokio::select! {
+            biased;
+            () = lab.wait_for_unsaved_work() => {}
+            () = tokio::time::sleep(SAVE_INTERVAL_MAX), if lab.session().lab().has_tasks() => {}
+        }
+    }
+}
+
+struct PageStorage {
+    machine: Arc<dyn Machine>,
+    outbox: Outbox,
+    points: Mutex<Option<u32>>,
+    points_max: u32,
+}
+
+#[async_trait]
+impl Host for PageStorage {
+    fn machine(&self) -> &dyn Machine {
+        &*self.machine
+    }
+
+    async fn write_journal(&self, journal: Journal) -> Result<(), Text> {
+        let points = *self.points.lock().expect("no panic happens under this lock");
+        self.outbox.send(&ToPage::Saved { work: journal.to_json(), points, points_max: self.points_max });
+        Ok(())
+    }
+
+    fn record_score(&self, score: BestScore) -> Result<(), Text> {
+        *self.points.lock().expect("no panic happens under this lock") = Some(score.points);
+        Ok(())
+    }
+}

@@ -1,0 +1,268 @@
+//! `labkit` as a program of the workstation. It passes its requests directly to the lab.
+
+mod node;
+mod own_lab;
+mod saving;
+
+use std::ffi::OsString;
+use std::sync::Arc;
+
+use clap::{CommandFactory, Parser, Subcommand};
+use futures::future::BoxFuture;
+use labkit_cluster::client::Session;
+use labkit_cluster::node::{SessionOptions, WORKSTATION, Workstation};
+use labkit_cluster::shell::{self, Call, CommandResult, Editor, ProcessContext, Program, Sink, StreamError};
+use labkit_lab::{Language, text};
+use tokio::sync::mpsc;
+
+use crate::arguments::{HostCommand, LabCommand, LabSelector, OutputOptions};
+use crate::commands::{self, check, status, timeline};
+use crate::failure::{Exit, Failure, Outcome};
+use crate::help::{self, EarlyOptions, Help};
+use crate::lab::LiveLab;
+use crate::protocol::NodeRequest;
+use crate::screen::{Screen, Terminal};
+use own_lab::OwnLab;
+
+pub(crate) use saving::end;
+
+/// Check your work, inject faults, and control the clock of the running lab.
+#[derive(Debug, Parser)]
+#[command(name = "labkit", version)]
+struct Arguments {
+    #[command(flatten, next_help_heading = "Global options")]
+    output: OutputOptions,
+    #[command(subcommand)]
+    command: Option<Command>,
+}
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    #[command(flatten)]
+    Lab(LabCommand),
+    #[command(flatten)]
+    Host(HostCommand),
+}
+
+/// Offers a file, given by its name and its text, to the user of a page.
+type Download = Arc<dyn Fn(String, String) + Send + Sync>;
+
+/// Returns the lab's workstation, with a `labkit` that speaks this language.
+pub(crate) fn open(lab: &Arc<LiveLab>, language: Language, download: Option<Download>) -> Workstation {
+    let mut workstation = lab.workstation().clone();
+    workstation.programs.push(("labkit", Arc::new(Labkit { lab: lab.clone(), language, download })));
+    workstation
+}
+
+impl LiveLab {
+    /// Opens a session on a node or on the workstation.
+    pub fn open_session(
+        self: &Arc<Self>,
+        request: NodeRequest,
+        editor: Arc<dyn Editor>,
+    ) -> Result<Session, Failure> {
+        if request.node != WORKSTATION {
+            return commands::node::open(self.session(), request, Some(editor));
+        }
+        let options = SessionOptions {
+            editor: Some(editor),
+            ..SessionOptions::on_machine(request.command, request.tty)
+        };
+        Ok(open(self, self.options().language, None).open_session(options))
+    }
+}
+
+struct Labkit {
+    lab: Arc<LiveLab>,
+    language: Language,
+    download: Option<Download>,
+}
+
+/// Collects the texts of a command, each with whether it is an error.
+#[derive(Debug)]
+struct Printed(mpsc::UnboundedSender<(bool, String)>);
+
+impl Terminal for Printed {
+    fn write_output(&self, text: &str) {
+        let _ = self.0.send((false, text.to_owned()));
+    }
+
+    fn write_error(&self, text: &str) {
+        let _ = self.0.send((true, text.to_owned()));
+    }
+}
+
+impl Program for Labkit {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        Box::pin(async move {
+            let (sender, mut texts) = mpsc::unbounded_channel();
+            let screen = self.screen(sender, call);
+            let printing = async {
+                while let Some((is_error, text)) = texts.recv().await {
+                    let sink = if is_error { &call.io.stderr } else { &call.io.stdout };
+                    sink.write(text).await?;
+                }
+                Ok::<(), StreamError>(())
+            };
+            let (code, printed) = tokio::join!(biased; self.execute(screen, call), printing);
+            printed.and(code)
+        })
+    }
+
+    fn complete<'a>(&'a self, arguments: &'a [String], _: &'a ProcessContext) -> BoxFuture<'a, Vec<String>> {
+        let root = Arguments::command();
+        let before = arguments.split_last().map_or(arguments, |(_, before)| before);
+        let command =
+            before.iter().fold(&root, |command, word| command.find_subcommand(word).unwrap_or(command));
+        let subcommands = command.get_subcommands().filter(|command| !command.is_hide_set());
+        let mut words: Vec<String> = subcommands.map(|command| command.get_name().to_owned()).collect();
+        let cluster = self.lab.session().cluster();
+        match (command.get_name(), before.len()) {
+            _ if arguments.last().is_some_and(|partial| partial.starts_with('-')) => {
+                words.extend(
+                    command.get_arguments().filter_map(|flag| Some(format!("--{}", flag.get_long()?))),
+                );
+            }
+            ("node", 1) => words.extend(cluster.node_names().into_iter().map(str::to_owned)),
+            (_, 2) if before[0] == "fault" => words.extend(cluster.targets().iter().map(ToString::to_string)),
+            _ => {}
+        }
+        Box::pin(async { words })
+    }
+}
+
+impl Labkit {
+    fn screen(&self, printed: mpsc::UnboundedSender<(bool, String)>, call: &Call<'_>) -> Screen {
+        let is_terminal = |sink: &Sink| matches!(sink, Sink::Session { is_terminal: true, .. });
+        let has_color = call.context.variable("NO_COLOR").is_none_or(str::is_empty);
+        let (width, height) = call.io.stdin.size().unwrap_or((80, 24));
+        let early = EarlyOptions::of(&words_of(call));
+        let has_color = has_color && !early.no_color;
+        let language = early.language.map_or(self.language, |tag| Language::of_tag(&tag));
+        Screen {
+            json: early.json,
+            width: usize::from(width).max(24),
+            height: height.into(),
+            is_terminal: is_terminal(&call.io.stdout),
+            color: has_color && is_terminal(&call.io.stdout),
+            color_errors: has_color && is_terminal(&call.io.stderr),
+            ..Screen::new(Arc::new(Printed(printed)), language)
+        }
+    }
+
+    async fn execute(&self, screen: Screen, call: &Call<'_>) -> CommandResult {
+        let name = call.arguments().first().map_or("", String::as_str);
+        let outcome = match name {
+            "kubectl" | "etcdctl" => {
+                let ended =
+                    shell::spawn(call.arguments().to_vec(), call.context.clone(), call.io.clone()).await;
+                return match ended {
+                    Ok(code) => Ok(code),
+                    Err(why) => call.print_error(why).await,
+                };
+            }
+            "shell" if self.is_own_lab(&call.arguments()[1..]) => {
+                screen.print(text!(
+                    "This terminal is already connected to the lab.",
+                    "이 터미널은 이미 실습에 연결되어 있습니다."
+                ));
+                Ok(Exit::Passed)
+            }
+            _ if help::is_command(name) && !Command::has_subcommand(name) => Err(not_available(name)),
+            _ => {
+                match help::parse(&screen, &words_of(call), command).map(|Arguments { command, .. }| command)
+                {
+                    Err(exit) => Ok(exit),
+                    Ok(None) => {
+                        check::run(&screen, &self.connect(&screen, &LabSelector { name: None })).await
+                    }
+                    Ok(Some(Command::Lab(command))) => {
+                        let connect = |selector: &LabSelector| self.connect(&screen, selector);
+                        commands::run(&screen, command, connect, connect).await
+                    }
+                    Ok(Some(Command::Host(command))) => {
+                        return self.run_host_command(&screen, command, call).await;
+                    }
+                }
+            }
+        };
+        Ok(exit_code(&screen, outcome))
+    }
+
+    async fn run_host_command(
+        &self,
+        screen: &Screen,
+        command: HostCommand,
+        call: &Call<'_>,
+    ) -> CommandResult {
+        let connect = |selector: &LabSelector| self.connect(screen, selector);
+        let outcome = match command {
+            HostCommand::Node(arguments) => match node::open(&connect(&arguments.selector), &arguments, call)
+            {
+                Ok(opened) => return node::connect(screen, &arguments.node_command, opened, call).await,
+                Err(failure) => Err(failure),
+            },
+            HostCommand::Timeline(arguments) if arguments.last => Err(not_available("timeline --last")),
+            HostCommand::Timeline(arguments) => {
+                timeline::run(screen, &connect(&arguments.selector), &arguments).await
+            }
+            HostCommand::Status(arguments) => {
+                status::run(screen, &connect(&arguments.selector), |_| Default::default()).await
+            }
+            HostCommand::Reset(arguments) => self.reset(&connect(&arguments.selector), &arguments).await,
+            HostCommand::Snapshot(arguments) => {
+                self.snapshot(&connect(&arguments.selector), &arguments.snapshot).await
+            }
+            HostCommand::Restore(arguments) => {
+                self.restore(&connect(&arguments.selector), &arguments, call).await
+            }
+            HostCommand::Submit(arguments) => {
+                self.submit(&connect(&arguments.selector), &arguments, call).await
+            }
+        };
+        Ok(exit_code(screen, outcome))
+    }
+
+    fn connect(&self, screen: &Screen, selector: &LabSelector) -> OwnLab {
+        OwnLab { lab: self.lab.clone(), screen: screen.clone(), selector: selector.clone() }
+    }
+
+    /// Whether the arguments of `labkit shell`, which the labs' pages ask for in each terminal, select this lab.
+    fn is_own_lab(&self, arguments: &[String]) -> bool {
+        arguments.is_empty() || arguments == [self.lab.options().lab.name()]
+    }
+}
+
+fn words_of(call: &Call<'_>) -> Vec<OsString> {
+    call.words.iter().map(OsString::from).collect()
+}
+
+fn command(screen: &Screen) -> clap::Command {
+    let own = Help {
+        korean_about: "실행 중인 실습을 검사하고, 장애를 주입하고, 시간을 조절합니다.",
+        footer: text!(
+            "Run `labkit help COMMAND` for details.",
+            "명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
+        ),
+        ..Help::default()
+    };
+    help::command(screen, Arguments::command(), &own).term_width(screen.prose_width())
+}
+
+fn not_available(command: &str) -> Failure {
+    let failure = Failure::usage(text!(
+        "labkit {command} is not available on the workstation",
+        "labkit {command} 명령은 워크스테이션에서 쓸 수 없습니다"
+    ));
+    failure.next(match command {
+        "watch" => "watch labkit check".into(),
+        _ => text!(
+            "run it in a terminal on a computer where labkit is installed",
+            "labkit이 설치된 컴퓨터의 터미널에서 실행하세요"
+        ),
+    })
+}
+
+fn exit_code(screen: &Screen, outcome: Outcome) -> i32 {
+    outcome.inspect_err(|failure| failure.report(screen)).unwrap_or_else(|failure| failure.exit) as i32
+}
