@@ -47,6 +47,8 @@ pub struct JournalSummary {
     pub steps: usize,
     pub answers: usize,
     hints: usize,
+    /// Whether the workstation's home folder has files.
+    has_files: bool,
     /// Whether the current journal is damaged and this is the version before it.
     pub is_fallback: bool,
 }
@@ -87,7 +89,7 @@ pub struct Journals {
 impl JournalSummary {
     /// Whether the student has done anything in the lab.
     pub fn has_progress(&self) -> bool {
-        self.task > 1 || self.steps + self.answers + self.hints > 0
+        self.task > 1 || self.has_files || self.steps + self.answers + self.hints > 0
     }
 
     /// Returns the lab time at which the lab continues. A long time without steps is not replayed in full: after
@@ -228,7 +230,7 @@ fn archive_name(number: usize) -> String {
 }
 
 fn read_summary(file: &Path) -> io::Result<JournalSummary> {
-    let Journal { header, snapshot, .. }: Journal<SnapshotOutline> =
+    let Journal { header, snapshot, files }: Journal<SnapshotOutline> =
         serde_json::from_slice(&fs::read(file)?)?;
     let moments = snapshot.tasks.iter().copied().chain(snapshot.steps.iter().map(|step| step.at_ms));
     Ok(JournalSummary {
@@ -241,6 +243,7 @@ fn read_summary(file: &Path) -> io::Result<JournalSummary> {
         steps: snapshot.steps.len(),
         answers: snapshot.answers.len(),
         hints: snapshot.hints.len(),
+        has_files: !files.is_empty(),
         is_fallback: false,
     })
 }

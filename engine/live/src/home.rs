@@ -55,7 +55,7 @@ impl HomeFiles {
         (HomeFiles(saved), warning)
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 

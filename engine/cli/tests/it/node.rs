@@ -80,5 +80,8 @@ fn the_workstation_reaches_the_lab_and_keeps_its_files_after_a_reset() {
     run("labkit node worker1 -- vi switch; until labkit check; do sleep 0.2; done").exits_with(0);
     assert_eq!(home.json(&["submit"])["points"], 1);
     home.run(&["reset"]).exits_with(0);
-    assert_eq!(run("cat nodes").out, "worker1\n");
+    assert_eq!(run("cat nodes; echo draft > notes").out, "worker1\n");
+    home.run(&["stop"]).exits_with(0);
+    home.run(&["start", "./switch", "--continue"]).exits_with(0);
+    assert_eq!(run("cat notes").out, "draft\n");
 }

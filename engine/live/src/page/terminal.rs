@@ -83,7 +83,7 @@ impl Terminal {
                     Some(event) => self.receive(event),
                     None => return,
                 },
-                // Input waits here rather than in the channel, so that Ctrl-C can discard it.
+                // Input waits here until the channel is empty, so that it has room for changes of the size.
                 Ok(mut permits) = input.reserve_many(input.max_capacity()), if !shell.typed.is_empty() => {
                     shell.taken_bytes = shell.taken_bytes.saturating_add(shell.typed.len());
                     let keys = Input::Stdin(std::mem::take(&mut shell.typed).into());

@@ -3,6 +3,7 @@
 
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 use labkit_lab::{Language, Text, text};
 use labkit_live::page::{self, Channel, Start};
@@ -17,6 +18,9 @@ use crate::control::{connect, json_line};
 use crate::journal::{CurrentJournal, Journals};
 use crate::state::{LabState, State};
 use crate::{course, daemon, suspended};
+
+/// Maximum time between the end of a lab's socket and the end of its process.
+const END_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The labs of the book that is served.
 pub struct Labs {
@@ -105,7 +109,12 @@ async fn relay(
         match relay_to_world(lab, &request, channel).await {
             Ok(None) => drop(channel.to_page.send(page::restarting())),
             Ok(Some(refusal)) => return Some(refusal),
-            Err(_) => return None,
+            Err(_) => {
+                // The page may start the lab again as soon as it gets `stopped`.
+                let lab = lab.clone();
+                let _ = tokio::task::spawn_blocking(move || lab.wait_until_ended(END_TIMEOUT)).await;
+                return None;
+            }
         }
     }
 }
