@@ -43,7 +43,7 @@ const PAUSED_TIMEOUT: Duration = Duration::from_secs(4);
 pub struct LiveLab {
     session: Session,
     options: LiveOptions,
-    host: Box<dyn Host>,
+    host: Arc<dyn Host>,
     state: Mutex<State>,
     grading_digest: u64,
     /// It starts when somebody opens it.
@@ -86,7 +86,7 @@ impl LiveLab {
     pub fn new(session: Session, options: LiveOptions, host: impl Host + 'static) -> LiveLab {
         let files = options.disk.files(session.cluster().world().clock().now());
         LiveLab {
-            host: Box::new(host),
+            host: Arc::new(host),
             state: Mutex::default(),
             grading_digest: grading_digest(&options.lab.lab),
             workstation: OnceLock::new(),
