@@ -33,7 +33,7 @@ fn with_terminal<T>(work: impl AsyncFnOnce(&mut Page) -> T) -> T {
 /// Solves the first task, and writes a script. Returns the work that the page has stored.
 async fn solve_first_task(page: &mut Page) -> String {
     page.check("etcdctl put a x", "OK").await;
-    page.check("labkit check", "1/3 points").await;
+    page.check("labkit check --no-color", "1/3 points").await;
     page.check("mkdir bin; echo 'echo 안녕' > bin/greet; chmod +x bin/greet", "").await;
     page.wait().await;
     page.work.clone().unwrap()
