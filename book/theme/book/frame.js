@@ -35,7 +35,7 @@ function switchLanguages() {
 }
 
 function revealCurrentPage() {
-  const contents = document.getElementById("contents");
+  const contents = document.getElementById("book-contents");
   const current = contents?.querySelector("[aria-current]");
   if (!contents || !(current instanceof HTMLElement)) return;
   // `scrollIntoView` would also move the place where the Tab key starts.

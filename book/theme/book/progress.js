@@ -86,7 +86,7 @@ function renderContinue() {
 }
 
 function render() {
-  for (const link of document.querySelectorAll("#contents li a")) {
+  for (const link of document.querySelectorAll("#book-contents li a")) {
     const progress = progressOfLink(link);
     link.querySelector(".mark")?.remove();
     if (progress) link.append(mark(progress));

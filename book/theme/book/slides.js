@@ -151,6 +151,7 @@ export async function open() {
   main.classList.add("slide", "shown");
   document.body.append(controls);
   layOut(target, Math.max(Number.parseInt(named ?? "", 10) - 1 || 0, 0));
+  main.tabIndex = -1;
   main.focus();
   session = new AbortController();
   const { signal } = session;
