@@ -1,0 +1,70 @@
+// Connects a page to a lab that runs in a worker. The messages are those of `engine/live/src/page`.
+
+import { fetchEdition } from "./edition.js";
+
+/**
+ * @typedef {"download" | "unsupported" | "crash" | "stopped"} CloseReason
+ * @typedef {{loaded: number, total: number}} Progress Bytes of the module.
+ * @typedef {{message?: string, progress?: Progress, closed?: {reason: CloseReason, detail: string}}} WorkerEvent
+ */
+
+/** @type {Record<CloseReason, {en: string, ko: string}>} */
+const EXPLANATIONS = {
+  download: {
+    en: "The lab could not be downloaded. Check your connection and try again.",
+    ko: "실습을 내려받지 못했습니다. 네트워크 연결을 확인하고 다시 시도하세요.",
+  },
+  unsupported: {
+    en: "This browser cannot run labs. Update it, or allow WebAssembly for this site.",
+    ko: "이 브라우저에서는 실습을 실행할 수 없습니다. 브라우저를 업데이트하거나 이 사이트에서 WebAssembly를 허용하세요.",
+  },
+  crash: { en: "The lab has crashed.", ko: "실습이 비정상 종료되었습니다." },
+  stopped: { en: "The lab has stopped.", ko: "실습이 종료되었습니다." },
+};
+
+/**
+ * Returns the size of the module and the labs that it can run, or null if this book has no module.
+ * @returns {Promise<{bytes: number, labs: string[]} | null>}
+ */
+export async function findEngine() {
+  const edition = location.protocol === "file:" ? null : await fetchEdition().catch(() => null);
+  return edition?.module ? { bytes: edition.module.bytes, labs: Object.keys(edition.labs) } : null;
+}
+
+/**
+ * Starts a worker. The first message must be `start`; all messages wait until the module is loaded.
+ * @param {object} handlers
+ * @param {(message: any) => void} handlers.onMessage
+ * @param {(progress: Progress) => void} handlers.onProgress Called only while the module is downloaded.
+ * @param {(closed: {reason: CloseReason, message: string}) => void} handlers.onClose Not called after `close`.
+ * @returns {{send: (message: object) => void, close: () => void}}
+ */
+export function connect({ onMessage, onProgress, onClose }) {
+  const isSupported = ["WebAssembly", "Worker", "DecompressionStream"].every((name) => name in globalThis);
+  let worker = isSupported ? new Worker(new URL("worker.js", import.meta.url), { type: "module" }) : undefined;
+  const close = () => {
+    worker?.terminate();
+    worker = undefined;
+  };
+  /** @type {(reason: CloseReason, detail?: string) => void} */
+  const end = (reason, detail) => {
+    close();
+    const explanation = EXPLANATIONS[reason][document.documentElement.lang === "ko" ? "ko" : "en"];
+    onClose({ reason, message: detail ? `${explanation} (${detail})` : explanation });
+  };
+  if (!worker) queueMicrotask(() => end("unsupported"));
+  // An error without a message means that a script of the worker did not load.
+  worker?.addEventListener("error", ({ message }) => worker && end(message ? "crash" : "download", message));
+  worker?.addEventListener("message", (/** @type {MessageEvent<WorkerEvent>} */ { data }) => {
+    if (!worker) return;
+    if (data.progress) onProgress(data.progress);
+    if (data.closed) end(data.closed.reason, data.closed.detail);
+    if (data.message) {
+      const message = JSON.parse(data.message);
+      // Without storage, the book still works online.
+      if (message.type === "started") import("./offline.js").then(({ storeBook }) => storeBook()).catch(() => {});
+      onMessage(message);
+    }
+  });
+  return { send: (message) => worker?.postMessage(JSON.stringify(message)), close };
+}

@@ -1,0 +1,26 @@
+// The file edition.json, in which `labkit book build` lists the files that a lab needs.
+
+/**
+ * @typedef {object} Edition Paths are relative to the site. A path of the module or of a lab contains a hash of the file.
+ * @property {string} id Changes whenever one of the files changes.
+ * @property {{path: string, bytes: number} | null} module Compressed with gzip.
+ * @property {Record<string, string>} labs Paths by the name of the lab.
+ * @property {string[]} assets The files that are stored for offline visits.
+ */
+
+export const siteUrl = new URL("../../", import.meta.url);
+
+/** @returns {Promise<Edition>} */
+export function fetchEdition() {
+  return fetchJson("assets/engine/edition.json", "no-cache");
+}
+
+/**
+ * @param {string} path
+ * @param {RequestCache} [cache]
+ */
+export async function fetchJson(path, cache) {
+  const response = await fetch(new URL(path, siteUrl), { cache: cache ?? "default" });
+  if (!response.ok) throw new Error(`${path}: HTTP ${response.status}`);
+  return response.json();
+}

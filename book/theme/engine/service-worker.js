@@ -1,0 +1,38 @@
+// Answers requests from the browser's storage if the server cannot be reached. The server always comes first, so that a
+// new edition of the book appears at once. `labkit book build` puts this file at the root of the site, which is its scope.
+
+/** @typedef {Event & {request: Request, respondWith(response: Promise<Response>): void}} RequestEvent */
+
+/** A stored file is used if the server has not answered after this time. */
+const PATIENCE_MS = 4000;
+
+const site = new URL("./", location.href);
+
+self.addEventListener("fetch", (untyped) => {
+  const event = /** @type {RequestEvent} */ (untyped);
+  const { method, url } = event.request;
+  // download.js stores the module.
+  if (method === "GET" && url.startsWith(site.href) && !url.endsWith(".bin")) event.respondWith(respond(event.request));
+});
+
+/** @param {Request} request */
+async function respond(request) {
+  const cache = await openCache().catch(() => undefined);
+  const url = request.url.replace(/[?#].*/, "");
+  const fresh = fetch(request).then((response) => {
+    if (response.status === 200) cache?.put(url, response.clone()).catch(() => {});
+    return response;
+  });
+  // A folder and its index.html are the same page.
+  const alias = url.endsWith("/") ? `${url}index.html` : url.replace(/index\.html$/, "");
+  const stored = (await cache?.match(url)) ?? (await cache?.match(alias));
+  if (!stored) return fresh;
+  const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS, stored));
+  return Promise.race([fresh.catch(() => stored), patience]);
+}
+
+/** Opens the cache that offline.js has created. */
+async function openCache() {
+  const name = (await caches.keys()).findLast((name) => name.startsWith(`labkit pages ${site.pathname} `));
+  return name ? caches.open(name) : undefined;
+}
