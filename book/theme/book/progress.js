@@ -14,7 +14,7 @@ const keyOf = (lab) => `labkit-progress:${siteUrl.pathname}:${lab}`;
  * @param {string} lab
  * @returns {Progress | null}
  */
-function progressOf(lab) {
+export function progressOf(lab) {
   const [points = Number.NaN, pointsMax = 0, changed = 0] = (stored(keyOf(lab)) ?? "").split(" ").map(Number);
   return points >= 0 && pointsMax > 0 ? { points, pointsMax, changed } : null;
 }
@@ -29,12 +29,6 @@ const isDone = (progress) => progress !== null && progress.points >= progress.po
  */
 export function recordProgress(lab, points, pointsMax) {
   store(keyOf(lab), `${points} ${pointsMax} ${Date.now()}`);
-  render();
-}
-
-/** @param {string} lab */
-export function forgetProgress(lab) {
-  store(keyOf(lab), null);
   render();
 }
 

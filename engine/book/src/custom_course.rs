@@ -10,8 +10,10 @@ use crate::page::{AuthorPage, CoursePage};
 use crate::templates::Templates;
 
 /// The chapters that students of any course need: installation, the student guide and references.
-const STUDENT_CHAPTERS: [&str; 6] = [
+const STUDENT_CHAPTERS: [&str; 8] = [
+    "playground.md",
     "using/install.md",
+    "using/browser.md",
     "using/student.md",
     "using/kubectl.md",
     "labs/index.md",

@@ -147,6 +147,7 @@ fn lab_page(path: &str, folder: &LabFolder, report: Option<&Report>, language: L
         points_max: lab.points_max().into(),
         objectives: lab.objectives.iter().map(|objective| translated(objective, language)).collect(),
         components: components(lab, language),
+        needs_student: lab.exam.is_some() || !lab.variants.is_empty(),
         tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
         run: report.map(|report| run_page(report, language)),
         prose: folder.readme.get(&language).cloned().unwrap_or_default(),

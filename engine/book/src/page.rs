@@ -44,6 +44,8 @@ pub struct LabPage {
     pub objectives: Vec<String>,
     /// Components that the lab boots, such as `etcd × 3`.
     pub components: Vec<String>,
+    /// Whether the page asks for a student ID: the lab is an exam, or has variants.
+    pub needs_student: bool,
     pub tasks: Vec<TaskPage>,
     pub run: Option<RunPage>,
     /// README text, before directives are expanded.

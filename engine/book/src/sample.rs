@@ -90,6 +90,7 @@ pub(crate) fn lab(language: Language) -> LabPage {
             "장애 뒤에 어떤 쓰기가 남는지 말할 수 있다",
         )],
         components: vec!["etcd × 3".to_owned()],
+        needs_student: false,
         tasks: vec![TaskPage {
             id: "survive".to_owned(),
             title: None,

@@ -2,9 +2,10 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-use crate::home::{Home, interrupt};
+use crate::home::{CommandOutput, Home, interrupt};
 
 /// Writes the course `notes`. Its book is quick to build, because it has only one lab to grade.
 pub fn small_course(home: &Home) {
@@ -89,7 +90,10 @@ fn the_book_and_the_events_of_a_running_lab_are_served() {
     };
     let head: Vec<String> = ask("/", &address).take_while(|line| !line.is_empty()).collect();
     assert_eq!(head[0], "HTTP/1.1 200 OK");
-    assert!(head.iter().any(|line| line == "server: labkit"), "the live page needs this header: {head:?}");
+    assert!(
+        head.iter().any(|line| line == "server: labkit"),
+        "the page of a lab needs this header: {head:?}"
+    );
     let live = format!("/live/kill-the-leader?lang=ko&token={token}");
     let mut lines = ask(&live, &address);
     assert_eq!(lines.next().unwrap(), "HTTP/1.1 200 OK");
@@ -133,56 +137,6 @@ fn chromium(home: &Home, address: &str) -> Command {
     browser
 }
 
-/// Loads a page in Chromium and returns its text once `until` is true. The outer page polls the inner one and then
-/// sends a request, for which Chromium waits before it prints the text.
-fn shown_when(home: &Home, address: &str, token: &str, page: &str, until: &str) -> String {
-    let held = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-    held.set_nonblocking(true).unwrap();
-    let port = held.local_addr().unwrap().port();
-    let probe = format!(
-        "<iframe src='/#token={token}' onload=\"this.onload = null; f.src = '/{page}/index.html'\"></iframe>\
-         <iframe id=f width=1200 height=900></iframe><img src='http://127.0.0.1:{port}/held'><pre id=told></pre>\
-         <script>let looked = 0; const timer = setInterval(() => {{ \
-         const page = document.getElementById('f').contentDocument; \
-         if (!(page && page.readyState === 'complete' && page.querySelector('main'))) return; \
-         looked += 1; if (!({until})) return; \
-         clearInterval(timer); document.getElementById('told').textContent = page.querySelector('main').innerText; \
-         fetch('http://127.0.0.1:{port}/told', {{mode: 'no-cors'}}); }}, 100);</script>"
-    );
-    let name = page.replace('/', "-");
-    home.write(&format!("site/{name}.html"), probe);
-    let hold = move || {
-        let mut streams: Vec<TcpStream> = Vec::new();
-        // Delay the image until the outer page has sent its request, but at most three minutes.
-        for _ in 0..3600 {
-            let accepted = held.accept().ok().map(|(stream, _)| stream);
-            streams.extend(accepted.filter(|stream| stream.set_nonblocking(true).is_ok()));
-            let said = |stream: &mut TcpStream| {
-                let mut bytes = [0; 512];
-                let read = stream.read(&mut bytes).unwrap_or(0);
-                String::from_utf8_lossy(&bytes[..read]).contains("/told")
-            };
-            if streams.iter_mut().any(said) {
-                break;
-            }
-            std::thread::sleep(std::time::Duration::from_millis(50));
-        }
-    };
-    let mut browser = chromium(home, &format!("http://{address}/{name}.html"));
-    let dom = std::thread::scope(|scope| {
-        scope.spawn(hold);
-        browser.output().unwrap()
-    });
-    let dom = String::from_utf8_lossy(&dom.stdout).into_owned();
-    dom.split("<pre id=\"told\">")
-        .nth(1)
-        .unwrap_or_default()
-        .split("</pre>")
-        .next()
-        .unwrap_or_default()
-        .to_owned()
-}
-
 /// Opens the files of the book, without a server. All diagrams must be drawn, and a chapter must work as slides.
 fn check_diagrams_and_slides(home: &Home, language: &str, passed: &str) {
     const DIAGRAM: &str = "<pre class=\"mermaid\">";
@@ -214,28 +168,35 @@ fn check_diagrams_and_slides(home: &Home, language: &str, passed: &str) {
 
 /// This is the only test that builds the book of the whole course, which means grading all labs.
 #[test]
-fn chromium_shows_diagrams_slides_and_a_running_lab() {
+fn chromium_shows_diagrams_and_slides() {
     if !crate::live::has("chromium") {
         return;
     }
     let home = Home::new();
-    let (mut child, address, token) = serve(&home, &[]);
+    home.run(&["book", "build", "--out", "site"]).exits_with(0);
     assert!(std::fs::read_to_string(home.path().join("site/index.html")).unwrap().contains("한국어"));
     check_diagrams_and_slides(&home, "en", "passed");
     check_diagrams_and_slides(&home, "ko", "통과");
+}
 
-    home.run(&["start", "kill-the-leader"]).exits_with(0);
-    let shown = |page: &str, until: &str| shown_when(&home, &address, &token, page, until);
-    // The diagram of the reference run must still be there, beside the live one.
-    let is_live = "page.querySelector('.live-mark') && page.querySelector('.live svg') && page.querySelectorAll('.diagram:not(.live *) svg').length === 1";
-    let english = shown("en/labs/session-2/kill-the-leader", is_live);
-    assert!(english.contains("This lab is running.") && english.contains("of 15 points"), "{english}");
-    let korean = shown("ko/labs/session-2/kill-the-leader", is_live);
-    assert!(korean.contains("이 실습이 실행 중입니다.") && korean.contains("15점 중"), "{korean}");
-    let other =
-        shown("en/labs/session-5/a-node-dies", "looked > 20 && !page.querySelector('.live, .live-mark')");
-    assert!(other.contains("labkit shell a-node-dies") && !other.contains("This lab is running"), "{other}");
+/// The script also checks that markup stays text, that endless output can be interrupted, and that work survives a reload.
+#[test]
+fn a_lab_is_played_in_its_page_and_the_download_earns_full_marks() {
+    if !(crate::live::has("chromium") && crate::live::has("npm")) {
+        return;
+    }
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    CommandOutput::of(Command::new(root.join(".ci/npm")).output().unwrap()).exits_with(0);
+    let home = Home::new();
+    small_course(&home);
+    let (mut child, address, token) = serve(&home, &["--course", "notes"]);
+    let mut script = Command::new("node");
+    script.arg(root.join("tests/browser/served.js")).arg(format!("http://{address}/#token={token}"));
+    let played = CommandOutput::of(script.output().unwrap());
     assert_eq!(interrupt(&mut child), Some(0));
+    home.write("download/submission.yaml", played.exits_with(0).out);
+    let graded = home.json(&["run", "two-replicas", "--course", "notes", "--submission", "download"]);
+    assert_eq!(graded["points"], 10, "{graded:#}");
 }
 
 #[test]

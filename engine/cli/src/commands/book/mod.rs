@@ -277,7 +277,9 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
         let labs =
             socket::route(token.clone(), relay::Labs { global: global.clone(), names: built.labs.clone() });
         let routes = access::same_origin().and(labs.or(live::events(token)).or(warp::fs::dir(folder)));
-        let routes = routes.recover(access::explain).with(name);
+        // A browser must not mix the scripts of this book with those of an earlier one at the same address.
+        let revalidate = warp::reply::with::header("cache-control", "no-cache");
+        let routes = routes.recover(access::explain).with(name).with(revalidate);
         let served = warp::serve(routes).incoming(listener).run();
         let mut interrupted = signal(SignalKind::interrupt()).map_err(failed)?;
         let mut terminated = signal(SignalKind::terminate()).map_err(failed)?;

@@ -1,0 +1,97 @@
+// Draws the checks of a task. Like `labkit watch`, it shows the hint of the first check that does not pass.
+
+import { element, language, word } from "../book/page.js";
+import { button, icon, prose } from "./controls.js";
+
+/** @import { Check, Question, Task } from "./protocol" */
+
+const VERDICTS = {
+  passed: word("done", "완료"),
+  soFar: word("so far", "현재까지 충족"),
+  notYet: word("not yet", "아직 아님"),
+  failed: word("failed", "맞지 않음"),
+  skipped: word("later", "나중에"),
+};
+
+/** @param {Check} check */
+export const verdictOf = (check) => (check.canStillPass ? "notYet" : check.verdict);
+
+/** The checks whose details the reader has opened or closed. @type {Map<string, boolean>} */
+const isUnfolded = new Map();
+
+/** @param {Check} check */
+const isMissing = (check) => ["failed", "notYet"].includes(check.verdict) && !check.unanswered;
+
+/** @param {Task} task @param {Question[]} questions @param {(command: string) => void} insert */
+export function checkList(task, questions, insert) {
+  const first = task.checks.find(isMissing);
+  const rows = task.checks.map((check) => {
+    const verdict = verdictOf(check);
+    const sign = verdict === "failed" ? icon("close") : ["passed", "soFar"].includes(verdict) ? icon("check") : "";
+    const question = questions.find(({ title, isRight, isOver }) => title.en === check.title.en && !isRight && !isOver);
+    const details = isMissing(check) && explanation(check);
+    return element(
+      "li",
+      { "data-verdict": verdict },
+      element(
+        "span",
+        { class: "verdict", role: "img", "aria-label": VERDICTS[verdict], title: VERDICTS[verdict] },
+        sign,
+      ),
+      element("span", { class: "title" }, ...prose(check.title[language])),
+      question
+        ? answerButton(question.id, insert)
+        : details
+          ? foldButton(`${task.id}/${check.id}`, details, verdict === "failed")
+          : "",
+      verdict === "soFar" ? element("span", { class: "muted" }, VERDICTS.soFar) : "",
+      element("span", { class: "points" }, `${check.points}/${check.pointsMax}`),
+      check === first && check.hint ? element("p", { class: "advice" }, ...prose(check.hint[language])) : "",
+      details || "",
+    );
+  });
+  return element("ul", {}, ...rows);
+}
+
+/** @param {string} key @param {HTMLElement} details @param {boolean} byDefault */
+function foldButton(key, details, byDefault) {
+  const show = (/** @type {boolean} */ isShown) => {
+    details.hidden = !isShown;
+    made.ariaExpanded = String(isShown);
+  };
+  const flip = () => {
+    show(made.ariaExpanded !== "true");
+    isUnfolded.set(key, !details.hidden);
+  };
+  const made = button(word("Details", "자세히"), flip, "small quiet");
+  made.value = key;
+  show(isUnfolded.get(key) ?? byDefault);
+  return made;
+}
+
+/** @param {string} question @param {(command: string) => void} insert */
+export function answerButton(question, insert) {
+  const command = `labkit answer ${question} `;
+  const made = button(word("Answer", "답하기"), () => insert(command), "small quiet answer");
+  made.title = made.value = command;
+  return made;
+}
+
+/** @param {Check} check */
+function explanation(check) {
+  const { expected, actual } = (language === "ko" && check.inKorean) || check;
+  // Expressions and requests are hard to read, so a hint replaces them.
+  const isCode = check.hint && (check.expectsExpression || check.expectsMessages);
+  const rows = [
+    [word("Expected", "기대"), isCode ? "" : expected],
+    [word("Found", "실제"), isCode && check.expectsMessages ? "" : actual],
+    [word("Error", "오류"), check.error ?? ""],
+  ];
+  const shown = rows.filter(([, text]) => text);
+  if (shown.length === 0) return undefined;
+  return element(
+    "dl",
+    {},
+    ...shown.flatMap(([label, text]) => [element("dt", {}, label), element("dd", {}, ...prose(text))]),
+  );
+}

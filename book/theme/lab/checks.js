@@ -1,0 +1,184 @@
+// The panel with the current task, its checks and its hints. It also marks the checks in the text of the page.
+
+import { element, language, word } from "../book/page.js";
+import { recordProgress } from "../book/progress.js";
+import { answerButton, checkList, verdictOf } from "./check-list.js";
+import { button, icon, prose } from "./controls.js";
+import { followChecks } from "./news.js";
+import { submit } from "./submit.js";
+
+/** @import { Notices } from "./notices.js" */
+/** @import { CheckResults, Hints, Task } from "./protocol" */
+/** @import { Session } from "./session.js" */
+
+export class Checks {
+  #session;
+  #insert;
+  #meter = element("div", { class: "lab-meter", "aria-hidden": "true" });
+  #task = element("a", { class: "lab-task" }, word("Checks", "검사 항목"));
+  #points = element("span", { class: "badge lab-points", role: "status" });
+  #body = element("div", { class: "lab-checks-body", tabindex: "0", role: "group" });
+  #note = element("p", { class: "note" });
+  #list = element("div", {});
+  #hints = element("div", { class: "lab-hints", role: "status" });
+  #hintButton;
+  #submitButton;
+  /** @type {string | undefined} */
+  #taskId;
+
+  /** @param {Session} session @param {Notices} notices @param {(command: string) => void} insert */
+  constructor(session, notices, insert) {
+    this.#session = session;
+    this.#insert = insert;
+    const showHint = () => notices.attempt(async () => this.#showHints(await session.request({ verb: "hint" })));
+    this.#hintButton = button(word("Hint", "힌트"), showHint, "small", "hint");
+    this.#submitButton = button(word("Submit", "제출"), () => submit(session), "small", "download");
+    const label = word("Checks", "검사 항목");
+    const toggle = button(
+      label,
+      () => this.#expand(this.#body.hidden === true),
+      "small quiet icon lab-fold",
+      "chevron",
+    );
+    const head = element(
+      "div",
+      { class: "lab-checks-head" },
+      toggle,
+      this.#task,
+      this.#points,
+      this.#hintButton,
+      this.#submitButton,
+    );
+    this.#body.append(this.#note, this.#list, this.#hints);
+    this.#body.setAttribute("aria-label", word("Checks of the current task", "현재 과제의 검사 항목"));
+    this.element = element("div", { class: "lab-checks", hidden: "" }, this.#meter, head, this.#body);
+    this.#expand(true);
+    session.on("started", () => this.#hints.replaceChildren());
+    this.refresh = followChecks(session, {
+      onResults: (results) => this.#show(results),
+      onNote: (message) => this.#showNote(message),
+    });
+  }
+
+  /** @param {boolean} isExpanded */
+  #expand(isExpanded) {
+    this.#body.hidden = !isExpanded;
+    this.element.querySelector(".lab-fold")?.setAttribute("aria-expanded", String(isExpanded));
+  }
+
+  /** Explains why the results are not up to date. @param {string} message */
+  #showNote(message) {
+    if (message) this.element.hidden = false;
+    if (this.#note.textContent !== message) this.#note.textContent = message;
+  }
+
+  /** @param {CheckResults} results */
+  #show(results) {
+    const { tasks, currentTask, exam, points, pointsMax } = results;
+    const minutes = exam && Math.ceil(exam.secondsLeft / 60);
+    const task = currentTask === null ? undefined : tasks[currentTask];
+    if (task?.id !== this.#taskId) {
+      this.#hints.replaceChildren();
+      this.#body.scrollTop = 0;
+    }
+    this.#taskId = task?.id;
+    const score = exam ? word(`${minutes} min left`, `${minutes}분 남음`) : `${points} / ${pointsMax}`;
+    if (this.#points.textContent !== score) this.#points.textContent = score;
+    this.#points.classList.toggle("passed", !task);
+    this.#submitButton.classList.toggle("primary", !task);
+    this.#hintButton.hidden = !task || Boolean(exam);
+    this.#showTitle(tasks, task);
+    this.#meter.replaceChildren(...tasks.map(meterOf));
+    const focused = this.#list.querySelector("button:focus")?.getAttribute("value");
+    this.#list.replaceChildren(...this.#describe(results, task));
+    [...this.#list.querySelectorAll("button")].find(({ value }) => value === focused)?.focus({ preventScroll: true });
+    this.element.hidden = false;
+    markText(tasks);
+    if (!exam && this.#session.lab) recordProgress(this.#session.lab, points, pointsMax);
+  }
+
+  /** @param {Task[]} tasks @param {Task | undefined} task */
+  #showTitle(tasks, task) {
+    const place = task && `${tasks.indexOf(task) + 1}/${tasks.length}`;
+    this.#task.replaceChildren(
+      element("strong", {}, task ? word(`Task ${place}`, `과제 ${place}`) : word("All done", "모두 완료")),
+      element("span", {}, ...prose(task?.title?.[language] ?? "")),
+    );
+    this.#task.href = `#task-${(task ?? tasks.at(-1))?.id}`;
+  }
+
+  /** @param {CheckResults} results @param {Task | undefined} task */
+  #describe({ tasks, questions, exam, bugs }, task) {
+    const lines = bugs.map((bug) =>
+      element("p", { class: "bug" }, word(`Bug in labkit: ${bug}`, `labkit의 버그: ${bug}`)),
+    );
+    if (!task) {
+      const text = word(
+        "Every check passes. Choose Submit to download your submission, and read on to learn what happened.",
+        "모든 검사를 통과했습니다. 제출을 눌러 제출물을 내려받고, 본문에서 무슨 일이 있었는지 확인하세요.",
+      );
+      return [...lines, element("p", { class: "done" }, icon("check"), text)];
+    }
+    if (!exam) return [...lines, previousTask(tasks, tasks.indexOf(task)), checkList(task, questions, this.#insert)];
+    const rows = questions
+      .filter(({ isOver }) => !isOver)
+      .map(({ id, title }) =>
+        element(
+          "li",
+          {},
+          element("span", { class: "title" }, ...prose(title[language])),
+          answerButton(id, this.#insert),
+        ),
+      );
+    const rule = word(
+      "An exam shows no checks. When you have finished a task, run `labkit next`.",
+      "시험에서는 검사 결과가 보이지 않습니다. 과제를 마치면 `labkit next`를 실행하세요.",
+    );
+    return [...lines, element("p", { class: "muted" }, ...prose(rule)), element("ul", {}, ...rows)];
+  }
+
+  /** @param {Hints} hints */
+  #showHints({ given, left }) {
+    const hints = given.filter(({ task }) => task === this.#taskId);
+    const rows = hints.map(({ text }) =>
+      element("p", { class: "hint" }, icon("hint"), element("span", {}, ...prose(text[language]))),
+    );
+    const rest =
+      left > 0
+        ? word(`Hints left: ${left}`, `남은 힌트: ${left}개`)
+        : word("No more hints for now.", "지금 볼 수 있는 힌트는 더 없습니다.");
+    this.#hints.replaceChildren(...rows, element("p", { class: "muted" }, rest));
+    this.#expand(true);
+    this.#body.scrollTop = this.#body.scrollHeight;
+  }
+}
+
+/** Draws one segment for each check of a task. @param {Task} task */
+function meterOf({ checks, begun }) {
+  const segments = checks.map((check) => element("span", { "data-verdict": begun ? verdictOf(check) : "skipped" }));
+  return element("span", { style: `flex: ${checks.length}` }, ...segments);
+}
+
+/** Reports the end of the previous task, until the reader has earned points in this one. @param {Task[]} tasks @param {number} index */
+function previousTask(tasks, index) {
+  if (index === 0 || tasks[index].checks.some(({ verdict }) => verdict === "passed")) return "";
+  const isComplete = tasks[index - 1].checks.every(({ points, pointsMax }) => points === pointsMax);
+  if (!isComplete) return "";
+  const link = element(
+    "a",
+    { href: `#task-${tasks[index].id}` },
+    word(`Read task ${index + 1}`, `과제 ${index + 1} 읽기`),
+  );
+  return element("p", { class: "done" }, icon("check"), word(`Task ${index} is done.`, `과제 ${index} 완료.`), link);
+}
+
+/** @param {Task[]} tasks */
+function markText(tasks) {
+  for (const task of tasks) {
+    const section = document.getElementById(`task-${task.id}`);
+    for (const check of task.checks) {
+      const row = section?.querySelector(`[data-check="${CSS.escape(check.id)}"]`);
+      row?.setAttribute("data-verdict", task.begun ? verdictOf(check) : "notYet");
+    }
+  }
+}

@@ -1,0 +1,63 @@
+// Makes the commands in the text clickable. A code block holds commands if it has no language, or that of a shell.
+
+import { element, word } from "../book/page.js";
+
+const SCRIPT = "main pre > code:is(:not([class*=language-]), .language-sh, .language-bash, .language-shell)";
+
+/** Splits a script into commands. Each part keeps its line ends. @param {string} script */
+export function splitCommands(script) {
+  /** @type {string[]} */
+  const commands = [];
+  /** The word that ends the open here-document. @type {string | undefined} */
+  let delimiter;
+  for (const line of script.split(/(?<=\n)/)) {
+    const before = commands.at(-1) ?? "";
+    const isContinued =
+      /(\\|\||&&)\s*$/.test(before) || /^(\s+\S|(done|fi|esac|else|elif|then|do)\b|[})'"])/.test(line);
+    commands.push(delimiter || isContinued ? (commands.pop() ?? "") + line : line);
+    if (delimiter === undefined) delimiter = line.match(/(?<!<)<<-?\s*['"]?(\w+)/)?.[1];
+    else if (line.trim() === delimiter) delimiter = undefined;
+  }
+  return commands;
+}
+
+/** Removes a comment in the margin, and the `...` that stands for the reader's answer. @param {string} command */
+export const toType = (command) =>
+  command
+    .trimEnd()
+    .replace(/ {2,}# [^\n]*$/, "")
+    .replace(/ \.\.\.$/, " ");
+
+/** @param {string} command */
+function insertButton(command) {
+  const label = word("Put into the terminal", "터미널에 넣기");
+  const text = toType(command);
+  return element("button", {
+    type: "button",
+    class: "lab-insert",
+    value: text,
+    title: label,
+    "aria-label": `${label}: ${text}`,
+  });
+}
+
+/** @param {(command: string) => void} insert */
+export function enableCommands(insert) {
+  for (const code of document.querySelectorAll(SCRIPT)) {
+    const rows = splitCommands(code.textContent ?? "").map((command) =>
+      /^\s*(#|$)/.test(command) ? command : element("span", { class: "lab-command" }, insertButton(command), command),
+    );
+    code.replaceChildren(...rows);
+  }
+  for (const command of document.querySelectorAll("main pre .command")) {
+    command.classList.add("lab-command");
+    command.prepend(insertButton(command.textContent ?? ""));
+  }
+  // The highlighter replaces the elements of a block, so the listener is outside them.
+  document.querySelector("main")?.addEventListener("click", ({ target }) => {
+    if (!(target instanceof Element)) return;
+    const button = target.closest(".lab-command")?.querySelector("button");
+    // The reader may have clicked to select text.
+    if (button && (target === button || getSelection()?.isCollapsed)) insert(button.value);
+  });
+}

@@ -1,0 +1,101 @@
+// Icons, buttons, menus and dialogs of the lab page. Text from a lab is never parsed as HTML.
+
+import { icon as drawIcon, element, word } from "../book/page.js";
+
+const ICONS = {
+  check: "M5 12.5l4.5 4.5L19 7.5",
+  chevron: "M6 9l6 6 6-6",
+  clock: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zm0 4.5V12l3 2",
+  close: "M6 6l12 12M18 6L6 18",
+  cluster: "M9 3h6v6H9zM2.5 15h6v6h-6zm13 0h6v6h-6zM12 9v3m-6.5 3v-3h13v3",
+  download: "M12 4v11m-5-5l5 5 5-5M5 20h14",
+  file: "M14 3H6v18h13V8zm0 0v5h5",
+  hint: "M9.5 21h5M9 17c0-3-3-4-3-8a6 6 0 0 1 12 0c0 4-3 5-3 8z",
+  more: "M4.5 12a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0m7 0a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0m7 0a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0",
+  play: "M7 4.5v15L19.5 12z",
+  plus: "M12 5v14M5 12h14",
+  terminal: "M4 6l6 6-6 6m9 0h7",
+  wrap: "M4 6h16M4 12h13a3 3 0 0 1 0 6h-4m2-2.5L12.5 18l2.5 2.5M4 18h5",
+};
+
+/** @typedef {keyof typeof ICONS} Icon */
+
+/** @param {Icon} name */
+export const icon = (name) => drawIcon(ICONS[name]);
+
+/**
+ * Creates a button. If `classes` contains `icon`, the label is only a tooltip.
+ * @param {string} label @param {() => unknown} onClick @param {string} [classes] @param {Icon} [image]
+ */
+export function button(label, onClick, classes = "", image = undefined) {
+  const made = element("button", { type: "button", class: `button ${classes}` }, image ? icon(image) : "");
+  if (made.classList.contains("icon")) {
+    made.title = label;
+    made.setAttribute("aria-label", label);
+  } else {
+    made.append(element("span", {}, label));
+  }
+  made.addEventListener("click", onClick);
+  return made;
+}
+
+/** Creates a menu that closes when an item is chosen. @param {string} label @param {Icon} image @param {Node[]} items */
+export function menu(label, image, ...items) {
+  const summary = element("summary", { class: "button small quiet", title: label, "aria-label": label }, icon(image));
+  const list = element("div", { class: "lab-menu-items" }, ...items);
+  const details = element("details", { class: "lab-menu" }, summary, list);
+  const close = () => {
+    details.open = false;
+    summary.focus();
+  };
+  // In the capture phase, so that the item's action can move the focus.
+  list.addEventListener(
+    "click",
+    ({ target }) => target instanceof Element && target.closest("button") && close(),
+    true,
+  );
+  details.addEventListener("keydown", ({ key }) => key === "Escape" && close());
+  for (const type of ["pointerdown", "focusin"]) {
+    document.addEventListener(type, (event) => {
+      details.open &&= event.composedPath().includes(details);
+    });
+  }
+  return details;
+}
+
+/** Opens a modal dialog. @param {string} title @param {Node[]} content */
+export function openDialog(title, ...content) {
+  const close = button(word("Close", "닫기"), () => dialog.close(), "small quiet icon", "close");
+  const dialog = element(
+    "dialog",
+    { class: "lab-dialog", "aria-label": title },
+    element("h2", {}, title),
+    ...content,
+    close,
+  );
+  dialog.addEventListener("close", () => dialog.remove());
+  document.body.append(dialog);
+  dialog.showModal();
+  return dialog;
+}
+
+/** Converts Markdown with `code` and **bold** text to nodes. @param {string} text */
+export function prose(text) {
+  return text
+    .trim()
+    .split(/(`[^`]+`|\*\*[^*`]+\*\*)/)
+    .map((part, index) => {
+      if (index % 2 === 0) return part;
+      return part.startsWith("`") ? element("code", {}, part.slice(1, -1)) : element("strong", {}, part.slice(2, -2));
+    });
+}
+
+/** @param {string} name @param {string} text */
+export function download(name, text) {
+  const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
+  element("a", { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+/** @param {unknown} error */
+export const messageOf = (error) => (error instanceof Error ? error.message : String(error));

@@ -1,0 +1,84 @@
+// Text that the reader has typed into an editor, until it is in the lab's home folder. Drafts survive a reload, and are
+// written as soon as the lab runs again.
+
+import { store, stored, word } from "../book/page.js";
+import { keyOf } from "./storage.js";
+
+/** @import { Notices } from "./notices.js" */
+/** @import { Session } from "./session.js" */
+
+const DELAY_MS = 400;
+
+/** @typedef {{ text: string, isHeld?: boolean }} Draft A held draft is written only if its editor is interrupted. */
+
+export class Drafts {
+  /** Called when a draft has been changed or written. */
+  onChange = () => {};
+  #session;
+  #notices;
+  #key;
+  /** @type {Map<string, Draft>} */
+  #drafts;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+
+  /** @param {Session} session @param {Notices} notices */
+  constructor(session, notices) {
+    this.#session = session;
+    this.#notices = notices;
+    this.#key = `${keyOf(session.lab)}:drafts`;
+    this.#drafts = new Map(JSON.parse(stored(this.#key) ?? "[]"));
+    session.on("started", () => {
+      for (const path of this.#drafts.keys()) this.release(path);
+      this.write();
+    });
+    addEventListener("pagehide", () => this.#drafts.size > 0 && this.#store());
+  }
+
+  /** @param {string} path */
+  get(path) {
+    return this.#drafts.get(path)?.text;
+  }
+
+  /** @param {string} path @param {Draft} draft */
+  set(path, draft) {
+    this.#drafts.set(path, draft);
+    this.onChange();
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.write(), DELAY_MS);
+  }
+
+  /** @param {string} path */
+  delete(path) {
+    this.#drafts.delete(path);
+    this.#store();
+    this.onChange();
+  }
+
+  /** Schedules a held draft for writing, and tells the reader where it is. @param {string} path */
+  release(path) {
+    const draft = this.#drafts.get(path);
+    if (!draft?.isHeld) return;
+    this.set(path, { text: draft.text });
+    const text = word(
+      `The editor was interrupted. Your text is in \`~/${path}\`.`,
+      `편집이 중단되었습니다. 입력한 내용은 \`~/${path}\` 파일에 있습니다.`,
+    );
+    this.#notices.show(text, { kind: "warning" });
+  }
+
+  async write() {
+    clearTimeout(this.#timer);
+    this.#store();
+    for (const [path, draft] of [...this.#drafts].filter(([, { isHeld }]) => !isHeld)) {
+      await this.#notices.attempt(async () => {
+        await this.#session.request({ verb: "writeFile", path, text: draft.text });
+        if (this.#drafts.get(path) === draft) this.delete(path);
+      });
+    }
+  }
+
+  #store() {
+    store(this.#key, this.#drafts.size > 0 ? JSON.stringify([...this.#drafts]) : null);
+  }
+}

@@ -1,0 +1,64 @@
+// Opens a tab for each file that `vi`, `nano` or `kubectl edit` wants edited. The program waits until the tab is closed.
+
+import { element, word } from "../book/page.js";
+import { button } from "./controls.js";
+import { createEditor } from "./editor.js";
+
+/** @import { Drafts } from "./drafts.js" */
+/** @import { Session } from "./session.js" */
+/** @import { Pane, Tabs } from "./tabs.js" */
+
+/** @param {Session} session @param {Tabs} tabs @param {Drafts} drafts */
+export function serveEdits(session, tabs, drafts) {
+  /** Closes each open edit and keeps its text. @type {Map<number, () => void>} */
+  const interrupts = new Map();
+  session.on("editCancelled", ({ id }) => interrupts.get(id)?.());
+  session.on("interrupted", () => {
+    for (const interrupt of interrupts.values()) interrupt();
+  });
+
+  session.on("edit", ({ id, file, text }) => {
+    const name = file.slice(file.lastIndexOf("/") + 1);
+    const draft = `unsaved-${name}`;
+    const remove = () => {
+      interrupts.delete(id);
+      tabs.remove(pane);
+      editor.destroy();
+    };
+    const finish = (/** @type {string | null} */ text) => {
+      session.send({ type: "edited", id, text });
+      drafts.delete(draft);
+      remove();
+    };
+    const save = () => finish(editor.state.doc.toString());
+    const onChange = (/** @type {string} */ text) => drafts.set(draft, { text, isHeld: true });
+    const editor = createEditor({ file, text, onChange, onSave: save });
+    const saveButton = button(word("Save and close", "저장하고 닫기"), save, "small primary");
+    saveButton.title = "Ctrl+S";
+    const discardButton = button(word("Discard", "취소"), () => finish(null), "small quiet");
+    const bar = element(
+      "div",
+      { class: "lab-editor-bar" },
+      element("span", { class: "path" }, file),
+      discardButton,
+      saveButton,
+    );
+    /** @type {Pane} */
+    const pane = {
+      title: name,
+      icon: "file",
+      element: element("div", { class: "lab-editor" }, bar, editor.dom),
+      focus: () => editor.focus(),
+      close() {
+        session.send({ type: "edited", id, text: null });
+        interrupts.get(id)?.();
+      },
+    };
+    interrupts.set(id, () => {
+      drafts.release(draft);
+      remove();
+    });
+    tabs.add(pane);
+    tabs.select(pane);
+  });
+}

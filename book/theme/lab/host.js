@@ -1,0 +1,43 @@
+// Finds the program that runs the labs of this book: `labkit book serve` if it serves the page, or else the engine in a
+// worker. Both speak the same protocol.
+
+import { stored, word } from "../book/page.js";
+import { connect, findEngine } from "../engine/connect.js";
+
+/** @import { Connection, Host, Listener } from "./protocol" */
+
+/** @returns {Promise<Host | null>} */
+export async function findHost() {
+  if (await isServedByLabkit()) return { isNative: true, downloadBytes: 0, canRun: () => true, connect: openSocket };
+  const engine = await findEngine();
+  return (
+    engine && { isNative: false, downloadBytes: engine.bytes, canRun: (lab) => engine.labs.includes(lab), connect }
+  );
+}
+
+async function isServedByLabkit() {
+  if (location.protocol !== "http:") return false;
+  const response = await fetch(location.pathname, { method: "HEAD", cache: "no-store" }).catch(() => null);
+  return response?.headers.get("server") === "labkit";
+}
+
+/** @param {Listener} listener @returns {Connection} */
+function openSocket({ onMessage, onClose }) {
+  const token = new URLSearchParams(location.hash.slice(1)).get("token") ?? stored("labkit-token") ?? "";
+  const socket = new WebSocket(`ws://${location.host}/lab?${new URLSearchParams({ token })}`);
+  const opened = new Promise((resolve) => socket.addEventListener("open", resolve));
+  // A browser does not tell a page whether the server has refused the token or has gone.
+  const message = word(
+    "Check that labkit book serve is running, and open the address that it printed.",
+    "labkit book serve가 실행 중인지 확인하고, 그 명령이 출력한 주소를 여세요.",
+  );
+  socket.onmessage = (event) => onMessage(JSON.parse(event.data));
+  socket.onclose = () => onClose({ reason: "disconnected", message });
+  return {
+    send: (sent) => void opened.then(() => socket.send(JSON.stringify(sent))),
+    close() {
+      socket.onmessage = socket.onclose = null;
+      socket.close();
+    },
+  };
+}

@@ -1,0 +1,127 @@
+// Starts a lab or the playground in the page. Until the reader asks for that, it loads neither the workbench nor the
+// engine. It mounts on `.lab-start`, whose workbench opens beside the text, and on `.lab-embed`, which contains it.
+
+import { element, store, stored, word } from "../book/page.js";
+import { progressOf } from "../book/progress.js";
+import { enableCommands } from "./commands.js";
+import { button } from "./controls.js";
+import { findHost } from "./host.js";
+
+/** @import { Host } from "./protocol" */
+
+/** The key in session storage whose value is the open lab, so that the lab continues after a reload. */
+const OPEN = "labkit-open";
+const STUDENT = "labkit-student";
+
+/** @param {HTMLElement} place */
+export async function mount(place) {
+  if (document.documentElement.classList.contains("print")) return;
+  const [host, lab] = [await findHost(), place.dataset.lab];
+  const isEmbedded = place.classList.contains("lab-embed");
+  if (host && (!lab || host.canRun(lab))) {
+    (isEmbedded ? embed : offerStart)(place, host);
+  } else if (isEmbedded) {
+    const text = word(
+      "To try these commands here, open this book with ",
+      "여기서 이 명령을 실행해 보려면 다음 명령으로 책을 여세요: ",
+    );
+    place.append(element("p", {}, text, element("samp", {}, "labkit book serve")));
+  }
+  place.classList.add("mounted");
+}
+
+/**
+ * Returns a function that opens the workbench, and inserts a command if it is given one.
+ * @param {HTMLButtonElement} start @param {import("./workbench.js").Options} options
+ */
+function opener(start, options) {
+  /** @type {ReturnType<typeof import("./workbench.js").createWorkbench> | undefined} */
+  let loading;
+  const failure = element("p", { class: "notice failed", role: "alert" });
+  return async (command = "") => {
+    start.setAttribute("aria-busy", "true");
+    try {
+      loading ??= import("./workbench.js").then(({ createWorkbench }) => createWorkbench(options));
+      const workbench = await loading;
+      workbench.open(stored(STUDENT) || undefined);
+      if (command) workbench.insert(command);
+    } catch (error) {
+      console.error(error);
+      // A browser does not load a module again after it has failed.
+      failure.textContent = word(
+        "The terminal could not be loaded. Check your connection and reload the page.",
+        "터미널을 불러오지 못했습니다. 네트워크 연결을 확인하고 페이지를 새로 고치세요.",
+      );
+      start.parentElement?.after(failure);
+    }
+    start.removeAttribute("aria-busy");
+  };
+}
+
+/** @param {HTMLElement} place @param {Host} host */
+function offerStart(place, host) {
+  const lab = place.dataset.lab ?? null;
+  const label = () => {
+    if (!lab) return word("Start the cluster", "클러스터 시작");
+    return progressOf(lab) ? word("Continue the lab", "실습 이어서 하기") : word("Start the lab", "실습 시작");
+  };
+  const start = button(label(), () => open(), "primary", "play");
+  const onClose = () => {
+    inSession((storage) => storage.removeItem(OPEN));
+    start.lastElementChild?.replaceChildren(label());
+    start.focus({ preventScroll: true });
+  };
+  const openWorkbench = opener(start, { host, lab, onClose });
+  const open = (command = "") => {
+    inSession((storage) => storage.setItem(OPEN, lab ?? ""));
+    return openWorkbench(command);
+  };
+  place.prepend(start, element("p", { class: "where" }, describe(host)));
+  if ("needsStudent" in place.dataset) place.append(studentField());
+  enableCommands(open);
+  if (inSession((storage) => storage.getItem(OPEN)) === (lab ?? "")) open();
+}
+
+/** @param {HTMLElement} place @param {Host} host */
+function embed(place, host) {
+  const start = button(word("Start a cluster", "클러스터 시작"), () => open(), "primary", "play");
+  const open = opener(start, { host, lab: null, container: place, onClose: () => start.focus() });
+  const suggestions = [...place.querySelectorAll("code")].map((code) => {
+    const suggestion = element("button", { type: "button" }, code);
+    suggestion.addEventListener("click", () => open(code.textContent ?? ""));
+    return suggestion;
+  });
+  place.replaceChildren(
+    element("div", { class: "invitation" }, start, element("p", {}, describe(host))),
+    element("div", { class: "suggestions" }, ...suggestions),
+  );
+}
+
+/** @param {Host} host */
+function describe({ isNative, downloadBytes }) {
+  if (isNative) return word("The cluster runs on your computer.", "클러스터는 내 컴퓨터에서 실행됩니다.");
+  const size = Math.ceil(downloadBytes / 1e6);
+  return word(
+    `Runs in your browser, after one download of ${size} MB.`,
+    `브라우저 안에서 실행됩니다. 처음 한 번만 ${size} MB를 내려받습니다.`,
+  );
+}
+
+function studentField() {
+  const input = element("input", { value: stored(STUDENT) ?? "", autocapitalize: "off", spellcheck: "false" });
+  input.addEventListener("input", () => store(STUDENT, input.value.trim()));
+  const help = word(
+    "Enter your ID before you start. If the text has placeholders in capitals, labkit task shows your own values.",
+    "시작하기 전에 ID를 입력하세요. 본문에 대문자로 적힌 자리가 있으면 내 값은 labkit task로 확인하세요.",
+  );
+  return element("label", {}, word("Student ID", "학생 ID"), input, element("small", {}, help));
+}
+
+/** Uses session storage, unless the browser forbids it. @template T @param {(storage: Storage) => T} use */
+function inSession(use) {
+  try {
+    return use(sessionStorage);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,56 @@
+// Polls the results of the checks. Evaluating them takes processor time, so polls become rare while nothing changes.
+
+import { word } from "../book/page.js";
+import { messageOf } from "./controls.js";
+import { Interrupted } from "./session.js";
+
+/** @import { CheckResults } from "./protocol" */
+
+const PAUSED = word("The checks are paused with the clock.", "시간이 멈춘 동안에는 검사도 멈춥니다.");
+const INTERVAL_MIN_MS = 200;
+const INTERVAL_MAX_MS = 3000;
+
+/**
+ * Reports each change of the results while the lab runs. Returns a function to call when the reader has done something.
+ * @param {import("./session.js").Session} session
+ * @param {{ onResults(results: CheckResults): void, onNote(message: string): void }} listener
+ */
+export function followChecks(session, { onResults, onNote }) {
+  let intervalMs = INTERVAL_MIN_MS;
+  let reported = "";
+  let isPolling = false;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+
+  /** Drawing the same results again would remove the reader's selection. @param {CheckResults} results */
+  function report(results) {
+    const json = JSON.stringify({ ...results, exam: results.exam && Math.ceil(results.exam.secondsLeft / 60) });
+    if (json !== reported) onResults(results);
+    reported = json;
+  }
+
+  async function poll() {
+    isPolling = true;
+    try {
+      // Checks send requests to the cluster. They must not appear among the Raft messages that the reader holds.
+      const { paused } = await session.request({ verb: "clock", forwardMs: 0 });
+      onNote(paused ? PAUSED : "");
+      if (!paused) report((await session.request({ verb: "news", after: null })).checked);
+    } catch (error) {
+      if (!(error instanceof Interrupted)) onNote(messageOf(error));
+    }
+    isPolling = false;
+    if (session.isRunning) timer = setTimeout(poll, intervalMs);
+    intervalMs = Math.min(1.5 * intervalMs, INTERVAL_MAX_MS);
+  }
+
+  function refresh() {
+    intervalMs = INTERVAL_MIN_MS;
+    if (isPolling) return;
+    clearTimeout(timer);
+    poll();
+  }
+
+  session.on("started", refresh);
+  return refresh;
+}

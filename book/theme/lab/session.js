@@ -1,0 +1,185 @@
+// The connection to a running lab. It pairs requests with their replies, and reconnects with the saved work if the lab
+// crashes. All other parts of the page listen to its events.
+
+import { language, word } from "../book/page.js";
+import { SavedWork } from "./storage.js";
+
+/** @import { Connection, Failure, Halt, Message, Progress, Reply, Results, SessionEvent } from "./protocol" */
+/** @import { Notices } from "./notices.js" */
+
+/** A lab that crashes again within this time is not restarted automatically. */
+const CRASH_INTERVAL_MS = 20_000;
+
+/** The error of a request whose lab has ended. The page explains the cause once, and not for each request. */
+export class Interrupted extends Error {
+  message = word("The lab is not running.", "실습이 실행 중이 아닙니다.");
+}
+
+/** @param {Failure} failure */
+const describe = ({ message, next }) => (next ? `${message}\n${next}` : message);
+
+export class Session {
+  isRunning = false;
+  /** The ID that selects the variants of a lab. @type {string | undefined} */
+  student;
+  /** `null` if the host saves the work itself, and for a cluster inside the text, which is only for trying. */
+  work;
+  #host;
+  #notices;
+  /** @type {Connection | undefined} */
+  #connection;
+  #hasStarted = false;
+  #crashedAtMs = -Infinity;
+  #events = new EventTarget();
+  #lastId = 0;
+  /** @type {Map<number, { resolve(value: unknown): void, reject(error: Error): void, onProgress?(progress: Progress): void }>} */
+  #requests = new Map();
+
+  /** @param {import("./workbench.js").Options} options @param {Notices} notices */
+  constructor({ host, lab, container }, notices) {
+    this.lab = lab;
+    this.#host = host;
+    this.#notices = notices;
+    this.work =
+      (host.isNative && lab) || container
+        ? null
+        : new SavedWork(lab, {
+            onTaken: () => this.#yield(),
+            onSaved: () => this.#emit({ type: "stored" }),
+            onFailed: (error) => this.#emit({ type: "stored", error }),
+          });
+  }
+
+  /**
+   * @template {SessionEvent["type"]} T
+   * @param {T} type
+   * @param {(event: Extract<SessionEvent, { type: T }>) => void} handle
+   */
+  on(type, handle) {
+    this.#events.addEventListener(type, (event) => handle(/** @type {CustomEvent} */ (event).detail));
+  }
+
+  /** Starts the lab, or continues it from the saved work. */
+  async connect() {
+    this.#emit({ type: "connecting" });
+    await this.work?.claim();
+    this.#connection?.close();
+    this.#hasStarted = false;
+    this.#connection = this.#host.connect({
+      onMessage: (message) => this.#receive(message),
+      onProgress: (bytes) => this.#emit({ type: "connecting", ...bytes }),
+      onClose: (halt) => this.#recover(halt),
+    });
+    this.#connection.send({ type: "start", lab: this.lab, language, student: this.student, work: this.work?.text });
+  }
+
+  /** @param {object} message */
+  send(message) {
+    if (this.isRunning) this.#connection?.send(message);
+  }
+
+  /**
+   * @template {keyof Results} V
+   * @param {{ verb: V } & Record<string, unknown>} request
+   * @param {(progress: Progress) => void} [onProgress]
+   * @returns {Promise<Results[V]>}
+   */
+  request(request, onProgress) {
+    if (!this.isRunning) return Promise.reject(new Interrupted());
+    const id = ++this.#lastId;
+    this.send({ type: "request", id, request });
+    return new Promise((resolve, reject) => this.#requests.set(id, { resolve, reject, onProgress }));
+  }
+
+  /** @param {SessionEvent} event */
+  #emit(event) {
+    this.#events.dispatchEvent(new CustomEvent(event.type, { detail: event }));
+  }
+
+  /** @param {Message} message */
+  #receive(message) {
+    switch (message.type) {
+      case "started":
+        this.isRunning = this.#hasStarted = true;
+        for (const note of message.notes) this.#notices.show(note);
+        break;
+      case "restarting":
+        this.#interrupt();
+        break;
+      case "stopped": {
+        const reason = message.workRejected ? "rejected" : message.error ? "failed" : "stopped";
+        this.#halt({ reason, message: message.error ? describe(message.error) : "" });
+        break;
+      }
+      case "reply":
+        this.#settle(message.id, message.reply);
+        break;
+      case "saved":
+        this.work?.save(message.work);
+        break;
+      case "warning":
+        this.#notices.show(message.message, { kind: "warning" });
+        break;
+    }
+    this.#emit(message);
+  }
+
+  /** @param {number} id @param {Reply} reply */
+  #settle(id, reply) {
+    const request = this.#requests.get(id);
+    if ("progress" in reply) {
+      request?.onProgress?.(reply.progress);
+    } else if ("warning" in reply) {
+      this.#notices.show(reply.warning, { kind: "warning" });
+    } else {
+      this.#requests.delete(id);
+      if ("done" in reply) request?.resolve(reply.done);
+      else request?.reject(new Error(describe(reply.failed)));
+    }
+  }
+
+  /** Leaves the saved work to another tab. The playground goes on, because no other tab can continue its cluster. */
+  #yield() {
+    if (!this.#connection) return;
+    if (this.lab) {
+      this.#halt({ reason: "taken", message: "" });
+      return;
+    }
+    const text = word(
+      "The playground is also open in another tab, so the files of this tab are no longer saved.",
+      "플레이그라운드가 다른 탭에도 열려 있어서 이 탭의 파일은 더 이상 저장되지 않습니다.",
+    );
+    this.#notices.show(text, { kind: "warning" });
+  }
+
+  #interrupt() {
+    if (!this.isRunning) return;
+    this.isRunning = false;
+    for (const { reject } of this.#requests.values()) reject(new Interrupted());
+    this.#requests.clear();
+    this.#emit({ type: "interrupted" });
+  }
+
+  /** @param {Halt} halt */
+  #halt(halt) {
+    this.#connection?.close();
+    this.#connection = undefined;
+    this.#interrupt();
+    this.#emit({ type: "halted", ...halt });
+  }
+
+  /** @param {Halt} halt */
+  #recover(halt) {
+    if (!this.#hasStarted || performance.now() - this.#crashedAtMs < CRASH_INTERVAL_MS) {
+      this.#halt(halt);
+      return;
+    }
+    this.#crashedAtMs = performance.now();
+    this.#interrupt();
+    if (halt.reason === "crash") {
+      const text = word("It restarts from your saved work.", "저장된 작업에서 다시 시작합니다.");
+      this.#notices.show(`${halt.message}\n${text}`, { kind: "warning" });
+    }
+    this.connect();
+  }
+}

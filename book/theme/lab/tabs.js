@@ -1,0 +1,93 @@
+// The tabs of the workbench. Arrow keys select a tab, Enter moves to its content, and Delete closes it.
+
+import { element } from "../book/page.js";
+import { icon } from "./controls.js";
+
+/**
+ * @typedef {object} Pane
+ * @property {string} title
+ * @property {import("./controls.js").Icon} icon
+ * @property {HTMLElement} element
+ * @property {() => void} [focus]
+ * @property {(isVisible: boolean) => void} [setVisible]
+ * @property {() => void} [close] Only tabs that the reader can close have this.
+ */
+
+let lastId = 0;
+
+export class Tabs {
+  list = element("div", { class: "lab-tabs", role: "tablist" });
+  panes = element("div", { class: "lab-panes" });
+  /** The tab of each pane, the most recently selected one last. @type {Map<Pane, HTMLElement>} */
+  #tabs = new Map();
+  /** @type {Pane | undefined} */
+  current;
+
+  /** Adds a tab without selecting it. Tabs that can be closed come first. @param {Pane} pane */
+  add(pane) {
+    const id = `lab-pane-${++lastId}`;
+    const attributes = { type: "button", role: "tab", id: `${id}-tab`, "aria-controls": id, "aria-selected": "false" };
+    const tab = element("button", attributes, icon(pane.icon), element("span", { class: "name" }, pane.title));
+    tab.tabIndex = -1;
+    tab.addEventListener("click", () => this.select(pane));
+    tab.addEventListener("keydown", (event) => this.#press(event, pane));
+    if (pane.close) {
+      // A tab must not contain a button, so the cross is only for pointers.
+      const cross = tab.appendChild(element("span", { class: "cross" }, icon("close")));
+      cross.addEventListener("click", (event) => {
+        event.stopPropagation();
+        pane.close?.();
+      });
+      tab.setAttribute("aria-keyshortcuts", "Delete");
+    }
+    Object.assign(pane.element, { id, hidden: true, role: "tabpanel" });
+    pane.element.setAttribute("aria-labelledby", tab.id);
+    this.list.insertBefore(tab, pane.close ? this.list.querySelector("[role=tab]:not([aria-keyshortcuts])") : null);
+    this.panes.append(pane.element);
+    this.#tabs = new Map([[pane, tab], ...this.#tabs]);
+    return tab;
+  }
+
+  /** @param {Pane} pane */
+  select(pane, movesFocus = true) {
+    const selected = this.#tabs.get(pane);
+    if (!selected) return;
+    this.#tabs.delete(pane);
+    this.#tabs.set(pane, selected);
+    for (const [other, tab] of this.#tabs) {
+      other.element.hidden = other !== pane;
+      tab.tabIndex = other === pane ? 0 : -1;
+      tab.setAttribute("aria-selected", String(other === pane));
+    }
+    if (this.current !== pane) this.current?.setVisible?.(false);
+    this.current = pane;
+    pane.setVisible?.(true);
+    this.list.scrollLeft = selected.offsetLeft - (this.list.clientWidth - selected.offsetWidth) / 2;
+    if (movesFocus) pane.focus?.();
+  }
+
+  /** Removes a tab, and returns to the one that was selected before it. @param {Pane} pane */
+  remove(pane) {
+    this.#tabs.get(pane)?.remove();
+    this.#tabs.delete(pane);
+    pane.element.remove();
+    const previous = [...this.#tabs.keys()].at(-1);
+    if (this.current !== pane || !previous) return;
+    this.current = undefined;
+    this.select(previous);
+  }
+
+  /** @param {KeyboardEvent} event @param {Pane} pane */
+  #press(event, pane) {
+    const tabs = [...this.list.children];
+    const index = tabs.indexOf(/** @type {Element} */ (event.currentTarget));
+    const wanted = { ArrowLeft: index - 1, ArrowRight: (index + 1) % tabs.length, Home: 0, End: -1 }[event.key];
+    if (event.key === "Delete") pane.close?.();
+    for (const [other, tab] of [...this.#tabs]) {
+      if (wanted === undefined || tab !== tabs.at(wanted)) continue;
+      event.preventDefault();
+      this.select(other, false);
+      tab.focus();
+    }
+  }
+}

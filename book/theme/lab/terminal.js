@@ -1,0 +1,245 @@
+// One terminal: xterm.js, connected to a shell on the lab's workstation.
+
+import { element, word } from "../book/page.js";
+import { FitAddon, Terminal as Xterm } from "./vendor/xterm.js";
+
+/** @import { Session } from "./session.js" */
+
+/** The shell enables bracketed paste while it reads a command, which tells the page when it is at the prompt. */
+const BRACKETED_PASTE = 2004;
+/** Ctrl-E and Ctrl-U. The reader can get the deleted text back with Ctrl-Y. */
+const CLEAR_LINE = "\x05\x15";
+/** Resets the modes and colors that an interrupted program has left. */
+const SOFT_RESET = "\x1b[!p";
+
+/** Width of a terminal that does not wrap lines. The tables of `kubectl get -o wide` fit. */
+const WIDE_COLUMNS = 200;
+/** A line with at least three columns. */
+const TABLE_ROW = /\S {2,}\S.* {2,}\S|^[+|].*[+|]$/;
+const PROMPT = /^\S+ ?[#$] /;
+
+/** A terminal is dark in both themes. */
+const COLORS = {
+  selectionBackground: "#85adff55",
+  cursor: "#85adff",
+  black: "#29313e",
+  red: "#ff948a",
+  green: "#63d392",
+  yellow: "#edbf5c",
+  blue: "#85adff",
+  magenta: "#bfa3ff",
+  cyan: "#5fd0d8",
+  white: "#dde3ec",
+  brightBlack: "#98a3b4",
+};
+
+export class Terminal {
+  icon = /** @type {const} */ ("terminal");
+  element = element("div", { class: "lab-terminal" });
+  /** @type {"starting" | "prompt" | "busy"} */
+  state = "starting";
+  #session;
+  #number;
+  #xterm;
+  #fit = new FitAddon();
+  #resizes = new ResizeObserver(() => this.#resize());
+  #onState;
+  #onLongLines;
+  /** Counts the shells of this terminal. Output of an earlier shell must not be acknowledged to the next one. */
+  #shell = 0;
+  /** A command to insert at the next prompt. @type {string | undefined} */
+  #pending;
+  #isPromptNoted = false;
+  #wraps = true;
+  #viewport = element("div", { class: "lab-viewport" });
+
+  /**
+   * @param {Session} session
+   * @param {{ number: number, title: string, onState(): void, onLongLines(areTable: boolean): void, close(): void }} options
+   */
+  constructor(session, { number, title, onState, onLongLines, close }) {
+    this.title = title;
+    this.close = close;
+    this.#session = session;
+    this.#number = number;
+    this.#onState = onState;
+    this.#onLongLines = onLongLines;
+    const style = getComputedStyle(document.documentElement);
+    this.#xterm = new Xterm({
+      fontFamily: style.getPropertyValue("--font-mono"),
+      fontSize: innerWidth < 600 ? 12 : 13,
+      lineHeight: 1.2,
+      scrollback: 5000,
+      cursorStyle: "bar",
+      cursorWidth: 2,
+      minimumContrastRatio: 4.5,
+      // For decorations.
+      allowProposedApi: true,
+    });
+    this.#xterm.loadAddon(this.#fit);
+    this.#xterm.attachCustomKeyEventHandler((event) => !this.#isForBrowser(event));
+    this.#xterm.onData((text) => this.input(text));
+    this.#xterm.onResize(({ cols, rows }) => this.#shell > 0 && this.#send("resize", { columns: cols, rows }));
+    this.#xterm.onWriteParsed(() => this.#notePrompt());
+    this.#xterm.onCursorMove(() => this.#followCursor());
+    for (const final of ["h", "l"]) {
+      this.#xterm.parser.registerCsiHandler({ prefix: "?", final }, (modes) => {
+        if (modes.includes(BRACKETED_PASTE)) this.#setState(final === "h" ? "prompt" : "busy");
+        return false;
+      });
+    }
+    this.applyTheme();
+  }
+
+  /** Draws the terminal. Its element must be visible. */
+  attach() {
+    this.#xterm.open(this.element.appendChild(this.#viewport));
+    const help = word("Press Shift+Tab to leave the terminal.", "터미널에서 나가려면 Shift+Tab을 누르세요.");
+    this.#xterm.textarea?.setAttribute("aria-label", `${this.title}. ${help}`);
+    this.#resizes.observe(this.element);
+    scrollByTouch(this.#viewport, this.#xterm);
+  }
+
+  /** Opens a shell. The output of the previous one stays on the screen. */
+  openShell() {
+    if (this.#shell++ > 0) {
+      const leaveFullScreen = this.#xterm.buffer.active.type === "alternate" ? "\x1b[?1049l" : "";
+      this.#xterm.write(`${leaveFullScreen}${SOFT_RESET}\r\n\x1b[90m── ${word("new shell", "새 셸")} ──\x1b[0m\r\n`);
+    }
+    this.#setState("starting");
+    this.#send("open", { columns: this.#xterm.cols, rows: this.#xterm.rows });
+  }
+
+  /** Shows output. The lab waits for the acknowledgement, so endless output cannot flood the page. @param {string} text */
+  write(text) {
+    const shell = this.#shell;
+    this.#xterm.write(text, () => shell === this.#shell && this.#send("ack"));
+  }
+
+  /** @param {string} text */
+  input(text) {
+    if (text === "\r") this.#noteEnter();
+    this.#send("input", { text });
+  }
+
+  /** Replaces the command line as soon as the shell reads one. The reader presses Enter. @param {string} command */
+  insert(command) {
+    this.#pending = command;
+    if (this.state !== "prompt") return;
+    this.#pending = undefined;
+    this.input(`${CLEAR_LINE}\x1b[200~${command}\x1b[201~`);
+    this.#xterm.scrollToBottom();
+  }
+
+  focus() {
+    this.#xterm.textarea?.focus({ preventScroll: true });
+  }
+
+  applyTheme() {
+    const style = getComputedStyle(document.documentElement);
+    const [background, foreground] = ["--terminal", "--terminal-text"].map((name) => style.getPropertyValue(name));
+    this.#xterm.options.theme = { ...COLORS, background, foreground };
+  }
+
+  /** @param {{ wrapsLines: boolean, supportsScreenReader: boolean }} settings */
+  configure({ wrapsLines, supportsScreenReader }) {
+    this.#xterm.options.screenReaderMode = supportsScreenReader;
+    this.#wraps = wrapsLines;
+    this.#viewport.classList.toggle("wide", !wrapsLines);
+    this.#resize();
+  }
+
+  dispose() {
+    this.#shell++;
+    this.#resizes.disconnect();
+    this.#xterm.dispose();
+  }
+
+  /** @param {string} type @param {object} [fields] */
+  #send(type, fields) {
+    this.#session.send({ type, terminal: this.#number, ...fields });
+  }
+
+  #resize() {
+    const size = this.element.clientHeight > 0 && this.#fit.proposeDimensions();
+    if (size) this.#xterm.resize(Math.max(size.cols, this.#wraps ? 0 : WIDE_COLUMNS), size.rows);
+  }
+
+  #followCursor() {
+    if (this.#wraps || this.state !== "prompt") return;
+    const { scrollWidth, clientWidth } = this.#viewport;
+    this.#viewport.scrollLeft =
+      (scrollWidth * (this.#xterm.buffer.active.cursorX + 8)) / this.#xterm.cols - clientWidth;
+  }
+
+  /** labkit wraps its own prose to the width of the terminal, so that must be the visible width. */
+  #noteEnter() {
+    const line = this.#cursorLine().trimEnd();
+    if (line.replace(PROMPT, "").startsWith("labkit ") && line.length < this.#visibleColumns())
+      this.#onLongLines(false);
+    this.#setState("busy");
+  }
+
+  #cursorLine() {
+    const buffer = this.#xterm.buffer.active;
+    return buffer.getLine(buffer.baseY + buffer.cursorY)?.translateToString() ?? "";
+  }
+
+  #visibleColumns() {
+    return this.#fit.proposeDimensions()?.cols ?? Infinity;
+  }
+
+  /** Colors a new prompt, and reports the lines above it that do not fit. */
+  #notePrompt() {
+    if (this.state !== "prompt" || this.#isPromptNoted) return;
+    const prompt = this.#cursorLine().match(PROMPT)?.[0];
+    if (!prompt) return;
+    this.#isPromptNoted = true;
+    const marker = this.#xterm.registerMarker();
+    this.#xterm.registerDecoration({ marker, width: prompt.length, foregroundColor: COLORS.blue });
+    const columns = this.#visibleColumns();
+    const longLines = this.#lastOutput().filter((line) => line.length > columns);
+    if (longLines.length > 0) this.#onLongLines(longLines.every((line) => TABLE_ROW.test(line)));
+  }
+
+  /** Returns the lines on the screen between the previous prompt and the cursor, last line first. */
+  #lastOutput() {
+    const buffer = this.#xterm.buffer.active;
+    const lines = [];
+    for (let row = buffer.cursorY - 1, text = ""; row >= 0; row--) {
+      const line = buffer.getLine(buffer.baseY + row);
+      text = line?.translateToString() + text;
+      if (line?.isWrapped) continue;
+      if (PROMPT.test(text)) break;
+      lines.push(text.trimEnd());
+      text = "";
+    }
+    return lines;
+  }
+
+  /** @param {Terminal["state"]} state */
+  #setState(state) {
+    this.state = state;
+    this.#isPromptNoted = false;
+    this.#onState();
+    if (this.#pending) this.insert(this.#pending);
+  }
+
+  /** Whether a key leaves the terminal, copies the selection or pastes. @param {KeyboardEvent} event */
+  #isForBrowser({ code, key, ctrlKey, shiftKey }) {
+    if (key === "Tab") return shiftKey;
+    return ctrlKey && (code === "KeyV" || code === "Backquote" || (code === "KeyC" && this.#xterm.hasSelection()));
+  }
+}
+
+/** xterm.js scrolls only with a wheel. @param {HTMLElement} viewport @param {Xterm} xterm */
+function scrollByTouch(viewport, xterm) {
+  let start = { y: 0, row: 0 };
+  viewport.addEventListener("pointerdown", ({ clientY }) => {
+    start = { y: clientY, row: xterm.buffer.active.viewportY };
+  });
+  viewport.addEventListener("pointermove", ({ pointerType, clientY }) => {
+    const rows = ((start.y - clientY) * xterm.rows) / viewport.clientHeight;
+    if (pointerType === "touch") xterm.scrollToLine(Math.max(0, Math.round(start.row + rows)));
+  });
+}

@@ -1,0 +1,133 @@
+// Assembles the workbench: terminals, editor, picture and checks. It is loaded when the reader starts a lab.
+
+import { element, loadStyle, word } from "../book/page.js";
+import { Checks } from "./checks.js";
+import { clockMenu } from "./clock.js";
+import { download, menu } from "./controls.js";
+import { cover } from "./cover.js";
+import { Drafts } from "./drafts.js";
+import { serveEdits } from "./edits.js";
+import { Files } from "./files.js";
+import { dock, showDocked } from "./layout.js";
+import { Notices } from "./notices.js";
+import { Session } from "./session.js";
+import { Tabs } from "./tabs.js";
+import { Terminals } from "./terminals.js";
+import { watchStorage, workItems } from "./work.js";
+
+/**
+ * @typedef {object} Options
+ * @property {import("./protocol").Host} host
+ * @property {string | null} lab `null` for the playground.
+ * @property {HTMLElement} [container] Without one, the workbench is beside the text.
+ * @property {() => void} onClose
+ */
+
+/** @param {Options} options */
+export async function createWorkbench(options) {
+  await Promise.all([
+    loadStyle(new URL("vendor/xterm.css", import.meta.url)),
+    loadStyle(new URL("workbench.css", import.meta.url)),
+    // xterm.js measures the font once. If it cannot be loaded, the next font in the list is measured.
+    document.fonts.load("13px 'JetBrains Mono'").catch(() => {}),
+  ]);
+  return new Workbench(options);
+}
+
+class Workbench {
+  #element = element("section", { class: "lab-bench", hidden: "", "aria-label": word("Workbench", "작업 공간") });
+  #session;
+  #terminals;
+  #dock;
+  /** A command that was clicked before the lab was running. @type {string | undefined} */
+  #pending;
+
+  /** @param {Options} options */
+  constructor(options) {
+    const { lab, container, onClose } = options;
+    const [notices, tabs] = [new Notices(), new Tabs()];
+    const session = new Session(options, notices);
+    const terminals = new Terminals(session, tabs);
+    this.#session = session;
+    this.#terminals = terminals;
+    const drafts = new Drafts(session, notices);
+    tabs.add(new Files(session, notices, drafts));
+    serveEdits(session, tabs, drafts);
+    watchStorage(session, notices);
+
+    const close = () => {
+      this.#show(false);
+      onClose();
+    };
+    const clock = clockMenu(session, notices);
+    const checks = lab ? new Checks(session, notices, (command) => this.insert(command)) : undefined;
+    const refresh = () => {
+      clock.refresh();
+      checks?.refresh();
+    };
+    terminals.onPrompt = refresh;
+    this.#element.addEventListener("click", ({ target, pointerType }) => {
+      refresh();
+      // After a click with the mouse, the reader can go on typing.
+      const isAction = target instanceof Element && target.closest(".lab-bar button.button, .lab-checks-head button");
+      if (isAction && pointerType === "mouse") tabs.current?.focus?.();
+    });
+    const more = menu(
+      word("More", "더 보기"),
+      "more",
+      ...workItems(session, notices),
+      element("hr", {}),
+      terminals.screenReaderButton,
+    );
+    const bar = element(
+      "div",
+      { class: "lab-bar" },
+      tabs.list,
+      terminals.addButton,
+      terminals.wrapButton,
+      clock.element,
+      more,
+    );
+    this.#element.append(
+      element("div", { class: "lab-screen" }, bar, tabs.panes, cover(session, close), notices.element),
+    );
+    if (checks) this.#element.append(checks.element);
+    this.#dock = container ? undefined : dock(this.#element, () => tabs.current?.focus?.());
+    container?.append(this.#element);
+
+    const setInert = (/** @type {boolean} */ isInert) => {
+      bar.inert = tabs.panes.inert = isInert;
+    };
+    setInert(true);
+    session.on("interrupted", () => setInert(true));
+    session.on("started", () => {
+      setInert(false);
+      tabs.current?.focus?.();
+      if (this.#pending) this.insert(this.#pending);
+    });
+    session.on("halted", ({ reason }) => reason === "stopped" && close());
+    session.on("download", ({ name, text }) => download(name, text));
+  }
+
+  /** Shows the workbench, and starts the lab unless it is open already. @param {string} [student] */
+  open(student) {
+    this.#dock?.raise();
+    if (!this.#element.hidden) return;
+    this.#show(true);
+    this.#session.student = student;
+    this.#session.connect();
+  }
+
+  /** @param {string} command */
+  insert(command) {
+    this.#dock?.raise();
+    this.#pending = this.#session.isRunning ? undefined : command;
+    if (this.#session.isRunning) this.#terminals.insert(command);
+  }
+
+  /** @param {boolean} isShown */
+  #show(isShown) {
+    if (this.#dock) showDocked(this.#element, isShown);
+    else this.#element.hidden = !isShown;
+  }
+}

@@ -1,0 +1,82 @@
+// Plays the lab of `labkit new course` in a book that `labkit book serve` serves, and prints the submission.
+// engine/cli/tests/it/book.rs runs it with the address that the command has printed.
+
+import assert from "node:assert/strict";
+import { launch } from "./browser.js";
+import { Student } from "./student.js";
+
+const address = process.argv[2];
+const browser = await launch();
+const page = await browser.newPage();
+const student = new Student(page);
+
+async function start() {
+  await page.goto(address);
+  await page.waitForURL(/\/en\//);
+  await page.goto(new URL("en/labs/two-replicas/index.html", address).href);
+  await student.sees(".lab-start button", "Start the lab");
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  assert.deepEqual(
+    loaded.filter((url) => /vendor|workbench/.test(url)),
+    [],
+    "the libraries load only on demand",
+  );
+  await student.click(student.command("kubectl create deployment"));
+  await student.run();
+  await student.reads("deployment.apps/web created");
+  await student.click(student.command("labkit clock"));
+  await student.run();
+  await student.sees(".lab-points", "6 / 10");
+}
+
+async function markupStaysText() {
+  const markup = "<img src=x>";
+  await student.run(`echo 'a: ${markup}' | tee '${markup}.yaml'`);
+  await student.reads(/^a: <img src=x>/);
+  await student.run(`labkit answer who-made-them '${markup}'`);
+  await student.sees(".lab-checks dd", markup);
+  await page.getByRole("tab", { name: "Files" }).click();
+  await student.sees(".cm-line", markup);
+  await student.sees(".lab-editor select", markup);
+  assert.equal(await page.locator(".lab-bench img").count(), 0);
+  await page.getByRole("tab", { name: "Terminal 1" }).click();
+}
+
+async function endlessOutputCanBeInterrupted() {
+  await student.enter("while true; do seq 1000; done");
+  await student.reads(/^\d+\s*$/);
+  await student.press("Hint");
+  await student.sees(".lab-hints", "No more hints");
+  await page.getByRole("tab", { name: "Terminal 1" }).click();
+  await page.keyboard.press("Control+c");
+  await student.waitForPrompt();
+}
+
+async function anInterruptedEditSurvivesAReload() {
+  await student.enter("vi notes.txt");
+  await page.locator(".cm-content:focus").waitFor();
+  await page.keyboard.insertText("메모");
+  await student.sees(".cm-line", "메모");
+  await page.reload();
+  await student.sees(".lab-notice", "~/unsaved-notes.txt");
+  await student.sees(".lab-points", "6 / 10");
+  await student.waitForPrompt();
+  await student.run("cat unsaved-notes.txt");
+  await student.reads("메모");
+}
+
+try {
+  await start();
+  await markupStaysText();
+  await endlessOutputCanBeInterrupted();
+  await anInterruptedEditSurvivesAReload();
+  await student.run("labkit answer who-made-them controller-manager");
+  await student.sees(".lab-points", "10 / 10");
+  process.stdout.write(await student.submit());
+  assert.deepEqual(student.errors, []);
+} catch (error) {
+  console.error(await page.locator("body").innerText(), student.errors);
+  throw error;
+} finally {
+  await browser.close();
+}
