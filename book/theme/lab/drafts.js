@@ -9,7 +9,10 @@ import { keyOf } from "./storage.js";
 
 const DELAY_MS = 400;
 
-/** @typedef {{ text: string, isHeld?: boolean }} Draft A held draft is written only if its editor is interrupted. */
+/**
+ * A held draft is written only if its editor is interrupted. It is then a rescued one.
+ * @typedef {{ text: string, isHeld?: boolean, isRescued?: boolean }} Draft
+ */
 
 export class Drafts {
   /** Called when a draft has been changed or written. */
@@ -55,16 +58,10 @@ export class Drafts {
     this.onChange();
   }
 
-  /** Schedules a held draft for writing, and tells the reader where it is. @param {string} path */
+  /** Schedules a held draft for writing. @param {string} path */
   release(path) {
     const draft = this.#drafts.get(path);
-    if (!draft?.isHeld) return;
-    this.set(path, { text: draft.text });
-    const text = word(
-      `The editor was interrupted. Your text is in \`~/${path}\`.`,
-      `편집이 중단되었습니다. 입력한 내용은 \`~/${path}\` 파일에 있습니다.`,
-    );
-    this.#notices.show(text, { kind: "warning" });
+    if (draft?.isHeld) this.set(path, { text: draft.text, isRescued: true });
   }
 
   async write() {
@@ -73,9 +70,20 @@ export class Drafts {
     for (const [path, draft] of [...this.#drafts].filter(([, { isHeld }]) => !isHeld)) {
       await this.#notices.attempt(async () => {
         await this.#session.request({ verb: "writeFile", path, text: draft.text });
-        if (this.#drafts.get(path) === draft) this.delete(path);
+        if (this.#drafts.get(path) !== draft) return;
+        this.delete(path);
+        if (draft.isRescued) this.#reportRescue(path);
       });
     }
+  }
+
+  /** @param {string} path */
+  #reportRescue(path) {
+    const text = word(
+      `The editor was interrupted. Your text is in \`~/${path}\`.`,
+      `편집이 중단되었습니다. 입력한 내용은 \`~/${path}\` 파일에 있습니다.`,
+    );
+    this.#notices.show(text, { kind: "warning" });
   }
 
   #store() {
