@@ -20,10 +20,15 @@ pub enum Pace {
     Virtual,
     /// Real time, for real clients.
     Wall,
+    /// Real time without threads and sockets: time passes when the host calls [`crate::Stepped::step`].
+    Stepped,
 }
 
 /// The date at which virtual worlds start: 2026-01-01T00:00:00Z, in seconds since 1970.
 pub const VIRTUAL_EPOCH_SECONDS: i64 = 1_767_225_600;
+
+/// The most time that one step skips, in stepped pace.
+const SKIP_PER_STEP: Duration = Duration::from_secs(1);
 
 /// A handle to the world's clock. Clones share it.
 #[derive(Debug, Clone)]
@@ -44,17 +49,28 @@ struct Inner {
     edge_requests: AtomicUsize,
     edge_idle: Notify,
     forwarding: Mutex<()>,
-    /// Whether [`Clock::run_accelerated`] has paused Tokio's time.
+    /// Whether [`Clock::run_accelerated`] is skipping time.
     is_accelerated: AtomicBool,
+    skips: std::sync::Mutex<Skips>,
+    skip_ended: Notify,
     frozen: std::sync::Mutex<Option<Stop>>,
     frozen_signal: Notify,
 }
 
-/// The blocking task that keeps a clock frozen. Tokio does not jump to the next timer while a blocking task runs.
+/// The time that has passed without waiting, in stepped pace.
+#[derive(Debug, Default, Clone, Copy)]
+struct Skips {
+    finished: Duration,
+    current_start: Option<Instant>,
+}
+
+/// Keeps a clock frozen.
 #[derive(Debug)]
-struct Stop {
-    release: mpsc::Sender<()>,
-    blocking_task: JoinHandle<()>,
+enum Stop {
+    /// Wall pace: Tokio does not jump to the next timer while a blocking task runs.
+    Blocking { release: mpsc::Sender<()>, task: JoinHandle<()> },
+    /// Stepped pace: steps let no time pass.
+    BetweenSteps,
 }
 
 impl Clock {
@@ -64,7 +80,7 @@ impl Clock {
             Pace::Virtual => {
                 Timestamp::from_second(VIRTUAL_EPOCH_SECONDS).expect("the epoch is a valid date")
             }
-            Pace::Wall => host_date(),
+            Pace::Wall | Pace::Stepped => host_date(),
         };
         Clock {
             inner: Arc::new(Inner {
@@ -78,6 +94,8 @@ impl Clock {
                 edge_idle: Notify::new(),
                 forwarding: Mutex::new(()),
                 is_accelerated: AtomicBool::new(false),
+                skips: std::sync::Mutex::default(),
+                skip_ended: Notify::new(),
                 frozen: std::sync::Mutex::new(None),
                 frozen_signal: Notify::new(),
             }),
@@ -141,9 +159,15 @@ impl Clock {
         date.expect("spans are absolute")
     }
 
-    /// Returns how far the date is ahead of the host's.
+    /// Returns how far the date is ahead of the host's. In stepped pace, the date lags behind by up to a step, so this
+    /// returns the sum of its jumps instead.
     pub fn ahead_of_host(&self) -> SignedDuration {
-        self.now().duration_since(host_date())
+        if self.inner.pace != Pace::Stepped {
+            return self.now().duration_since(host_date());
+        }
+        let Skips { finished, current_start } = *self.skips();
+        let skipped = finished + current_start.map_or(Duration::ZERO, |start| start.elapsed());
+        self.shifted_date(skipped, self.inner.shifts.total()).duration_since(self.inner.epoch)
     }
 
     /// Advances the time by `by` at once and fires all timers in order. If `by` is more than a day, all machines are
@@ -164,16 +188,17 @@ impl Clock {
         let _forwarding = self.inner.forwarding.lock().await;
         let stop = self.stop().take();
         match (self.inner.pace, stop) {
-            (_, Some(stop)) => {
+            (pace, Some(stop)) => {
                 let _freeze = FreezeOnDrop(self);
+                // In wall pace, Tokio's time is paused already.
+                let _skip = (pace == Pace::Stepped).then(|| Skip::start(self));
                 // The timer must be set before the clock is released. Otherwise the clock would jump past it.
                 tokio::join!(biased; tokio::time::sleep(by), stop.release());
             }
             (Pace::Virtual, None) => tokio::time::sleep(by).await,
-            (Pace::Wall, None) => {
+            (Pace::Wall | Pace::Stepped, None) => {
                 self.wait_until_no_external_requests().await;
-                tokio::time::pause();
-                let _resume = ResumeOnDrop;
+                let _skip = Skip::start(self);
                 tokio::time::sleep(by).await;
             }
         }
@@ -190,13 +215,12 @@ impl Clock {
         }
         self.wait_until_no_external_requests().await;
         self.inner.is_accelerated.store(true, Ordering::Relaxed);
-        tokio::time::pause();
-        let _resume = ResumeOnDrop;
+        let _skip = Skip::start(self);
         let _acceleration = EndAccelerationOnDrop(self);
         work.await
     }
 
-    /// Stops the time for all components, in wall pace. Requests are still processed, but no timer fires. Returns false
+    /// Stops the time for all components. Requests are still processed, but no timer fires. Returns false
     /// in virtual pace, or if the clock is frozen already.
     pub async fn freeze(&self) -> bool {
         let _forwarding = self.inner.forwarding.lock().await;
@@ -204,8 +228,10 @@ impl Clock {
             return false;
         }
         self.wait_until_no_external_requests().await;
-        tokio::time::pause();
-        *self.stop() = Some(Stop::block());
+        if self.inner.pace == Pace::Wall {
+            tokio::time::pause();
+        }
+        *self.stop() = Some(Stop::new(self.inner.pace));
         self.inner.frozen_signal.notify_waiters();
         true
     }
@@ -214,9 +240,28 @@ impl Clock {
     pub async fn thaw(&self) -> bool {
         let _forwarding = self.inner.forwarding.lock().await;
         let Some(stop) = self.stop().take() else { return false };
-        tokio::time::resume();
+        if self.inner.pace == Pace::Wall {
+            tokio::time::resume();
+        }
         stop.release().await;
         true
+    }
+
+    /// Stepped pace: lets `by` pass unless the clock is frozen, or else a part of the time that is being skipped.
+    pub(crate) async fn step(&self, by: Duration) {
+        if self.is_skipping() {
+            let _ = tokio::time::timeout(SKIP_PER_STEP, self.inner.skip_ended.notified()).await;
+        } else if !by.is_zero() {
+            let _ = tokio::time::timeout(by, self.frozen()).await;
+        }
+    }
+
+    pub(crate) fn is_skipping(&self) -> bool {
+        self.skips().current_start.is_some()
+    }
+
+    fn skips(&self) -> std::sync::MutexGuard<'_, Skips> {
+        self.inner.skips.lock().expect("no panic happens under this lock")
     }
 
     pub fn is_frozen(&self) -> bool {
@@ -270,19 +315,24 @@ impl Clock {
 }
 
 impl Stop {
-    fn block() -> Stop {
+    fn new(pace: Pace) -> Stop {
+        if pace == Pace::Stepped {
+            return Stop::BetweenSteps;
+        }
         let (release, released) = mpsc::channel();
-        let blocking_task = tokio::task::spawn_blocking(move || {
+        let task = tokio::task::spawn_blocking(move || {
             // Returns when the sender is dropped.
             let _ = released.recv();
         });
-        Stop { release, blocking_task }
+        Stop::Blocking { release, task }
     }
 
     async fn release(self) {
-        drop(self.release);
-        // The task cannot fail.
-        let _ = self.blocking_task.await;
+        if let Stop::Blocking { release, task } = self {
+            drop(release);
+            // The task cannot fail.
+            let _ = task.await;
+        }
     }
 }
 
@@ -304,7 +354,7 @@ struct FreezeOnDrop<'a>(&'a Clock);
 
 impl Drop for FreezeOnDrop<'_> {
     fn drop(&mut self) {
-        *self.0.stop() = Some(Stop::block());
+        *self.0.stop() = Some(Stop::new(self.0.inner.pace));
     }
 }
 
@@ -316,17 +366,34 @@ impl Drop for EndAccelerationOnDrop<'_> {
     }
 }
 
-struct ResumeOnDrop;
+/// While it exists, the time of a live world jumps to the next timer as soon as no task can run. Its owner holds the lock
+/// `forwarding`.
+struct Skip<'a>(&'a Clock);
 
-impl Drop for ResumeOnDrop {
+impl Skip<'_> {
+    fn start(clock: &Clock) -> Skip<'_> {
+        match clock.inner.pace {
+            Pace::Stepped => clock.skips().current_start = Some(Instant::now()),
+            _ => tokio::time::pause(),
+        }
+        Skip(clock)
+    }
+}
+
+impl Drop for Skip<'_> {
     fn drop(&mut self) {
-        tokio::time::resume();
+        let mut skips = self.0.skips();
+        match skips.current_start.take() {
+            Some(start) => skips.finished += start.elapsed(),
+            None => tokio::time::resume(),
+        }
+        self.0.inner.skip_ended.notify_waiters();
     }
 }
 
 #[expect(
     clippy::disallowed_methods,
-    reason = "the one place where the host's date enters: wall pace begins at it"
+    reason = "the one place where the host's date enters: a live world begins at it"
 )]
 fn host_date() -> Timestamp {
     Timestamp::now()

@@ -2,6 +2,7 @@
 //! This crate does not depend on Kubernetes.
 //!
 //! - [`world`]: [`World`], the handle to a simulation, and [`run`], which creates a runtime and a world.
+//! - `stepped`: [`Stepped`], a live world for hosts without threads.
 //! - [`clock`]: [`Clock`], the only source of time, with fast-forward and date shifts. [`Pace`] selects virtual or real
 //!   time. `date_shift`: long times, in which all machines are suspended.
 //! - [`seed`]: [`Seed`], the only source of randomness, with named streams.
@@ -25,6 +26,7 @@ pub mod log;
 pub mod network;
 pub mod prometheus;
 pub mod seed;
+mod stepped;
 pub mod tasks;
 pub mod testing;
 pub mod trace;
@@ -37,11 +39,13 @@ pub use jiff::SignedDuration;
 pub use log::{LogFormat, LogSink, log_error, log_info, log_info_at, log_warning};
 pub use network::{HeldMessage, LinkError, Network, Rule, RuleId};
 pub use seed::{Rng, Seed};
+pub use stepped::Stepped;
 pub use tasks::{Component, ComponentState, caused_by, current_cause, current_component, spawn};
 pub use trace::{Payload, Record, RecordId, Trace};
 pub use world::{Draw, World, run, run_with_secret};
 
 /// mimalloc is faster than the system's allocator for the many small allocations of a control plane. It is declared in
 /// this crate, because the program's own crate is not optimised, and because tests and benchmarks should use it, too.
+#[cfg(not(target_family = "wasm"))]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

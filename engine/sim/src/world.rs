@@ -103,19 +103,22 @@ fn block_on<'a>(
     secret: u64,
     body: Box<dyn FnOnce(World) -> LocalBoxFuture<'a, ()> + 'a>,
 ) {
-    let mut builder = tokio::runtime::Builder::new_current_thread();
-    match pace {
-        // Without the I/O driver: virtual time supports no sockets, and the driver would cost time at each step.
-        Pace::Virtual => builder.enable_time().start_paused(true),
-        Pace::Wall => builder.enable_all(),
-    };
-    let runtime = builder.build().expect("the host gives a runtime its file descriptors");
-    runtime.block_on(async {
+    runtime(pace).block_on(async {
         let world = World::with_secret(pace, seed, secret);
         let body = body(world.clone());
         world.component("driver").run(body).await;
         world.end().await;
     });
+}
+
+pub(crate) fn runtime(pace: Pace) -> tokio::runtime::Runtime {
+    let mut builder = tokio::runtime::Builder::new_current_thread();
+    match pace {
+        // Without the I/O driver: virtual time supports no sockets, and the driver would cost time at each step.
+        Pace::Virtual | Pace::Stepped => builder.enable_time().start_paused(true),
+        Pace::Wall => builder.enable_all(),
+    };
+    builder.build().expect("the host gives a runtime its file descriptors")
 }
 
 impl World {
@@ -124,7 +127,7 @@ impl World {
         World::with_secret(pace, seed, seed)
     }
 
-    fn with_secret(pace: Pace, seed: u64, secret: u64) -> World {
+    pub(crate) fn with_secret(pace: Pace, seed: u64, secret: u64) -> World {
         let clock = Clock::start(pace);
         let trace = Trace::new(clock.clone());
         let (seed, secret) = (Seed(seed), Seed(secret));
@@ -239,17 +242,18 @@ impl World {
     pub async fn settle(&self) {
         let observer = self.component("observer");
         let world = self.clone();
-        let settled = observer.spawn(async move {
-            let (mut idle_rounds, mut rounds) = (0, 0);
-            while idle_rounds < IDLE_ROUNDS && rounds < SETTLE_ROUNDS_MAX {
-                let before = world.inner.polls.load(Ordering::Relaxed);
-                tokio::task::yield_now().await;
-                // The poll of this task itself also counts.
-                let alone = world.inner.polls.load(Ordering::Relaxed) == before + 1;
-                (idle_rounds, rounds) = (if alone { idle_rounds + 1 } else { 0 }, rounds + 1);
-            }
-        });
-        settled.await.expect("it only waits");
+        observer.spawn(async move { world.wait_until_idle(1).await }).await.expect("it only waits");
+    }
+
+    /// Yields until no other task runs. `own_polls` is 1 if the caller is a task of a component, whose polls also count.
+    pub(crate) async fn wait_until_idle(&self, own_polls: u64) {
+        let (mut idle_rounds, mut rounds) = (0, 0);
+        while idle_rounds < IDLE_ROUNDS && rounds < SETTLE_ROUNDS_MAX {
+            let before = self.inner.polls.load(Ordering::Relaxed);
+            tokio::task::yield_now().await;
+            let alone = self.inner.polls.load(Ordering::Relaxed) == before + own_polls;
+            (idle_rounds, rounds) = (if alone { idle_rounds + 1 } else { 0 }, rounds + 1);
+        }
     }
 
     pub(crate) fn count_poll(&self) {

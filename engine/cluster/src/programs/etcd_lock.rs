@@ -111,6 +111,6 @@ async fn renew<T>(client: &Client, key: &str, clock: &Clock) -> T {
         let lead = clock.ahead_of_host();
         tokio::time::sleep(interval).await;
         has_jumped =
-            clock.pace() == Pace::Wall && clock.ahead_of_host() - lead > SignedDuration::from_millis(200);
+            clock.pace() != Pace::Virtual && clock.ahead_of_host() - lead > SignedDuration::from_millis(200);
     }
 }
