@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
 use jiff::Timestamp;
-use labkit_sim::seed::Rng;
+use labkit_sim::seed::{Rng, index_below};
 use rand::Rng as _;
 use serde::{Deserialize, Serialize};
 
@@ -100,7 +100,7 @@ impl Passage<'_> {
     /// Selects one of a service's endpoints.
     pub fn select<'e, T>(&mut self, endpoints: &'e [T]) -> &'e T {
         let count = endpoints.len();
-        &endpoints[self.endpoint.map_or_else(|| self.rng.gen_range(0..count), |number| number % count)]
+        &endpoints[self.endpoint.map_or_else(|| index_below(self.rng, count), |number| number % count)]
     }
 
     /// Whether a rule selects its endpoint, which is the first of the `remaining` ones.

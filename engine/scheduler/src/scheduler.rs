@@ -10,6 +10,7 @@ use k8s_openapi::api::core::v1::{Node, Pod};
 use labkit_api::ObjectKey;
 use labkit_client::leader_election::{Elector, LeaderElection};
 use labkit_client::{Change, Changes, Client, EventRecorder, EventType, Informer, ListParams, reference};
+use labkit_sim::seed::index_below;
 use labkit_sim::{RecordId, caused_by, current_component};
 use rand::Rng as _;
 use serde_json::Value;
@@ -285,7 +286,7 @@ impl Scheduler {
         // The random series depends on the pod's name. In a replayed run a pod gets the same random value, even if
         // other pods are scheduled in another order.
         let series = format!("schedule/{}", pod.key);
-        let pick = |tied: usize| self.client.world().draw(&series).rng.gen_range(0..tied);
+        let pick = |tied: usize| index_below(&mut self.client.world().draw(&series).rng, tied);
         let outcome = decide(plugins, pod, &cluster, self.next_start, pick);
         if let Some(node) = outcome.chosen.as_ref().and_then(|name| cluster.node(name)) {
             let volumes = volume_binding::plan(pod, node, &self.objects);

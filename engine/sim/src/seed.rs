@@ -23,6 +23,11 @@ impl Seed {
     }
 }
 
+/// Draws a number below `count`. `gen_range` with `usize` would draw other numbers where that type has 32 bits.
+pub fn index_below(rng: &mut Rng, count: usize) -> usize {
+    rand::Rng::gen_range(rng, 0..count as u64) as usize
+}
+
 /// 64-bit FNV-1a hash. Unlike the hashers of std, it gives the same result in every build and on every platform.
 pub fn fnv1a(bytes: &[u8]) -> u64 {
     bytes

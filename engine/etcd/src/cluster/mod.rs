@@ -9,8 +9,8 @@ pub(crate) mod start;
 use std::sync::{Arc, Weak};
 
 use futures::future::BoxFuture;
+use labkit_sim::seed::index_below;
 use labkit_sim::{ComponentState, World};
-use rand::Rng;
 use tokio::sync::mpsc;
 
 use crate::client::Client;
@@ -81,7 +81,7 @@ impl Etcd {
                 cluster.start(peer).await;
             }
             // One founding member campaigns immediately. The seed decides which one.
-            let founder = world.seed().stream("etcd/founder").gen_range(0..peers.len());
+            let founder = index_below(&mut world.seed().stream("etcd/founder"), peers.len());
             if let Some(founder) = cluster.running(peers[founder].id) {
                 let raft = founder.raft().clone();
                 // An error means that the member has ended; its status reports it as killed.

@@ -11,8 +11,8 @@ use labkit_client::{Request, Response};
 use labkit_kinds::groups::core::{endpoints, nodes, pods, services};
 use labkit_kinds::json::{items_of, list, spec_of, status_of, text};
 use labkit_kinds::kind::Subresource;
+use labkit_sim::seed::index_below;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use rand::Rng as _;
 use serde_json::{Value, json};
 
 use super::html_links;
@@ -165,7 +165,7 @@ async fn service_port(request: &ResourceRequest) -> Result<(IpAddr, u16), Status
     }
     let mut ready = ready_endpoints(subsets, &port_name);
     while !ready.is_empty() {
-        let picked = registry.component.random(|rng| rng.gen_range(0..ready.len()));
+        let picked = registry.component.random(|rng| index_below(rng, ready.len()));
         let (endpoint, port) = ready.swap_remove(picked);
         if let Some(address) = address_of_pod(request, endpoint).await {
             return Ok((address, port));

@@ -3,7 +3,8 @@
 use jiff::Timestamp;
 use labkit_api::duration::parse_duration;
 use labkit_shell::program_fn;
-use rand::Rng;
+use labkit_sim::seed::{Rng, index_below};
+use rand::Rng as _;
 
 use super::{Started, Subcommand};
 
@@ -30,9 +31,9 @@ pub(super) fn start(subcommand: &Subcommand<'_>) -> Started {
 }
 
 /// Returns a line that looks like one of an API server.
-fn generated_line(number: u32, now: Timestamp, random: &mut impl Rng) -> String {
-    let method = ["GET", "POST", "PUT"][random.gen_range(0..3)];
-    let namespace = ["kube-system", "default", "ns"][random.gen_range(0..3)];
+fn generated_line(number: u32, now: Timestamp, random: &mut Rng) -> String {
+    let method = ["GET", "POST", "PUT"][index_below(random, 3)];
+    let namespace = ["kube-system", "default", "ns"][index_below(random, 3)];
     let pod: String = (0..4).map(|_| char::from(random.gen_range(b'a'..=b'z'))).collect();
     let code = random.gen_range(200..600);
     let time = now.strftime("%m%d %H:%M:%S%.6f");
