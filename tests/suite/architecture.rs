@@ -40,9 +40,10 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("lab", &["cluster", "api", "sim", "expr"]),
-    ("book", &["lab"]),
+    ("book", &["lab", "sim"]),
     ("live", &["lab", "cluster", "sim"]),
     ("grader", &["lab", "sim"]),
+    ("web", &["live", "lab", "sim"]),
     ("cli", &["book", "live", "grader", "lab", "cluster", "kubectl", "sim"]),
 ];
 
@@ -51,7 +52,7 @@ fn dependencies(manifest: &str) -> BTreeSet<String> {
     let mut within = false;
     for line in manifest.lines() {
         if line.starts_with('[') {
-            within = line == "[dependencies]";
+            within = line == "[dependencies]" || line.ends_with(".dependencies]");
         } else if within && let Some(rest) = line.strip_prefix("labkit-") {
             let name: String = rest.chars().take_while(char::is_ascii_lowercase).collect();
             found.insert(name);

@@ -32,7 +32,7 @@ impl Cluster {
         Box::pin(async move {
             let mut problems = spec.problems();
             let external = spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref());
-            if external.is_some() && world.clock().pace() == Pace::Virtual {
+            if external.is_some() && world.clock().pace() != Pace::Wall {
                 problems.push(SpecProblem::new(
                     "/etcd/external",
                     "an etcd elsewhere keeps real time: it goes with a live cluster only",
@@ -66,13 +66,14 @@ impl Cluster {
                 control_plane,
                 pod_stores: PodStores::default(),
                 booted,
+                #[cfg(feature = "edge")]
                 serving: Mutex::default(),
                 held: Mutex::default(),
                 session_observer: OnceLock::new(),
             };
             let cluster = Cluster { inner: Arc::new(inner) };
             for machine in cluster.inner.machines.values() {
-                if spec.control_plane.is_some() || world.clock().pace() == Pace::Wall {
+                if spec.control_plane.is_some() || world.clock().pace() != Pace::Virtual {
                     machine.keep_journal();
                 }
                 machine.set_cluster_access(Arc::new(PodNetwork { cluster: Arc::downgrade(&cluster.inner) }));

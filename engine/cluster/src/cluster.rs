@@ -9,21 +9,32 @@ use labkit_apiserver::RequestReports;
 use labkit_client::Client;
 use labkit_etcd::Etcd;
 use labkit_node::Machine;
-use labkit_pki::{Authority, kubeconfig};
+use labkit_pki::{Authority, Leaf, LeafSpec, kubeconfig};
 use labkit_scheduler::{Decision, Decisions};
 use labkit_shell::Files;
-use labkit_sim::{ComponentState, World};
+use labkit_sim::{ComponentState, SignedDuration, World};
+use serde::{Deserialize, Serialize};
 
 use crate::balancer::Balancer;
 use crate::control_plane::{Caller, ControlPlane, SecuredServers};
 use crate::kubelet_ports::SessionObserver;
 use crate::pod_stores::PodStores;
-use crate::serve::{Serving, admin_certificate};
 use crate::spec::{ClusterSpec, SpecProblem};
 use crate::target::Target;
 
 /// Maximum duration of the start, in simulated time.
 pub(crate) const BOOT_MAX: Duration = Duration::from_secs(60);
+
+/// A node port on 127.0.0.1.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LocalNodePort {
+    pub port: u16,
+    /// `default/web`, or `default/web:http` if the port has a name.
+    pub service: String,
+    /// Why the port is not open.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+}
 
 /// The reason why a cluster did not start.
 #[derive(Debug, thiserror::Error)]
@@ -81,7 +92,8 @@ pub(crate) struct Inner {
     pub files_of_steps: OnceLock<Files>,
     /// Components that were started with the cluster.
     pub booted: Vec<Target>,
-    pub serving: Mutex<Option<Serving>>,
+    #[cfg(feature = "edge")]
+    pub serving: Mutex<Option<crate::serve::Serving>>,
     /// The network rule that holds the messages between etcd members, if they are held.
     pub held: Mutex<Option<labkit_sim::RuleId>>,
     pub session_observer: OnceLock<Box<dyn SessionObserver>>,
@@ -225,4 +237,15 @@ fn administrator() -> UserInfo {
 pub(crate) fn admin_kubeconfig(authority: &Authority, world: &World) -> String {
     let leaf = admin_certificate(authority, world);
     kubeconfig("labkit", "https://127.0.0.1:6443", authority.cert_pem(), "kubernetes-admin", &leaf)
+}
+
+/// Issues the client certificate of `kubectl` on this computer. It is valid as long as the CA, so that students can use
+/// kubectl after a year.
+pub(crate) fn admin_certificate(authority: &Authority, world: &World) -> Leaf {
+    let now = world.clock().now();
+    authority.issue(&LeafSpec {
+        organizations: vec!["kubeadm:cluster-admins".to_owned(), "system:masters".to_owned()],
+        validity: Some((now - SignedDuration::from_mins(5), now + SignedDuration::from_hours(3650 * 24))),
+        ..LeafSpec::new("kubernetes-admin")
+    })
 }

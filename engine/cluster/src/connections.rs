@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
-use labkit_client::{Body, Pipe, RemoteAddress};
+use labkit_client::{Body, RemoteAddress};
 use labkit_network::route::End;
 use labkit_network::{
     ConnectError, Kernel, Message, Packet, Place, Protocol, Reply, Sender, Topology, parse_range, route,
@@ -19,7 +19,7 @@ use tower::ServiceExt;
 
 use crate::cluster::Inner;
 use crate::control_plane::processes::{listener, send_to_node};
-use crate::layout::{OUTSIDE_ADDRESS, node_range, pod_range};
+use crate::layout::{node_range, pod_range};
 use crate::target::Target;
 
 /// Number of times that Linux sends the first packet of a TCP connection (`tcp_syn_retries` + 1). It doubles the wait
@@ -185,12 +185,17 @@ impl Inner {
 
     /// Opens a TCP connection from this computer to a port of the first of these nodes whose rules let it through. Returns
     /// `None` if it does not reach a process.
-    pub(crate) async fn open_connection(self: Arc<Inner>, nodes: Vec<String>, port: u16) -> Option<Pipe> {
-        let mut way = None;
+    #[cfg(feature = "edge")]
+    pub(crate) async fn open_connection(
+        self: Arc<Inner>,
+        nodes: Vec<String>,
+        port: u16,
+    ) -> Option<labkit_client::Pipe> {
+        let (mut way, source) = (None, crate::layout::OUTSIDE_ADDRESS);
         for node in nodes {
             let destination = self.machines.get(&node)?.config().internal_ip;
-            let packet = Packet { protocol: Protocol::Tcp, source: OUTSIDE_ADDRESS, destination, port };
-            let sender = Sender { node, address: OUTSIDE_ADDRESS, has_host_network: false };
+            let packet = Packet { protocol: Protocol::Tcp, source, destination, port };
+            let sender = Sender { node, address: source, has_host_network: false };
             let tried = way.insert(route(&*self, &sender, packet, self.world.clock().now()));
             if matches!(tried.end, End::Arrived(_)) {
                 break;

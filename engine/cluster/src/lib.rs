@@ -18,7 +18,7 @@
 //! - `explain`: predicts the route of a packet.
 //! - `preview`: runs commands and sends messages for checks, without any effect on the cluster.
 //! - [`slow_motion`]: delivers Raft messages one at a time.
-//! - [`serve`]: opens sockets for real clients, in wall pace. `node_ports`: those of services.
+//! - [`serve`]: opens sockets for real clients, in wall pace (feature `edge`). `node_ports`: those of services.
 //! - `workstation`: connects the student's simulated computer. `kubeconfig`: keeps the student's changes to that file.
 //! - [`timeline`]: formats the trace as one line per message.
 //!
@@ -39,6 +39,7 @@ mod kubeconfig;
 mod kubelet_ports;
 mod layout;
 mod metrics_server;
+#[cfg(feature = "edge")]
 mod node_ports;
 mod pod_network;
 mod pod_stores;
@@ -46,6 +47,7 @@ mod policy_agent;
 mod preview;
 pub mod process;
 mod programs;
+#[cfg(feature = "edge")]
 pub mod serve;
 pub mod slow_motion;
 pub mod spec;
@@ -53,15 +55,15 @@ pub mod target;
 pub mod timeline;
 mod workstation;
 
-pub use cluster::{BootError, Cluster, ComponentInfo};
+pub use cluster::{BootError, Cluster, ComponentInfo, LocalNodePort};
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};
 pub use kubeconfig::renew_kubeconfig;
 pub use kubelet_ports::SessionObserver;
-pub use node_ports::LocalNodePort;
 pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};
 pub use programs::etcdctl::RealSleep;
+#[cfg(feature = "edge")]
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};
 pub use slow_motion::{RaftMember, RaftMessage, RaftStep, RaftView, SlowMotionError};
 pub use spec::{ClusterSpec, SpecProblem};

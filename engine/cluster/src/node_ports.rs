@@ -10,29 +10,17 @@ use std::time::Duration;
 use bytes::Bytes;
 use labkit_client::Pipe;
 use labkit_sim::watch;
-use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 
-use crate::cluster::{Cluster, Inner};
+use crate::cluster::{Cluster, Inner, LocalNodePort};
 use crate::layout::control_plane_nodes;
 
 /// Time until a port that did not open is tried again.
 const RETRY: Duration = Duration::from_secs(5);
 const BUFFER: usize = 16 << 10;
-
-/// A node port on 127.0.0.1.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LocalNodePort {
-    pub port: u16,
-    /// `default/web`, or `default/web:http` if the port has a name.
-    pub service: String,
-    /// Why the port is not open.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub error: Option<String>,
-}
 
 impl Cluster {
     /// Keeps the TCP node ports of all services open on 127.0.0.1, and returns their state. This needs wall pace. It

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use labkit_api::UserInfo;
 use labkit_apiserver::{AuditConfig, AuthorizationMode, EtcdClient, Flags, Server, ServerConfig};
 use labkit_controllers::ControllerManagerConfig;
-use labkit_etcd::grpc;
 use labkit_network::ProxyMode;
 use labkit_node::Machine;
 use labkit_scheduler::SchedulerConfig;
@@ -34,7 +33,9 @@ pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), Boot
     match target {
         Target::Etcd(member) => {
             cluster.etcd().start(member).await.expect("targets are members");
-            cluster.open_added_member(member).await
+            #[cfg(feature = "edge")]
+            cluster.open_added_member(member).await?;
+            Ok(())
         }
         Target::ApiServer(index) => start_api_server(cluster, *index).await,
         Target::ControllerManager(index) => {
@@ -161,7 +162,9 @@ async fn start_api_server(cluster: &Cluster, index: u8) -> Result<(), BootError>
         () = component.killed() => return Err(BootError::Killed),
     };
     inner.balancer.join(index, component, server.transport());
-    cluster.reopen_api_server(index).await
+    #[cfg(feature = "edge")]
+    cluster.reopen_api_server(index).await?;
+    Ok(())
 }
 
 /// Disables the admission plugin that taints new nodes, because only a controller manager removes the taint.
@@ -181,18 +184,18 @@ fn address(spec: &ClusterSpec, index: u8) -> Option<(IpAddr, u16)> {
 }
 
 fn etcd_client(inner: &Arc<Inner>, component: &Component, index: u8) -> Arc<dyn EtcdClient> {
-    if let Some(etcd) = &inner.etcd {
-        let client = etcd.client(component.name());
-        return match inner.spec.control_plane {
-            Some(_) => {
-                Arc::new(client.with_handshake(Arc::new(EtcdHandshake::new(inner, Target::ApiServer(index)))))
-            }
-            None => Arc::new(client),
-        };
+    #[cfg(feature = "edge")]
+    if let Some(external) = inner.spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref()) {
+        let client = labkit_etcd::grpc::Client::new(component, &external.endpoints());
+        return Arc::new(client.expect("the spec has no problems"));
     }
-    let external = inner.spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref());
-    let endpoints = external.expect("a store is here or elsewhere").endpoints();
-    Arc::new(grpc::Client::new(component, &endpoints).expect("the spec has no problems"))
+    let client = inner.etcd.as_ref().expect("a store is here or elsewhere").client(component.name());
+    match inner.spec.control_plane {
+        Some(_) => {
+            Arc::new(client.with_handshake(Arc::new(EtcdHandshake::new(inner, Target::ApiServer(index)))))
+        }
+        None => Arc::new(client),
+    }
 }
 
 /// Creates the component of a new process and marks it as reachable.

@@ -8,12 +8,11 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_apiserver::edge::ServerTls;
 use labkit_client::ApiServers;
-use labkit_pki::{Authority, Certificate, ClientAuth, Leaf, LeafSpec, kubeconfig, server_config};
-use labkit_sim::{SignedDuration, World};
+use labkit_pki::{Authority, Certificate, ClientAuth, LeafSpec, kubeconfig, server_config};
 use rustls::ServerConfig as TlsConfig;
 use tokio::net::{TcpListener, TcpSocket};
 
-use crate::cluster::{BootError, Cluster};
+use crate::cluster::{BootError, Cluster, admin_certificate};
 use crate::control_plane::server_tls;
 use crate::layout::kubernetes_service_ip;
 use crate::target::Target;
@@ -280,17 +279,6 @@ impl Cluster {
     fn serving(&self) -> std::sync::MutexGuard<'_, Option<Serving>> {
         self.inner.serving.lock().expect("no panic happens under this lock")
     }
-}
-
-/// Issues the client certificate of `kubectl` on this computer. It is valid as long as the CA, so that students can use
-/// kubectl after a year.
-pub(crate) fn admin_certificate(authority: &Authority, world: &World) -> Leaf {
-    let now = world.clock().now();
-    authority.issue(&LeafSpec {
-        organizations: vec!["kubeadm:cluster-admins".to_owned(), "system:masters".to_owned()],
-        validity: Some((now - SignedDuration::from_mins(5), now + SignedDuration::from_hours(3650 * 24))),
-        ..LeafSpec::new("kubernetes-admin")
-    })
 }
 
 /// Returns a socket that refuses connections, and its port. Only Linux lets a listener share this port.

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use labkit_api::duration::parse_duration;
 use labkit_apiserver::AuditPolicy;
+#[cfg(feature = "edge")]
 use labkit_etcd::grpc::{ClientTls, Endpoints};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -89,6 +90,7 @@ pub struct ExternalEtcd {
     pub key: Option<String>,
 }
 
+#[cfg(feature = "edge")]
 impl ExternalEtcd {
     pub(crate) fn endpoints(&self) -> Endpoints {
         let identity = self.cert.clone().zip(self.key.clone());
@@ -310,6 +312,7 @@ impl ClusterSpec {
                     }
                 }
                 if let Some(external) = &etcd.external {
+                    #[cfg(feature = "edge")]
                     if let Err(error) = external.endpoints().check() {
                         report("/etcd/external", &error.to_string(), &error.to_string());
                     }

@@ -25,6 +25,9 @@
 //! to disk. Members communicate only over links. Only `grpc` and `process` open sockets, and only `wal::directory`,
 //! `restore::directory` and etcdctl as a process open files.
 
+// Without the gRPC server, as in a browser, nothing reads the metrics and some other parts.
+#![cfg_attr(not(feature = "grpc"), expect(dead_code, unused_imports))]
+
 pub mod admin;
 pub mod api;
 mod auth;

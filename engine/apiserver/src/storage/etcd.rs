@@ -8,7 +8,7 @@ use futures::future::BoxFuture;
 use futures::{FutureExt, TryFutureExt};
 use labkit_etcd::{
     EtcdError, LeaseGrantResponse, LeaseKeepAliveResponse, PutRequest, PutResponse, RangeRequest,
-    RangeResponse, TxnRequest, TxnResponse, WatchRequest, WatchResponse, grpc,
+    RangeResponse, TxnRequest, TxnResponse, WatchRequest, WatchResponse,
 };
 
 type Reply<'a, T> = BoxFuture<'a, Result<T, EtcdError>>;
@@ -100,9 +100,11 @@ async fn size_in_process(client: &labkit_etcd::Client) -> Option<i64> {
     client.status().await.ok().map(|status| status.db_size)
 }
 
-async fn size_unknown(_: &grpc::Client) -> Option<i64> {
+#[cfg(feature = "edge")]
+async fn size_unknown(_: &labkit_etcd::grpc::Client) -> Option<i64> {
     None
 }
 
 forward!(labkit_etcd::Client, labkit_etcd::Watcher, size_in_process);
-forward!(grpc::Client, grpc::Watcher, size_unknown);
+#[cfg(feature = "edge")]
+forward!(labkit_etcd::grpc::Client, labkit_etcd::grpc::Watcher, size_unknown);

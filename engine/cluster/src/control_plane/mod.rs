@@ -30,10 +30,11 @@ use labkit_node::SystemFiles;
 use labkit_sim::World;
 
 pub(crate) use self::audit::log_files;
+#[cfg(feature = "edge")]
+pub(crate) use self::certificates::server_tls;
 pub(crate) use self::certificates::{
     Caller, Certificates, EtcdHandshake, EtcdPeers, SavedFile, SecuredServers, authenticate_at_kubelet,
-    expire, readers, restore, server_tls, set_wrong_names, swap_authority, unauthorized, user_of,
-    verify_api_server,
+    expire, readers, restore, set_wrong_names, swap_authority, unauthorized, user_of, verify_api_server,
 };
 pub(crate) use self::files::write as write_files;
 pub(crate) use self::kube_proxy::install as install_kube_proxy;

@@ -10,6 +10,7 @@
 //! certificates when the client connects. Errors have the same text as in Go's `crypto/tls`.
 
 mod credentials;
+#[cfg(feature = "edge")]
 mod edge;
 mod install;
 pub(super) mod list;
@@ -28,6 +29,7 @@ use jiff::Timestamp;
 use labkit_pki::{Certificate, VerifyError};
 
 use self::credentials::{ClientIdentity, Credentials};
+#[cfg(feature = "edge")]
 pub(crate) use self::edge::server_tls;
 pub(super) use self::install::install;
 pub(crate) use self::of_programs::{user_of, verify_api_server};
