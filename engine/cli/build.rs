@@ -1,4 +1,5 @@
-//! Compresses `book/` for the binary, and rebuilds the binary when the embedded course changes.
+//! Compresses `book/` for the binary, and rebuilds the binary when the embedded course changes. If `LABKIT_ENGINE` has the
+//! absolute path of the engine's module, the binary also contains that file.
 
 use std::fs::{self, File};
 use std::io;
@@ -14,7 +15,14 @@ fn main() -> io::Result<()> {
     let mut archive = ZipWriter::new(File::create(Path::new(&out).join("book.zip"))?);
     add_folder(&mut archive, Path::new(""))?;
     archive.finish()?;
-    Ok(())
+    fs::write(Path::new(&out).join("engine.wasm.gz"), module()?)
+}
+
+fn module() -> io::Result<Vec<u8>> {
+    println!("cargo::rerun-if-env-changed=LABKIT_ENGINE");
+    let Some(file) = std::env::var_os("LABKIT_ENGINE") else { return Ok(Vec::new()) };
+    println!("cargo::rerun-if-changed={}", file.display());
+    fs::read(file)
 }
 
 fn add_folder(archive: &mut ZipWriter<File>, folder: &Path) -> io::Result<()> {

@@ -11,6 +11,7 @@
 //! - `links`: copies the files that pages link to.
 //! - `chapters`: completes the book in one language. `custom_course` adapts it to a course other than labkit's own.
 //! - `site`: writes the books of all languages, and `assets` the scripts that they share.
+//! - `playable`: adds the engine, with which labs run in a browser.
 //! - `preprocess`: the preprocessor for plain mdBook.
 //!
 //! Invariants: the built book needs no network. The same reports give the same pages.
@@ -28,6 +29,7 @@ mod lab_numbers;
 mod links;
 mod page;
 mod plain;
+mod playable;
 mod preprocess;
 mod quiz;
 #[cfg(test)]
@@ -48,6 +50,7 @@ use labkit_lab::{Files, LoadedCourse, MemoryFiles, Page, Report};
 
 pub use error::{BookError, DirectiveError};
 pub use labkit_lab::Language;
+pub use playable::Engine;
 pub use preprocess::{root, supports};
 
 /// The readers of a book.
@@ -71,6 +74,8 @@ pub struct BuildOptions<'a> {
     /// `None` for labkit's own course, which uses all of them.
     pub pages: Option<Vec<Page>>,
     pub audience: Audience,
+    /// Without an engine, labs run only with `labkit book serve`.
+    pub engine: Option<Engine>,
     /// Reports of the reference solutions, by lab name. The page of a lab without a report says so.
     pub reports: BTreeMap<String, Report>,
 }
@@ -95,7 +100,12 @@ pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
     let languages: Vec<Language> = course.languages().into_iter().filter(is_authored).collect();
     let contents = |language: &Language| from_lab::contents(input, *language, &languages);
-    site::build(&options.root, &options.out, languages.iter().map(contents).collect())
+    site::build(
+        &options.root,
+        &options.out,
+        languages.iter().map(contents).collect(),
+        options.engine.as_ref(),
+    )
 }
 
 /// Draws a run as a mermaid sequence diagram.

@@ -14,6 +14,7 @@ use crate::BuiltBook;
 use crate::Language;
 use crate::chapters::{Contents, complete};
 use crate::error::BookError;
+use crate::playable::{self, Engine};
 use crate::templates::Templates;
 use crate::words::Words;
 use crate::{assets, custom_course, search};
@@ -28,7 +29,12 @@ const MERMAID: &str = "theme/mermaid.min.js";
 /// File that marks a folder as a book. Other folders are never replaced.
 const MARKER: &str = ".labkit-book";
 
-pub(crate) fn build(root: &Path, out: &Path, languages: Vec<Contents>) -> Result<BuiltBook, BookError> {
+pub(crate) fn build(
+    root: &Path,
+    out: &Path,
+    languages: Vec<Contents>,
+    engine: Option<&Engine>,
+) -> Result<BuiltBook, BookError> {
     let out = std::path::absolute(out).map_err(BookError::files("resolve", out))?;
     check_output_folder(&out)?;
     let folder = out.parent().unwrap_or(&out).to_owned();
@@ -37,7 +43,7 @@ pub(crate) fn build(root: &Path, out: &Path, languages: Vec<Contents>) -> Result
     remove(&fresh)?;
     remove(&old)?;
     fs::create_dir_all(fresh.join("assets")).map_err(BookError::files("create", &fresh))?;
-    let written = write(root, &fresh, languages);
+    let written = write(root, &fresh, languages).and_then(|()| playable::write(&fresh, engine));
     if written.is_err() {
         remove(&fresh)?;
     }
@@ -205,7 +211,7 @@ mod tests {
     }
 
     fn built(out: &Path) -> Result<BuiltBook, BookError> {
-        build(&book(), out, Language::ALL.into_iter().map(sample::contents).collect())
+        build(&book(), out, Language::ALL.into_iter().map(sample::contents).collect(), None)
     }
 
     /// All files in a folder, as relative paths.
@@ -326,7 +332,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let mut contents = sample::contents(Language::En);
         contents.course.sessions[0].labs[0].prose = "{{task nope}}".to_owned();
-        let error = build(&book(), &folder.path().join("book"), vec![contents]).unwrap_err();
+        let error = build(&book(), &folder.path().join("book"), vec![contents], None).unwrap_err();
         assert_eq!(
             error.to_string(),
             "labs/session-2/kill-the-leader/README.md:1: kill-the-leader has no task nope; available: survive"

@@ -375,6 +375,9 @@ pub struct BookBuildArguments {
     /// Leave out the answers, the solutions and the notes for lecturers. The pictures are kept.
     #[arg(long = "student")]
     pub for_students: bool,
+    /// The engine with which labs run in the browser, as `just site` builds it [default: the one in a released binary].
+    #[arg(long, value_name = "FILE")]
+    pub engine: Option<PathBuf>,
 }
 
 #[cfg(feature = "book")]

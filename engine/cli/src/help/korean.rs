@@ -274,6 +274,10 @@ pub(super) const ARGUMENTS: &[(&str, &str)] = &[
     ("seeds", "채점에 쓸 시드의 수."),
     ("check", "쓰지 않고 검사만 하기. 최신이 아닌 파일이 있으면 종료 코드가 1입니다."),
     ("schema out", "스키마를 쓸 폴더 [기본값: labs/ 옆이나 강의 폴더 안의 schemas/]."),
+    (
+        "engine",
+        "브라우저에서 실습을 실행할 엔진. `just site`로 만듭니다 [기본값: 릴리스 바이너리에 든 엔진].",
+    ),
     ("for_students", "답, 풀이, 강사용 노트를 빼고 만들기. 그림은 그대로 들어갑니다."),
     ("out", "책을 쓸 폴더 [기본값: 체크아웃에서는 target/book, 아니면 labkit-book]."),
     ("etcd name", "멤버의 이름."),

@@ -30,11 +30,41 @@ fn the_book_is_built_and_its_path_printed() {
     let built = home.run(&["book", "build", "--out", "site", "--course", "notes"]).exits_with(0);
     assert!(built.out.contains("site/index.html") && built.out.contains("Two replicas"), "{}", built.out);
     assert!(home.path().join("site/en/labs/two-replicas/index.html").is_file());
+    assert!(built.out.contains("no engine"), "{}", built.out);
 
     home.write("mine/thesis.txt", "years of work");
     let refused = home.run(&["book", "build", "--out", "mine", "--course", "notes"]).exits_with(2);
     assert!(refused.err.contains("mine") && refused.err.contains("--out"), "{}", refused.err);
     assert!(home.path().join("mine/thesis.txt").exists());
+}
+
+#[test]
+fn a_book_with_an_engine_contains_the_labs_without_solutions() {
+    let home = Home::new();
+    small_course(&home);
+    let build = |flags: &[&str]| {
+        home.run(&[&["book", "build", "--out", "site", "--course", "notes"], flags].concat())
+    };
+    let read = |path: &str| std::fs::read(home.path().join("site").join(path)).unwrap();
+    let parse = |path: &str| serde_json::from_slice::<serde_json::Value>(&read(path)).unwrap();
+
+    home.write("engine.wasm", "\0asm");
+    assert!(build(&["--engine", "engine.wasm"]).exits_with(2).err.contains("gzip"));
+
+    std::fs::write(home.path().join("engine.gz"), b"\x1f\x8bmodule").unwrap();
+    assert!(!build(&["--engine", "engine.gz"]).exits_with(0).out.contains("no engine"));
+    let edition = parse("assets/engine/edition.json");
+    assert_eq!(read(edition["module"]["path"].as_str().unwrap()), b"\x1f\x8bmodule");
+    let lab = parse(edition["labs"]["two-replicas"].as_str().unwrap());
+    let files: Vec<&String> = lab["files"].as_object().unwrap().keys().collect();
+    assert!(files.iter().any(|file| file.ends_with("two-replicas/lab.yaml")), "{files:?}");
+    assert!(!files.iter().any(|file| file.contains("/solution/") || file.contains("/wrong/")), "{files:?}");
+    let assets = edition["assets"].as_array().unwrap();
+    assert!(
+        assets.contains(&"assets/engine/worker.js".into())
+            && assets.contains(&edition["labs"]["two-replicas"])
+    );
+    assert!(!read("service-worker.js").is_empty());
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! `labkit book`: builds the course's book, serves it on a local port, and acts as an mdBook preprocessor.
 
 mod access;
+mod engine;
 mod live;
 mod relay;
 mod socket;
@@ -23,6 +24,7 @@ use zip::ZipArchive;
 
 use crate::arguments::{BookBuildArguments, BookCommand, BookServeArguments, Global, PreprocessQuestion};
 use crate::commands::lint::pages;
+use crate::commands::pack::Handout;
 use crate::commands::run::exit;
 use crate::control::block_on;
 use crate::course::{self, OpenCourse};
@@ -60,6 +62,9 @@ pub fn run(screen: &Screen, global: &Global, command: BookCommand) -> Outcome {
         BookCommand::Build(arguments) => {
             let built = build(screen, global, &arguments)?;
             built.show(screen);
+            if !built.has_engine && !screen.json {
+                screen.print_prose(engine::missing_module());
+            }
             Ok(exit(&built.reports))
         }
         BookCommand::Serve(arguments) => serve(screen, global, &arguments),
@@ -74,6 +79,7 @@ pub fn run(screen: &Screen, global: &Global, command: BookCommand) -> Outcome {
 
 struct Built {
     index: PathBuf,
+    has_engine: bool,
     reports: Vec<Report>,
     /// The names of all labs, including those without a solution.
     labs: Vec<String>,
@@ -85,6 +91,10 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     let course = course::open(global)?;
     let source = Source::find(global)?;
     let pages = source.pages()?;
+    let handout = if arguments.for_students { Handout::Practice } else { Handout::WithAnswers };
+    let engine = engine::module(arguments.engine.as_deref())?
+        .map(|module| engine::with_labs(screen, module, source.files.as_ref(), &course, handout));
+    let has_engine = engine.is_some();
     let reports = graded(screen, &course);
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;
@@ -96,6 +106,7 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
         course: &course.loaded,
         files: source.files.as_ref(),
         pages,
+        engine,
         audience: if arguments.for_students { Audience::Students } else { Audience::Everyone },
         reports: by_lab(&reports),
     });
@@ -105,7 +116,7 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
         std::process::exit(INTERRUPTED);
     }
     let labs = course.labs().map(|(_, lab)| lab.name().to_owned()).collect();
-    Ok(Built { index: built.map_err(failure)?.index, reports, labs, interrupted })
+    Ok(Built { index: built.map_err(failure)?.index, has_engine, reports, labs, interrupted })
 }
 
 /// Grades each lab's reference solution.
@@ -205,7 +216,7 @@ impl Built {
             let labs: Vec<_> = self.reports.iter().map(|report| {
                 json!({"lab": report.lab, "points": report.points, "pointsMax": report.points_max, "passed": report.passed(), "virtualMs": report.virtual_ms, "bugs": report.bugs})
             }).collect();
-            screen.print_json(&json!({"index": self.index, "labs": labs}));
+            screen.print_json(&json!({"index": self.index, "hasEngine": self.has_engine, "labs": labs}));
             return;
         }
         print_table(screen, &self.reports);

@@ -18,6 +18,18 @@ use crate::course::{self, OpenCourse};
 use crate::files::{cannot_read, write_file};
 use contents::Contents;
 
+/// What a copy of a lab contains. No copy has the solutions.
+#[derive(Debug, Clone, Copy)]
+pub enum Handout {
+    /// The original `lab.yaml`, for a book that shows the answers anyway.
+    #[cfg(feature = "book")]
+    WithAnswers,
+    /// The checks, with obfuscated answers.
+    Practice,
+    /// No checks and no hints. The default duration is that of the lab.
+    Exam { minutes: Option<u32> },
+}
+
 pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
     let open_course = course::open(global)?;
     let chosen = chosen(&open_course, &arguments.labs)?;
@@ -29,7 +41,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         return Err(Failure::usage(message).next(next));
     }
     let source = course::files(course::folder(global)?.as_deref());
-    let Contents { files, left_out } = handout(source.as_ref(), &open_course, &chosen, arguments)?;
+    let handout =
+        if arguments.exam { Handout::Exam { minutes: arguments.minutes } } else { Handout::Practice };
+    let Contents { files, left_out } = collect(source.as_ref(), &open_course, &chosen, handout)?;
     let files = MemoryFiles(files);
     require_loadable(&files, &chosen)?;
     for (path, bytes) in &files.0 {
@@ -59,18 +73,30 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     Ok(Exit::Passed)
 }
 
+/// Returns the files of a handout with one lab.
+#[cfg(feature = "book")]
+pub fn pack_lab(
+    source: &dyn Files,
+    open_course: &OpenCourse,
+    lab: &LabFolder,
+    handout: Handout,
+) -> Result<MemoryFiles, Failure> {
+    let files = MemoryFiles(collect(source, open_course, &[lab], handout)?.files);
+    require_loadable(&files, &[lab])?;
+    Ok(files)
+}
+
 /// Returns the content of the handout's `labs/`.
-fn handout(
+fn collect(
     source: &dyn Files,
     open_course: &OpenCourse,
     chosen: &[&LabFolder],
-    arguments: &PackArguments,
+    handout: Handout,
 ) -> Result<Contents, Failure> {
     let mut all = Contents::default();
     all.files.insert("course.yaml".to_owned(), course_of(open_course, chosen));
     for lab in chosen {
-        let Contents { files, left_out } =
-            contents::collect(source, lab, own_files(source, lab, arguments)?)?;
+        let Contents { files, left_out } = contents::collect(source, lab, own_files(source, lab, handout)?)?;
         all.files.extend(files);
         all.left_out.extend(left_out);
     }
@@ -98,21 +124,24 @@ fn require_loadable(handout: &MemoryFiles, labs: &[&LabFolder]) -> Result<(), Fa
 fn own_files(
     source: &dyn Files,
     lab: &LabFolder,
-    arguments: &PackArguments,
+    handout: Handout,
 ) -> Result<BTreeMap<String, String>, Failure> {
-    let definition = if arguments.exam {
+    let definition = if let Handout::Exam { minutes } = handout {
         course::require_checks(lab)?;
-        lab.exam_handout(arguments.minutes.unwrap_or(lab.lab.minutes))
+        lab.exam_handout(minutes.unwrap_or(lab.lab.minutes))
     } else {
         let path = lab.dir.join("lab.yaml");
         let name = path.to_string_lossy();
         let bytes = source.read(&name).map_err(|error| cannot_read(&path, &error))?;
         let text = decode(&name, &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))?;
-        answers::obfuscate(&text).unwrap_or(text)
+        if matches!(handout, Handout::Practice) { answers::obfuscate(&text).unwrap_or(text) } else { text }
     };
     let pages = lab.languages().iter().map(|language| {
         let page = without_solution(&lab.readme[language]);
-        (language.markdown_file("README"), if arguments.exam { exam::page(&page) } else { page })
+        (
+            language.markdown_file("README"),
+            if matches!(handout, Handout::Exam { .. }) { exam::page(&page) } else { page },
+        )
     });
     Ok(pages.chain([("lab.yaml".to_owned(), definition)]).collect())
 }

@@ -1,0 +1,68 @@
+//! Finds the engine's WebAssembly module, and packs the labs that it runs in a reader's browser.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use labkit_book::Engine;
+use labkit_lab::{Files, Text, text};
+use labkit_live::{Failure, Screen};
+use serde_json::json;
+
+use crate::commands::pack::{Handout, pack_lab};
+use crate::course::OpenCourse;
+use crate::files::cannot_read;
+
+/// Empty unless `LABKIT_ENGINE` named the module when this binary was built.
+static EMBEDDED: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/engine.wasm.gz"));
+
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+
+/// Returns the module of `--engine`, else the one in this binary, if it has one.
+pub(super) fn module(file: Option<&Path>) -> Result<Option<Vec<u8>>, Failure> {
+    let Some(file) = file else { return Ok((!EMBEDDED.is_empty()).then(|| EMBEDDED.to_vec())) };
+    let module = std::fs::read(file).map_err(|error| cannot_read(file, &error))?;
+    if !module.starts_with(&GZIP_MAGIC) {
+        let shown = file.display();
+        let message =
+            text!("{shown} is not compressed with gzip", "{shown}은(는) gzip으로 압축한 파일이 아닙니다");
+        return Err(Failure::usage(message).next(text!(
+            "pass the file target/engine.wasm.gz, which just site builds",
+            "just site가 만드는 target/engine.wasm.gz 파일을 지정하세요"
+        )));
+    }
+    Ok(Some(module))
+}
+
+/// Explains how to get a module.
+pub(super) fn missing_module() -> Text {
+    text!(
+        "This build of labkit has no engine for browsers, so the book's labs run only with labkit book serve. To publish a book whose labs run on any web server, use a released binary, or run just site in labkit's repository.",
+        "이 labkit에는 브라우저용 엔진이 없어서 책의 실습은 labkit book serve로 열었을 때만 실행됩니다. 어느 웹 서버에서나 실습이 실행되는 책을 만들려면 릴리스 바이너리를 쓰거나 labkit 저장소에서 just site를 실행하세요."
+    )
+}
+
+/// Packs the course's labs without their solutions. A lab that does not load without them is left out with a warning.
+pub(super) fn with_labs(
+    screen: &Screen,
+    module: Vec<u8>,
+    source: &dyn Files,
+    course: &OpenCourse,
+    handout: Handout,
+) -> Engine {
+    let mut labs = BTreeMap::new();
+    for (_, lab) in course.labs() {
+        let name = lab.name();
+        let Ok(files) = pack_lab(source, course, lab, handout) else {
+            screen.warn(text!(
+                "{name} will not run in a browser, because it cannot be packed; for the reason, run labkit pack --student {name}",
+                "{name} 실습은 학생용 사본을 만들 수 없어 브라우저에서 실행되지 않습니다. 이유를 보려면 labkit pack --student {name} 명령을 실행하세요"
+            ));
+            continue;
+        };
+        let files: BTreeMap<_, _> =
+            files.0.iter().map(|(path, bytes)| (path, BASE64_STANDARD.encode(bytes))).collect();
+        labs.insert(name.to_owned(), json!({"folder": lab.dir, "files": files}).to_string());
+    }
+    Engine { module, labs }
+}
