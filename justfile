@@ -47,6 +47,16 @@ start NAME:
 book:
     cargo run --release -- book build
 
+# Builds the engine for browsers, and the book with labs that run on any web server. FLAGS go to `labkit book build`.
+site *FLAGS:
+    .ci/wasm build
+    cargo run --release -- book build --engine "${CARGO_TARGET_DIR:-target}/engine.wasm.gz" {{FLAGS}}
+
+# Compares the reports of the engine for browsers with the native ones, and tests and measures it in Chromium.
+test-engine: site
+    .ci/npm
+    node --test --test-concurrency=1 --test-reporter=spec tests/engine/*.test.js
+
 # Builds and tests the files of a release in dist/: the binary, its Python wheel, and checksums.
 dist:
     .ci/dist

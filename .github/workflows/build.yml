@@ -31,8 +31,29 @@ jobs:
       - run: .ci/runner
       - run: .ci/run
 
+  # The binaries of all systems contain the same module.
+  engine:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+      - run: .ci/runner
+      - run: just test-engine
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: engine
+          path: target/engine.wasm.gz
+          if-no-files-found: error
+          retention-days: 7
+
   dist:
     name: dist (${{ matrix.system }})
+    needs: engine
     strategy:
       fail-fast: false
       matrix:
@@ -50,8 +71,12 @@ jobs:
         with:
           persist-credentials: false
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: engine
+          path: target
       - name: Build, install the wheel, start a lab, check, grade, and build the book
-        run: .ci/dist
+        run: LABKIT_ENGINE="$PWD/target/engine.wasm.gz" .ci/dist
       - run: mv dist/labkit "dist/labkit-$SYSTEM"
         env:
           SYSTEM: ${{ matrix.system }}

@@ -1,0 +1,51 @@
+# Publishes the book, with labs that run in the browser, on GitHub Pages. In the repository's settings, choose
+# "GitHub Actions" as the source of Pages. Then run this workflow from the Actions tab.
+name: pages
+
+on:
+  workflow_dispatch:
+    inputs:
+      student:
+        description: Leave out solutions, answers and lecturers' notes
+        type: boolean
+
+permissions: {}
+
+concurrency:
+  group: pages
+
+env:
+  RUSTUP_TOOLCHAIN: 1.95.0
+
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+      - run: sudo apt-get update -q && sudo apt-get install -qy --no-install-recommends clang just llvm
+      - run: just site ${STUDENT:+--student}
+        env:
+          STUDENT: ${{ inputs.student && 'yes' || '' }}
+      - uses: actions/upload-pages-artifact@7b1f4a764d45c48632c6b24a0339c27f5614fb0b # v4.0.0
+        with:
+          path: target/book
+
+  deploy:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - uses: actions/deploy-pages@d6db90164ac5ed86f2b6aed7e0febac5b3c0c03e # v4.0.5
+        id: deployment
