@@ -66,6 +66,7 @@ impl Cluster {
                 control_plane,
                 pod_stores: PodStores::default(),
                 booted,
+                state_changes: Mutex::default(),
                 #[cfg(feature = "edge")]
                 serving: Mutex::default(),
                 held: Mutex::default(),
@@ -89,7 +90,9 @@ impl Cluster {
                 }
                 // The etcd members are already running. A machine is already powered on, and its kubelet is a separate
                 // target.
-                if !matches!(target, Target::Etcd(_) | Target::Node(_)) {
+                if matches!(target, Target::Etcd(_) | Target::Node(_)) {
+                    cluster.log_state(target);
+                } else {
                     process::start(&cluster, target).await?;
                 }
             }

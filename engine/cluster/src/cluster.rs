@@ -20,6 +20,7 @@ use crate::control_plane::{Caller, ControlPlane, SecuredServers};
 use crate::kubelet_ports::SessionObserver;
 use crate::pod_stores::PodStores;
 use crate::spec::{ClusterSpec, SpecProblem};
+use crate::states::StateChange;
 use crate::target::Target;
 
 /// Maximum duration of the start, in simulated time.
@@ -92,6 +93,7 @@ pub(crate) struct Inner {
     pub files_of_steps: OnceLock<Files>,
     /// Components that were started with the cluster.
     pub booted: Vec<Target>,
+    pub state_changes: Mutex<Vec<StateChange>>,
     #[cfg(feature = "edge")]
     pub serving: Mutex<Option<crate::serve::Serving>>,
     /// The network rule that holds the messages between etcd members, if they are held.

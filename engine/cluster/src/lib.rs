@@ -4,7 +4,7 @@
 //! - [`cluster`]: [`Cluster`], which gives access to the components. `boot`: starts them.
 //! - [`target`]: [`Target`], a component by the name that faults and steps use.
 //! - `layout`: the nodes, their addresses and the components on each, computed from the spec.
-//! - [`process`]: starts and stops single components.
+//! - [`process`]: starts and stops single components. `states`: the log of their states.
 //! - `kubelet_ports`: connections from an API server to a kubelet, for logs, sessions and ports. `pod_network`:
 //!   connections from and to pods. `connections`: messages between containers.
 //! - `programs`: the list of the programs that need the cluster, such as CoreDNS and `kubectl`.
@@ -51,6 +51,7 @@ mod programs;
 pub mod serve;
 pub mod slow_motion;
 pub mod spec;
+mod states;
 pub mod target;
 pub mod timeline;
 mod workstation;
@@ -67,6 +68,7 @@ pub use programs::etcdctl::RealSleep;
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};
 pub use slow_motion::{RaftMember, RaftMessage, RaftStep, RaftView, SlowMotionError};
 pub use spec::{ClusterSpec, SpecProblem};
+pub use states::StateChange;
 pub use target::Target;
 pub use timeline::TimelineEntry;
 

@@ -23,6 +23,12 @@ use crate::target::Target;
 
 /// Starts a component's process. For a machine, restores the power and starts its kubelet.
 pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), BootError> {
+    let started = start_process(cluster, target).await;
+    cluster.log_state(target);
+    started
+}
+
+async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootError> {
     if cluster.inner.spec.control_plane.is_some() {
         let read = cluster.inner.control_plane.certificates.read(&cluster.inner, target);
         // A kubelet starts without certificates, too: its static pods do not need the API server.
@@ -109,21 +115,25 @@ pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), Boot
 /// Kills a component's process. For a machine, cuts the power.
 pub(crate) async fn end(cluster: &Cluster, target: &Target) {
     match target {
-        Target::Etcd(member) => cluster.etcd().kill(member).await.expect("targets are members"),
+        Target::Etcd(member) => {
+            cluster.etcd().kill(member).await.expect("targets are members");
+            cluster.log_state(target);
+        }
         Target::Node(node) => {
-            end_component(&cluster.inner.world, &Target::Kubelet(node.clone())).await;
-            end_component(&cluster.inner.world, &Target::KubeProxy(node.clone())).await;
+            end_component(cluster, &Target::Kubelet(node.clone())).await;
+            end_component(cluster, &Target::KubeProxy(node.clone())).await;
             for target in layout::targets_on(&cluster.inner.spec, node) {
                 Box::pin(end(cluster, &target)).await;
             }
             machine(cluster, node).power_off().await;
+            cluster.log_state(target);
         }
         Target::ApiServer(index) => {
             cluster.inner.balancer.leave(*index);
-            end_component(&cluster.inner.world, target).await;
+            end_component(cluster, target).await;
         }
         Target::ControllerManager(_) | Target::Scheduler(_) | Target::Kubelet(_) | Target::KubeProxy(_) => {
-            end_component(&cluster.inner.world, target).await;
+            end_component(cluster, target).await;
         }
     }
 }
@@ -205,10 +215,12 @@ fn new_component(world: &World, target: &Target) -> Component {
     component
 }
 
-async fn end_component(world: &World, target: &Target) {
+async fn end_component(cluster: &Cluster, target: &Target) {
+    let world = cluster.world();
     if let Some(component) = world.find(&target.component()) {
         world.network().set_down(component.name(), true);
         component.kill().await;
+        cluster.log_state(target);
     }
 }
 

@@ -262,13 +262,13 @@ impl InjectedFault {
                         .await
                         .map_err(|error| FaultError::Restart(target, error))?;
                 }
-                Remedy::Resume(Target::Etcd(member)) => {
-                    cluster.etcd().resume(&member).expect("targets are members")
-                }
                 Remedy::Resume(target) => {
-                    if let Some(component) = cluster.world().find(&target.component()) {
+                    if let Target::Etcd(member) = &target {
+                        cluster.etcd().resume(member).expect("targets are members");
+                    } else if let Some(component) = cluster.world().find(&target.component()) {
                         component.resume();
                     }
+                    cluster.log_state(&target);
                 }
                 Remedy::RemoveRules(rules) => {
                     for rule in rules {

@@ -14,5 +14,6 @@ pub(super) fn inject(cluster: &Cluster, target: &str) -> Result<(String, Remedy)
             }
         }
     }
+    cluster.log_state(&target);
     Ok((target.to_string(), Remedy::Resume(target)))
 }

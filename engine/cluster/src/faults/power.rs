@@ -34,5 +34,6 @@ pub(super) fn inject_shutdown(cluster: &Cluster, target: &str) -> Result<(String
 pub(super) async fn inject_loss(cluster: &Cluster, target: &str) -> Result<(String, Remedy), FaultError> {
     let (target, member) = cluster.member("powerLoss", target)?;
     cluster.etcd().power_off(&member).await.expect("targets are members");
+    cluster.log_state(&target);
     Ok((target.to_string(), Remedy::Start(target)))
 }
