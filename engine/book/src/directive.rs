@@ -11,8 +11,9 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::Audience;
-use crate::diagram::draw;
+use crate::diagram::Diagram;
 use crate::error::DirectiveError;
+use crate::figure;
 use crate::kubectl::commands;
 use crate::page::{CoursePage, LabPage, RunPage, TaskPage};
 use crate::quiz::Quiz;
@@ -20,9 +21,10 @@ use crate::schema::Schema;
 use crate::templates::Templates;
 use crate::timeline::timeline;
 
-/// Matches `{{name}}` and `{{name argument}}`. mdBook's own directives begin with `{{#` and are not matched.
+/// Matches `{{name}}`, `{{name argument}}` and `{{name argument option=value}}`. mdBook's own directives begin with `{{#` and are not matched.
 static DIRECTIVE: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^\s*\{\{\s*([A-Za-z]+)(?:\s+(\S+))?\s*\}\}\s*$").expect("the pattern is valid")
+    Regex::new(r"^\s*\{\{\s*([A-Za-z]+)(?:\s+(\S+|(?:\S+\s+)?\w+=.*?))?\s*\}\}\s*$")
+        .expect("the pattern is valid")
 });
 
 /// Closes a collapsed section.
@@ -136,12 +138,15 @@ fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<Strin
         }
         ("results", None) if scope.audience == Audience::Students => Ok(String::new()),
         ("results", None) => Ok(render_run("results", lab(name, scope)?, scope, RunPage::clone)),
-        ("timeline", None) => {
-            Ok(render_run("timeline", lab(name, scope)?, scope, |run| timeline(run, templates.words)))
-        }
-        ("diagram", argument) => {
-            let lab = argument.map_or_else(|| lab(name, scope), |id| lab_of_course(id, scope))?;
-            Ok(render_run("diagram", lab, scope, |run| draw(run, &templates.words)))
+        ("timeline", None) => Ok(render_run("timeline", lab(name, scope)?, scope, |run| {
+            timeline(&run.excerpt, templates.words)
+        })),
+        ("diagram" | "picture", arguments) => {
+            let (id, options) = figure::split_lab(arguments.unwrap_or_default());
+            let lab = id.map_or_else(|| lab(name, scope), |id| lab_of_course(id, scope))?;
+            lab.run
+                .as_ref()
+                .map_or_else(|| Ok(not_run(scope)), |run| figure::render(name, options, run, templates))
         }
         ("task" | "hints", None) => Err(format!("{{{{{name}}}}} requires a task id: {{{{{name} ID}}}}")),
         ("kubectl", None) => Err("{{kubectl}} requires a table name: {{kubectl reads}}".to_owned()),
@@ -152,7 +157,7 @@ fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<Strin
             Some(_),
         ) => Err(format!("{{{{{name}}}}} takes no argument")),
         _ => Err(format!(
-            "unknown directive {{{{{name}}}}}; available: begin, course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, notes, objectives, quiz, results, schema FILE, solution, task ID, timeline"
+            "unknown directive {{{{{name}}}}}; available: begin, course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, notes, objectives, picture, picture LAB, quiz, results, schema FILE, solution, task ID, timeline"
         )),
     }
 }
@@ -192,8 +197,12 @@ fn render_run<D: Serialize>(
     }
     match &lab.run {
         Some(run) => scope.templates.render(template, &RunData { lab: lab.id.clone(), run: data(run) }),
-        None => format!("<p class=\"absent\">{}</p>", scope.templates.words.get("notRun")),
+        None => not_run(scope),
     }
+}
+
+fn not_run(scope: Scope<'_>) -> String {
+    format!("<p class=\"absent\">{}</p>", scope.templates.words.get("notRun"))
 }
 
 /// An open code block.
@@ -227,8 +236,8 @@ impl Fence {
 
     fn close(&self, line: &str, scope: Scope<'_>, expanded: &mut String) {
         if self.is_mermaid {
-            let drawing = json!({"lab": Value::Null, "run": {"mermaid": self.body}});
-            push_line(expanded, &scope.templates.render("diagram", &drawing));
+            let diagram = Diagram::of_mermaid(&self.body, scope.templates.words);
+            push_line(expanded, &scope.templates.render("diagram", &diagram));
         } else {
             push_line(expanded, line);
         }
@@ -269,13 +278,29 @@ mod tests {
 
     #[test]
     fn each_directive_renders_its_template() {
-        let directives =
-            ["objectives", "task survive", "hints survive", "results", "diagram", "timeline", "course"];
+        let directives = [
+            "objectives",
+            "task survive",
+            "hints survive",
+            "results",
+            "diagram",
+            "picture",
+            "timeline",
+            "course",
+        ];
         for directive in directives {
             let name = directive.split(' ').next().unwrap();
             check(name, Language::En, &format!("{{{{{directive}}}}}\n"));
         }
         check("schema", Language::En, "{{schema lab.schema.json}}\n");
+    }
+
+    #[test]
+    fn a_diagram_shows_the_selected_components_and_the_time_of_an_election() {
+        let drawn = expanded(Language::En, "{{diagram kill-the-leader components=etcd2, etcd3}}\n").unwrap();
+        assert!(drawn.contains(">1.20 s later</text>") && !drawn.contains("writer"), "{drawn}");
+        let errors = expanded(Language::En, "{{picture task=nope}}\n").unwrap_err();
+        assert!(errors[0].message.starts_with("the lab has no task `nope`"), "{errors:?}");
     }
 
     #[test]
@@ -324,7 +349,7 @@ mod tests {
         let errors: Vec<String> = errors.iter().map(DirectiveError::to_string).collect();
         let expected = [
             "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
-            "labs/x/README.md:3: unknown directive {{taks}}; available: begin, course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, notes, objectives, quiz, results, schema FILE, solution, task ID, timeline",
+            "labs/x/README.md:3: unknown directive {{taks}}; available: begin, course, diagram, diagram LAB, hints ID, kubectl TABLE, labs, notes, objectives, picture, picture LAB, quiz, results, schema FILE, solution, task ID, timeline",
             "labs/x/README.md:4: {{hints}} requires a task id: {{hints ID}}",
             "labs/x/README.md:5: {{results}} takes no argument",
             "labs/x/README.md:6: unknown schema y; available: course.schema.json, grading.schema.json, lab.schema.json, submission.schema.json",

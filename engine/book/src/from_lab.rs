@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Report, Task, Text, Verdict};
+use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Task, Text, Verdict};
 
+use crate::ReferenceRun;
 use crate::chapters::{Contents, heading};
 use crate::custom_course;
 use crate::links::{LinkedFiles, Places, Source, follow_links};
 use crate::page::{
-    Action, AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, Message, ResultRow, RunPage,
-    SessionPage, TaskPage,
+    AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, ResultRow, RunPage, SessionPage, TaskPage,
 };
 use crate::templates::Templates;
 use crate::words::Words;
@@ -23,14 +23,14 @@ pub(crate) struct BookInput<'a> {
     pub files: &'a dyn Files,
     /// Pages written by the author of a course.
     pub pages: Option<&'a [Page]>,
-    /// Reports of the reference solutions, by lab name.
-    pub reports: &'a BTreeMap<String, Report>,
+    /// Runs of the reference solutions, by lab name.
+    pub runs: &'a BTreeMap<String, ReferenceRun>,
     pub audience: Audience,
 }
 
 /// Converts a course to the contents of the book in one language. `languages` are all languages of the book.
 pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[Language]) -> Contents {
-    let BookInput { course, reports, audience, .. } = input;
+    let BookInput { course, runs, audience, .. } = input;
     let places = places(input);
     let mut files = BTreeMap::new();
     let mut followed = |file: &str, place: &str, text: &str| {
@@ -43,7 +43,7 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
     for session in &course.course.sessions {
         let labs = session.labs.iter().filter_map(|path| Some((path, course.labs.get(path)?)));
         let labs = labs.map(|(path, lab)| {
-            let mut page = lab_page(path, lab, reports.get(lab.name()), language);
+            let mut page = lab_page(path, lab, runs.get(lab.name()), language);
             (page.prose, page.linked_pages) =
                 followed(&format!("{path}/README.md"), &page.chapter(), &page.prose);
             page
@@ -131,7 +131,7 @@ fn translated(text: &Text, language: Language) -> String {
     text.for_language(language).to_owned()
 }
 
-fn lab_page(path: &str, folder: &LabFolder, report: Option<&Report>, language: Language) -> LabPage {
+fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language: Language) -> LabPage {
     let folder = folder.with_placeholders();
     let lab = &folder.lab;
     LabPage {
@@ -149,7 +149,7 @@ fn lab_page(path: &str, folder: &LabFolder, report: Option<&Report>, language: L
         components: components(lab, language),
         needs_student: lab.exam.is_some() || !lab.variants.is_empty(),
         tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
-        run: report.map(|report| run_page(report, language)),
+        run: run.map(|run| run_page(run, language)),
         prose: folder.readme.get(&language).cloned().unwrap_or_default(),
         is_untranslated: !folder.languages().contains(&language),
         linked_pages: Vec::new(),
@@ -200,7 +200,7 @@ fn task_page(task: &Task, language: Language) -> TaskPage {
     }
 }
 
-pub(crate) fn run_page(report: &Report, language: Language) -> RunPage {
+fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language: Language) -> RunPage {
     let rows = report.checks().map(|(task, check)| ResultRow {
         task: task.to_owned(),
         id: check.id.clone(),
@@ -218,18 +218,6 @@ pub(crate) fn run_page(report: &Report, language: Language) -> RunPage {
         target: fault.target.clone(),
         at_ms: fault.at_ms,
         healed_ms: fault.healed_ms,
-        after: (fault.after, fault.healed_after),
-    });
-    let messages = report.timeline.iter().map(|entry| Message {
-        id: entry.id,
-        at_ms: entry.at_ms,
-        from: entry.from.clone(),
-        to: entry.to.clone(),
-        kind: entry.kind.clone(),
-        text: entry.text.clone(),
-        cause: entry.cause,
-        noise: entry.noise,
-        fields: entry.fields.clone(),
     });
     RunPage {
         points: report.points.into(),
@@ -239,26 +227,6 @@ pub(crate) fn run_page(report: &Report, language: Language) -> RunPage {
         virtual_ms: report.virtual_ms,
         rows: rows.collect(),
         faults: faults.collect(),
-        actions: actions(report),
-        messages: messages.collect(),
-        left_out: report.left_out.iter().map(|gap| gap.count).sum(),
+        excerpt: excerpt.clone(),
     }
-}
-
-/// Steps that do not appear in the trace: changes to components and to the clock, and failed steps. Steps that inject
-/// or heal a fault are left out, because the fault itself is shown.
-fn actions(report: &Report) -> Vec<Action> {
-    let strikes =
-        |at_ms: u64| report.faults.iter().any(|fault| fault.at_ms == at_ms || fault.healed_ms == Some(at_ms));
-    let actions = report.steps.iter().filter(|step| {
-        let acts_on_components = step.command.starts_with("labkit fault ") && !strikes(step.at_ms);
-        acts_on_components || step.command.starts_with("labkit clock ") || step.error.is_some()
-    });
-    let actions = actions.map(|step| Action {
-        at_ms: step.at_ms,
-        after: step.after,
-        command: step.command.clone(),
-        error: step.error.clone(),
-    });
-    actions.collect()
 }

@@ -3,7 +3,7 @@
 //!
 //! - `page`: types for the templates, in one language. `from_lab` creates them from the lab engine's types.
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
-//! - `summary`: selects and groups the messages of a run. `diagram` and `timeline` show them.
+//! - `figure`: the player or the diagram of a run. `diagram` draws diagrams as SVG, and `timeline` lists the messages.
 //! - `schema`: reference tables for lab files, from their JSON schemas.
 //! - `quiz`: the parts of a quiz. `plain`: formats titles and hints.
 //! - `glossary` links terms to their explanation, and `lab_numbers` links the numbers of labs to their pages.
@@ -22,6 +22,7 @@ mod custom_course;
 mod diagram;
 mod directive;
 mod error;
+mod figure;
 mod from_lab;
 mod glossary;
 mod kubectl;
@@ -37,15 +38,16 @@ mod sample;
 mod schema;
 mod search;
 mod site;
-mod summary;
 mod templates;
 mod timeline;
 mod words;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use from_lab::BookInput;
+use labkit_lab::picture::Excerpt;
 use labkit_lab::{Files, LoadedCourse, MemoryFiles, Page, Report};
 
 pub use error::{BookError, DirectiveError};
@@ -76,8 +78,15 @@ pub struct BuildOptions<'a> {
     pub audience: Audience,
     /// Without an engine, labs run only with `labkit book serve`.
     pub engine: Option<Engine>,
-    /// Reports of the reference solutions, by lab name. The page of a lab without a report says so.
-    pub reports: BTreeMap<String, Report>,
+    /// Runs of the reference solutions, by lab name. The page of a lab without a run says so.
+    pub runs: BTreeMap<String, ReferenceRun>,
+}
+
+/// The run of a lab's reference solution.
+#[derive(Debug, Clone)]
+pub struct ReferenceRun {
+    pub report: Report,
+    pub excerpt: Arc<Excerpt>,
 }
 
 /// A book on disk.
@@ -89,12 +98,12 @@ pub struct BuiltBook {
 
 /// Builds the book in all languages of the course. It is written next to `out` and moved there when it is complete.
 pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
-    let BuildOptions { course, files, reports, .. } = &options;
+    let BuildOptions { course, files, runs, .. } = &options;
     let input = BookInput {
         course,
         files: *files,
         pages: options.pages.as_deref(),
-        reports,
+        runs,
         audience: options.audience,
     };
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
@@ -108,38 +117,36 @@ pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
     )
 }
 
-/// Draws a run as a mermaid sequence diagram.
+/// Formats a run as a sequence diagram in Mermaid's syntax.
 pub fn diagram_of_run(report: &Report, language: Language) -> String {
-    diagram::draw(&from_lab::run_page(report, language), &words::Words(language)).mermaid
+    figure::diagram_of_report(&Excerpt::of_report(report), words::Words(language)).mermaid
 }
 
-/// Formats a run as a single HTML page with its diagram and a timeline that can be filtered. `mermaid` is the script
-/// that draws the diagram; it is embedded, so the page needs no other file.
-pub fn page_of_run(report: &Report, language: Language, mermaid: &str) -> String {
-    let run = from_lab::run_page(report, language);
-    let templates = templates::Templates::new(language);
-    let timeline = timeline::timeline(&run, templates.words);
-    let diagram = diagram::draw(&run, &templates.words).mermaid;
-    let title = report.title.for_language(language);
-    let page =
-        serde_json::json!({"language": language.code(), "title": title, "run": timeline, "diagram": diagram});
-    // Inserted after rendering: the script has three megabytes and needs no escaping.
-    templates.render("run", &page).replacen("<!-- mermaid -->", mermaid, 1)
+/// Formats a run as a single HTML page with its diagram and a timeline that can be filtered.
+pub fn page_of_run(report: &Report, language: Language) -> String {
+    let (excerpt, templates) = (Excerpt::of_report(report), templates::Templates::new(language));
+    let styles = [
+        include_str!("../../../book/theme/picture/standalone.css"),
+        include_str!("../../../book/theme/picture/diagram.css"),
+    ];
+    let page = serde_json::json!({
+        "language": language.code(),
+        "title": report.title.for_language(language),
+        "style": styles.concat(),
+        "run": timeline::timeline(&excerpt, templates.words),
+        "diagram": figure::diagram_of_report(&excerpt, templates.words),
+    });
+    templates.render("run", &page)
 }
 
 /// Handles the input that mdBook sends to `labkit book preprocess`. Returns the completed book as JSON.
 pub fn preprocess(
     input: &str,
     course: &LoadedCourse,
-    reports: &BTreeMap<String, Report>,
+    runs: &BTreeMap<String, ReferenceRun>,
 ) -> Result<String, BookError> {
     // mdBook empties the output folder after its preprocessors have run, so linked files cannot be copied here.
-    let book_input = BookInput {
-        course,
-        files: &MemoryFiles::default(),
-        pages: None,
-        reports,
-        audience: Audience::Everyone,
-    };
+    let book_input =
+        BookInput { course, files: &MemoryFiles::default(), pages: None, runs, audience: Audience::Everyone };
     preprocess::process(input, |language| from_lab::contents(book_input, language, &course.languages()))
 }

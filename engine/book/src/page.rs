@@ -1,9 +1,11 @@
 //! Types for the templates: the course, its labs and their runs, in one language and in display order. `from_lab`
 //! creates them from the lab engine's types.
 
+use std::sync::Arc;
+
 use labkit_lab::Verdict;
+use labkit_lab::picture::Excerpt;
 use serde::{Serialize, Serializer};
-use serde_json::Value;
 
 #[derive(Debug, Clone, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -119,12 +121,7 @@ pub struct RunPage {
     pub rows: Vec<ResultRow>,
     pub faults: Vec<Fault>,
     #[serde(skip)]
-    pub actions: Vec<Action>,
-    #[serde(skip)]
-    pub messages: Vec<Message>,
-    /// Number of messages that the report left out.
-    #[serde(skip)]
-    pub left_out: usize,
+    pub excerpt: Arc<Excerpt>,
 }
 
 /// Result of a check.
@@ -153,35 +150,6 @@ pub struct Fault {
     pub target: String,
     pub at_ms: u64,
     pub healed_ms: Option<u64>,
-    /// Ids of the last messages before the fault and before its end.
-    #[serde(skip)]
-    pub after: (u64, u64),
-}
-
-/// A step that does not appear in the trace, such as stopping a component or advancing the clock, or a failed step.
-#[derive(Debug, Clone)]
-pub struct Action {
-    pub at_ms: u64,
-    /// Id of the last message before the step.
-    pub after: u64,
-    /// Equivalent command line.
-    pub command: String,
-    pub error: Option<String>,
-}
-
-/// A message of the run. For an event inside a component, `from` and `to` are the same.
-#[derive(Debug, Clone, Default)]
-pub struct Message {
-    pub id: u64,
-    pub at_ms: u64,
-    pub from: String,
-    pub to: String,
-    pub kind: String,
-    pub text: String,
-    pub cause: Option<u64>,
-    /// Whether this is a heartbeat or a lease renewal, or was caused by one.
-    pub noise: bool,
-    pub fields: Value,
 }
 
 fn serialize_place<S: Serializer>(page: &Option<AuthorPage>, serializer: S) -> Result<S::Ok, S::Error> {

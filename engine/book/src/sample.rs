@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::Verdict;
+use labkit_lab::picture::Excerpt;
+use labkit_lab::{Report, Verdict};
 use serde_json::{Value, json};
 
 use crate::chapters::Contents;
 use crate::page::{
-    AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, Message, ResultRow, RunPage, SessionPage,
-    TaskPage,
+    AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, ResultRow, RunPage, SessionPage, TaskPage,
 };
 use crate::{Audience, Language};
 
@@ -113,11 +113,8 @@ pub(crate) fn lab(language: Language) -> LabPage {
                 target: "etcd/etcd1".to_owned(),
                 at_ms: 3_000,
                 healed_ms: Some(9_000),
-                after: (0, 0),
             }],
-            actions: Vec::new(),
-            messages: messages(),
-            left_out: 0,
+            excerpt: excerpt().into(),
         }),
         prose: prose.to_owned(),
         is_untranslated: false,
@@ -141,14 +138,15 @@ fn row(id: &str, title: String, points: (u64, u64), verdict: Verdict, seen: (&st
 }
 
 /// Returns the sample messages: client writes to a cluster with three members, before and after its leader is killed.
-fn messages() -> Vec<Message> {
-    let mut messages: Vec<Message> = Vec::new();
-    let mut say = |at_ms: u64, ends: (&str, &str), kind: &str, text: String, cause: Option<u64>| {
+fn excerpt() -> Excerpt {
+    let mut messages: Vec<Value> = Vec::new();
+    let mut say = |at_ms: u64, (from, to): (&str, &str), kind: &str, text: String, cause: Option<u64>| {
         let id = messages.len() as u64 + 1;
-        let (from, to) = (ends.0.to_owned(), ends.1.to_owned());
-        let noise = kind == "Heartbeat";
         let fields = if kind == "Put" { json!({"key": "seq"}) } else { json!({}) };
-        messages.push(Message { id, at_ms, from, to, kind: kind.to_owned(), text, cause, noise, fields });
+        messages.push(json!({
+            "id": id, "atMs": at_ms, "from": from, "to": to, "kind": kind, "text": text, "cause": cause,
+            "noise": kind == "Heartbeat", "fields": fields,
+        }));
         id
     };
     for seq in 1..=3 {
@@ -157,9 +155,15 @@ fn messages() -> Vec<Message> {
         say(seq * 500, ("etcd1", "etcd3"), "AppendEntries", "AppendEntries term=1".to_owned(), Some(put));
         say(seq * 500 + 50, ("etcd1", "etcd2"), "Heartbeat", "Heartbeat term=1".to_owned(), None);
     }
-    let vote = say(4_200, ("etcd3", "etcd2"), "Vote", "Vote term=2; #1".to_owned(), None);
+    let vote = say(4_200, ("etcd3", "etcd2"), "Vote", "Vote term=2; #1 </script>".to_owned(), None);
     say(4_201, ("etcd3", "etcd3"), "BecomeLeader", "BecomeLeader term=2".to_owned(), Some(vote));
     let put = say(4_300, ("writer", "etcd3"), "Put", "Put key=seq".to_owned(), None);
     say(4_300, ("etcd3", "etcd2"), "AppendEntries", "AppendEntries term=2".to_owned(), Some(put));
-    messages
+    let fault = json!({
+        "id": "crash", "verb": "kill", "target": "etcd/etcd1", "atMs": 3_000, "after": 12, "healedMs": 9_000,
+        "healedAfter": 16,
+    });
+    let (timeline, fault) =
+        (serde_json::from_value(json!(messages)).unwrap(), serde_json::from_value(fault).unwrap());
+    Excerpt::of_report(&Report { timeline, faults: vec![fault], ..Report::default() })
 }

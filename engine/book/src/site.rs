@@ -22,10 +22,6 @@ use crate::{assets, custom_course, search};
 /// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
 const PREPROCESSOR: &str = "labkit";
 
-/// Script that draws the diagrams. There is one copy for all languages, and the theme loads it only on pages with
-/// diagrams.
-const MERMAID: &str = "theme/mermaid.min.js";
-
 /// File that marks a folder as a book. Other folders are never replaced.
 const MARKER: &str = ".labkit-book";
 
@@ -81,9 +77,6 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
         write_file(&path, &bytes)?;
     }
     assets::write(root, fresh)?;
-    let mermaid = root.join(MERMAID);
-    let script = fs::read(&mermaid).map_err(BookError::files("read", &mermaid))?;
-    write_file(&fresh.join("assets/mermaid.min.js"), &script)?;
     let languages: Vec<_> = languages
         .iter()
         .map(|language| json!({"tag": language.code(), "name": Words(*language).language_name()}))
@@ -162,9 +155,6 @@ fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Conf
         config.book.description = None;
     }
     config.build.build_dir = fresh.join(tag);
-    let mut scripts: Vec<PathBuf> = config.get("output.html.additional-js")?.unwrap_or_default();
-    scripts.retain(|script| script != Path::new(MERMAID));
-    config.set("output.html.additional-js", scripts)?;
     Ok(config)
 }
 

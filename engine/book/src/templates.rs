@@ -19,6 +19,7 @@ const TEMPLATES: &[(&str, &str)] = &[
     ("kubectl", include_str!("../../../book/templates/kubectl.hbs")),
     ("lab", include_str!("../../../book/templates/lab.hbs")),
     ("objectives", include_str!("../../../book/templates/objectives.hbs")),
+    ("picture", include_str!("../../../book/templates/picture.hbs")),
     ("quiz", include_str!("../../../book/templates/quiz.hbs")),
     ("results", include_str!("../../../book/templates/results.hbs")),
     ("run", include_str!("../../../book/templates/run.hbs")),

@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_lab::picture::{Excerpt, FrameKind};
 use serde::Serialize;
 
-use crate::page::RunPage;
-use crate::summary::{MessageType, SummaryLimits, summarize};
 use crate::words::Words;
 
-/// Limits for a page that loads quickly. The report has the whole timeline.
-const LIMITS: SummaryLimits = SummaryLimits { groups_max: 400, tier_max: 6 };
+/// Limit for a page that loads quickly. The report has the whole timeline.
+const ROWS_MAX: usize = 400;
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -40,8 +39,8 @@ pub struct Row {
 }
 
 /// Creates the timeline of a run.
-pub fn timeline(run: &RunPage, words: Words) -> Timeline {
-    let summary = summarize(run, LIMITS);
+pub fn timeline(excerpt: &Excerpt, words: Words) -> Timeline {
+    let summary = excerpt.summary(ROWS_MAX);
     let row_of: BTreeMap<u64, u64> =
         summary.groups.iter().flat_map(|group| group.ids.iter().map(|id| (*id, group.first.id))).collect();
     let rows: Vec<Row> = summary
@@ -51,11 +50,11 @@ pub fn timeline(run: &RunPage, words: Words) -> Timeline {
             id: group.first.id,
             time: words.duration(group.first.at_ms),
             from: group.first.from.clone(),
-            to: if group.message_type == MessageType::Event { String::new() } else { group.first.to.clone() },
+            to: if group.kind == FrameKind::Event { String::new() } else { group.first.to.clone() },
             kind: group.first.kind.clone(),
             text: group.text.clone(),
             count: group.count(),
-            failure: group.message_type == MessageType::Failure,
+            failure: group.kind == FrameKind::Failure,
             cause: group
                 .first
                 .cause

@@ -1,14 +1,14 @@
 //! Grading: boots a new cluster in virtual time, runs the setup, replays the submission task by task and evaluates the
 //! checks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::future::join_all;
-use labkit_cluster::Cluster;
-use labkit_sim::{Pace, Record, Seed, World};
+use labkit_cluster::{Cluster, StateChange};
+use labkit_sim::{Pace, Record, RecordId, Seed, World};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
@@ -17,11 +17,12 @@ use crate::duration::{LabDuration, millis};
 use crate::faults::schedule::schedule_faults;
 use crate::lab::{Lab, Task};
 use crate::load::LabFolder;
+use crate::picture::{Excerpt, Extractor, Sources, is_pictured_key};
 use crate::play::{Judgement, Watch, evaluate_once, follow_trace, judge, run_step, watch};
 use crate::report::{CheckReport, ComponentRow, Report, Tables, TaskReport, Verdict, timeline_excerpt};
 use crate::run::Run;
 use crate::steps::Step;
-use crate::store_history::{self, StoreHistory};
+use crate::store_history::{self, READ_TIMEOUT, StoreHistory};
 use crate::submission::{Played, Submission};
 use crate::text::{Text, text};
 use crate::variants::{Secrets, student_seed};
@@ -82,6 +83,35 @@ pub struct Recording {
     pub trace: Vec<Record>,
     /// `None` if etcd could not be read at the end.
     pub store: Option<StoreHistory>,
+    /// Whether `store` is limited to the keys that a picture shows.
+    is_for_picture: bool,
+    states: Vec<StateChange>,
+    loads: BTreeSet<String>,
+    task_starts: Vec<RecordId>,
+    /// The last record before the grader healed the remaining faults.
+    end: RecordId,
+}
+
+/// Grades a submission and also returns the content for pictures of the run. The report is the same as that of [`grade`].
+pub fn grade_with_excerpt(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+) -> (Report, Excerpt) {
+    let kept = Mutex::new(Recording { is_for_picture: true, ..Recording::default() });
+    let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
+    let Recording { trace, store, states, loads, task_starts, end, .. } =
+        kept.into_inner().expect("the lock is not poisoned");
+    let sources = Sources {
+        trace: &trace[..trace.partition_point(|record| record.id <= end)],
+        states: &states,
+        store: store.as_ref(),
+        faults: &report.faults,
+        loads: &loads,
+        start: task_starts.first().copied().unwrap_or(end),
+    };
+    let excerpt = Extractor::read_run(sources, &report, &task_starts);
+    (report, excerpt)
 }
 
 /// Grades a submission and also returns the recording of the run.
@@ -234,12 +264,19 @@ async fn play(
         report.bugs.push(format!("the run exceeded {RUN_MAX:?} of virtual time"));
     }
     complete_report(&run, &mut report, json!(variants));
+    let (end, states) = (run.last_message(), run.cluster.state_changes(0));
     report.bugs.extend(run.heal_all().await);
     if let Some(kept) = recording {
-        let trace = world.trace().records();
+        let (trace, loads, task_starts) = (world.trace().records(), run.load_ids(), run.task_starts());
+        let is_for_picture = kept.lock().expect("the lock is not poisoned").is_for_picture;
         // The history is read after all faults are healed: etcd cannot answer without a majority.
-        let store = store_history::history(&run).await;
-        *kept.lock().expect("the lock is not poisoned") = Recording { trace, store };
+        let store = if is_for_picture {
+            store_history::history_since(&run, 0, is_pictured_key, READ_TIMEOUT).await
+        } else {
+            store_history::history(&run).await
+        };
+        *kept.lock().expect("the lock is not poisoned") =
+            Recording { trace, store, is_for_picture, states, loads, task_starts, end };
     }
     report
 }

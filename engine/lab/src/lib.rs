@@ -14,9 +14,9 @@
 //! - [`faults`], [`steps`], [`checks`]: the verbs, with a file for each.
 //! - [`kubeadm`]: kubeadm's configuration files.
 //! - `variants`, `lab`, `course`, `submission`, [`policy`]: the types of the files. [`schema`]: their JSON schemas.
+//! - `query`: a filter for the timeline. `store_history`: the content of etcd at a revision. [`picture`]: a run as frames.
 //! - `load`: the loader, which reports every problem in every file at once, with its position.
-//! - `play`: runs steps and evaluates checks over time. `query`: a filter for the timeline. `store_history`: the
-//!   content of etcd at a revision. `work`: summarizes a submission for the instructor.
+//! - `play`: runs steps and evaluates checks over time. `work`: summarizes a submission for the instructor.
 //! - [`grade`]: replays a submission in virtual time. `export`: records a live lab as a submission. [`session`]: a live
 //!   lab, in real time.
 //! - `lint`: tests a lab with its own submissions, with `mutants` of its solution, and with `probes`. [`executor`]:
@@ -47,6 +47,7 @@ mod lint;
 mod load;
 mod mutants;
 mod objects;
+pub mod picture;
 mod play;
 pub mod policy;
 mod probes;
@@ -74,7 +75,7 @@ pub use document::{decode, did_you_mean, to_yaml};
 pub use exam::ExamAttempt;
 pub use export::Omission;
 pub use files::{FILE_BYTES_MAX, Files, MemoryFiles};
-pub use grade::{GradeOptions, grade, grade_with_history};
+pub use grade::{GradeOptions, grade, grade_with_excerpt, grade_with_history};
 pub use lab::{Lab, Task};
 pub use lint::{LintOptions, LintResult, Survivor, lint_lab, lint_with, lint_without_mutants};
 pub use load::{

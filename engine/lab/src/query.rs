@@ -199,7 +199,7 @@ fn without_grader(entries: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
 }
 
 /// Whether a component name in the trace matches. The kind or the instance may be left out, and case is ignored.
-fn matches_component(actual: &str, wanted: &str) -> bool {
+pub(crate) fn matches_component(actual: &str, wanted: &str) -> bool {
     actual.eq_ignore_ascii_case(wanted) || actual.split('/').any(|part| part.eq_ignore_ascii_case(wanted))
 }
 

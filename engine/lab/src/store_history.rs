@@ -20,7 +20,7 @@ const KEYS_MAX: i64 = 1000;
 const HISTORY_MAX: usize = 64 << 20;
 
 /// How long to wait for the history, in the lab's time. etcd may have no leader when the lab ends.
-const READ_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The content of etcd at a revision.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -134,34 +134,51 @@ impl Write {
 
 /// Reads the history of etcd. Returns `None` if etcd does not answer in time.
 pub(crate) async fn history(run: &Run) -> Option<StoreHistory> {
-    let client = run.cluster.etcd_client(GRADER);
-    tokio::time::timeout(READ_TIMEOUT, read_history(&client)).await.ok()?.ok()
+    history_since(run, 0, |_| true, READ_TIMEOUT).await
 }
 
-async fn read_history(client: &Client) -> Result<StoreHistory, EtcdError> {
+/// Reads the writes to some keys after a revision.
+pub(crate) async fn history_since(
+    run: &Run,
+    revision: i64,
+    is_wanted: fn(&[u8]) -> bool,
+    timeout: Duration,
+) -> Option<StoreHistory> {
+    let client = run.cluster.etcd_client(GRADER);
+    tokio::time::timeout(timeout, read_history(&client, revision, is_wanted)).await.ok()?.ok()
+}
+
+async fn read_history(
+    client: &Client,
+    after: i64,
+    is_wanted: fn(&[u8]) -> bool,
+) -> Result<StoreHistory, EtcdError> {
     let present = client.range(RangeRequest::key("\0")).await?.header.revision;
     let mut history = StoreHistory { oldest: 1, present, writes: Vec::new() };
-    if present <= 1 {
+    if present <= after.max(1) {
         return Ok(history);
     }
-    let mut watch = client.watch(WatchRequest { start_revision: 1, ..WatchRequest::prefix("") }).await?;
+    let mut watch =
+        client.watch(WatchRequest { start_revision: after + 1, ..WatchRequest::prefix("") }).await?;
     loop {
         let Some(response) = watch.next().await.transpose()? else { break };
         if response.compact_revision > 0 {
             history.oldest = response.compact_revision;
             let request = RangeRequest { revision: history.oldest, ..RangeRequest::prefix("") };
-            history.writes = client.range(request).await?.kvs.iter().map(Write::of).collect();
+            let kvs = client.range(request).await?.kvs;
+            history.writes = kvs.iter().filter(|kv| is_wanted(&kv.key)).map(Write::of).collect();
             history.writes.sort_by_key(|write| write.mod_revision);
             let next = WatchRequest { start_revision: history.oldest + 1, ..WatchRequest::prefix("") };
             watch = client.watch(next).await?;
         }
         let events = response.events.iter().filter(|event| event.kv.mod_revision <= present);
-        history.writes.extend(events.map(|event| match event.kind {
-            EventKind::Put => Write::of(&event.kv),
-            EventKind::Delete => Write { version: 0, ..Write::of(&event.kv) },
-        }));
-        let last = history.writes.iter().map(|write| write.mod_revision).max();
-        if last.unwrap_or(history.oldest) >= present || (response.created && history.oldest >= present) {
+        history.writes.extend(events.filter(|event| is_wanted(&event.kv.key)).map(
+            |event| match event.kind {
+                EventKind::Put => Write::of(&event.kv),
+                EventKind::Delete => Write { version: 0, ..Write::of(&event.kv) },
+            },
+        ));
+        if response.events.last().map_or(history.oldest, |event| event.kv.mod_revision) >= present {
             break;
         }
     }
@@ -176,6 +193,13 @@ impl StoreHistory {
 
     pub fn from_json(json: &[u8]) -> serde_json::Result<StoreHistory> {
         serde_json::from_slice(json)
+    }
+
+    /// Returns the revision, the key and the value of each write, in order. A deletion has no value.
+    pub(crate) fn writes(&self) -> impl Iterator<Item = (i64, &str, Option<&str>)> {
+        self.writes.iter().map(|write| {
+            (write.mod_revision, write.key.as_str(), (write.version > 0).then_some(write.value.as_str()))
+        })
     }
 
     /// Drops the oldest writes of a history that is too long. The state at the new oldest revision is kept.

@@ -169,27 +169,21 @@ fn chromium(home: &Home, address: &str) -> Command {
 
 /// Opens the files of the book, without a server. All diagrams must be drawn, and a chapter must work as slides.
 fn check_diagrams_and_slides(home: &Home, language: &str, passed: &str) {
-    const DIAGRAM: &str = "<pre class=\"mermaid\">";
     let labs = home.path().join("site").join(language).join("labs");
     let rendered = |page: &str| {
         let mut browser = chromium(home, &format!("file://{}/session-2/{page}", labs.display()));
         String::from_utf8(browser.arg("--virtual-time-budget=60000").output().unwrap().stdout).unwrap()
     };
     let read = |folder: &str| std::fs::read_to_string(labs.join(folder).join("index.html")).unwrap();
-    let mut diagrams = Vec::new();
+    let mut diagrams = 0;
     for lab in crate::readmes::sessions().into_iter().flat_map(|(_, labs)| labs) {
         let page = read(&lab);
         assert!(page.contains(passed), "{language} {lab}: no verdicts");
-        let sources = page.split(DIAGRAM).skip(1).map(|rest| rest.split_once("</pre>").unwrap().0);
-        diagrams.extend(sources.map(|source| format!("{DIAGRAM}{source}</pre>")));
+        assert!(!page.contains("picture/mermaid.js"), "{language} {lab}: a diagram needs Mermaid");
+        diagrams += page.matches("<figure class=\"diagram\">").count();
     }
-    assert!(diagrams.len() > 20, "{language}: most labs have a diagram");
-    // One page with all diagrams, because each start of Chromium takes seconds.
-    let all = read("session-2").replacen("</main>", &format!("{}</main>", diagrams.concat()), 1);
-    std::fs::write(labs.join("session-2/all.html"), &all).unwrap();
-    let dom = rendered("all.html");
-    assert_eq!(dom.matches("class=\"mermaid drawn\"").count(), all.matches(DIAGRAM).count(), "{language}");
-    assert!(!dom.contains("Syntax error in text"), "{language}: Mermaid rejects a diagram");
+    assert!(diagrams > 20, "{language}: most labs have a diagram");
+    assert!(rendered("kill-the-leader/index.html").contains("data-part=\"etcd1\""), "{language}: no picture");
 
     let dom = rendered("index.html?slides");
     assert_eq!(dom.matches("class=\"slide shown\"").count(), 1, "{language}: one slide is shown");

@@ -164,10 +164,8 @@ fn the_timeline_can_be_filtered_and_shows_old_revisions() {
         assert!(mermaid.starts_with("sequenceDiagram\n"), "{mermaid}");
         let html = home.run(&["timeline", "--format", "html", "--lang", "ko"]).exits_with(0).out;
         assert!(html.contains("<html lang=\"ko\">") && html.contains("BecomeLeader"));
-        assert!(
-            html.contains("sequenceDiagram") && html.contains("mermaid.initialize") && html.len() > 3_000_000
-        );
-        assert!(!html.contains("<!-- mermaid -->") && !html.contains("src=\"http"), "it needs no other file");
+        assert!(html.contains("<svg viewBox") && html.len() < 200_000);
+        assert!(!html.contains("src="), "it needs no other file");
     }
     if !has("kubectl") {
         return;

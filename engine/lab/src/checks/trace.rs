@@ -16,6 +16,7 @@ use labkit_sim::{Record, RecordId};
 
 use super::compare::compare;
 use super::request_info::is_dry_run;
+use crate::clients::GRADER;
 use crate::run::Run;
 use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb};
@@ -66,7 +67,8 @@ const AUTHENTICATION_MAX: Duration = Duration::from_secs(5);
 #[derive(Debug, Clone, Default)]
 struct Search {
     matched: Vec<TimelineEntry>,
-    dry_runs: BTreeSet<RecordId>,
+    /// Dry runs and the grader's requests. Their direct effects are ignored as well.
+    ignored: BTreeSet<RecordId>,
 }
 
 /// The messages of a task so far.
@@ -96,9 +98,9 @@ impl TraceCheck {
 
     fn advance(&self, search: &mut Search, record: &Record) {
         let Some(next) = self.order.get(search.matched.len()) else { return };
-        if record.payload_as::<HttpRequest>().is_some_and(is_dry_run) {
-            search.dry_runs.insert(record.id);
-        } else if record.cause.is_none_or(|cause| !search.dry_runs.contains(&cause)) {
+        if &*record.from == GRADER || record.payload_as::<HttpRequest>().is_some_and(is_dry_run) {
+            search.ignored.insert(record.id);
+        } else if &*record.to != GRADER && record.cause.is_none_or(|cause| !search.ignored.contains(&cause)) {
             search.matched.extend(next.matching_entry(record));
         }
     }

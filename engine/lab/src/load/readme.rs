@@ -12,19 +12,21 @@ use crate::document::{decode, list_of, suggestion};
 use crate::files::{Files, is_absent, join};
 use crate::lab::Lab;
 use crate::links::{self, Link};
+use crate::picture::Selection;
 use crate::quoted::Quoted;
 use crate::solution::heading_level;
 use crate::text::{Language, Text, text};
 
 /// Directives without an argument.
-const WITHOUT_ARGUMENT: [&str; 7] =
-    ["diagram", "notes", "objectives", "quiz", "results", "solution", "timeline"];
+const WITHOUT_ARGUMENT: [&str; 6] = ["notes", "objectives", "quiz", "results", "solution", "timeline"];
+/// Directives with the options of a [`Selection`].
+const WITH_SELECTION: [&str; 2] = ["diagram", "picture"];
 /// Directives with a task id as argument.
 const WITH_TASK: [&str; 2] = ["hints", "task"];
 
 /// Matches a directive such as `{{task ID}}`. mdBook's own directives begin with `{{#` and are not matched.
 static DIRECTIVE: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"\{\{\s*([A-Za-z]+)(?:\s+([^\s}]+))?\s*\}\}").expect("the pattern is valid")
+    Regex::new(r"\{\{\s*([A-Za-z]+)(?:\s+([^\s}]+|\w+=[^}]*?))?\s*\}\}").expect("the pattern is valid")
 });
 
 /// Languages in which a Markdown file exists.
@@ -97,6 +99,9 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
                         ));
                     }
                 }
+                _ if WITH_SELECTION.contains(&name) => {
+                    check_selection(argument.unwrap_or_default(), lab).unwrap_or_else(problem);
+                }
                 None if WITH_TASK.contains(&name) => problem(text!(
                     "`{name}` requires a task id: {{{{{name} ID}}}}",
                     "`{name}`에는 과제의 id가 필요합니다: {{{{{name} ID}}}}"
@@ -118,7 +123,7 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
                     problem(text!("`{name}` takes no argument", "`{name}`에는 인자를 쓰지 않습니다"))
                 }
                 _ => {
-                    let known = list_of(WITH_TASK.into_iter().chain(WITHOUT_ARGUMENT));
+                    let known = list_of(WITH_TASK.into_iter().chain(WITH_SELECTION).chain(WITHOUT_ARGUMENT));
                     problem(text!(
                         "unknown directive `{name}`; available: {known}",
                         "지시어 `{name}`은(는) 없습니다. 있는 것: {known}",
@@ -138,6 +143,16 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
         );
     }
     problems
+}
+
+fn check_selection(options: &str, lab: &Lab) -> Result<(), Text> {
+    let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
+    let checks = lab.tasks.iter().flat_map(|task| &task.checks).filter(|check| check.trace.is_some());
+    let selection = Selection::parse(options)?;
+    // An exam's handout has no checks.
+    let check = selection.check.filter(|_| lab.exam.is_none());
+    Selection { check, ..selection }
+        .validate(&tasks, &checks.map(|check| check.id.as_str()).collect::<Vec<_>>())
 }
 
 /// Reports links to missing files in the lab or in a neighbouring lab. URLs are not checked, because loading a lab uses

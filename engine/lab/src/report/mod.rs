@@ -17,7 +17,7 @@ pub(crate) use bounds::shortened;
 pub use class::{CheckStatistics, ClassReport, GradedSubmission, Outcome};
 pub use gradescope::{Visibility, gradescope_without_points};
 pub use source::{Platform, Source};
-pub(crate) use timeline::{relevant_messages, timeline_excerpt};
+pub(crate) use timeline::{is_commit_update, relevant_messages, timeline_excerpt};
 pub use types::{
     CheckReport, ComponentRow, FaultReport, InKorean, Report, StepReport, Tables, TaskReport, TimelineGap,
     Verdict,

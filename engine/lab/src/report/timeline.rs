@@ -121,7 +121,7 @@ fn relevant_records<'a>(
 }
 
 /// Whether an AppendEntries message has no entries and only updates the commit index.
-fn is_commit_update(record: &Record) -> bool {
+pub(crate) fn is_commit_update(record: &Record) -> bool {
     record.payload.kind() == "AppendEntries" && record.payload.fields()["entries"] == 0
 }
 

@@ -56,6 +56,8 @@ pub(crate) struct Run {
 #[derive(Debug, Default)]
 struct State {
     began: TaskStart,
+    /// The last record of the boot, and the last one before the setup and before each task.
+    starts: Vec<RecordId>,
     faults: BTreeMap<String, FaultState>,
     loads: BTreeMap<String, Load>,
     answers: BTreeMap<String, Value>,
@@ -82,7 +84,8 @@ impl Run {
     pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
-        let (cel_results, removed_events, state) = Default::default();
+        let state = Mutex::new(State { starts: vec![cluster.world().trace().last_id()], ..State::default() });
+        let (cel_results, removed_events) = Default::default();
         Arc::new(Run {
             cluster,
             trusted,
@@ -120,7 +123,18 @@ impl Run {
         };
         let mut state = self.locked();
         state.began = began;
+        state.starts.push(self.last_message());
         state.trace_folds = Some(Arc::new(TraceFolds::start(self.cluster.world().trace())));
+    }
+
+    /// The last record before each task that has begun.
+    pub fn task_starts(&self) -> Vec<RecordId> {
+        self.locked().starts.iter().skip(2).copied().collect()
+    }
+
+    /// The last record before the first task, or the last one of the boot if there are no tasks.
+    pub fn picture_start(&self) -> RecordId {
+        self.task_starts().first().copied().unwrap_or_else(|| self.locked().starts[0])
     }
 
     /// The values that checks compute from the messages since the start of the task.

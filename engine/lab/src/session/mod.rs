@@ -3,6 +3,7 @@
 
 mod effort;
 mod judge;
+mod picture;
 mod reset;
 pub(crate) mod snapshot;
 
@@ -36,6 +37,8 @@ use crate::store_history::{self, StoreAtRevision, StoreHistory};
 use crate::submission::{Played, Submission};
 use crate::text::Text;
 use effort::Effort;
+use picture::LivePicture;
+pub use picture::NewFrames;
 
 /// A live lab. Clones share the same session.
 #[derive(Debug, Clone)]
@@ -56,6 +59,7 @@ struct Inner {
     /// Held while the checks are evaluated. Two evaluations at the same time could both end the task and skip the next
     /// one.
     judging: tokio::sync::Mutex<()>,
+    picture: tokio::sync::Mutex<LivePicture>,
 }
 
 #[derive(Debug, Default)]
@@ -139,6 +143,7 @@ impl Session {
             let state = Mutex::new(State { setup_errors: trouble, ..State::default() });
             let session = Session {
                 inner: Arc::new(Inner {
+                    picture: LivePicture::new(drawn.hides_faults).into(),
                     lab: drawn,
                     run,
                     seed,

@@ -13,8 +13,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use labkit_book::{Audience, BookError, BuildOptions};
-use labkit_lab::{Files, GradeOptions, LoadedCourse, Page, Report, grade, text};
+use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
+use labkit_lab::{Files, GradeOptions, LoadedCourse, Page, Report, grade_with_excerpt, text};
 use labkit_live::layout::{format_duration, truncate};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
@@ -38,13 +38,10 @@ fn embedded_book() -> ZipArchive<Cursor<&'static [u8]>> {
     ZipArchive::new(Cursor::new(archive)).expect("build.rs writes a valid archive")
 }
 
-/// Prints a run as a Mermaid diagram, or as a page that includes the script to draw it.
+/// Prints a run as a Mermaid diagram, or as a page.
 pub(super) fn print_run(screen: &Screen, report: &Report, as_page: bool) -> Exit {
     screen.print(if as_page {
-        let mut book = embedded_book();
-        let file = book.by_name("theme/mermaid.min.js").map_err(io::Error::from);
-        let script = file.and_then(io::read_to_string).expect("the theme includes Mermaid");
-        labkit_book::page_of_run(report, screen.language, &script)
+        labkit_book::page_of_run(report, screen.language)
     } else {
         labkit_book::diagram_of_run(report, screen.language)
     });
@@ -95,7 +92,7 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     let engine = engine::module(arguments.engine.as_deref())?
         .map(|module| engine::with_labs(screen, module, source.files.as_ref(), &course, handout));
     let has_engine = engine.is_some();
-    let reports = graded(screen, &course);
+    let runs = graded(screen, &course);
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;
     let progress = Progress::spinning(screen);
@@ -108,19 +105,20 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
         pages,
         engine,
         audience: if arguments.for_students { Audience::Students } else { Audience::Everyone },
-        reports: by_lab(&reports),
+        runs: by_lab(&runs),
     });
     drop(progress);
     if interrupted.load(Ordering::Relaxed) {
         // The folder contains a complete book: the new one, or the previous one.
         std::process::exit(INTERRUPTED);
     }
+    let reports = runs.into_iter().map(|run| run.report).collect();
     let labs = course.labs().map(|(_, lab)| lab.name().to_owned()).collect();
     Ok(Built { index: built.map_err(failure)?.index, has_engine, reports, labs, interrupted })
 }
 
 /// Grades each lab's reference solution.
-fn graded(screen: &Screen, course: &OpenCourse) -> Vec<Report> {
+fn graded(screen: &Screen, course: &OpenCourse) -> Vec<ReferenceRun> {
     // A student's copy of a lab has no solution, so its page shows no run.
     let labs: Vec<_> = course.labs().filter(|(_, lab)| !lab.is_students_copy).collect();
     let progress = Progress::of_steps(screen, labs.len() as u64);
@@ -135,14 +133,14 @@ fn graded(screen: &Screen, course: &OpenCourse) -> Vec<Report> {
             reveal_answers: true,
             student: None,
         };
-        let report = grade(lab, &lab.solution, &options);
+        let (report, excerpt) = grade_with_excerpt(lab, &lab.solution, &options);
         progress.step();
-        report
+        ReferenceRun { report, excerpt: excerpt.into() }
     })
 }
 
-fn by_lab(reports: &[Report]) -> BTreeMap<String, Report> {
-    reports.iter().map(|report| (report.lab.clone(), report.clone())).collect()
+fn by_lab(runs: &[ReferenceRun]) -> BTreeMap<String, ReferenceRun> {
+    runs.iter().map(|run| (run.report.lab.clone(), run.clone())).collect()
 }
 
 /// Defers Ctrl-C and SIGTERM until the book is written, so that no half-written book remains.
@@ -323,8 +321,8 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
     let global = Global { course: global.course.clone().or(beside), ..global.clone() };
     let course = course::open(&global)?;
-    let reports = graded(&screen.with_json(true), &course);
+    let runs = graded(&screen.with_json(true), &course);
     let loaded: &LoadedCourse = &course.loaded;
-    screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&reports)).map_err(failure)?);
+    screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&runs)).map_err(failure)?);
     Ok(Exit::Passed)
 }

@@ -1,12 +1,14 @@
-//! Short labels for messages: `POST pods`, `deployment-controller: POST replicasets`, `Put /registry/pods/default/web`,
+//! Short labels for messages: `POST pods`, `Put /registry/pods/default/web`,
 //! `AppendEntries term=2 entries=1`.
 
 use std::sync::LazyLock;
 
+use labkit_cluster::TimelineEntry;
 use regex::Regex;
 use serde_json::Value;
 
-use crate::page::Message;
+/// Maximum length of a text in a frame, in characters.
+const TEXT_MAX: usize = 120;
 
 /// Fields that are left out, because they only matter for debugging.
 const DEBUG_FIELDS: [&str; 12] = [
@@ -28,20 +30,29 @@ const DEBUG_FIELDS: [&str; 12] = [
 static POD: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"-[a-z0-9]{8,10}-([a-z0-9]{5})(/|,|:| |$)").expect("the pattern is valid"));
 
-pub(super) fn label(message: &Message) -> String {
-    POD.replace_all(&long_label(message), "-…-$1$2").into_owned()
+pub(super) fn label(message: &TimelineEntry) -> String {
+    let label = long_label(message);
+    cut(&POD.replace_all(&label[..label.floor_char_boundary(8 * TEXT_MAX)], "-…-$1$2"))
 }
 
-fn long_label(message: &Message) -> String {
+/// Shortens a text to one line of limited length.
+pub(super) fn cut(text: &str) -> String {
+    let line = text.chars().take(TEXT_MAX).map(|c| if c.is_control() { ' ' } else { c });
+    line.chain(text.chars().nth(TEXT_MAX).map(|_| '…')).collect()
+}
+
+fn long_label(message: &TimelineEntry) -> String {
     let field = |name: &str| message.fields.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
     let kind = &message.kind;
-    if field("method").is_some() {
-        return kind.clone();
-    }
     if let Some(target) = field("target") {
-        let agent = field("userAgent").filter(|_| message.from.starts_with("controllerManager"));
-        let agent = agent.map(|agent| format!("{agent}: ")).unwrap_or_default();
-        return format!("{agent}{kind} {}", short_path(target));
+        return match field("method") {
+            Some(method) if kind == "HTTP" => format!("{method} {target}"),
+            Some(_) => kind.clone(),
+            None => format!("{kind} {}", short_path(target)),
+        };
+    }
+    if let (Some(resource), Some(name)) = (field("resource"), field("name")) {
+        return format!("{kind} {}/{name}", resource.split('.').next().unwrap_or(resource));
     }
     if let Some([Value::String(write)]) =
         message.fields.get("writes").and_then(Value::as_array).map(Vec::as_slice)
@@ -61,7 +72,7 @@ fn long_label(message: &Message) -> String {
 }
 
 /// Shortens `/apis/apps/v1/namespaces/default/deployments/web?x=y` to `deployments/web`.
-fn short_path(target: &str) -> String {
+pub(super) fn short_path(target: &str) -> String {
     let path = target.split('?').next().unwrap_or(target);
     let mut parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
     let prefix = match parts.first() {
@@ -85,42 +96,34 @@ mod tests {
     use serde_json::json;
 
     #[track_caller]
-    fn check(from: &str, kind: &str, text: &str, fields: Value, expected: &str) {
-        let (from, kind, text) = (from.to_owned(), kind.to_owned(), text.to_owned());
-        assert_eq!(label(&Message { from, kind, text, fields, ..Message::default() }), expected);
+    fn check(kind: &str, text: &str, fields: Value, expected: &str) {
+        let message = crate::picture::summary::message(1, "a", "b", text);
+        assert_eq!(label(&TimelineEntry { kind: kind.to_owned(), fields, ..message }), expected);
     }
 
     #[test]
     fn labels_name_the_action_and_its_target() {
-        let post = json!({"target": "/apis/apps/v1/namespaces/a/replicasets?x=y", "userAgent": "deployment-controller"});
-        check(
-            "controllerManager/0",
-            "POST",
-            "POST /apis ...",
-            post,
-            "deployment-controller: POST replicasets",
-        );
-        let bind = json!({"target": "/api/v1/namespaces/a/pods/web/binding", "userAgent": "scheduler"});
-        check("scheduler/0", "POST", "POST /api ...", bind, "POST pods/web/binding");
-        check("x", "GET", "GET /api", json!({"target": "/api"}), "GET /api");
-        check("x", "GET", "GET ...", json!({"target": "/api/v1/namespaces/a"}), "GET namespaces/a");
-        check(
-            "x",
-            "201 Created",
-            "201 ...",
-            json!({"target": "/api/v1/pods", "method": "POST"}),
-            "201 Created",
-        );
-        check("x", "Txn", "Txn key=/a compares=1", json!({"key": "/a", "writes": ["Put /a"]}), "Put /a");
+        let post = json!({"target": "/apis/apps/v1/namespaces/a/replicasets?x=y"});
+        check("POST", "POST /apis ...", post, "POST replicasets");
+        let bind = json!({"target": "/api/v1/namespaces/a/pods/web/binding"});
+        check("POST", "POST /api ...", bind, "POST pods/web/binding");
+        check("GET", "GET /api", json!({"target": "/api"}), "GET /api");
+        check("GET", "GET ...", json!({"target": "/api/v1/namespaces/a"}), "GET namespaces/a");
+        check("201 Created", "201 ...", json!({"target": "/api/v1/pods", "method": "POST"}), "201 Created");
+        check("Txn", "Txn key=/a compares=1", json!({"key": "/a", "writes": ["Put /a"]}), "Put /a");
         let schedule = json!({"pod": "default/web-5f84b7585b-8z5xl", "chosen": "worker1"});
-        check("x", "Schedule", "Schedule ...", schedule, "Schedule web-…-8z5xl → worker1");
+        check("Schedule", "Schedule ...", schedule, "Schedule web-…-8z5xl → worker1");
         check(
-            "x",
             "AppendEntries",
             "AppendEntries term=1 prevIndex=4 entries=1",
             json!({}),
             "AppendEntries term=1 entries=1",
         );
-        check("x", "ADDED", "ADDED pods default/web", json!({"resource": "pods"}), "ADDED pods default/web");
+        check(
+            "ADDED",
+            "ADDED pods default/web",
+            json!({"resource": "pods", "name": "web"}),
+            "ADDED pods/web",
+        );
     }
 }

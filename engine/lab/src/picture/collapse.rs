@@ -7,9 +7,10 @@
 
 use std::collections::BTreeMap;
 
+use labkit_cluster::TimelineEntry;
+
 use super::label::label;
-use super::{MessageGroup, message_type};
-use crate::page::Message;
+use super::summary::{MessageGroup, kind_of};
 
 /// Maximum number of messages in a round.
 const ROUND_MAX: usize = 16;
@@ -27,7 +28,7 @@ struct Key<'a> {
     changes_before: usize,
 }
 
-pub(super) fn collapse<'a>(messages: &[&'a Message], change_times: &[u64]) -> Vec<MessageGroup<'a>> {
+pub(super) fn collapse<'a>(messages: &[&'a TimelineEntry], change_times: &[u64]) -> Vec<MessageGroup<'a>> {
     let keys: Vec<Key<'a>> = messages.iter().map(|message| key(message, change_times)).collect();
     let mut groups = Vec::new();
     let mut at = 0;
@@ -40,7 +41,7 @@ pub(super) fn collapse<'a>(messages: &[&'a Message], change_times: &[u64]) -> Ve
     groups
 }
 
-fn key<'a>(message: &'a Message, change_times: &[u64]) -> Key<'a> {
+fn key<'a>(message: &'a TimelineEntry, change_times: &[u64]) -> Key<'a> {
     Key {
         from: &message.from,
         to: &message.to,
@@ -51,7 +52,7 @@ fn key<'a>(message: &'a Message, change_times: &[u64]) -> Key<'a> {
 }
 
 /// Finds the round that covers the most messages from here on. Returns its length and the number of repetitions.
-fn longest_run(keys: &[Key<'_>], messages: &[&Message]) -> (usize, usize) {
+fn longest_run(keys: &[Key<'_>], messages: &[&TimelineEntry]) -> (usize, usize) {
     let mut best = (1, 1);
     for round in 1..=ROUND_MAX.min(keys.len() / 2) {
         let mut pattern: Vec<&Key<'_>> = keys[..round].iter().collect();
@@ -74,23 +75,26 @@ fn longest_run(keys: &[Key<'_>], messages: &[&Message]) -> (usize, usize) {
 }
 
 /// Groups the messages of several rounds, in the order of the first round.
-fn group_rounds<'a>(messages: &[&'a Message], keys: &[Key<'a>]) -> Vec<MessageGroup<'a>> {
+fn group_rounds<'a>(messages: &[&'a TimelineEntry], keys: &[Key<'a>]) -> Vec<MessageGroup<'a>> {
     let mut groups: Vec<MessageGroup<'a>> = Vec::new();
     let mut index_of: BTreeMap<&Key<'a>, usize> = BTreeMap::new();
     for (message, key) in messages.iter().zip(keys) {
-        let label = label(message);
         if let Some(index) = index_of.get(key) {
             let group = &mut groups[*index];
             group.ids.push(message.id);
             group.text = common(&group.text, &message.text);
-            group.label = common(&group.label, &label);
+            group.label = common(&group.label, &label(message));
         } else {
             index_of.insert(key, groups.len());
-            let (text, message_type) = (message.text.clone(), message_type(message));
-            groups.push(MessageGroup { first: message, ids: vec![message.id], text, label, message_type });
+            groups.push(single(message));
         }
     }
     groups
+}
+
+pub(super) fn single(message: &TimelineEntry) -> MessageGroup<'_> {
+    let (text, kind) = (message.text.clone(), kind_of(message));
+    MessageGroup { first: message, ids: vec![message.id], text, label: label(message), kind }
 }
 
 /// Splits a text after spaces, `/` and `=`.
@@ -122,22 +126,11 @@ impl MessageGroup<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn message(id: u64, from: &str, to: &str, text: &str) -> Message {
-        Message {
-            id,
-            at_ms: id * 10,
-            from: from.into(),
-            to: to.into(),
-            kind: "m".into(),
-            text: text.into(),
-            ..Message::default()
-        }
-    }
+    use crate::picture::summary::message;
 
     #[track_caller]
     fn check(messages: &[(&str, &str, &str)], change_times: &[u64], expected: &[&str]) {
-        let messages: Vec<Message> =
+        let messages: Vec<TimelineEntry> =
             (1..).zip(messages).map(|(id, (from, to, text))| message(id, from, to, text)).collect();
         let groups = collapse(&messages.iter().collect::<Vec<_>>(), change_times);
         let line =

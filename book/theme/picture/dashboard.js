@@ -1,0 +1,116 @@
+// The dashboard: the objects of a resource as the API server's table, and a single object as YAML.
+
+import { element, word } from "../book/page.js";
+import { toneOf } from "./shapes.js";
+
+/** @typedef {{columns: string[], rows: Row[], isComplete: boolean}} Table */
+/** @typedef {{namespace: string | null, name: string, cells: unknown[]}} Row */
+
+/** The resources that engine/live/src/lab/dashboard.rs allows. */
+const RESOURCES = `Pods Deployments ReplicaSets StatefulSets DaemonSets Jobs CronJobs Services ConfigMaps
+  PersistentVolumeClaims Events Nodes Namespaces`.split(/\s+/);
+
+export class Dashboard {
+  #resource = element(
+    "select",
+    { "aria-label": word("Resource", "리소스") },
+    ...RESOURCES.map((name) => element("option", { value: name.toLowerCase() }, name)),
+  );
+  filters = element("span", { class: "filters" }, this.#resource);
+  root = element("div", {
+    class: "dashboard",
+    tabindex: "0",
+    role: "region",
+    "aria-label": word("Objects", "오브젝트"),
+  });
+  /** @type {{namespace: string | null, name: string} | undefined} */
+  #object;
+  #shown = "";
+  #request;
+  #onChange;
+
+  /**
+   * @param {(request: object) => Promise<any>} request
+   * @param {() => void} onChange Called when the reader asks for other content.
+   */
+  constructor(request, onChange) {
+    this.#request = request;
+    this.#onChange = onChange;
+    this.#resource.addEventListener("change", () => this.open(this.#resource.value));
+  }
+
+  /**
+   * Shows the table of a resource, or one of its objects.
+   * @param {string} resource
+   * @param {string | null} [namespace]
+   * @param {string} [name]
+   */
+  open(resource, namespace = null, name = undefined) {
+    this.#resource.value = resource;
+    [this.#object, this.#shown] = [name ? { namespace, name } : undefined, ""];
+    const hadFocus = this.root.contains(document.activeElement);
+    this.root.replaceChildren(...(name ? [this.#heading(name), element("pre")] : []));
+    if (hadFocus) this.root.focus();
+    this.#onChange();
+  }
+
+  async refresh() {
+    const [resource, object] = [this.#resource.value, this.#object];
+    const reply = await this.#request({ verb: "objects", resource, ...object });
+    const shown = JSON.stringify(reply);
+    if (resource !== this.#resource.value || object !== this.#object || shown === this.#shown) return;
+    this.#shown = shown;
+    if (object) return this.root.querySelector("pre")?.replaceChildren(reply.yaml);
+    const buttons = () => [...this.root.querySelectorAll("button")];
+    const focused = buttons().find((button) => button === document.activeElement)?.value;
+    this.root.replaceChildren(...this.#table(reply));
+    buttons()
+      .find((button) => button.value === focused)
+      ?.focus({ preventScroll: true });
+  }
+
+  /** @param {string} name */
+  #heading(name) {
+    const back = element("button", { type: "button", class: "button small" }, word("Back to the list", "목록으로"));
+    back.addEventListener("click", () => this.open(this.#resource.value));
+    return element("p", {}, back, element("strong", {}, name));
+  }
+
+  /** @param {Table} table */
+  #table({ columns, rows, isComplete }) {
+    if (rows.length === 0)
+      return [element("p", { class: "muted" }, word("There are no such objects.", "오브젝트가 없습니다."))];
+    const hasNamespaces = rows.some((row) => row.namespace);
+    const headings = [...(hasNamespaces ? ["Namespace"] : []), ...columns].map((name) =>
+      element("th", { scope: "col" }, name),
+    );
+    const lines = rows.map((row) => {
+      const cells = row.cells.map((cell, index) => element("td", {}, this.#cell(row, columns[index], `${cell ?? ""}`)));
+      return element(
+        "tr",
+        {},
+        ...(hasNamespaces ? [element("td", { class: "muted" }, row.namespace ?? "")] : []),
+        ...cells,
+      );
+    });
+    const table = element(
+      "table",
+      {},
+      element("thead", {}, element("tr", {}, ...headings)),
+      element("tbody", {}, ...lines),
+    );
+    const more = word(`Only the first ${rows.length} objects are shown.`, `처음 ${rows.length}개만 표시합니다.`);
+    return isComplete ? [table] : [table, element("p", { class: "muted" }, more)];
+  }
+
+  /** @type {(row: Row, column: string, text: string) => Node | string} */
+  #cell({ namespace, name }, column, text) {
+    if (column === "Status" && ["pods", "nodes"].includes(this.#resource.value)) {
+      return element("span", { class: `is-${toneOf(text)}` }, text);
+    }
+    if (column !== "Name" && column !== "Reason") return text;
+    const button = element("button", { type: "button", value: `${namespace}/${name}` }, text);
+    button.addEventListener("click", () => this.open(this.#resource.value, namespace, name));
+    return button;
+  }
+}

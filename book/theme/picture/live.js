@@ -1,0 +1,198 @@
+// The picture and the dashboard of a running lab. The picture asks for new frames while it is visible.
+
+import { element, loadStyle, word } from "../book/page.js";
+import { Dashboard } from "./dashboard.js";
+import { faultsOf, instanceOf, kindOf, sceneAt } from "./frames.js";
+import { Player } from "./player.js";
+
+/** @typedef {(request: object) => Promise<any>} Request */
+/** @typedef {import("./frames.js").Picture} Picture */
+/** @typedef {import("./inspector.js").Action} Action */
+
+const PICTURE_POLL_MS = 500;
+const DASHBOARD_POLL_MS = 2000;
+
+/** The oldest frames are dropped when there are more. */
+const FRAMES_MAX = 2500;
+const FRAMES_DROPPED = 500;
+
+/**
+ * @param {HTMLElement} root
+ * @param {{request: Request}} lab
+ */
+export function mount(root, { request }) {
+  loadStyle(new URL("live.css", import.meta.url));
+  return new LiveView(root, request);
+}
+
+class LiveView {
+  #figure = element("figure", { class: "picture" });
+  #problem = element("p", { class: "notice failed", role: "alert", hidden: "" });
+  #switches = [word("Picture", "그림"), word("Objects", "오브젝트")].map((name) =>
+    element("button", { type: "button", class: "button small quiet" }, name),
+  );
+  /** @type {Picture} */
+  #picture = { scene: {}, frames: [] };
+  /** @type {number | null} */
+  #position = null;
+  /** @type {Player | undefined} */
+  #player;
+  /** Counts the starts and stops of polling, so that a late reply is ignored. */
+  #round = 0;
+  #timer = 0;
+  #isActive = true;
+  #isFailing = false;
+  #request;
+  #dashboard;
+
+  /**
+   * @param {HTMLElement} root
+   * @param {Request} request
+   */
+  constructor(root, request) {
+    this.#request = request;
+    this.#dashboard = new Dashboard(request, () => this.#restart());
+    const bar = element("div", { class: "views" }, ...this.#switches, this.#dashboard.filters);
+    root.replaceChildren(
+      element("div", { class: "live-picture" }, bar, this.#problem, this.#figure, this.#dashboard.root),
+    );
+    for (const button of this.#switches)
+      button.addEventListener("click", () => this.#show(button === this.#switches[1]));
+    this.#show(false);
+  }
+
+  /** @param {boolean} isActive */
+  setActive(isActive) {
+    this.#isActive = isActive;
+    this.#restart();
+  }
+
+  reset() {
+    this.#position = null;
+    this.#restart();
+  }
+
+  destroy() {
+    this.setActive(false);
+    this.#player?.destroy();
+  }
+
+  /** @param {boolean} showsObjects */
+  #show(showsObjects) {
+    [this.#switches[0].ariaPressed, this.#switches[1].ariaPressed] = [`${!showsObjects}`, `${showsObjects}`];
+    this.#figure.hidden = showsObjects;
+    this.#dashboard.root.hidden = this.#dashboard.filters.hidden = !showsObjects;
+    this.#restart();
+  }
+
+  #restart() {
+    clearTimeout(this.#timer);
+    this.#round += 1;
+    this.#problem.hidden = true;
+    if (this.#isActive) this.#poll(this.#round, true);
+  }
+
+  /**
+   * @param {number} round
+   * @param {boolean} isFirst
+   */
+  async #poll(round, isFirst) {
+    const showsObjects = Boolean(this.#figure.hidden);
+    try {
+      if (!document.hidden) await (showsObjects ? this.#dashboard.refresh() : this.#readFrames(round, isFirst));
+      if (this.#isFailing) this.#problem.hidden = true;
+      this.#isFailing = false;
+    } catch (error) {
+      if (round === this.#round) this.#report(error, true);
+    }
+    if (round !== this.#round) return;
+    this.#timer = window.setTimeout(() => this.#poll(round, false), showsObjects ? DASHBOARD_POLL_MS : PICTURE_POLL_MS);
+  }
+
+  /** @type {(error: unknown, isFailing: boolean) => void} */
+  #report(error, isFailing) {
+    const message = error instanceof Error ? error.message : `${error}`;
+    if (this.#problem.textContent !== message) this.#problem.textContent = message;
+    [this.#problem.hidden, this.#isFailing] = [false, isFailing];
+  }
+
+  /** @type {(round: number, isFirst: boolean) => Promise<void>} */
+  async #readFrames(round, isFirst) {
+    const { scene, frames, position } = await this.#request({ verb: "frames", since: this.#position });
+    if (round !== this.#round) return;
+    this.#position = position;
+    if (scene || !this.#player) {
+      this.#picture = { scene, frames };
+      this.#player?.destroy();
+      this.#player = new Player(this.#figure, this.#picture, (id) => this.#actions(id));
+    } else if (frames.length > 0) {
+      const all = { scene: this.#picture.scene, frames: [...this.#picture.frames, ...frames] };
+      const dropped = all.frames.length > FRAMES_MAX ? all.frames.length - FRAMES_MAX + FRAMES_DROPPED : 0;
+      this.#picture = { scene: Object.fromEntries(sceneAt(all, dropped)), frames: all.frames.slice(dropped) };
+      this.#player.extend(this.#picture, dropped);
+    }
+    // A reader who opens the picture wants to see the present.
+    if (scene || (isFirst && frames.length > 0)) {
+      this.#player.seek(Infinity);
+      this.#player.play();
+    }
+  }
+
+  /**
+   * Returns the actions for a part. They apply to the present, whichever frame is shown.
+   * @param {string} id
+   * @returns {Action[]}
+   */
+  #actions(id) {
+    const scene = sceneAt(this.#picture, Infinity);
+    const [kind, state] = [kindOf(id), scene.get(id)?.state];
+    if (kind === "pod") {
+      const open = () => {
+        this.#dashboard.open("pods", id.split("/")[1], instanceOf(id));
+        this.#show(true);
+      };
+      return scene.has(id) ? [{ label: word("Show the object", "오브젝트 보기"), run: open }] : [];
+    }
+    if (!state) return [];
+    const action = (/** @type {string} */ label, /** @type {object} */ request) => ({
+      label,
+      run: () => this.#send(request),
+    });
+    const inject = (/** @type {string} */ label, /** @type {object} */ fault) =>
+      action(label, { verb: "fault", fault });
+    const names = [id, `etcd/${id}`, id.replace(/^node\//, "kubelet/")];
+    const own = faultsOf(scene).filter(({ target }) => target.split(" | ").some((side) => names.includes(side)));
+    const heals = own.map(({ id, verb }) => action(word(`Heal ${verb}`, `${verb} 복구`), { verb: "heal", id }));
+    if (state === "down" && heals.length === 0)
+      return [action(word("Start", "시작"), { verb: "startComponent", target: id })];
+    if (state === "down" || state === "paused") return heals;
+    const peers = peersOf(id, scene);
+    return [
+      ...heals,
+      kind === "node"
+        ? inject(word("Power off", "전원 끄기"), { powerOff: id })
+        : inject(word("Kill", "강제 종료"), { kill: id }),
+      ...(kind === "node" ? [] : [inject(word("Pause", "일시 정지"), { pause: id })]),
+      ...(peers.length > 0
+        ? [inject(word("Disconnect", "연결 끊기"), { partition: `${id} | ${peers.join(", ")}` })]
+        : []),
+    ];
+  }
+
+  /** @param {object} request */
+  async #send(request) {
+    this.#problem.hidden = true;
+    this.#player?.play();
+    await this.#request(request).catch((error) => this.#report(error, false));
+  }
+}
+
+/**
+ * Returns the components that a component needs to reach.
+ * @param {string} id
+ * @param {import("./frames.js").Scene} scene
+ */
+function peersOf(id, scene) {
+  const kinds = { etcd: ["etcd", "apiServer"], apiServer: ["etcd"] }[kindOf(id)] ?? ["apiServer"];
+  return [...scene.keys()].filter((other) => other !== id && kinds.includes(kindOf(other)));
+}

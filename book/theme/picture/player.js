@@ -1,0 +1,284 @@
+// Plays a picture: the stage, the caption of the current frame, and the controls. The book, a live lab and the class
+// report all use it.
+
+import { element, icon, word } from "../book/page.js";
+import { changesOf, explain, headingOf, timeOf } from "./captions.js";
+import { faultsOf, linkFault, rosterOf, sceneAt } from "./frames.js";
+import { describePart } from "./inspector.js";
+import { layOut } from "./layout.js";
+import { Stage } from "./stage.js";
+
+/** @typedef {import("./frames.js").Frame} Frame */
+/** @typedef {import("./frames.js").Picture} Picture */
+/** @typedef {(id: string, scene: import("./frames.js").Scene) => import("./inspector.js").Action[]} Actions */
+
+const FRAME_MS = 1500;
+/** A live picture plays faster when it is behind, and skips the frames that it cannot show within this time. */
+const LAG_MAX_MS = 9000;
+const FRAME_MIN_MS = 150;
+const CHANGES_MAX = 3;
+
+const PLAY = "M8 5v14l11-7z";
+const PAUSE = "M8 5v14M16 5v14";
+
+/**
+ * Plays the picture that an element of the book contains.
+ * @param {HTMLElement} figure
+ */
+export function mount(figure) {
+  const picture = JSON.parse(figure.querySelector("script")?.textContent ?? "");
+  const player = new Player(figure, picture);
+  if (!figure.closest("[data-autoplay]") || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
+  const observer = new IntersectionObserver(([{ isIntersecting }]) => {
+    if (!isIntersecting) return;
+    observer.disconnect();
+    player.play();
+  });
+  observer.observe(figure);
+}
+
+/** @type {(label: string, path: string, run: () => void) => HTMLButtonElement} */
+function iconButton(label, path, run) {
+  const button = element("button", { type: "button", "aria-label": label, title: label }, icon(path));
+  button.addEventListener("click", run);
+  return button;
+}
+
+export class Player {
+  #stage = new Stage();
+  #view = element("div", { class: "stage", tabindex: "0", role: "group" }, this.#stage.svg);
+  #caption = element("div", { class: "caption", "aria-live": "polite" });
+  #faults = element("div", { class: "faults" });
+  #inspector = element("div", { class: "inspector", role: "status", hidden: "" });
+  #slider = element("input", { type: "range", min: "0", "aria-label": word("Step", "단계") });
+  #counter = element("span", { class: "counter" });
+  #toggle = iconButton("", PLAY, () => (this.#isPlaying ? this.pause() : this.play()));
+  #resizes = new ResizeObserver(() => this.#layOut() && this.#draw());
+  #position = 0;
+  #isPlaying = false;
+  #timer = 0;
+  #selected = "";
+  #inspected = "";
+  #picture;
+  #roster;
+  #layout;
+  #actions;
+
+  /**
+   * @param {HTMLElement} root
+   * @param {Picture} picture
+   * @param {Actions} [actions] Makes the picture live: it waits for more frames at its end.
+   */
+  constructor(root, picture, actions) {
+    this.#picture = picture;
+    this.#roster = rosterOf(picture);
+    this.#actions = actions;
+    const fullScreen = () =>
+      document.fullscreenElement === root ? document.exitFullscreen() : root.requestFullscreen();
+    const controls = [
+      iconButton(word("Previous step", "이전 단계"), "M15 5l-7 7 7 7", () => this.#step(-1)),
+      this.#toggle,
+      iconButton(word("Next step", "다음 단계"), "M9 5l7 7-7 7", () => this.#step(1)),
+      this.#slider,
+      this.#counter,
+      document.fullscreenEnabled
+        ? iconButton(word("Full screen", "전체 화면"), "M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5", fullScreen)
+        : "",
+    ];
+    this.#toggle.className = "toggle";
+    this.#view.ariaLabel = word(
+      "The cluster. The left and right arrow keys step through the run; up and down select a part.",
+      "클러스터 그림. 왼쪽, 오른쪽 화살표 키로 단계를 옮기고, 위, 아래 화살표 키로 요소를 고릅니다.",
+    );
+    const bar = element("div", { class: "controls" }, ...controls);
+    root.replaceChildren(this.#view, this.#inspector, this.#caption, bar, this.#faults);
+    this.#layout = layOut(this.#roster, this.#view.clientWidth);
+    this.#slider.addEventListener("input", () => this.#step(this.#slider.valueAsNumber - this.#position));
+    this.#view.addEventListener("click", ({ target }) =>
+      this.#select(/** @type {Element} */ (target).closest(".part")),
+    );
+    root.onkeydown = (event) => this.#pressKey(event);
+    this.#resizes.observe(this.#view);
+    this.pause();
+    this.#draw();
+  }
+
+  /**
+   * Replaces the picture of a live lab with a longer one.
+   * @param {Picture} picture
+   * @param {number} dropped The number of frames that it lacks at its start.
+   */
+  extend(picture, dropped) {
+    [this.#picture, this.#roster] = [picture, rosterOf(picture)];
+    this.#position = Math.max(0, this.#position - dropped);
+    if (this.#layOut() || dropped > 0) this.#draw();
+    else this.#showPosition();
+    if (this.#isPlaying && this.#timer === 0) this.#advance();
+  }
+
+  /** @param {number} position */
+  seek(position) {
+    this.#position = Math.max(0, Math.min(position, this.#picture.frames.length));
+    this.#draw();
+  }
+
+  play() {
+    this.#setPlaying(true);
+    if (!this.#actions && this.#position === this.#picture.frames.length) this.#position = 0;
+    this.#advance();
+  }
+
+  pause() {
+    this.#setPlaying(false);
+  }
+
+  destroy() {
+    this.pause();
+    this.#resizes.disconnect();
+  }
+
+  /** @param {boolean} isPlaying */
+  #setPlaying(isPlaying) {
+    clearTimeout(this.#timer);
+    [this.#isPlaying, this.#timer] = [isPlaying, 0];
+    const label = isPlaying ? word("Pause", "일시 정지") : word("Play", "재생");
+    Object.assign(this.#toggle, { title: label, ariaLabel: label }).replaceChildren(icon(isPlaying ? PAUSE : PLAY));
+    this.#caption.ariaLive = isPlaying ? "off" : "polite";
+    this.#view.style.removeProperty("--pace");
+  }
+
+  #advance() {
+    const left = this.#picture.frames.length - this.#position;
+    this.#timer = 0;
+    if (left === 0) return this.#actions ? undefined : this.pause();
+    const duration = this.#actions ? Math.max(FRAME_MIN_MS, Math.min(FRAME_MS / 2, LAG_MAX_MS / 3 / left)) : FRAME_MS;
+    const skipped = this.#actions ? Math.max(0, left - LAG_MAX_MS / FRAME_MIN_MS) : 0;
+    this.#view.style.setProperty("--pace", `${Math.min(600, duration * 0.7)}ms`);
+    this.seek(this.#position + 1 + skipped);
+    this.#timer = window.setTimeout(() => this.#advance(), duration);
+  }
+
+  /** @param {number} by */
+  #step(by) {
+    this.pause();
+    this.seek(this.#position + by);
+    if (this.#actions && this.#position === this.#picture.frames.length) this.play();
+  }
+
+  /** @param {KeyboardEvent} event */
+  #pressKey(event) {
+    const isOnStage = this.#view.contains(/** @type {Node} */ (event.target));
+    const parts = /** @type {SVGElement[]} */ ([...this.#view.querySelectorAll(".part")]);
+    const current = parts.findIndex((part) => part.dataset.part === this.#selected);
+    /** @type {Record<string, (() => void) | false>} */
+    const keys = {
+      ArrowLeft: () => this.#step(-1),
+      ArrowRight: () => this.#step(1),
+      Home: () => this.#step(-Infinity),
+      End: () => this.#step(Infinity),
+      " ": isOnStage && (() => this.#toggle.click()),
+      ArrowDown: isOnStage && (() => this.#select(parts[(current + 1) % parts.length])),
+      ArrowUp: isOnStage && (() => this.#select(parts.at(Math.max(current, 0) - 1))),
+      Escape: this.#selected !== "" && (() => this.#select(null)),
+    };
+    const run = keys[event.key];
+    if (!run || event.altKey || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    event.stopPropagation();
+    run();
+  }
+
+  /** @param {Element | null | undefined} part */
+  #select(part) {
+    const id = part?.getAttribute("data-part") ?? "";
+    this.#selected = id === this.#selected ? "" : id;
+    const [own, all] = [part?.getBoundingClientRect(), this.#view.getBoundingClientRect()];
+    this.#inspector.dataset.side = own && own.x + own.width / 2 > all.x + all.width * 0.6 ? "left" : "right";
+    this.#view.focus({ preventScroll: true });
+    this.#inspect(sceneAt(this.#picture, this.#position));
+  }
+
+  /** @param {import("./frames.js").Scene} scene */
+  #inspect(scene) {
+    const id = this.#selected;
+    for (const part of this.#view.querySelectorAll(".part"))
+      part.ariaPressed = `${part.getAttribute("data-part") === id}`;
+    this.#inspector.hidden = !this.#view.querySelector('[aria-pressed="true"]');
+    const [part, actions] = [scene.get(id) ?? {}, this.#inspector.hidden ? [] : (this.#actions?.(id, scene) ?? [])];
+    // A button must not be replaced while the reader presses it.
+    const inspected = JSON.stringify([id, part, actions]);
+    if (inspected === this.#inspected || !id) return;
+    if (this.#inspector.contains(document.activeElement)) this.#view.focus({ preventScroll: true });
+    this.#inspector.replaceChildren(...describePart(id, part, this.#roster, actions));
+    this.#inspected = inspected;
+  }
+
+  /** Returns whether anything has moved. */
+  #layOut() {
+    const [before, width] = [this.#layout, this.#view.clientWidth];
+    const summary = (/** @type {typeof before} */ layout) => JSON.stringify([...layout.boxes]);
+    if (width > 0) this.#layout = layOut(this.#roster, width);
+    return summary(before) !== summary(this.#layout);
+  }
+
+  #draw() {
+    const { frames } = this.#picture;
+    const [scene, frame] = [sceneAt(this.#picture, this.#position), frames[this.#position - 1]];
+    const number = frames.slice(0, this.#position).filter((frame) => frame.from).length;
+    this.#stage.draw(this.#layout, scene, frame, number);
+    const isLost = linkFault(scene, frame?.from ?? "", frame?.to ?? "") === "partition";
+    this.#caption.dataset.kind = isLost ? "failure" : (frame?.kind ?? "start");
+    this.#caption.replaceChildren(...(frame ? this.#describe(frame, number, isLost) : this.#introduce()));
+    const faults = faultsOf(scene).map(({ verb, target }) => element("span", {}, element("b", {}, verb), ` ${target}`));
+    const [nodes, pods] = ["node", "pod"].map((kind) => scene.get(`more/${kind}`)?.count ?? 0);
+    const more = word(`Not drawn: ${nodes} nodes, ${pods} Pods`, `표시하지 않은 노드 ${nodes}개, Pod ${pods}개`);
+    this.#faults.replaceChildren(...faults, nodes + pods > 0 ? element("small", {}, more) : "");
+    this.#inspect(scene);
+    this.#showPosition();
+  }
+
+  #showPosition() {
+    const count = this.#picture.frames.length;
+    Object.assign(this.#slider, { max: count, value: this.#position, ariaValueText: this.#caption.textContent });
+    this.#counter.textContent = `${this.#position} / ${count}`;
+  }
+
+  #introduce() {
+    const help = this.#actions
+      ? word(
+          "Run a command to see its messages. Select a part to inject a fault.",
+          "명령을 실행하면 메시지가 나타납니다. 요소를 누르면 장애를 주입할 수 있습니다.",
+        )
+      : word(
+          "Play the run or step through it. Select a part to learn what it does.",
+          "재생하거나 한 단계씩 넘겨 보세요. 요소를 누르면 설명이 나옵니다.",
+        );
+    return [
+      element("p", {}, element("strong", {}, word("The cluster at the start", "처음의 클러스터"))),
+      element("p", {}, help),
+    ];
+  }
+
+  /** @type {(frame: Frame, number: number, isLost: boolean) => HTMLElement[]} */
+  #describe(frame, number, isLost) {
+    const text = [frame.text, !frame.from && frame.to, frame.repeats && `×${frame.repeats + 1}`]
+      .filter(Boolean)
+      .join(" ");
+    const changes = changesOf(frame, this.#roster);
+    const shown =
+      changes.length > CHANGES_MAX
+        ? [...changes.slice(0, CHANGES_MAX - 1), `+${changes.length - CHANGES_MAX + 1}`]
+        : changes;
+    const heading = [
+      frame.from ? element("b", {}, `${number}`) : "",
+      element("strong", {}, headingOf(frame, this.#roster)),
+      text ? element("code", {}, text) : "",
+      element("time", {}, timeOf(frame.atMs)),
+    ];
+    const body = [
+      isLost ? word("The message is lost in the partition.", "파티션 때문에 메시지가 유실됩니다.") : explain(frame),
+      ...shown.map((change) => element("span", {}, change)),
+    ];
+    return [heading, body].map((line) => element("p", {}, ...line.flatMap((item) => [item, " "])));
+  }
+}

@@ -1,0 +1,177 @@
+// Draws the cluster and the message of a frame. Only the parts that have changed are drawn again, so pods can move and
+// the focus stays where it is.
+
+import { nameOf, stateOf } from "./captions.js";
+import { faultsOf, kindOf, linkFault, podsByNode } from "./frames.js";
+import { linksOf, podBox, pointOn, route } from "./layout.js";
+import {
+  caption,
+  drawAgent,
+  drawComponent,
+  drawGroup,
+  drawNode,
+  drawPod,
+  outline,
+  shape,
+  toneOf,
+  widthOf,
+} from "./shapes.js";
+
+/** @typedef {import("./frames.js").Frame} Frame */
+/** @typedef {import("./frames.js").Scene} Scene */
+/** @typedef {import("./layout.js").Box} Box */
+/** @typedef {import("./layout.js").Curve} Curve */
+/** @typedef {import("./layout.js").Layout} Layout */
+
+/** @type {(curve: Curve) => string} */
+const pathOf = ([start, ...rest]) => `M${start}C${rest.join(" ")}`;
+
+/** @type {(point: [number, number]) => SVGElement} */
+const cross = (point) =>
+  shape(
+    "g",
+    { class: "cross", transform: `translate(${point})` },
+    shape("circle", { r: 9 }),
+    shape("path", { d: "M-4-4l8 8m0-8l-8 8" }),
+  );
+
+export class Stage {
+  #plane = shape("g");
+  #links = shape("g");
+  #parts = shape("g");
+  #pods = shape("g");
+  #flight = shape("g", { "aria-hidden": "true" });
+  /** @type {Map<string, {group: SVGElement, drawn: string}>} */
+  #drawn = new Map();
+  svg = shape("svg", { role: "group" }, this.#plane, this.#links, this.#parts, this.#pods, this.#flight);
+
+  /**
+   * @param {Layout} layout
+   * @param {Scene} scene
+   * @param {Frame | undefined} frame
+   * @param {number} number The number of the frame's message.
+   */
+  draw(layout, scene, frame, number) {
+    this.svg.setAttribute("viewBox", `0 0 ${layout.width} ${layout.height}`);
+    this.svg.parentElement?.style.setProperty("--height", `${layout.height}px`);
+    const groups = layout.roster.ids.apiServer.length > 1 ? ["plane", "apiServer"] : ["plane"];
+    this.#plane.replaceChildren(...groups.flatMap((id) => drawGroup(id, layout.boxes.get(id))));
+    this.#links.replaceChildren(...linksOf(layout).flatMap(([one, other]) => drawLink(layout, scene, one, other)));
+    const shown = new Set([...this.#drawParts(layout, scene, frame), ...this.#drawPods(layout, scene, frame)]);
+    for (const [id, { group }] of this.#drawn) {
+      if (shown.has(id)) continue;
+      group.remove();
+      this.#drawn.delete(id);
+    }
+    this.#flight.replaceChildren(...(frame?.from ? [drawFlight(layout, scene, frame, number)] : []));
+  }
+
+  /** @type {(layout: Layout, scene: Scene, frame?: Frame) => string[]} */
+  #drawParts({ boxes, roster }, scene, frame) {
+    const faulty = faultsOf(scene).map(({ target }) => target.replace(/^etcd\//, ""));
+    const placed = [...boxes].filter(([id]) => !["plane", "apiServer", "etcd"].includes(id));
+    return placed.map(([id, box]) => {
+      const [kind, part] = [kindOf(id), scene.get(id) ?? {}];
+      const isActive = frame?.from !== undefined && [frame.from, frame.to].includes(id);
+      const agent = isActive && kind === "controllerManager" ? frame?.agent : undefined;
+      const view = { id, part, name: nameOf(id, roster), agent, hasFault: faulty.includes(id) };
+      const draw = kind === "node" ? drawNode : kind.startsWith("kube") ? drawAgent : drawComponent;
+      const isAbsent = part.state === undefined && kind !== "client";
+      const classes = [kind, isAbsent ? "is-absent" : `is-${part.state}`, isActive ? "is-active" : ""];
+      this.#update(this.#parts, box, classes, view, () => draw(box, view));
+      return id;
+    });
+  }
+
+  /** @type {(layout: Layout, scene: Scene, frame?: Frame) => string[]} */
+  #drawPods(layout, scene, frame) {
+    return [...podsByNode(scene)].flatMap(([node, ids]) =>
+      ids.filter((id, index) => {
+        const [box, part] = [podBox(layout, node, index), scene.get(id) ?? {}];
+        const classes = ["pod", `is-${toneOf(part.status ?? "")}`, frame?.set?.[id] ? "is-active" : ""];
+        if (scene.get(`node/${node}`)?.state === "down") classes.push("is-lost");
+        if (box)
+          this.#update(this.#pods, box, classes, { id, part, name: nameOf(id) }, () => drawPod(box, { id, part }));
+        return box;
+      }),
+    );
+  }
+
+  /**
+   * @param {SVGElement} layer
+   * @param {Box} box
+   * @param {string[]} classes
+   * @param {{id: string, part: import("./frames.js").Part, name: string}} view
+   * @param {() => (SVGElement | false)[]} draw
+   */
+  #update(layer, box, classes, view, draw) {
+    const { id, part, name } = view;
+    const known = this.#drawn.get(id);
+    const group = known?.group ?? shape("g", { "data-part": id, role: "button", tabindex: -1 });
+    const drawn = JSON.stringify([view, box.width, box.height]);
+    group.setAttribute("class", `part ${classes.join(" ")}`);
+    group.style.transform = `translate(${box.x}px, ${box.y}px)`;
+    if (known?.drawn !== drawn) {
+      const title = shape("title", {}, [name, stateOf(id, part)].filter(Boolean).join(": "));
+      group.replaceChildren(title, ...draw().filter((child) => child !== false));
+    }
+    if (!known) layer.append(group);
+    this.#drawn.set(id, { group, drawn });
+  }
+}
+
+/** @type {(layout: Layout, scene: Scene, one: string, other: string) => SVGElement[]} */
+function drawLink(layout, scene, one, other) {
+  const curve = route(layout, one, other);
+  if (!curve) return [];
+  const replicas = layout.roster.ids[other] ?? [other];
+  const fault = replicas.map((replica) => linkFault(scene, one, replica)).find(Boolean);
+  const isDead = [[one], replicas].some((ids) => ids.every((id) => scene.get(id)?.state === "down"));
+  const link = shape("path", { class: `link is-${fault ?? (isDead ? "dead" : "open")}`, d: pathOf(curve) });
+  return fault === "partition" ? [link, cross(pointOn(curve, 0.5))] : [link];
+}
+
+/**
+ * Draws a message as an arrow with a label, and an event as a label on its component.
+ * @type {(layout: Layout, scene: Scene, frame: Frame, number: number) => SVGElement}
+ */
+function drawFlight(layout, scene, { from = "", to = "", kind, text = "" }, number) {
+  const curve = route(layout, from, to);
+  const isLost = linkFault(scene, from, to) === "partition";
+  const flight = shape("g", { class: `flight is-${isLost ? "failure" : kind}` });
+  if (!curve) {
+    const box = layout.boxes.get(from.replace(/^kubelet\//, "node/"));
+    if (!box) return flight;
+    const place = `translate(${Math.max(80, Math.min(box.x, layout.width - 80))} ${box.y - box.height / 2 - 4})`;
+    flight.append(shape("g", { transform: place }, drawTag(number, text, 140)));
+    return flight;
+  }
+  const [[x, y], [nearX, nearY]] = [pointOn(curve, 1), pointOn(curve, 0.93)];
+  const turn = `translate(${x} ${y}) rotate(${(Math.atan2(y - nearY, x - nearX) * 180) / Math.PI})`;
+  const [dx, dy] = [Math.abs(x - curve[0][0]), Math.abs(y - curve[0][1])];
+  const isTight = layout.shape === "narrow" || (layout.shape === "wide" && kindOf(to) === kindOf(from) && dx < 1);
+  const tag = drawTag(number, text, isTight ? 0 : dy > 40 ? 200 : dx - 40);
+  tag.style.offsetPath = `path("${pathOf(curve)}")`;
+  flight.append(
+    shape("path", { class: "trail", d: pathOf(curve), pathLength: 1, "stroke-dasharray": isLost ? "0.5 1" : "0.97 1" }),
+  );
+  if (!isLost) flight.append(shape("path", { class: "tip", d: "M1 0l-12-6.5v13z", transform: turn }));
+  flight.append(tag);
+  return flight;
+}
+
+/**
+ * Draws the number of a message, and its first word if there is room.
+ * @type {(number: number, text: string, room: number) => SVGElement}
+ */
+function drawTag(number, text, room) {
+  const full = `${number} ${text.split(" ")[0]}`;
+  const shown = widthOf(full, 13) < room ? full : `${number}`;
+  const size = { width: Math.max(24, widthOf(shown, 14) + 16), height: 24 };
+  return shape(
+    "g",
+    { class: "tag" },
+    outline(size, 12),
+    caption("centred", shown, { x: 0, y: 0, size: 13, room: 400 }),
+  );
+}

@@ -1,0 +1,263 @@
+//! Parses and draws a flowchart: boxes, cylinders and decisions, solid and dotted edges with labels, and subgraphs that
+//! are not nested.
+
+use std::sync::LazyLock;
+
+use regex::{Captures, Regex};
+
+use super::label_lines;
+use super::layers::{self, Place};
+use super::svg::{Point, Svg, text_size};
+
+/// Mermaid lays out larger charts better.
+const EDGES_MAX: usize = 60;
+const MARGIN: f64 = 4.0;
+/// Space around the nodes of a subgraph, and for its title.
+const GROUP_PADDING: f64 = 12.0;
+const GROUP_TITLE: f64 = 20.0;
+
+static NODE: LazyLock<Regex> = LazyLock::new(|| {
+    let label = r#"("[^"]*"|[^"\[\](){}/][^"\[\](){}]*)"#;
+    Regex::new(&format!(r"^\s*(\w+)(?:\[{label}\]|\[\({label}\)\]|\{{{label}\}})?"))
+        .expect("the pattern is valid")
+});
+
+static EDGE: LazyLock<Regex> = LazyLock::new(|| {
+    let (label, arrow) = (r#"("[^"]*"|[^"|]+?)"#, r"(-->|--- |-\.->)");
+    Regex::new(&format!(r"^\s*(?:{arrow}(?:\|{label}\|)?|-[-.] {label} (-->|--- |\.->))"))
+        .expect("the pattern is valid")
+});
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Shape {
+    Box,
+    Cylinder,
+    Decision,
+}
+
+#[derive(Debug)]
+struct Node {
+    id: String,
+    lines: Vec<String>,
+    shape: Shape,
+    group: Option<usize>,
+}
+
+#[derive(Debug, Clone)]
+struct Edge {
+    ends: (usize, usize),
+    lines: Vec<String>,
+    is_dotted: bool,
+    has_head: bool,
+}
+
+#[derive(Debug, Default)]
+struct Chart {
+    nodes: Vec<Node>,
+    edges: Vec<Edge>,
+    /// The id and the title of each subgraph.
+    groups: Vec<(String, Vec<String>)>,
+}
+
+/// Returns `None` if the chart has other syntax, or if the frame of a subgraph would cover anything outside it.
+pub(super) fn draw<'a>(lines: impl Iterator<Item = &'a str>, is_horizontal: bool) -> Option<Svg> {
+    let chart = Chart::parse(lines)?;
+    // The layers run from left to right. A vertical chart is mirrored at the diagonal.
+    let turn = move |(x, y): Point| if is_horizontal { (x, y) } else { (y, x) };
+    let nodes: Vec<_> = chart.nodes.iter().map(|node| (turn(node.size()), node.group)).collect();
+    let edges: Vec<_> = chart.edges.iter().map(|edge| (edge.ends, turn(edge.size()))).collect();
+    let (mut places, routes) = layers::lay_out(&nodes, &edges);
+    let frames = |places: &[Place]| -> Vec<Place> {
+        let turned = places.iter().map(|place| Place { centre: turn(place.centre), size: turn(place.size) });
+        let turned: Vec<Place> = turned.collect();
+        (0..chart.groups.len()).map(|group| chart.frame(group, &turned)).chain(turned.clone()).collect()
+    };
+    let all = Place::around(frames(&places).iter());
+    let shift = turn((MARGIN + all.size.0 / 2.0 - all.centre.0, MARGIN + all.size.1 / 2.0 - all.centre.1));
+    places.iter_mut().for_each(|place| place.centre = (place.centre.0 + shift.0, place.centre.1 + shift.1));
+    let mut svg = Svg::new((all.size.0 + 2.0 * MARGIN, all.size.1 + 2.0 * MARGIN));
+    let frames = frames(&places);
+    let (groups, boxes) = frames.split_at(chart.groups.len());
+    for (index, (frame, (_, title))) in groups.iter().zip(&chart.groups).enumerate() {
+        if chart
+            .nodes
+            .iter()
+            .zip(boxes)
+            .any(|(node, place)| node.group != Some(index) && frame.overlaps(place))
+        {
+            return None;
+        }
+        if groups[..index].iter().any(|other| frame.overlaps(other)) {
+            return None;
+        }
+        svg.rect("group", frame.centre, frame.size, 10.0);
+        let corner = (frame.centre.0 - frame.size.0 / 2.0, frame.centre.1 - frame.size.1 / 2.0);
+        svg.text("title", (corner.0 + GROUP_PADDING, corner.1 + 16.0), &[title.join(" ")]);
+    }
+    chart
+        .edges
+        .iter()
+        .zip(&routes)
+        .for_each(|(edge, route)| chart.draw_edge(&mut svg, edge, route, &places, turn));
+    for (edge, route) in chart.edges.iter().zip(&routes).filter(|(edge, _)| !edge.lines.is_empty()) {
+        let label = &boxes[route[layers::label_index(route.len())]];
+        svg.rect("label", label.centre, label.size, 4.0);
+        svg.text("label", label.centre, &edge.lines);
+    }
+    chart.nodes.iter().zip(boxes).for_each(|(node, place)| node.draw(&mut svg, place));
+    Some(svg)
+}
+
+impl Chart {
+    fn parse<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Chart> {
+        let (mut chart, mut group) = (Chart::default(), None);
+        for line in lines {
+            if let Some(heading) = line.strip_prefix("subgraph ").filter(|_| group.is_none()) {
+                let titled = NODE.captures(heading).filter(|node| node[0] == *heading);
+                let title =
+                    titled.as_ref().and_then(|node| node.get(2)).map_or(heading, |title| title.as_str());
+                let id = titled.as_ref().map_or(heading, |node| &node[1]).to_owned();
+                group = Some(chart.groups.len());
+                chart.groups.push((id, label_lines(title).filter(|_| !title.contains('['))?));
+            } else if line == "end" {
+                let closed = group.take()?;
+                chart.nodes.iter().find(|node| node.group == Some(closed))?;
+            } else {
+                chart.parse_chain(line.trim_end_matches(';'), group)?;
+            }
+        }
+        let is_group = |node: &Node| chart.groups.iter().any(|(id, _)| *id == node.id);
+        let is_plain =
+            !chart.nodes.iter().any(is_group) && chart.edges.iter().all(|edge| edge.ends.0 != edge.ends.1);
+        (is_plain && group.is_none() && !chart.nodes.is_empty()).then_some(chart)
+    }
+
+    /// Parses `a & b -- label --> c --> d`.
+    fn parse_chain(&mut self, mut rest: &str, group: Option<usize>) -> Option<()> {
+        let mut sources = self.parse_nodes(&mut rest, group)?;
+        while !rest.is_empty() {
+            let edge = take(&EDGE, &mut rest)?;
+            let arrow = edge.get(1).or(edge.get(4))?.as_str();
+            let lines = label_lines(edge.get(2).or(edge.get(3)).map_or("", |label| label.as_str()))?;
+            let edge =
+                Edge { ends: (0, 0), lines, is_dotted: arrow.contains('.'), has_head: arrow.ends_with('>') };
+            let targets = self.parse_nodes(&mut rest, group)?;
+            let pairs = sources.iter().flat_map(|from| targets.iter().map(|to| (*from, *to)));
+            self.edges.extend(pairs.map(|ends| Edge { ends, ..edge.clone() }));
+            sources = targets;
+        }
+        (self.edges.len().max(self.nodes.len()) <= EDGES_MAX).then_some(())
+    }
+
+    fn parse_nodes(&mut self, rest: &mut &str, group: Option<usize>) -> Option<Vec<usize>> {
+        let mut indexes = Vec::new();
+        loop {
+            let found = take(&NODE, rest)?;
+            let index = self.nodes.iter().position(|node| node.id == found[1]).unwrap_or_else(|| {
+                let id = found[1].to_owned();
+                self.nodes.push(Node { lines: vec![id.clone()], id, shape: Shape::Box, group });
+                self.nodes.len() - 1
+            });
+            let node = &mut self.nodes[index];
+            node.group = node.group.or(group);
+            for (label, shape) in found.iter().skip(2).zip([Shape::Box, Shape::Cylinder, Shape::Decision]) {
+                if let Some(label) = label {
+                    (node.lines, node.shape) = (label_lines(label.as_str())?, shape);
+                }
+            }
+            indexes.push(index);
+            let Some(more) = rest.trim_start().strip_prefix('&') else { return Some(indexes) };
+            *rest = more;
+        }
+    }
+
+    fn frame(&self, group: usize, places: &[Place]) -> Place {
+        let members = self.nodes.iter().zip(places).filter(|(node, _)| node.group == Some(group));
+        let Place { centre: (x, y), size: (width, height) } = Place::around(members.map(|(_, place)| place));
+        let width = width.max(text_size(&[self.groups[group].1.join(" ")]).0) + 2.0 * GROUP_PADDING;
+        Place {
+            centre: (x, y - GROUP_TITLE / 2.0),
+            size: (width, height + 2.0 * GROUP_PADDING + GROUP_TITLE),
+        }
+    }
+
+    /// Draws curves from the side of one node, straight through the places on the way, to the side of the other node.
+    fn draw_edge(
+        &self,
+        svg: &mut Svg,
+        edge: &Edge,
+        route: &[usize],
+        places: &[Place],
+        turn: impl Fn(Point) -> Point,
+    ) {
+        let direction = (places[edge.ends.1].centre.0 - places[edge.ends.0].centre.0).signum();
+        let stops: Vec<&Place> =
+            route.iter().map(|item| &places[*item]).filter(|place| place.size.0 > 0.0).collect();
+        let port = |node: usize, toward: &Place, side: f64| {
+            let Place { centre: (x, y), size: (length, breadth) } = places[node];
+            let reach = if self.nodes[node].shape == Shape::Box { breadth / 2.0 - 8.0 } else { 0.0 };
+            (x + side * length / 2.0, y + ((toward.centre.1 - y) / 4.0).clamp(-reach, reach))
+        };
+        let tip = port(edge.ends.1, stops[stops.len() - 2], -direction);
+        let mut points = vec![port(edge.ends.0, stops[1], direction)];
+        for Place { centre: (x, y), size: (length, _) } in &stops[1..stops.len() - 1] {
+            points.extend([(x - direction * length / 2.0, *y), (x + direction * length / 2.0, *y)]);
+        }
+        points.push((tip.0 - if edge.has_head { 8.0 * direction } else { 0.0 }, tip.1));
+        let text = |point: Point| format!("{:.0} {:.0}", turn(point).0, turn(point).1);
+        let curves = points.windows(2).map(|pair| {
+            let middle = pair[0].0.midpoint(pair[1].0);
+            format!("C{} {} {}", text((middle, pair[0].1)), text((middle, pair[1].1)), text(pair[1]))
+        });
+        let class = if edge.is_dotted { "line edge dotted" } else { "line edge" };
+        svg.path(class, &format!("M{}{}", text(points[0]), curves.collect::<String>()));
+        if edge.has_head {
+            svg.arrowhead("edge", turn(tip), turn((direction, 0.0)));
+        }
+    }
+}
+
+impl Node {
+    fn size(&self) -> Point {
+        let (width, height) = text_size(&self.lines);
+        match self.shape {
+            Shape::Box => (width + 28.0, height + 20.0),
+            Shape::Cylinder => (width + 36.0, height + 38.0),
+            Shape::Decision => (width + 44.0, height + 20.0),
+        }
+    }
+
+    fn draw(&self, svg: &mut Svg, place: &Place) {
+        let Place { centre: (x, y), size: (width, height) } = *place;
+        let (left, top, half) = (x - width / 2.0, y - height / 2.0, height / 2.0);
+        match self.shape {
+            Shape::Box => svg.rect("box", place.centre, place.size, 8.0),
+            Shape::Cylinder => {
+                let arc = |sweep: u8, dx: f64| format!("a{:.1} 7 0 0 {sweep} {dx:.1} 0", width / 2.0);
+                let (side, rim) = (height - 14.0, [arc(0, width), arc(0, -width)].concat());
+                let body = format!("v{side:.0}{}v-{side:.0}", arc(0, width));
+                svg.path("box etcd", &format!("M{left:.1} {0:.0}{body}M{left:.1} {0:.0}{rim}", top + 7.0));
+            }
+            Shape::Decision => {
+                let flat = width - 28.0;
+                let outline = format!("l14 -{half:.0}h{flat:.0}l14 {half:.0}l-14 {half:.0}h-{flat:.0}z");
+                svg.path("box decision", &format!("M{left:.0} {y:.0}{outline}"));
+            }
+        }
+        svg.text("name", (x, y + if self.shape == Shape::Cylinder { 5.0 } else { 0.0 }), &self.lines);
+    }
+}
+
+impl Edge {
+    fn size(&self) -> Point {
+        let (width, height) = text_size(&self.lines);
+        if self.lines.is_empty() { (0.0, 0.0) } else { (width * 0.93 + 8.0, height + 2.0) }
+    }
+}
+
+/// Removes a match from the start of a text.
+fn take<'a>(pattern: &Regex, text: &mut &'a str) -> Option<Captures<'a>> {
+    let found = pattern.captures(text)?;
+    *text = &text[found[0].len()..];
+    Some(found)
+}

@@ -1,0 +1,194 @@
+//! Places the nodes of a graph in layers from left to right, after Sugiyama. Nodes are in the even layers. An edge has a
+//! place in each layer that it crosses, and one of these holds its label.
+
+use super::svg::Point;
+
+/// Space between two layers, and between two nodes of a layer.
+const GAP: f64 = 22.0;
+/// Further space at the border of a subgraph.
+const GROUP_GAP: f64 = 34.0;
+const ROUNDS: usize = 200;
+
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(super) struct Place {
+    pub centre: Point,
+    pub size: Point,
+}
+
+impl Place {
+    pub fn around<'a>(places: impl Iterator<Item = &'a Place>) -> Place {
+        let (mut least, mut most) = ((f64::MAX, f64::MAX), (f64::MIN, f64::MIN));
+        for Place { centre: (x, y), size: (width, height) } in places {
+            least = (least.0.min(x - width / 2.0), least.1.min(y - height / 2.0));
+            most = (most.0.max(x + width / 2.0), most.1.max(y + height / 2.0));
+        }
+        Place {
+            centre: (least.0.midpoint(most.0), least.1.midpoint(most.1)),
+            size: (most.0 - least.0, most.1 - least.1),
+        }
+    }
+
+    pub fn overlaps(&self, other: &Place) -> bool {
+        2.0 * (self.centre.0 - other.centre.0).abs() < self.size.0 + other.size.0
+            && 2.0 * (self.centre.1 - other.centre.1).abs() < self.size.1 + other.size.1
+    }
+}
+
+#[derive(Debug, Default)]
+struct Item {
+    place: Place,
+    layer: usize,
+    group: Option<usize>,
+    neighbours: Vec<usize>,
+}
+
+/// Takes the size and the subgraph of each node, and the ends and the label's size of each edge. Returns all places,
+/// beginning with those of the nodes, and for each edge the indexes of its places.
+pub(super) fn lay_out(
+    nodes: &[(Point, Option<usize>)],
+    edges: &[((usize, usize), Point)],
+) -> (Vec<Place>, Vec<Vec<usize>>) {
+    let ranks = ranks(nodes.len(), edges.iter().map(|(ends, _)| *ends));
+    let item = |size, layer, group| Item {
+        place: Place { centre: (0.0, 0.0), size },
+        layer,
+        group,
+        neighbours: Vec::new(),
+    };
+    let mut items: Vec<Item> =
+        nodes.iter().zip(&ranks).map(|((size, group), rank)| item(*size, 2 * rank, *group)).collect();
+    let mut routes = Vec::new();
+    for &((from, to), label) in edges {
+        let (first, last) = (items[from].layer, items[to].layer);
+        let (mut route, group) =
+            (vec![from], items[from].group.filter(|group| Some(*group) == items[to].group));
+        for step in 1..first.abs_diff(last) {
+            let size = if step == label_index(first.abs_diff(last) + 1) { label } else { (0.0, 0.0) };
+            route.push(items.len());
+            items.push(item(size, if first < last { first + step } else { first - step }, group));
+        }
+        route.push(to);
+        for pair in route.windows(2) {
+            items[pair[0]].neighbours.push(pair[1]);
+            items[pair[1]].neighbours.push(pair[0]);
+        }
+        routes.push(route);
+    }
+    let mut layers = vec![Vec::new(); items.iter().map(|item| item.layer + 1).max().unwrap_or(0)];
+    items.iter().enumerate().for_each(|(index, item)| layers[item.layer].push(index));
+    for round in 0..ROUNDS {
+        // The first rounds look at one side only, which untangles the edges. The others straighten them.
+        let side = [Some(true), Some(false), Some(true)].get(round).copied().flatten();
+        let count = layers.len();
+        for layer in (0..count).map(|layer| if round % 2 == 0 { layer } else { count - 1 - layer }) {
+            align(&mut items, &mut layers[layer], side);
+        }
+    }
+    spread(&mut items, &layers, nodes.iter().any(|(_, group)| group.is_some()));
+    (items.into_iter().map(|item| item.place).collect(), routes)
+}
+
+/// The place of the label in a route of this length: in the middle, between two layers of nodes.
+pub(super) fn label_index(length: usize) -> usize {
+    ((length - 1) / 2) | 1
+}
+
+/// Gives each node the length of the longest path to it. An edge that would close a cycle is reversed.
+fn ranks(count: usize, edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize> {
+    let mut reaches = vec![vec![false; count]; count];
+    let mut forward = Vec::new();
+    for (from, to) in edges {
+        let (from, to) = if reaches[to][from] { (to, from) } else { (from, to) };
+        let beyond = reaches[to].clone();
+        for (_, row) in reaches.iter_mut().enumerate().filter(|(node, row)| *node == from || row[from]) {
+            row.iter_mut().zip(&beyond).for_each(|(reached, further)| *reached |= further);
+            row[to] = true;
+        }
+        forward.push((from, to));
+    }
+    let mut ranks: Vec<usize> = vec![0; count];
+    for (from, to) in (0..count).flat_map(|_| &forward) {
+        ranks[*to] = ranks[*to].max(ranks[*from] + 1);
+    }
+    // A node without incoming edges moves up to its nearest successor.
+    for node in (0..count).filter(|node| forward.iter().all(|(_, to)| to != node)) {
+        let successors = forward.iter().filter(|(from, _)| *from == node);
+        ranks[node] = successors.map(|(_, to)| ranks[*to] - 1).min().unwrap_or(0);
+    }
+    ranks
+}
+
+/// Moves the items of a layer as close to the mean of their neighbours as their sizes allow. With `Some(true)`, only the
+/// earlier neighbours count, and the items are also reordered.
+fn align(items: &mut [Item], layer: &mut [usize], side: Option<bool>) {
+    let wish = |items: &[Item], index: usize| {
+        let neighbours = items[index].neighbours.iter().map(|neighbour| &items[*neighbour]);
+        let counted = neighbours
+            .filter(|other| side.is_none_or(|earlier| earlier == (other.layer < items[index].layer)));
+        // Edges within a subgraph, and the inner parts of long edges, pull harder.
+        let (sum, count) = counted.fold((0.0, 0.0), |(sum, count), other| {
+            let own = &items[index];
+            let is_inner = own.place.size.1 + other.place.size.1 == 0.0;
+            let weight =
+                if is_inner || (own.group.is_some() && own.group == other.group) { 8.0 } else { 1.0 };
+            (sum + weight * other.place.centre.1, count + weight)
+        });
+        if count > 0.0 { sum / count } else { items[index].place.centre.1 }
+    };
+    if side.is_some() {
+        layer.sort_by(|a, b| wish(items, *a).total_cmp(&wish(items, *b)));
+    }
+    // Isotonic regression: neighbours that want the same space form a block at the mean of their wishes.
+    let (mut offsets, mut blocks): (Vec<f64>, Vec<(f64, usize)>) = (Vec::new(), Vec::new());
+    for (position, index) in layer.iter().enumerate() {
+        let offset = position.checked_sub(1).map_or(0.0, |before| {
+            let (above, own) = (&items[layer[before]], &items[*index]);
+            let border = if above.group == own.group { 0.0 } else { GROUP_GAP };
+            offsets[before] + above.place.size.1.midpoint(own.place.size.1) + GAP + border
+        });
+        offsets.push(offset);
+        let mut block = (wish(items, *index) - offset, 1);
+        while let Some(last) = blocks.pop_if(|last| last.0 / last.1 as f64 > block.0 / block.1 as f64) {
+            block = (block.0 + last.0, block.1 + last.1);
+        }
+        blocks.push(block);
+    }
+    let starts = blocks.iter().flat_map(|(sum, count)| std::iter::repeat_n(sum / *count as f64, *count));
+    for ((index, offset), start) in layer.iter().zip(offsets).zip(starts) {
+        items[*index].place.centre.1 = start + offset;
+    }
+}
+
+/// Places the layers side by side. An edge that passes a layer of nodes does so in a straight line.
+fn spread(items: &mut [Item], layers: &[Vec<usize>], has_groups: bool) {
+    let mut x = 0.0;
+    for (number, layer) in layers.iter().enumerate() {
+        let length = layer.iter().map(|index| items[*index].place.size.0).fold(0.0, f64::max);
+        for index in layer {
+            let place = &mut items[*index].place;
+            place.centre.0 = x + length / 2.0;
+            if number % 2 == 0 && place.size.0 == 0.0 {
+                place.size.0 = length;
+            }
+        }
+        x += length + if has_groups { GAP + 6.0 } else { GAP };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nodes_and_labels_do_not_overlap_even_with_cycles() {
+        let nodes = [((80.0, 40.0), None); 5];
+        let edges = [(0, 1), (0, 2), (1, 3), (2, 3), (3, 0), (4, 3), (0, 3)].map(|ends| (ends, (50.0, 20.0)));
+        let (places, routes) = lay_out(&nodes, &edges);
+        for (index, place) in places.iter().enumerate() {
+            assert!(!places[..index].iter().any(|other| other.overlaps(place)), "{index}: {places:?}");
+        }
+        assert!(routes.iter().all(|route| places[route[label_index(route.len())]].size == (50.0, 20.0)));
+        let x = |node: usize| places[node].centre.0;
+        assert!(x(0) < x(1) && x(1) == x(2) && x(2) == x(4) && x(4) < x(3));
+    }
+}

@@ -1,0 +1,42 @@
+//! Expands `{{picture}}` and `{{diagram}}`: selects a part of a reference run, and renders its player or its diagram.
+
+use labkit_lab::picture::{Excerpt, Selection};
+use serde_json::json;
+
+use crate::diagram::Diagram;
+use crate::page::RunPage;
+use crate::templates::Templates;
+use crate::words::Words;
+
+/// Maximum number of messages in a diagram, and in a picture.
+const DIAGRAM_MAX: usize = 36;
+const PICTURE_MAX: usize = 90;
+
+/// Splits the arguments of a directive into the name of a lab, if there is one, and the options.
+pub fn split_lab(arguments: &str) -> (Option<&str>, &str) {
+    let (first, rest) = arguments.split_once(char::is_whitespace).unwrap_or((arguments, ""));
+    if first.is_empty() || first.contains('=') { (None, arguments) } else { (Some(first), rest) }
+}
+
+pub fn render(
+    directive: &str,
+    options: &str,
+    run: &RunPage,
+    templates: &Templates,
+) -> Result<String, String> {
+    let select = |most| Selection::parse(options).and_then(|selection| run.excerpt.picture(&selection, most));
+    if directive == "diagram" {
+        let picture = select(DIAGRAM_MAX).map_err(|error| error.en)?;
+        return Ok(templates.render("diagram", &Diagram::of_picture(&picture, templates.words)));
+    }
+    let picture = json!(select(PICTURE_MAX).map_err(|error| error.en)?).to_string();
+    // The text must not end its script element, nor look like a directive of mdBook.
+    let picture = picture.replace('<', "\\u003c").replace("{{", "\\u007b\\u007b");
+    Ok(templates.render("picture", &json!({"picture": picture})))
+}
+
+pub fn diagram_of_report(excerpt: &Excerpt, words: Words) -> Diagram {
+    let picture =
+        excerpt.picture(&Selection::default(), DIAGRAM_MAX).expect("the default selection is valid");
+    Diagram::of_picture(&picture, words)
+}
