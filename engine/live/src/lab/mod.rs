@@ -1,6 +1,7 @@
 //! A running lab. It executes requests on a session, and keeps the journal up to date.
 
 mod checks;
+mod dashboard;
 mod ending;
 mod exam;
 mod faults;

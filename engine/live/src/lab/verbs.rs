@@ -7,7 +7,7 @@ use labkit_lab::steps::Raft;
 use labkit_lab::text;
 use serde_json::{Value, json};
 
-use super::{Events, LiveLab, checks, exam, faults, inspection, replay, submit, tasks};
+use super::{Events, LiveLab, checks, dashboard, exam, faults, inspection, replay, submit, tasks};
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
 use crate::layout::millis;
@@ -75,6 +75,10 @@ pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>
                 "언제 무슨 일이 있었는지: labkit timeline"
             );
             json!(past.map_err(|error| Failure::usage(error).next(next))?)
+        }
+        Request::Frames { since } => json!(live.with_host_timeout(session.frames(since)).await?),
+        Request::Objects { resource, namespace, name } => {
+            live.with_host_timeout(dashboard::read(session, &resource, namespace, name)).await??
         }
         Request::Submit {} => json!(submit::submit(live).await?),
         Request::Snapshot {} => json!(session.snapshot(live.options.lab.digest())),

@@ -118,6 +118,16 @@ pub enum Request {
         revision: i64,
         object: Option<ObjectOrKey>,
     },
+    /// Returns the frames of the cluster's picture after the position of an earlier reply, or all of them.
+    Frames {
+        since: Option<usize>,
+    },
+    /// Returns the dashboard's table for a resource such as `pods`, or the YAML of one of its objects.
+    Objects {
+        resource: String,
+        namespace: Option<String>,
+        name: Option<String>,
+    },
     /// Starts a session on a node. The rest of the connection belongs to it.
     Node(NodeRequest),
     /// Connects a [page](crate::page). The rest of the connection carries its messages, one per line.

@@ -1,0 +1,87 @@
+//! The dashboard's view of objects: the API server's own tables, and single objects as YAML.
+
+use labkit_lab::{Session, text, to_yaml};
+use serde_json::{Value, json};
+
+use crate::failure::Failure;
+
+/// Maximum number of rows in a table.
+const ROWS_MAX: usize = 300;
+
+/// Not every read is harmless: the API server stores the default objects of some resources when they are first read.
+const RESOURCES: [(&str, &[&str]); 3] = [
+    (
+        "/api/v1",
+        &["nodes", "namespaces", "pods", "services", "configmaps", "persistentvolumeclaims", "events"],
+    ),
+    ("/apis/apps/v1", &["deployments", "replicasets", "statefulsets", "daemonsets"]),
+    ("/apis/batch/v1", &["jobs", "cronjobs"]),
+];
+
+const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io";
+
+/// Returns `{columns, rows, isComplete}` for a resource in one namespace or in all, or `{yaml}` for an object.
+pub(super) async fn read(
+    session: &Session,
+    resource: &str,
+    namespace: Option<String>,
+    name: Option<String>,
+) -> Result<Value, Failure> {
+    let path = path(resource, namespace.as_deref(), name.as_deref())?;
+    // The read would add to the messages that the student delivers one by one.
+    if session.cluster().holds_messages() {
+        return Err(Failure::failed(text!(
+            "objects cannot be read while Raft messages are being held",
+            "Raft 메시지를 붙잡고 있는 동안에는 오브젝트를 읽을 수 없습니다"
+        )));
+    }
+    let accept = if name.is_some() { "application/json" } else { TABLE };
+    let (code, mut body) = session.read_as_dashboard(&path, accept).await.map_err(Failure::failed)?;
+    if code != 200 {
+        return Err(Failure::failed(body["message"].as_str().unwrap_or_default()));
+    }
+    if name.is_none() {
+        return Ok(table(&body));
+    }
+    if let Some(metadata) = body["metadata"].as_object_mut() {
+        metadata.shift_remove("managedFields");
+    }
+    Ok(json!({"yaml": to_yaml(&body)}))
+}
+
+fn path(plural: &str, namespace: Option<&str>, name: Option<&str>) -> Result<String, Failure> {
+    let (version, _) = RESOURCES.iter().find(|(_, plurals)| plurals.contains(&plural)).ok_or_else(|| {
+        Failure::usage(text!(
+            "the dashboard does not show {plural}",
+            "대시보드는 {plural}을(를) 표시하지 않습니다"
+        ))
+    })?;
+    if let Some(part) =
+        [namespace, name].into_iter().flatten().find(|part| part.contains(['/', '?', '#', '%']))
+    {
+        return Err(Failure::usage(text!(
+            "{part} is not a valid name",
+            "{part}은(는) 올바른 이름이 아닙니다"
+        )));
+    }
+    let scope = namespace.map(|namespace| format!("/namespaces/{namespace}")).unwrap_or_default();
+    let end = name.map_or_else(|| format!("?limit={ROWS_MAX}"), |name| format!("/{name}"));
+    Ok(format!("{version}{scope}/{plural}{end}"))
+}
+
+/// Keeps the columns of `kubectl get`, and the node of a pod.
+fn table(table: &Value) -> Value {
+    let items = |list: &Value| list.as_array().cloned().unwrap_or_default();
+    let columns = items(&table["columnDefinitions"]).into_iter().enumerate();
+    let shown = columns
+        .filter(|(_, column)| column["priority"].as_i64().unwrap_or(0) == 0 || column["name"] == "Node");
+    let (indexes, columns): (Vec<usize>, Vec<Value>) =
+        shown.map(|(index, column)| (index, column["name"].clone())).unzip();
+    let rows = items(&table["rows"]).into_iter().map(|row| {
+        let metadata = &row["object"]["metadata"];
+        let cells: Vec<&Value> = indexes.iter().map(|index| &row["cells"][index]).collect();
+        json!({"namespace": metadata["namespace"], "name": metadata["name"], "cells": cells})
+    });
+    let is_complete = table["metadata"]["continue"].as_str().is_none_or(str::is_empty);
+    json!({"columns": columns, "rows": rows.collect::<Vec<_>>(), "isComplete": is_complete})
+}
