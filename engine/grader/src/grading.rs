@@ -109,8 +109,10 @@ fn store(
     submitted: &StudentSubmission,
     result: GradeResult,
 ) -> (GradedSubmission, Option<io::Error>) {
+    let mut picture = None;
     let (report, outcome, problems, points_as_played, work) = match result {
         GradeResult::Report(replay) => {
+            picture = replay.picture;
             (replay.report, Outcome::Graded, replay.notes, replay.points_as_played, Some(replay.work))
         }
         // No report is written, so that a grade from an earlier run is kept.
@@ -123,6 +125,7 @@ fn store(
     };
     let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
     let graded = GradedSubmission { source: submitted.source.clone(), points_as_played, work, ..graded };
-    let error = results.and_then(|results| results.write_reports(submitted, &graded, &report).err());
+    let error = results
+        .and_then(|results| results.write_reports(submitted, &graded, &report, picture.as_deref()).err());
     (graded, error)
 }

@@ -39,6 +39,8 @@ pub struct Replay {
     /// The points with the variants that the student worked on, if those are not the student's own and earn more.
     pub points_as_played: Option<u32>,
     pub work: Work,
+    /// The packed picture of the run.
+    pub picture: Option<String>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

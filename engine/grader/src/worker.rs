@@ -10,9 +10,10 @@ use std::path::PathBuf;
 use labkit_lab::copies::Fingerprint;
 use labkit_lab::{
     Diagnostic, GradeOptions, LabFolder, Language, MemoryFiles, Report, Submission, Text, grade,
-    load_submission, student_seed, summarize_work, text,
+    grade_with_excerpt, load_submission, student_seed, summarize_work, text,
 };
 
+use crate::html::player;
 use crate::limits::{self, Limits};
 use crate::protocol::{Answer, GradeRequest, Replay};
 use crate::roster::is_same_alias;
@@ -101,7 +102,8 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
         let _ = send(&Answer::Long(half_hours)).and(limits::allow_cpu_seconds(limits.cpu_seconds));
     }
     let notes = files.notes.iter().map(|note| note.for_language(language).to_owned()).collect();
-    let mut report = grade(lab, &submission, &options(lab, &submission, &request));
+    let (mut report, excerpt) = grade_with_excerpt(lab, &submission, &options(lab, &submission, &request));
+    let picture = player::pack(&excerpt);
     let mut work = summarize_work(lab, &submission, &report);
     if is_script {
         // The run took place on this machine, so it does not identify the student.
@@ -111,7 +113,7 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
     if !request.full_report {
         report.abridge();
     }
-    Answer::Report(Box::new(Replay { report, notes, points_as_played, work }))
+    Answer::Report(Box::new(Replay { report, notes, points_as_played, work, picture }))
 }
 
 /// Chooses the variants: those of the id that the student worked with, if it is one of the student's own.

@@ -1,11 +1,13 @@
-//! The instructor's report: one HTML file without scripts or links to other files.
+//! The instructor's report: one HTML file without links to other files.
 //!
 //! - [`statistics`]: the distribution of the scores, and the hard checks and wrong answers of a lab.
 //! - [`students`]: each student's verdicts and steps.
+//! - [`player`]: the picture of each student's run.
 //!
-//! Invariants: all text reaches the page through a template, which escapes it. The steps in a report have a fixed total
+//! Invariants: all text reaches the page through a template, which escapes it. The steps and pictures in a report have a fixed total
 //! size, whatever the number of submissions.
 
+pub(crate) mod player;
 mod statistics;
 mod students;
 #[cfg(test)]
@@ -62,6 +64,7 @@ impl Gradebook {
         let data = json!({
             "language": language.code(),
             "style": include_str!("templates/report.css"),
+            "player": students.contains("<button").then(|| json!({"style": player::STYLE, "script": player::script()})),
             "title": page.localize(title),
             "isCourse": page.is_course(),
             "overview": page.overview(),

@@ -10,9 +10,10 @@ use serde_json::{Value, json};
 use super::statistics::flagged;
 use super::{Page, decimal, percent};
 use crate::gradebook::{Grade, GradedLab, Row, Status};
+use crate::results::read_picture;
 use crate::roster::Student;
 
-/// Total size of the steps and of the explanations of failed checks in a report, in bytes. Each submission has an equal
+/// Total size of the steps, the pictures and the explanations of failed checks in a report, in bytes. Each submission has an equal
 /// share.
 pub(super) const DETAILS_MAX: usize = 12 << 20;
 /// Size of the markup around a step or an explanation, in bytes.
@@ -87,6 +88,8 @@ impl Page<'_> {
             json!({"at": format!("{}:{:02}", seconds / 60, seconds % 60), "command": step.command, "error": step.error})
         });
         let steps: Vec<Value> = steps.collect();
+        let picture = replayed.and_then(|replayed| read_picture(lab.folder.as_ref()?, &replayed.student));
+        let has_room = picture.as_ref().is_none_or(|picture| budget.take(&[picture]));
         let share = percent(grade.score.unwrap_or(0.0), f64::from(max));
         json!({
             "title": self.localize(&lab.class.title),
@@ -104,6 +107,8 @@ impl Page<'_> {
             "stepsOmitted": work.map_or(0, |work| work.steps_total.saturating_sub(steps.len())),
             "checks": checks,
             "steps": steps,
+            "picture": picture.filter(|_| has_room),
+            "isPictureOmitted": !has_room,
         })
     }
 

@@ -28,6 +28,9 @@ use lab_folder::ResultsFolder;
 /// Maximum length of a file name that is derived from a student's name, in bytes.
 const NAME_MAX: usize = 120;
 
+/// The folder with the packed picture of each run, beside `reports/`. No lab can have this name.
+const PICTURES: &str = ".pictures";
+
 /// Options that affect the grades, and the format of the reports.
 #[derive(Debug, Clone, Copy)]
 pub struct ResultsOptions {
@@ -153,6 +156,7 @@ impl Results {
         submitted: &StudentSubmission,
         graded: &GradedSubmission,
         report: &Report,
+        picture: Option<&str>,
     ) -> io::Result<()> {
         let written = ReportToWrite {
             made_with: &self.made_with,
@@ -164,6 +168,7 @@ impl Results {
         };
         let json = serde_json::to_string(&written).expect("a report is plain data") + "\n";
         self.write_gradescope(graded)?;
+        self.write_picture(&graded.student, picture)?;
         let language = self.options.language;
         self.write(&self.report(&graded.student, "md"), &graded.to_markdown(report, language))?;
         // Written last, because `--resume` takes this file as proof that all reports exist.
@@ -220,6 +225,18 @@ impl Results {
         Ok(())
     }
 
+    /// Replaces or removes the picture that the HTML report plays.
+    fn write_picture(&self, student: &str, picture: Option<&str>) -> io::Result<()> {
+        let path = picture_path(self.folder(), student);
+        match picture {
+            Some(picture) => {
+                fs::create_dir_all(self.folder().join(PICTURES)).and_then(|()| self.write(&path, picture))
+            }
+            None if path.exists() => fs::remove_file(path),
+            None => Ok(()),
+        }
+    }
+
     fn write_gradescope(&self, graded: &GradedSubmission) -> io::Result<()> {
         let Some(visibility) = self.options.gradescope else { return Ok(()) };
         self.write_results(&graded.student, &graded.to_gradescope(self.options.language, visibility))
@@ -237,6 +254,15 @@ impl Results {
     fn write(&self, path: &Path, text: &str) -> io::Result<()> {
         if self.options.is_shared { write_atomically(path, text, 0o644) } else { write_private(path, text) }
     }
+}
+
+/// Reads the picture of a student's run from the folder of a lab.
+pub(crate) fn read_picture(folder: &Path, student: &str) -> Option<String> {
+    fs::read_to_string(picture_path(folder, student)).ok()
+}
+
+fn picture_path(folder: &Path, student: &str) -> PathBuf {
+    folder.join(PICTURES).join(format!("{}.b64", file_name(student)))
 }
 
 /// Writes a file that only its owner can read.
