@@ -10,6 +10,7 @@ import { serveEdits } from "./edits.js";
 import { Files } from "./files.js";
 import { dock, showDocked } from "./layout.js";
 import { Notices } from "./notices.js";
+import { picturePane } from "./picture.js";
 import { Session } from "./session.js";
 import { Tabs } from "./tabs.js";
 import { Terminals } from "./terminals.js";
@@ -52,6 +53,7 @@ class Workbench {
     this.#terminals = terminals;
     const drafts = new Drafts(session, notices);
     tabs.add(new Files(session, notices, drafts));
+    tabs.add(picturePane(session, notices));
     serveEdits(session, tabs, drafts);
     watchStorage(session, notices);
 

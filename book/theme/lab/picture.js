@@ -1,0 +1,24 @@
+// The tab with the picture of the cluster. The picture is loaded when the tab is first opened.
+
+import { element, word } from "../book/page.js";
+
+/** @param {import("./session.js").Session} session @param {import("./notices.js").Notices} notices @returns {import("./tabs.js").Pane} */
+export function picturePane(session, notices) {
+  const pane = element("div", { class: "lab-picture" });
+  const load = async () => {
+    const { mount } = await import("../picture/live.js");
+    const picture = mount(pane, { request: (/** @type {any} */ request) => session.request(request) });
+    session.on("started", () => picture.reset());
+    return picture;
+  };
+  /** @type {ReturnType<typeof load> | undefined} */
+  let picture;
+  const update = () => {
+    const isActive = session.isRunning && !pane.hidden;
+    if (isActive) picture ??= load();
+    notices.attempt(async () => (await picture)?.setActive(isActive));
+  };
+  session.on("started", update);
+  session.on("interrupted", update);
+  return { title: word("Cluster", "클러스터"), icon: "cluster", element: pane, setVisible: update };
+}
