@@ -27,6 +27,11 @@ test *FILTER:
 test-fast *FILTER:
     LABKIT_SEEDS=1 RUSTC_WRAPPER="$PWD/tests/rustc" cargo nextest run --release --workspace -E 'group(computing)' {{FILTER}}
 
+# Plays every lab in its page from a plain web server, with storage and network faults, and runs axe-core. Requires Firefox.
+test-pages: site
+    .ci/npm
+    node --test --test-concurrency=1 --test-reporter=spec tests/browser/*.test.js
+
 # Rewrites golden files. Read the diff.
 bless:
     LABKIT_BLESS=1 cargo test --release --workspace

@@ -80,6 +80,12 @@ export class Student {
 
   /** Returns the text of the file that an action downloads. @param {() => Promise<unknown>} action */
   async download(action) {
+    // Firefox saves the file, but does not report that to Playwright.
+    if (this.page.context().browser()?.browserType().name() === "firefox") {
+      await this.page.evaluate("URL.createObjectURL = (blob) => { window.offered = blob; return '#'; }");
+      await action();
+      return String(await this.page.evaluate("offered.text()"));
+    }
     const [download] = await Promise.all([this.page.waitForEvent("download"), action()]);
     return readFile(await download.path(), "utf8");
   }

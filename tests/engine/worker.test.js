@@ -114,9 +114,10 @@ test("a damaged module is reported and not stored", async (context) => {
 test("after one lab, another one starts offline", async (context) => {
   const { page, site } = await visit(context);
   await run(page, "kill-the-leader");
-  // This file is stored last.
-  const isStored = async () => !!(await caches.match("/course/assets/engine/edition.json"));
-  while (!(await page.evaluate(isStored))) await sleep(100);
+  /** @type {{assets: string[]}} */
+  const { assets } = JSON.parse(fs.readFileSync(`${SITE}/assets/engine/edition.json`, "utf8"));
+  const isStored = async (/** @type {string} */ path) => !!(await caches.match(`/course/${path}`));
+  for (const path of assets) while (!(await page.evaluate(isStored, path))) await sleep(100);
   site.close();
   await page.reload();
   assert.match(await run(page, "the-first-pod", "kubectl get namespaces\r", "kube-system"), /default +Active/);

@@ -1,0 +1,83 @@
+// Checks each kind of page with axe-core, and uses a lab with the keyboard alone.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import axe from "axe-core";
+import { launch, serveFolder } from "./browser.js";
+import { SITE } from "./site.js";
+import { Student } from "./student.js";
+
+const LAB = "labs/session-1/the-first-pod/index.html";
+const PAGES = [
+  "index.html",
+  "labs/index.html",
+  "labs/session-1/index.html",
+  LAB,
+  "playground.html",
+  "glossary.html",
+  "reference/lab.html",
+];
+const VARIANTS = /** @type {const} */ ([
+  { language: "en", colorScheme: "light", width: 1440 },
+  { language: "ko", colorScheme: "dark", width: 390 },
+]);
+
+const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
+after(() => {
+  site.close();
+  return browser.close();
+});
+
+/** Returns the serious findings, and a finding if the page is wider than the window. @param {import("playwright-core").Page} page */
+async function findings(page) {
+  await page.evaluate(axe.source);
+  /** @type {import("axe-core").AxeResults} */
+  const { violations } = await page.evaluate("axe.run({ resultTypes: ['violations'] })");
+  const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
+  const found = serious.flatMap(({ id, nodes }) => nodes.map(({ target }) => `${id}: ${target}`));
+  if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) found.push("scrolls horizontally");
+  return found.map((finding) => `${new URL(page.url()).pathname} ${finding}`);
+}
+
+for (const { language, colorScheme, width } of VARIANTS) {
+  test(`pages have no serious findings: ${language}, ${colorScheme}, ${width} px`, async () => {
+    const page = await browser.newPage({ colorScheme, viewport: { width, height: 850 } });
+    const found = [];
+    for (const path of PAGES) {
+      await page.goto(`${site.url}${language}/${path}`, { waitUntil: "networkidle" });
+      found.push(...(await findings(page)));
+    }
+    const student = new Student(page);
+    await student.start(`${site.url}${language}/${LAB}`);
+    await student.run("kubectl get nodes -o yaml | head > node.yaml; labkit answer missing etcd");
+    for (const tab of await page.locator(".lab-tabs [role=tab]").all()) {
+      await tab.click();
+      await page.locator(".lab-panes > :visible :is(.xterm, .cm-line, svg[role])").first().waitFor();
+      found.push(...(await findings(page)));
+    }
+    await page.close();
+    assert.deepEqual(found, []);
+  });
+}
+
+test("a lab works with the keyboard alone", async () => {
+  const page = await browser.newPage();
+  const student = new Student(page);
+  const press = async (/** @type {string[]} */ ...keys) => {
+    for (const key of keys) await page.keyboard.press(key);
+  };
+  await page.goto(`${site.url}en/${LAB}`);
+  await student.command("kubectl get nodes").press("Enter");
+  await student.reads("kubectl get nodes");
+  await student.run();
+  await press("Control+`", "Tab", "Enter");
+  await student.reads("kubectl get pods -n kube-system");
+  // Back past the two menus and a setting, to the button for a new terminal.
+  await press(...Array(4).fill("Shift+Tab"), "Enter");
+  await student.sees("[aria-selected=true]", "Terminal 2");
+  await press(...Array(5).fill("Shift+Tab"), "ArrowRight");
+  await student.sees("[aria-selected=true]", "Files");
+  await press("ArrowLeft", "Delete");
+  await page.getByRole("tab", { name: "Terminal 2" }).waitFor({ state: "detached" });
+  await page.close();
+});

@@ -1,0 +1,95 @@
+// Plays every lab by clicking the commands of its page, on a plain web server. A student who answers correctly must get
+// full marks, in the page and from the native program. Counterpart: engine/cli/tests/it/readmes.rs.
+
+import assert from "node:assert/strict";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parse } from "yaml";
+import { launch, serveFolder } from "./browser.js";
+import { grade, SITE } from "./site.js";
+import { Student } from "./student.js";
+
+/** Blocks whose commands do not end by themselves. Their output goes to the file `shown`, where `find` scripts read it. */
+const LONG_RUNNING = /--watch|etcdctl watch|sh controller\.sh/;
+/** These labs start programs that only the native labkit has. */
+const NATIVE = ["session-2/restore-a-snapshot"];
+const IN_FIREFOX = ["session-1/the-first-pod", "session-2/kill-the-leader", "session-3/who-are-you"];
+const READING_TIME_MS = 3000;
+
+const labs = readdirSync("labs", { recursive: true, encoding: "utf8" })
+  .flatMap((path) => path.match(/^([^/]+\/[^/]+)\/lab\.yaml$/)?.[1] ?? [])
+  .filter((lab) => !NATIVE.includes(lab))
+  .sort();
+
+/** Returns the rest of the command `labkit answer ID`. @param {string} lab @param {string} id */
+function answer(lab, id) {
+  const value = parse(readFileSync(`labs/${lab}/solution/submission.yaml`, "utf8")).answers?.[id];
+  const script = `labs/${lab}/solution/find/${id}.sh`;
+  const isConstant = value !== undefined && !String(value).includes("${") && String(value) !== "[object Object]";
+  if (isConstant || !existsSync(script)) return String(value);
+  return `"$(\n${readFileSync(script, "utf8")})"`;
+}
+
+/** @param {Student} student @param {string} lab @param {import("playwright-core").Locator} button @param {string} block */
+async function follow(student, lab, button, block) {
+  const command = (await button.getAttribute("value")) ?? "";
+  await student.click(button);
+  const question = command.match(/^labkit answer (\S+) /)?.[1];
+  if (question) {
+    await student.page.keyboard.press("Control+u");
+    await student.run(`labkit answer ${question} ${answer(lab, question)}`);
+  } else if (LONG_RUNNING.test(block)) {
+    await student.enter(" > shown");
+  } else {
+    await student.run();
+  }
+}
+
+/** @param {Student} student @param {string} url @param {string} lab */
+async function play(student, url, lab) {
+  await student.start(`${url}en/labs/${lab}/index.html`);
+  for (const solution of await student.page.locator("details.solution > summary").all()) await solution.click();
+  for (const block of await student.page.locator("main pre > code:not([class*=language-])").all()) {
+    for (const button of await block.locator(".lab-insert").all())
+      await follow(student, lab, button, await block.innerText());
+    await sleep(READING_TIME_MS);
+  }
+  await student.sees(".lab-task", "All done");
+  const { points, pointsMax } = await grade(basename(lab), await student.submit());
+  assert.equal(points, pointsMax);
+  assert.deepEqual(student.errors, []);
+}
+
+for (const [name, chosen] of /** @type {const} */ ([
+  ["chromium", labs],
+  ["firefox", IN_FIREFOX],
+])) {
+  // The labs run at the same time, because they wait most of the time. In Firefox, only one page can have the focus.
+  describe(name, { concurrency: name === "firefox" ? 1 : 3 }, () => {
+    /** @type {ReturnType<typeof launch> | undefined} */
+    let browser;
+    /** @type {Awaited<ReturnType<typeof serveFolder>>} */
+    let site;
+    before(async () => {
+      site = await serveFolder(SITE);
+    });
+    after(async () => {
+      site.close();
+      await (await browser)?.close();
+    });
+    for (const lab of chosen) {
+      test(`${lab} in ${name}`, async (context) => {
+        browser ??= launch(name);
+        const page = await (await browser).newPage();
+        await play(new Student(page), site.url, lab)
+          .catch(async (error) => {
+            context.diagnostic(await page.locator(".lab-bench").innerText());
+            throw error;
+          })
+          .finally(() => page.close());
+      });
+    }
+  });
+}

@@ -1,0 +1,28 @@
+// The playable book that `just site` has built, and the native program. LABKIT_SITE and LABKIT override their paths.
+
+import { execFile } from "node:child_process";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { promisify } from "node:util";
+
+const target = process.env.CARGO_TARGET_DIR ?? "target";
+const labkit = resolve(process.env.LABKIT ?? `${target}/release/labkit`);
+export const SITE = process.env.LABKIT_SITE ?? `${target}/book`;
+
+/**
+ * Grades a submission with the native program.
+ * @param {string} lab @param {string} submission
+ * @returns {Promise<{ points: number, pointsMax: number }>}
+ */
+export async function grade(lab, submission) {
+  const home = await mkdtemp(join(tmpdir(), "labkit-"));
+  await writeFile(join(home, "submission.yaml"), submission);
+  const options = { cwd: home, env: { HOME: home }, maxBuffer: 2 ** 28 };
+  // The exit code is 1 if points are missing.
+  const { stdout } = await promisify(execFile)(labkit, ["run", lab, "--submission", ".", "--json"], options).catch(
+    (error) => error,
+  );
+  await rm(home, { recursive: true });
+  return JSON.parse(stdout);
+}

@@ -1,0 +1,164 @@
+// The page must stay usable, say what has happened and keep the work, whatever the browser or the server does.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { launch, serveFolder } from "./browser.js";
+import { SITE } from "./site.js";
+import { Student } from "./student.js";
+
+const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
+const LAB = `${site.url}en/labs/session-2/kill-the-leader/index.html`;
+after(() => {
+  site.close();
+  return browser.close();
+});
+
+/** @param {string} name @param {(student: Student) => Promise<void>} body */
+function check(name, body) {
+  test(name, async (context) => {
+    // A service worker would answer instead of the server.
+    const tabs = await browser.newContext({ serviceWorkers: "block" });
+    const student = new Student(await tabs.newPage());
+    context.after(() => {
+      site.intercept = () => false;
+      return tabs.close();
+    });
+    await body(student);
+    assert.deepEqual(student.errors, []);
+  });
+}
+
+/** Starts the lab, and changes the cluster and a file. @param {Student} student */
+async function work(student) {
+  await student.start(LAB);
+  await student.run("etcdctl put color blue; echo sky > note");
+  await student.reads(/^OK/);
+}
+
+/** Waits until the browser has stored the last change of `work`. @param {Student} student */
+async function saved({ page }) {
+  const read = () =>
+    new Promise((resolve) => {
+      const opening = indexedDB.open("labkit");
+      opening.onsuccess = () => {
+        const reading = opening.result.transaction("work").objectStore("work").getAll();
+        reading.onsuccess = () => resolve(reading.result.join());
+      };
+    });
+  while (!/"[^"]*note"/.test(String(await page.evaluate(read)))) await page.waitForTimeout(100);
+}
+
+/** @param {Student} student */
+async function hasWork(student) {
+  await student.waitForPrompt();
+  await student.run("clear; echo $(etcdctl get color --print-value-only) $(cat note)");
+  await student.reads(/^blue sky/);
+}
+
+check("work survives a reload and a crash", async (student) => {
+  await work(student);
+  await saved(student);
+  await student.page.reload();
+  await hasWork(student);
+  await student.page.workers()[0].evaluate(() => reportError(new Error("out of memory")));
+  await student.sees(".lab-notice", "out of memory");
+  await hasWork(student);
+  student.errors.length = 0;
+});
+
+check("a second tab takes the lab over, and the first one can take it back", async (student) => {
+  await work(student);
+  await saved(student);
+  const second = new Student(await student.page.context().newPage());
+  await second.start(LAB);
+  await hasWork(second);
+  await student.press("Continue here");
+  await second.sees(".lab-cover", "open in another tab");
+  await hasWork(student);
+});
+
+/** @param {Student} student */
+async function fillStorage({ page }) {
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("Storage.overrideQuotaForOrigin", { origin: new URL(site.url).origin, quotaSize: 1 });
+}
+
+/** @param {Student} student */
+async function forbidStorage({ page }) {
+  await page.addInitScript(
+    "IDBFactory.prototype.open = Storage.prototype.setItem = () => { throw new DOMException('', 'SecurityError'); }",
+  );
+}
+
+for (const [state, prepare, message] of /** @type {const} */ ([
+  ["full", fillStorage, "storage is full"],
+  ["forbidden", forbidStorage, "does not let this page save"],
+])) {
+  check(`work can be exported if the storage is ${state}`, async (student) => {
+    await prepare(student);
+    await work(student);
+    await student.sees(".lab-notice", message);
+    const buffer = Buffer.from(await student.download(() => student.press("Export")));
+
+    const elsewhere = new Student(await browser.newPage());
+    await elsewhere.start(LAB);
+    const [chooser] = await Promise.all([elsewhere.page.waitForEvent("filechooser"), elsewhere.choose("Import work…")]);
+    await chooser.setFiles({ name: "work.json", mimeType: "application/json", buffer });
+    await elsewhere.sees(".xterm-rows", "new shell");
+    await hasWork(elsewhere);
+    await elsewhere.page.close();
+  });
+}
+
+check("a reset can be undone", async (student) => {
+  await work(student);
+  await student.choose("Reset…");
+  await student.press("Reset everything");
+  await student.reads("new shell");
+  await student.run("clear; echo keys $(etcdctl get color | wc -l)");
+  await student.reads(/^keys 0/);
+  await student.press("Undo");
+  await student.reads("new shell");
+  await hasWork(student);
+});
+
+check("work from another edition of a lab is exported before it is replaced", async (student) => {
+  await work(student);
+  await saved(student);
+  const { labs } = JSON.parse(readFileSync(`${SITE}/assets/engine/edition.json`, "utf8"));
+  const lab = JSON.parse(readFileSync(`${SITE}/${labs["kill-the-leader"]}`, "utf8"));
+  const file = `${lab.folder}/lab.yaml`;
+  lab.files[file] = btoa(atob(lab.files[file]).replace("members: 3", "members: 5"));
+  site.intercept = (path, response) => path === labs["kill-the-leader"] && Boolean(response.end(JSON.stringify(lab)));
+  await student.page.reload();
+  assert.match(await student.download(() => student.press("Export it and start over")), /note/);
+  await student.waitForPrompt();
+});
+
+check("a download that has failed can be repeated", async (student) => {
+  site.intercept = (path, response) => path.endsWith(".bin") && Boolean(response.destroy());
+  await student.page.goto(LAB);
+  await student.press("Start the lab");
+  await student.sees(".lab-cover", "The download was interrupted");
+  site.intercept = () => false;
+  await student.press("Try again");
+  await student.waitForPrompt();
+});
+
+check("the terminal takes a large paste, and text from an input method", async (student) => {
+  await student.start(LAB);
+  await student.enter("cat > large");
+  await student.paste(`${"x".repeat(99)}\n`.repeat(10_000));
+  await student.page.keyboard.press("Control+d");
+  await student.waitForPrompt();
+  await student.paste("echo $(wc -c < large) ");
+  const devtools = await student.page.context().newCDPSession(student.page);
+  for (const steps of ["ㅎ하한", "ㄱ그글"]) {
+    for (const text of steps)
+      await devtools.send("Input.imeSetComposition", { text, selectionStart: 1, selectionEnd: 1 });
+    await devtools.send("Input.insertText", { text: steps.slice(-1) });
+  }
+  await student.run();
+  await student.reads(/^1000000 한글/);
+});
