@@ -38,6 +38,7 @@ const MESSAGES = {
   PATCH: word("Asks to update the #.", "# 수정을 요청합니다."),
   DELETE: word("Asks to delete the #.", "# 삭제를 요청합니다."),
   GET: word("Reads the #.", "# 조회를 요청합니다."),
+  LIST: word("Lists the # objects.", "# 목록을 요청합니다."),
   status: word("Reports the status of the #.", "#의 상태를 보고합니다."),
   binding: word("Assigns the Pod to a node.", "Pod를 노드에 배정합니다."),
   eviction: word("Asks to evict the Pod.", "Pod의 축출을 요청합니다."),
@@ -151,7 +152,8 @@ export function explain({ kind, text = "", error }) {
   const [resource, name, subresource] = path.split("/");
   const isHttp = /^(POST|PUT|PATCH|DELETE|GET)$/.test(verb);
   if (isHttp && (resource === "" || resource.endsWith(":"))) return "";
-  const key = isHttp && verb !== "GET" && Object.hasOwn(MESSAGES, subresource) ? subresource : verb;
+  const action = verb === "GET" && !name ? "LIST" : verb;
+  const key = isHttp && verb !== "GET" && Object.hasOwn(MESSAGES, subresource) ? subresource : action;
   if (!Object.hasOwn(MESSAGES, key) || kind === "command" || kind === "healed") return OTHER_FRAMES[kind] ?? "";
   const object = OBJECT_KINDS.find((known) => `${known.toLowerCase()}s` === resource) ?? resource;
   return MESSAGES[key].replace("#", () => (key === verb && isHttp && name ? `${object} ${name}` : object));

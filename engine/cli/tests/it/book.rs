@@ -186,8 +186,8 @@ fn check_diagrams_and_slides(home: &Home, language: &str, passed: &str) {
     assert!(rendered("kill-the-leader/index.html").contains("data-part=\"etcd1\""), "{language}: no picture");
 
     let dom = rendered("index.html?slides");
-    assert_eq!(dom.matches("class=\"slide shown\"").count(), 1, "{language}: one slide is shown");
-    assert!(dom.matches("class=\"slide\"").count() > 3, "{language}: the others are hidden");
+    assert!(dom.contains("role=\"status\">1 / "), "{language}: the first slide is shown");
+    assert!(dom.matches("off-slide").count() > 3, "{language}: the others are hidden");
 }
 
 /// This is the only test that builds the book of the whole course, which means grading all labs.

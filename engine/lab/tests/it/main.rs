@@ -10,6 +10,7 @@ mod kubectl;
 mod lint;
 mod live;
 mod nodes;
+mod picture;
 mod raft;
 mod random_play;
 mod replay;

@@ -6,6 +6,7 @@ mod explain;
 mod faults;
 mod no_io;
 mod page;
+mod picture;
 mod replay;
 mod reset;
 mod student;
