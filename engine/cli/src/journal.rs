@@ -243,7 +243,7 @@ fn read_summary(file: &Path) -> io::Result<JournalSummary> {
         steps: snapshot.steps.len(),
         answers: snapshot.answers.len(),
         hints: snapshot.hints.len(),
-        has_files: !files.is_empty(),
+        has_files: files.has_own_files(),
         is_fallback: false,
     })
 }
@@ -283,6 +283,7 @@ mod tests {
             lab_argument: "./tiny".to_owned(),
             student: None,
             end: None,
+            secret: None,
         };
         Journal { header, snapshot: serde_json::from_value(snapshot).unwrap(), files: Default::default() }
     }

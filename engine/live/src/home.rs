@@ -15,7 +15,7 @@ use crate::failure::Failure;
 /// Maximum size of the files in a journal, in MiB.
 const SAVED_MIB_MAX: usize = 2;
 
-/// Each cluster writes its own kubeconfig.
+/// The cluster writes this file, with the administrator's key. The student may add users to it.
 const KUBECONFIG: &str = ".kube/config";
 
 /// Saved files, by their path in the home folder.
@@ -32,7 +32,6 @@ impl HomeFiles {
     /// Copies the files up to the limit, smallest first. The warning names a file that is left out.
     pub(crate) fn of(files: &Files) -> (HomeFiles, Option<Text>) {
         let mut found = list(files);
-        found.retain(|(name, _)| name != KUBECONFIG);
         found.sort_by_key(|(_, size)| *size);
         let (mut saved, mut total, mut left_out) = (BTreeMap::new(), 0, None);
         for (name, size) in found {
@@ -55,8 +54,18 @@ impl HomeFiles {
         (HomeFiles(saved), warning)
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// Whether the student has created any of the files.
+    pub fn has_own_files(&self) -> bool {
+        self.0.keys().any(|name| name != KUBECONFIG)
+    }
+
+    pub(crate) fn without_kubeconfig(mut self) -> HomeFiles {
+        self.0.remove(KUBECONFIG);
+        self
     }
 
     /// Writes the files without overwriting any. If `NAME` exists with another content, writes `NAME.restored`.

@@ -43,6 +43,9 @@ pub struct JournalHeader {
     /// Why the lab ended. `None` if its process was killed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end: Option<EndReason>,
+    /// The seed of the cluster's keys, if the host has no other place for it. An export never contains it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret: Option<u64>,
 }
 
 /// Why a lab ended.
@@ -63,11 +66,12 @@ pub struct Work {
     pub snapshot: Snapshot,
     pub(crate) student: Option<String>,
     pub(crate) files: HomeFiles,
+    pub(crate) secret: Option<u64>,
 }
 
 impl From<Snapshot> for Work {
     fn from(snapshot: Snapshot) -> Work {
-        Work { snapshot, student: None, files: HomeFiles::default() }
+        Work { snapshot, student: None, files: HomeFiles::default(), secret: None }
     }
 }
 
@@ -75,9 +79,10 @@ impl Work {
     /// Parses a journal or a snapshot, and checks that it fits the lab's current files. `file` is its name in errors.
     pub fn parse(file: &str, bytes: &[u8], lab: &LabFolder) -> Result<Work, Failure> {
         let (mut work, digest) = match serde_json::from_slice(bytes) {
-            Ok(Journal { header, snapshot, files }) => {
-                Ok((Work { snapshot, student: header.student, files }, Some(header.grading_digest)))
-            }
+            Ok(Journal { header, snapshot, files }) => Ok((
+                Work { snapshot, student: header.student, files, secret: header.secret },
+                Some(header.grading_digest),
+            )),
             Err(_) => serde_json::from_slice::<Snapshot>(bytes).map(|snapshot| (snapshot.into(), None)),
         }
         .map_err(|error| {

@@ -43,13 +43,13 @@ struct LabWorld {
 }
 
 impl LabWorld {
-    fn new(lab: Standalone) -> LabWorld {
+    fn new(mut lab: Standalone) -> LabWorld {
         let random = || RandomState::new().hash_one(());
         // JavaScript and YAML parsers keep only 53 bits of a number.
-        let seed = lab.seed().unwrap_or(random() >> 12);
+        let (seed, secret) = (lab.seed().unwrap_or(random() >> 12), lab.secret(random()));
         let (sender, next) = oneshot::channel();
         let run = |world| lab.run(world).map(|next| drop(sender.send(next))).boxed();
-        LabWorld { stepped: Stepped::new(seed, random(), run), next }
+        LabWorld { stepped: Stepped::new(seed, secret, run), next }
     }
 }
 

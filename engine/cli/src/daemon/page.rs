@@ -44,8 +44,9 @@ pub(super) async fn serve(
 pub fn run_playground(start: page::Start, channel: Channel) {
     let machine = std::sync::Arc::new(super::host::ThisMachine::new());
     let mut next = page::Standalone::new(start, page::playground(), machine, channel);
-    while let Some(playground) = next {
+    while let Some(mut playground) = next {
         let (seed, secret) = super::random_seeds();
+        let secret = playground.secret(secret);
         next =
             labkit_sim::run_with_secret(labkit_sim::Pace::Wall, seed, secret, |world| playground.run(world));
     }

@@ -47,7 +47,7 @@ impl LiveLab {
     }
 
     /// Returns the work so far. Its header names the lab, not its folder.
-    pub(crate) fn journal(&self, end: Option<EndReason>) -> Journal {
+    fn journal(&self, end: Option<EndReason>) -> Journal {
         let (files, warning) = HomeFiles::of(&self.files);
         let reported = std::mem::replace(&mut self.state().files_warning, warning.clone());
         if let Some(warning) = warning.filter(|warning| Some(warning) != reported.as_ref()) {
@@ -59,8 +59,15 @@ impl LiveLab {
             lab_argument: self.options.lab.name().to_owned(),
             student: self.options.student.clone(),
             end,
+            secret: None,
         };
         Journal { header, snapshot: self.session.snapshot(self.options.lab.digest()), files }
+    }
+
+    /// Returns the journal as a file that the student may pass on, so without credentials for the running cluster.
+    pub(crate) fn export(&self) -> String {
+        let journal = self.journal(None);
+        Journal { files: journal.files.without_kubeconfig(), ..journal }.to_json()
     }
 
     async fn wait_for_unsaved_files(&self) {

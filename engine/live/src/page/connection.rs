@@ -146,7 +146,7 @@ async fn execute_for_page(lab: &LiveLab, request: PageRequest) -> Result<Answer,
         PageRequest::ListFiles => files::list(lab),
         PageRequest::ReadFile { path } => json!(files::read(lab, &path)?),
         PageRequest::WriteFile { path, text } => files::write(lab, &path, &text).map(|()| Value::Null)?,
-        PageRequest::Export => json!(lab.journal(None).to_json()),
+        PageRequest::Export => json!(lab.export()),
         PageRequest::Import { work } => {
             let name = text!("the file", "이 파일");
             let name = name.for_language(lab.options().language);

@@ -32,6 +32,7 @@ pub struct Standalone {
     outbox: Outbox,
     /// The state that the next world begins with.
     snapshot: Option<Snapshot>,
+    secret: Option<u64>,
     /// The latest attempt, so that a reset gains no time in an exam.
     exam: Option<ExamAttempt>,
     /// Messages for the next `started`.
@@ -48,8 +49,16 @@ impl Standalone {
     ) -> Option<Standalone> {
         let outbox = Outbox { sender: channel.to_page.clone(), language: start.language };
         let options = LiveOptions::new(lab, start.student, start.language);
-        let mut lab =
-            Standalone { options, machine, channel, outbox, snapshot: None, exam: None, notes: Vec::new() };
+        let mut lab = Standalone {
+            options,
+            machine,
+            channel,
+            outbox,
+            snapshot: None,
+            secret: None,
+            exam: None,
+            notes: Vec::new(),
+        };
         if let Some(work) = start.work
             && let Err(failure) = lab.resume(&work)
         {
@@ -79,6 +88,7 @@ impl Standalone {
         } else if !work.snapshot.steps().is_empty() {
             self.notes.push(text!("Resuming where you left off.", "하던 곳에서 이어집니다."));
         }
+        self.secret = work.secret;
         self.begin_with(Some(work));
         Ok(())
     }
@@ -92,6 +102,12 @@ impl Standalone {
     /// Returns the seed that the next world must have in order to repeat saved work.
     pub fn seed(&self) -> Option<u64> {
         self.snapshot.as_ref()?.chance
+    }
+
+    /// Returns the secret that the next world must have, so that the student's certificates stay valid. A new lab takes
+    /// the random one.
+    pub fn secret(&mut self, random: u64) -> u64 {
+        *self.secret.get_or_insert(random)
     }
 
     /// Boots the lab and serves the page. Returns the lab if it has to restart in a new world.
@@ -132,7 +148,7 @@ impl Standalone {
             session.limit_time(*self.exam.insert(attempt), today);
         }
         let (machine, outbox, points_max) = (self.machine.clone(), self.outbox.clone(), lab.points_max());
-        let host = PageStorage { machine, outbox, points: Mutex::default(), points_max };
+        let host = PageStorage { machine, outbox, points: Mutex::default(), points_max, secret: self.secret };
         Ok(LiveLab::new(session, self.options.clone(), host))
     }
 
@@ -162,6 +178,7 @@ struct PageStorage {
     outbox: Outbox,
     points: Mutex<Option<u32>>,
     points_max: u32,
+    secret: Option<u64>,
 }
 
 #[async_trait]
@@ -170,7 +187,8 @@ impl Host for PageStorage {
         &*self.machine
     }
 
-    async fn write_journal(&self, journal: Journal) -> Result<(), Text> {
+    async fn write_journal(&self, mut journal: Journal) -> Result<(), Text> {
+        journal.header.secret = self.secret;
         let points = *self.points.lock().expect("no panic happens under this lock");
         self.outbox.send(&ToPage::Saved { work: journal.to_json(), points, points_max: self.points_max });
         Ok(())

@@ -1,6 +1,7 @@
 //! Plays the part of a page whose lab runs in a worker.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use labkit_lab::LabFolder;
@@ -41,8 +42,10 @@ impl Page {
 
     /// Runs the lab's next world until `work` ends. `work` gets the message `started`.
     pub fn in_world<T>(&mut self, work: impl AsyncFnOnce(&mut Page, Value) -> T) -> T {
-        let lab = self.lab.take().expect("the lab continues");
-        labkit_sim::run(Pace::Virtual, lab.seed().unwrap_or(1), |world| async move {
+        static SECRETS: AtomicU64 = AtomicU64::new(1);
+        let mut lab = self.lab.take().expect("the lab continues");
+        let secret = lab.secret(SECRETS.fetch_add(1, Ordering::Relaxed));
+        labkit_sim::run_with_secret(Pace::Virtual, lab.seed().unwrap_or(1), secret, |world| async move {
             let running = labkit_sim::spawn(lab.run(world.clone()));
             let started = self.receive("started").await;
             let result = work(self, started).await;

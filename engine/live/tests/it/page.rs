@@ -66,6 +66,24 @@ fn a_lab_earns_full_marks_across_a_reload() {
 }
 
 #[test]
+fn credentials_stay_valid_after_a_reload_and_are_not_exported() {
+    let lab = || tiny_lab(&LAB.replace("members: 1}", "members: 1}, apiServer: {}"));
+    let work = Page::open(lab(), json!({})).in_world(async |page, _| {
+        page.open_terminal(1).await;
+        let exported = page.request(json!({"verb": "export"})).await["done"].take();
+        let exported: Value = exported.as_str().unwrap().parse().unwrap();
+        assert_eq!((exported["kept"].get("secret"), exported.get("files")), (None, None));
+        page.check("cp .kube/config mine", "").await;
+        page.wait().await;
+        page.work.clone()
+    });
+    Page::open(lab(), json!({"work": work})).in_world(async |page, _| {
+        page.open_terminal(1).await;
+        page.check("kubectl --kubeconfig mine get namespaces -o name", "namespace/default").await;
+    });
+}
+
+#[test]
 fn a_reset_keeps_the_files_and_can_be_undone() {
     let mut page = open(json!({}));
     page.in_world(async |page, _| {
