@@ -30,11 +30,12 @@ fn an_editor_changes_a_file_and_a_failure_loses_nothing() {
     assert!(node("true", "vi /nope/switch").exits_with(1).err.contains("No such file or directory"));
     assert_eq!(node("true", "nano switch && ls").exits_with(0).out, "", "nothing was saved");
     assert_eq!(kept(&node("f() { echo lost > \"$1\"; false; }; f", "vi switch").exits_with(1)), "lost\n");
-    let conflict = node("sleep 1; echo mine >", "(sleep 0.1; echo other > switch) & vi switch").exits_with(1);
+    node("echo other >", "sudo vim switch").exits_with(0);
+    let change = format!("{} node worker1 -- 'echo on > switch'", env!("CARGO_BIN_EXE_labkit"));
+    let conflict = node(&format!("{change}; echo mine >"), "vi switch").exits_with(1);
     assert!(kept(&conflict) == "mine\n" && conflict.err.contains("the file has changed"), "{conflict:?}");
-    node("echo on >", "sudo vim switch").exits_with(0);
     wait_for("the check passes", || home.json(&["check"])["points"] == 1);
-    assert_eq!(home.json(&["submit"])["points"], 1);
+    assert_eq!(home.json(&["submit"])["points"], 1, "grading does not save the rejected edit either");
 }
 
 #[test]

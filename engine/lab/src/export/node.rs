@@ -70,7 +70,10 @@ impl Editor for RecordedEditor {
         let editing = self.editor.edit(program, file, content);
         Box::pin(async move {
             let edited = editing.await;
-            lock(&self.session).add_edit(FileEdit::between(file, content, edited.as_deref().ok()));
+            let mut session = lock(&self.session);
+            // The node does not save a file that has changed in the meantime. In a replay, the edit takes no time.
+            let saved = edited.as_deref().ok().filter(|_| !session.has_changed(file, content));
+            session.add_edit(FileEdit::between(file, content, saved));
             edited
         })
     }
@@ -121,6 +124,11 @@ impl InputRecorder for NodeSession {
 }
 
 impl NodeSession {
+    fn has_changed(&self, file: &str, content: &[u8]) -> bool {
+        let current = self.run.cluster.machine(&self.command.name).map(|machine| machine.read_file(file));
+        matches!(current, Some(Ok(current)) if current != String::from_utf8_lossy(content))
+    }
+
     fn add_edit(&mut self, edit: FileEdit) {
         self.moment = self.run.moment();
         match self.command.terminal {
