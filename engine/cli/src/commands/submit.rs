@@ -28,6 +28,8 @@ pub fn run(screen: &Screen, arguments: &SubmitArguments) -> Outcome {
         let written = create_parent(&target).and_then(|()| write_atomically(&target, text.as_bytes(), 0o666));
         written.map_err(|error| cannot_write(&target, &error))?;
     }
-    submit::print(screen, &submitted, arguments.out.as_deref().map(Path::to_string_lossy).as_deref(), &shown);
+    let out = arguments.out.as_deref().map(Path::to_string_lossy);
+    submit::print(screen, &submitted, out.as_deref(), &shown);
+    submit::print_grading_command(screen, &submitted, out.as_deref());
     Ok(Exit::Passed)
 }

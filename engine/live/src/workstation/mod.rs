@@ -42,6 +42,8 @@ enum Command {
     Lab(LabCommand),
     #[command(flatten)]
     Host(HostCommand),
+    /// Stop the lab. Your work is saved.
+    Stop(LabSelector),
 }
 
 /// Offers a file, given by its name and its text, to the user of a page.
@@ -180,6 +182,7 @@ impl Labkit {
                         let connect = |selector: &LabSelector| self.connect(&screen, selector);
                         commands::run(&screen, command, connect, connect).await
                     }
+                    Ok(Some(Command::Stop(selector))) => self.stop(&self.connect(&screen, &selector)).await,
                     Ok(Some(Command::Host(command))) => {
                         return self.run_host_command(&screen, command, call).await;
                     }
@@ -244,6 +247,7 @@ fn command(screen: &Screen) -> clap::Command {
             "Run `labkit help COMMAND` for details.",
             "명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
         ),
+        korean_commands: &[("stop", "실습 끝내기. 한 일은 저장됩니다.", "")],
         ..Help::default()
     };
     help::command(screen, Arguments::command(), &own).term_width(screen.prose_width())
@@ -256,6 +260,7 @@ fn not_available(command: &str) -> Failure {
     ));
     failure.next(match command {
         "watch" => "watch labkit check".into(),
+        "shell" | "start" => text!("open the page of that lab", "그 실습의 페이지를 여세요"),
         _ => text!(
             "run it in a terminal on a computer where labkit is installed",
             "labkit이 설치된 컴퓨터의 터미널에서 실행하세요"

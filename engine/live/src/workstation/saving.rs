@@ -91,6 +91,13 @@ impl Labkit {
         self.restart(own, ending.expect("a reset ends the world"))
     }
 
+    pub(super) async fn stop(&self, own: &OwnLab) -> Outcome {
+        own.require_own_lab()?;
+        let ending = self.lab.plan_ending(&Request::Stop {}).await?;
+        end(&self.lab, ending.expect("a stop ends the world"));
+        Ok(Exit::Passed)
+    }
+
     fn restart(&self, own: &OwnLab, ending: Ending) -> Outcome {
         own.screen.print_error(text!(
             "Restarting the lab and the workstation. Your files are kept.",

@@ -207,6 +207,7 @@ fn requests_and_commands_for_the_host_are_refused() {
         page.check("labkit chek", "check").await;
         page.check("labkit --help", "Fast-forward the lab's clock").await;
         page.check("labkit fault --lang ko --help", "장애를 주입하거나").await;
+        page.check("labkit shell another-lab", "open the page of that lab").await;
     });
 }
 
