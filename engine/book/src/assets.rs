@@ -16,6 +16,11 @@ const OF_MDBOOK: [&str; 2] = ["css", "fonts"];
 /// The script that provides the modules to a page that was opened without a server.
 const FROM_DISK: &str = "from-disk.js";
 
+/// Whether the book at `root` has labkit's theme. Books of earlier versions extend mdBook's theme instead.
+pub fn has_theme(root: &Path) -> bool {
+    root.join("theme").join(FROM_DISK).is_file()
+}
+
 /// Copies the theme of the book at `root` into the site.
 pub(crate) fn write(root: &Path, site: &Path) -> Result<(), BookError> {
     let (theme, assets) = (root.join("theme"), site.join("assets"));

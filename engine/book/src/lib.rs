@@ -50,6 +50,7 @@ use from_lab::BookInput;
 use labkit_lab::picture::Excerpt;
 use labkit_lab::{Files, LoadedCourse, MemoryFiles, Page, Report};
 
+pub use assets::has_theme;
 pub use error::{BookError, DirectiveError};
 pub use labkit_lab::Language;
 pub use playable::Engine;

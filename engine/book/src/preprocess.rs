@@ -39,8 +39,10 @@ pub(crate) fn process(input: &str, contents: impl FnOnce(Language) -> Contents) 
     let book = complete(book, &contents(language))?;
     let out = context.root.join(&context.config.build.build_dir);
     let site = out.parent().unwrap_or(&out);
-    assets::write(&context.root, site)?;
-    search::write(&book, language, site)?;
+    if assets::has_theme(&context.root) {
+        assets::write(&context.root, site)?;
+        search::write(&book, language, site)?;
+    }
     serde_json::to_string(&book).map_err(|error| BookError::Protocol(error.into()))
 }
 

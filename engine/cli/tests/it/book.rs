@@ -39,6 +39,23 @@ fn the_book_is_built_and_its_path_printed() {
 }
 
 #[test]
+fn a_book_of_an_earlier_version_keeps_its_chapters_and_gets_the_current_theme() {
+    let home = Home::new();
+    small_course(&home);
+    home.write("book/book.toml", "[output.html]\nadditional-js = [\"theme/labkit.js\"]\n");
+    home.write("book/theme/labkit.js", "");
+    home.write("book/src/en/SUMMARY.md", "[Welcome](index.md)\n\n- [The course](labs/index.md)\n");
+    home.write("book/src/en/index.md", "# Welcome to room 101\n");
+    home.write("book/src/en/labs/index.md", "# The course\n\n{{labs}}\n");
+    let built = home.run(&["book", "build", "--course", "notes"]).exits_with(0);
+    assert!(built.err.contains("labkit's own theme"), "{}", built.err);
+    let read = |path: &str| std::fs::read_to_string(home.path().join("target/book").join(path)).unwrap();
+    assert!(read("en/index.html").contains("room 101"));
+    assert!(read("en/labs/two-replicas/index.html").contains("assets/book/main.js"));
+    assert!(home.path().join("book/src/en/index.md").is_file());
+}
+
+#[test]
 fn a_book_with_an_engine_contains_the_labs_without_solutions() {
     let home = Home::new();
     small_course(&home);

@@ -5,38 +5,32 @@ mod engine;
 mod live;
 mod relay;
 mod socket;
+mod source;
 
 use std::collections::BTreeMap;
-use std::io::{self, Cursor, Read};
+use std::io::{self, Read};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
-use labkit_lab::{Files, GradeOptions, LoadedCourse, Page, Report, grade_with_excerpt, text};
+use labkit_lab::{GradeOptions, LoadedCourse, Report, grade_with_excerpt, text};
 use labkit_live::layout::{format_duration, truncate};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
-use zip::ZipArchive;
 
 use crate::arguments::{BookBuildArguments, BookCommand, BookServeArguments, Global, PreprocessQuestion};
-use crate::commands::lint::pages;
 use crate::commands::pack::Handout;
 use crate::commands::run::exit;
 use crate::control::block_on;
 use crate::course::{self, OpenCourse};
-use crate::files::{cannot_create, cannot_read, cannot_write};
+use crate::files::cannot_read;
 use crate::parallel;
 use crate::progress_bar::Progress;
-
-/// The chapters and the theme, for a binary that runs outside its checkout.
-fn embedded_book() -> ZipArchive<Cursor<&'static [u8]>> {
-    let archive: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/book.zip"));
-    ZipArchive::new(Cursor::new(archive)).expect("build.rs writes a valid archive")
-}
+use source::Source;
 
 /// Prints a run as a Mermaid diagram, or as a page.
 pub(super) fn print_run(screen: &Screen, report: &Report, as_page: bool) -> Exit {
@@ -86,7 +80,7 @@ struct Built {
 
 fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Result<Built, Failure> {
     let course = course::open(global)?;
-    let source = Source::find(global)?;
+    let source = Source::find(screen, global)?;
     let pages = source.pages()?;
     let handout = if arguments.for_students { Handout::Practice } else { Handout::WithAnswers };
     let engine = engine::module(arguments.engine.as_deref())?
@@ -151,43 +145,6 @@ fn hold_interrupts() -> Result<Arc<AtomicBool>, Failure> {
             .map_err(|error| Failure::failed(format!("cannot listen for signals: {error}")))?;
     }
     Ok(interrupted)
-}
-
-/// The chapters and other input of the book.
-struct Source {
-    root: PathBuf,
-    /// Default output folder.
-    out: PathBuf,
-    files: Box<dyn Files>,
-    /// The folder of a course without a `book/` of its own.
-    own: Option<PathBuf>,
-    /// Keeps the unpacked files until the book is built.
-    _unpacked: Option<tempfile::TempDir>,
-}
-
-impl Source {
-    /// Finds the `book/` beside the course's `labs/`, else unpacks the one in the binary.
-    fn find(global: &Global) -> Result<Source, Failure> {
-        let own = course::folder(global)?;
-        let files = course::files(own.as_deref());
-        let labs = own.clone().map(|labs| labs.canonicalize().unwrap_or(labs));
-        let beside =
-            labs.as_deref().and_then(Path::parent).filter(|root| root.join("book/book.toml").is_file());
-        if let Some(root) = beside {
-            let (root, out) = (root.join("book"), root.join("target/book"));
-            return Ok(Source { root, out, files, own: None, _unpacked: None });
-        }
-        let unpacked = tempfile::Builder::new().prefix("labkit-book-").tempdir();
-        let unpacked = unpacked.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
-        let root = unpacked.path().to_owned();
-        embedded_book().extract(&root).map_err(|error| cannot_write(&root, &error.into()))?;
-        Ok(Source { root, out: PathBuf::from("labkit-book"), files, own, _unpacked: Some(unpacked) })
-    }
-
-    /// Loads the pages beside `course.yaml`, for a course without a `book/`.
-    fn pages(&self) -> Result<Option<Vec<Page>>, Failure> {
-        self.own.as_deref().map(|folder| pages(folder, self.files.as_ref())).transpose()
-    }
 }
 
 fn failure(error: BookError) -> Failure {

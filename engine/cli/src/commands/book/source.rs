@@ -1,0 +1,71 @@
+//! Finds the chapters and the theme of a course's book.
+
+use std::io::Cursor;
+use std::path::{Path, PathBuf};
+
+use labkit_lab::{Files, Page, text};
+use labkit_live::{Failure, Screen};
+use zip::ZipArchive;
+
+use crate::arguments::Global;
+use crate::commands::lint::pages;
+use crate::course;
+use crate::files::{cannot_create, cannot_write};
+
+/// The chapters and other input of the book.
+pub(super) struct Source {
+    pub root: PathBuf,
+    /// Default output folder.
+    pub out: PathBuf,
+    pub files: Box<dyn Files>,
+    /// The folder of a course without a `book/` of its own.
+    own: Option<PathBuf>,
+    /// Keeps the unpacked files until the book is built.
+    _unpacked: Option<tempfile::TempDir>,
+}
+
+impl Source {
+    /// Finds the `book/` beside the course's `labs/`, else unpacks the one in the binary.
+    pub fn find(screen: &Screen, global: &Global) -> Result<Source, Failure> {
+        let own = course::folder(global)?;
+        let files = course::files(own.as_deref());
+        let labs = own.clone().map(|labs| labs.canonicalize().unwrap_or(labs));
+        let beside =
+            labs.as_deref().and_then(Path::parent).filter(|root| root.join("book/book.toml").is_file());
+        let Some(checkout) = beside else {
+            let unpacked = unpack()?;
+            let (root, out) = (unpacked.path().to_owned(), PathBuf::from("labkit-book"));
+            return Ok(Source { root, out, files, own, _unpacked: Some(unpacked) });
+        };
+        let (book, out) = (checkout.join("book"), checkout.join("target/book"));
+        if labkit_book::has_theme(&book) {
+            return Ok(Source { root: book, out, files, own: None, _unpacked: None });
+        }
+        let shown = book.display();
+        screen.warn(text!(
+            "{shown} does not have the theme of this version of labkit, so its chapters are built with labkit's own theme and book.toml",
+            "{shown}에 이 버전의 labkit 테마가 없어서 labkit에 내장된 테마와 book.toml로 책을 만듭니다"
+        ));
+        let unpacked = unpack()?;
+        let chapters = unpacked.path().join("src");
+        std::fs::remove_dir_all(&chapters)
+            .and_then(|()| std::os::unix::fs::symlink(book.join("src"), &chapters))
+            .map_err(|error| cannot_write(&chapters, &error))?;
+        Ok(Source { root: unpacked.path().to_owned(), out, files, own: None, _unpacked: Some(unpacked) })
+    }
+
+    /// Loads the pages beside `course.yaml`, for a course without a `book/`.
+    pub fn pages(&self) -> Result<Option<Vec<Page>>, Failure> {
+        self.own.as_deref().map(|folder| pages(folder, self.files.as_ref())).transpose()
+    }
+}
+
+/// Unpacks the chapters and the theme that the binary contains.
+fn unpack() -> Result<tempfile::TempDir, Failure> {
+    let archive: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/book.zip"));
+    let mut archive = ZipArchive::new(Cursor::new(archive)).expect("build.rs writes a valid archive");
+    let folder = tempfile::Builder::new().prefix("labkit-book-").tempdir();
+    let folder = folder.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
+    archive.extract(folder.path()).map_err(|error| cannot_write(folder.path(), &error.into()))?;
+    Ok(folder)
+}
