@@ -31,8 +31,22 @@ export async function findEngine() {
   return edition?.module ? { bytes: edition.module.bytes, labs: Object.keys(edition.labs) } : null;
 }
 
+/** The worker for the next connection. @type {Worker | undefined} */
+let prepared;
+
+/** Starts the worker for the next connection, which begins to load the module. */
+export function prepare() {
+  if (prepared || !["WebAssembly", "Worker", "DecompressionStream"].every((name) => name in globalThis)) return;
+  const worker = new Worker(new URL("worker.js", import.meta.url), { type: "module" });
+  // If the worker fails before it is used, the connection starts another one and reports that error.
+  worker.addEventListener("error", () => {
+    if (prepared === worker) prepared = undefined;
+  });
+  prepared = worker;
+}
+
 /**
- * Starts a worker. The first message must be `start`; all messages wait until the module is loaded.
+ * Connects to a new worker. The first message must be `start`; all messages wait until the module is loaded.
  * @param {object} handlers
  * @param {(message: any) => void} handlers.onMessage
  * @param {(progress: Progress) => void} handlers.onProgress Called only while the module is downloaded.
@@ -40,8 +54,9 @@ export async function findEngine() {
  * @returns {{send: (message: object) => void, close: () => void}}
  */
 export function connect({ onMessage, onProgress, onClose }) {
-  const isSupported = ["WebAssembly", "Worker", "DecompressionStream"].every((name) => name in globalThis);
-  let worker = isSupported ? new Worker(new URL("worker.js", import.meta.url), { type: "module" }) : undefined;
+  prepare();
+  let worker = prepared;
+  prepared = undefined;
   const close = () => {
     worker?.terminate();
     worker = undefined;

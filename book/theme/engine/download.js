@@ -20,10 +20,10 @@ export async function loadModule({ path, bytes }, onProgress) {
   const cache = await openCache();
   const stored = await cache?.match(url).catch(() => undefined);
   // A stored copy that is damaged is replaced.
-  const known = stored?.body && (await compile(stored.body).catch(() => undefined));
+  const known = stored && (await WebAssembly.compileStreaming(stored).catch(() => undefined));
   if (known) return known;
   const file = await download(url, bytes, onProgress);
-  const module = await compile(file.stream());
+  const module = await WebAssembly.compileStreaming(decompress(file));
   // If the storage is full, the next start downloads the module again.
   if (cache) await replaceContent(cache, url, file).catch(() => {});
   return module;
@@ -45,13 +45,14 @@ async function openCache() {
  */
 async function replaceContent(cache, url, file) {
   for (const old of await cache.keys()) await cache.delete(old);
-  await cache.put(url, new Response(file));
+  // Stored without compression, so that later labs start faster.
+  await cache.put(url, decompress(file));
 }
 
-/** @param {ReadableStream} compressed The checksum of gzip detects damage. */
-function compile(compressed) {
-  const body = compressed.pipeThrough(new DecompressionStream("gzip"));
-  return WebAssembly.compileStreaming(new Response(body, { headers: { "Content-Type": "application/wasm" } }));
+/** @param {Blob} file The checksum of gzip detects damage. */
+function decompress(file) {
+  const body = file.stream().pipeThrough(new DecompressionStream("gzip"));
+  return new Response(body, { headers: { "Content-Type": "application/wasm" } });
 }
 
 /**

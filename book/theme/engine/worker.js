@@ -14,6 +14,14 @@ let timer;
 /** @param {import("./connect.js").WorkerEvent} event */
 const send = (event) => self.postMessage(event);
 
+// The module is loaded at once, while the page is still loading its terminal. `run` reports a failure.
+const edition = fetchEdition();
+const module = edition.then(({ module: file }) => {
+  if (!file) throw new Error("this book has no engine");
+  return loadModule(file, (loaded) => send({ progress: { loaded, total: file.bytes } }));
+});
+module.catch(() => {});
+
 self.onmessage = ({ data: start }) => {
   self.onmessage = ({ data }) => {
     inbox.push(data);
@@ -25,26 +33,20 @@ self.onmessage = ({ data: start }) => {
 
 /** @param {string} start The first message. */
 async function run(start) {
-  const loaded = await load(JSON.parse(start).lab).catch((error) => {
+  const loaded = await Promise.all([module, loadFiles(JSON.parse(start).lab)]).catch((error) => {
     end(error instanceof WebAssembly.CompileError ? "unsupported" : "download", error);
   });
   if (!loaded) return;
-  const instance = await instantiate(loaded.module, (message) => send({ message }));
-  instance.call("start", [start, ...loaded.files]);
+  const instance = await instantiate(loaded[0], (message) => send({ message }));
+  instance.call("start", [start, ...loaded[1]]);
   engine = instance;
   turn();
 }
 
 /** @param {string | null} lab */
-async function load(lab) {
-  const { module: file, labs } = await fetchEdition();
-  if (!file) throw new Error("this book has no engine");
-  const paths = Object.entries(labs).filter(([name]) => name === lab);
-  const [module, ...files] = await Promise.all([
-    loadModule(file, (loaded) => send({ progress: { loaded, total: file.bytes } })),
-    ...paths.map(async ([, path]) => JSON.stringify(await fetchJson(path))),
-  ]);
-  return { module, files };
+async function loadFiles(lab) {
+  const paths = Object.entries((await edition).labs).filter(([name]) => name === lab);
+  return Promise.all(paths.map(async ([, path]) => JSON.stringify(await fetchJson(path))));
 }
 
 function turn() {

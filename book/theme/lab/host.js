@@ -2,7 +2,7 @@
 // worker. Both speak the same protocol.
 
 import { stored, word } from "../book/page.js";
-import { connect, findEngine } from "../engine/connect.js";
+import { connect, findEngine, prepare } from "../engine/connect.js";
 
 /** @import { Connection, Host, Listener } from "./protocol" */
 
@@ -10,9 +10,8 @@ import { connect, findEngine } from "../engine/connect.js";
 export async function findHost() {
   if (await isServedByLabkit()) return { isNative: true, downloadBytes: 0, canRun: () => true, connect: openSocket };
   const engine = await findEngine();
-  return (
-    engine && { isNative: false, downloadBytes: engine.bytes, canRun: (lab) => engine.labs.includes(lab), connect }
-  );
+  if (!engine) return null;
+  return { isNative: false, downloadBytes: engine.bytes, canRun: (lab) => engine.labs.includes(lab), prepare, connect };
 }
 
 async function isServedByLabkit() {

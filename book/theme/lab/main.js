@@ -40,6 +40,7 @@ function opener(start, options) {
   const failure = element("p", { class: "notice failed", role: "alert" });
   return async (command = "") => {
     start.setAttribute("aria-busy", "true");
+    if (!loading) options.host.prepare?.();
     try {
       loading ??= import("./workbench.js").then(({ createWorkbench }) => createWorkbench(options));
       const workbench = await loading;

@@ -44,6 +44,8 @@ export type Host = {
   isNative: boolean;
   downloadBytes: number;
   canRun(lab: string): boolean;
+  /** Begins to load the engine for the next connection. */
+  prepare?(): void;
   connect(listener: Listener): Connection;
 };
 
