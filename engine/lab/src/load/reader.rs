@@ -73,13 +73,14 @@ fn read_text<T: DeserializeOwned>(
     let value = scalars::content(&document);
     let mut drawn = value.clone();
     template::substitute(&mut drawn, &variants(&value), Pass::First);
-    let checker: &SchemaValidator = match kind {
-        FileKind::Course => &COURSE,
-        FileKind::Lab => &LAB,
-        FileKind::Policy => &POLICY,
-        FileKind::Submission => &SUBMISSION,
+    let problems = match kind {
+        // A browser gets only labs that the book's build has validated, and compiling a schema would delay their start.
+        FileKind::Course | FileKind::Lab if cfg!(target_family = "wasm") => Vec::new(),
+        FileKind::Course => COURSE.check(&document, &drawn),
+        FileKind::Lab => LAB.check(&document, &drawn),
+        FileKind::Policy => POLICY.check(&document, &drawn),
+        FileKind::Submission => SUBMISSION.check(&document, &drawn),
     };
-    let problems = checker.check(&document, &drawn);
     if !problems.is_empty() {
         return Err(problems);
     }
