@@ -1,7 +1,6 @@
-// Runs the module of the built book in Chromium, from a plain static server with a sub-path. Times are only reported.
+// Runs the module of the built book in Chromium, from a plain static server with a sub-path.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -64,21 +63,6 @@ function run(page, lab, command = "", expected = "~# ") {
   );
 }
 
-/** Returns the processor time and the resident memory of Chromium's pages and workers. */
-async function usage() {
-  const session = await browser.newBrowserCDPSession();
-  const { processInfo } = await session.send("SystemInfo.getProcessInfo");
-  const renderers = processInfo.filter(({ type }) => type === "renderer");
-  const kilobytes = execFileSync("ps", ["-o", "rss=", "-p", renderers.map(({ id }) => id).join()], {
-    encoding: "utf8",
-  });
-  return {
-    seconds: renderers.reduce((sum, { cpuTime }) => sum + cpuTime, 0),
-    megabytes: kilobytes.split("\n").reduce((sum, line) => sum + Number(line) / 1000, 0),
-    clock: performance.now() / 1000,
-  };
-}
-
 test("a lab fast-forwards, grades its submission and stops", async (context) => {
   const { page } = await visit(context);
   const commands = "labkit fault kill etcd/leader; labkit clock +10s; labkit submit; echo exit=$?\r";
@@ -130,21 +114,7 @@ test("a stored module is not downloaded again", async (context) => {
     response.end(module);
   });
   await run(page, "kill-the-leader");
-  for (const lab of ["the-first-pod", null]) {
-    await page.reload();
-    const before = await usage();
-    assert.match(await run(page, lab), /~# /);
-    const started = await usage();
-    await sleep(10_000);
-    const settled = await usage();
-    await sleep(20_000);
-    const idle = await usage();
-    const share = (100 * (idle.seconds - settled.seconds)) / (idle.clock - settled.clock);
-    context.diagnostic(
-      `${lab ?? "playground"}: prompt after ${(started.clock - before.clock).toFixed(1)} s ` +
-        `(processor: ${(started.seconds - before.seconds).toFixed(1)} s); ` +
-        `idle: ${share.toFixed(1)} % of a core, ${idle.megabytes.toFixed(0)} MB with the page`,
-    );
-  }
+  await page.reload();
+  assert.match(await run(page, null), /~# /);
   assert.equal(requests, 1);
 });

@@ -1,0 +1,79 @@
+// Measures what a page and a lab cost the reader. Sizes have limits; times and memory are only reported. Needs Linux.
+
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import { after, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { launch, serveFolder } from "../browser/browser.js";
+import { SITE } from "../browser/site.js";
+import { Student } from "../browser/student.js";
+
+const PAGE_BYTES_MAX = 500_000;
+const LABS = ["labs/session-2/kill-the-leader/", "labs/session-1/the-first-pod/", "playground.html"];
+
+const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
+after(() => {
+  site.close();
+  return browser.close();
+});
+
+/** Returns the processor time of all pages and workers, and the private memory of the largest one's process. */
+async function usage() {
+  const session = await browser.newBrowserCDPSession();
+  const { processInfo } = await session.send("SystemInfo.getProcessInfo");
+  const renderers = processInfo.filter(({ type }) => type === "renderer");
+  const statuses = renderers.map(({ id }) => fs.readFileSync(`/proc/${id}/status`, "utf8"));
+  return {
+    seconds: renderers.reduce((sum, { cpuTime }) => sum + cpuTime, 0),
+    megabytes: Math.max(...statuses.map((status) => Number(status.match(/RssAnon:\s+(\d+)/)?.[1]) / 1000)),
+    clock: performance.now() / 1000,
+  };
+}
+
+test("a page without a running lab loads at most 500 kB", async (context) => {
+  const files = fs.readdirSync(SITE, { recursive: true, encoding: "utf8" });
+  const sizeOf = (/** @type {string} */ path) => fs.statSync(`${SITE}/${path}`, { throwIfNoEntry: false })?.size ?? 0;
+  const pages = files.filter((path) => path.endsWith(".html") && !path.endsWith("print.html"));
+  const largest = pages.sort((one, other) => sizeOf(other) - sizeOf(one));
+  for (const path of ["en/index.html", largest[0], largest.find((path) => path.includes("/labs/"))]) {
+    const page = await browser.newPage();
+    let bytes = 0;
+    site.intercept = (requested) => {
+      bytes += sizeOf(requested);
+      return false;
+    };
+    await page.goto(`${site.url}${path}`, { waitUntil: "networkidle" });
+    await page.close();
+    context.diagnostic(`${path}: ${Math.round(bytes / 1000)} kB without compression`);
+    assert.ok(bytes <= PAGE_BYTES_MAX, `${path} loads ${bytes} bytes`);
+  }
+});
+
+test("labs start from the stored module", async (context) => {
+  const tabs = await browser.newContext();
+  const first = new Student(await tabs.newPage());
+  await first.start(`${site.url}en/${LABS[0]}`);
+  await sleep(5000);
+  await first.page.close();
+  for (const lab of LABS) {
+    const student = new Student(await tabs.newPage());
+    await student.page.goto(`${site.url}en/${lab}`, { waitUntil: "networkidle" });
+    const milliseconds = await student.page.locator(".lab-start > button").evaluate(async (button) => {
+      const began = performance.now();
+      /** @type {HTMLElement} */ (button).click();
+      while (!document.querySelector("[data-state=prompt]")) await new Promise((resolve) => setTimeout(resolve, 50));
+      return performance.now() - began;
+    });
+    await sleep(15_000);
+    const settled = await usage();
+    await sleep(15_000);
+    const idle = await usage();
+    const share = (100 * (idle.seconds - settled.seconds)) / (idle.clock - settled.clock);
+    context.diagnostic(
+      `${lab}: prompt after ${(milliseconds / 1000).toFixed(1)} s; ` +
+        `idle: ${share.toFixed(1)} % of a core, ${idle.megabytes.toFixed(0)} MB with the page`,
+    );
+    assert.deepEqual(student.errors, []);
+    await student.page.close();
+  }
+});
