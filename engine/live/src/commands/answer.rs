@@ -28,9 +28,9 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
         screen.print_json(&json!({ "id": id, "value": value }));
         return Ok(Exit::Passed);
     }
-    let is_right =
-        checked.iter().flat_map(|checked| &checked.questions).any(|asked| asked.id == id && asked.is_right);
-    screen.print(match is_task_done {
+    let question = checked.iter().flat_map(|checked| &checked.questions).find(|asked| asked.id == id);
+    let (is_right, is_wrong) = question.map_or((false, false), |asked| (asked.is_right, asked.is_wrong));
+    screen.print_prose(match is_task_done {
         _ if checked.is_some_and(|checked| checked.exam.is_some()) => {
             text!("Recorded: {id} is {value}.", "답을 적었습니다: {id} = {value}.")
         }
@@ -41,6 +41,10 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
         Some(false) if is_right => text!(
             "{id} is {value}: correct. The task is not done yet. Run labkit check to see what is missing.",
             "{id} = {value}: 맞았습니다. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
+        ),
+        Some(false) if is_wrong => text!(
+            "{id} is {value}: not correct. You can answer again. For details, run labkit check.",
+            "{id} = {value}: 틀렸습니다. 다시 답할 수 있습니다. 자세히 보기: labkit check"
         ),
         Some(false) => text!(
             "Recorded: {id} is {value}. The task is not done yet. Run labkit check to see what is missing.",

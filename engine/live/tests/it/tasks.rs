@@ -37,9 +37,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
     let journal = play(LAB, None, async |student| {
         let (screen, lab) = (&student.screen, &student.lab);
         student.check(check::run(screen, lab), Failed, &["0/6 points", "labkit answer quorum VALUE"]).await;
-        student
-            .check(student.answer("members", "5"), Passed, &["members is 5. The task is not done yet"])
-            .await;
+        student.check(student.answer("members", "5"), Passed, &["members is 5: not correct"]).await;
         student.check(student.answer("members", "3"), Passed, &["correct. The task is not done yet"]).await;
         student.check(student.answer("quorum", "2"), Passed, &["correct, and the task is done"]).await;
         // Repeating an answer is harmless, but it cannot be changed any more.
