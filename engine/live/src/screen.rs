@@ -70,6 +70,8 @@ pub struct Screen {
     pub height: usize,
     /// Whether the output goes to a person, and not to a pipe or a file.
     pub is_terminal: bool,
+    /// Whether the command runs on the simulated workstation, which cannot start labs or grade files.
+    pub is_workstation: bool,
     pub color: bool,
     pub color_errors: bool,
 }
@@ -84,6 +86,7 @@ impl Screen {
             width: 80,
             height: 24,
             is_terminal: false,
+            is_workstation: false,
             color: false,
             color_errors: false,
         }

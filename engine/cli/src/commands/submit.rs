@@ -30,6 +30,5 @@ pub fn run(screen: &Screen, arguments: &SubmitArguments) -> Outcome {
     }
     let out = arguments.out.as_deref().map(Path::to_string_lossy);
     submit::print(screen, &submitted, out.as_deref(), &shown);
-    submit::print_grading_command(screen, &submitted, out.as_deref());
     Ok(Exit::Passed)
 }

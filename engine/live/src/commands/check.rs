@@ -247,7 +247,13 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
 }
 
 /// What to do when every task is complete.
-pub fn all_done() -> Text {
+pub fn all_done(screen: &Screen) -> Text {
+    if screen.is_workstation {
+        return text!(
+            "All done. The lab page explains the results. Next: labkit submit.",
+            "모두 끝났습니다. 무슨 일이 있었는지 실습 페이지에서 확인하세요. 다음: labkit submit."
+        );
+    }
     text!(
         "All done. The lab page explains the results. Next: labkit submit, labkit stop. To start your next lab: labkit shell.",
         "모두 끝났습니다. 무슨 일이 있었는지 실습 페이지에서 확인하세요. 다음: labkit submit, labkit stop. 그 뒤에 다음 실습 시작하기: labkit shell."
@@ -260,7 +266,7 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     }
     let count = checked.tasks.len();
     let text = match checked.current_task.map(|index| (index + 1, &checked.tasks[index])) {
-        None => all_done(),
+        None => all_done(screen),
         Some((number, task)) if checked.is_new_task => {
             let title = task.title(screen.language);
             let head =

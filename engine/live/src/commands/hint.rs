@@ -29,7 +29,7 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
     }
     let (left, plural) = (hints.left, if hints.left == 1 { "" } else { "s" });
     let more = match (hints.given.is_empty(), left) {
-        _ if hints.is_complete => all_done(),
+        _ if hints.is_complete => all_done(screen),
         (true, 0) => text!(
             "There are no hints for the remaining checks. Run labkit check to see why they fail.",
             "지금 남은 검사에는 힌트가 없습니다. 통과하지 못한 이유는 labkit check에 나옵니다."

@@ -23,7 +23,7 @@ pub fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>,
     if screen.json {
         return screen.print_json(submitted);
     }
-    let (steps, answers) = (submitted.steps, submitted.answers);
+    let (name, steps, answers) = (&submitted.lab, submitted.steps, submitted.answers);
     let counts = format!("{}, {}", counted(steps, "step"), counted(answers, "answer"));
     screen.print_prose(text!("Wrote {file}: {counts}.", "{file} 작성: 단계 {steps}개, 답 {answers}개."));
     // Fast-forwards need no mention: the submission contains waits instead.
@@ -45,14 +45,9 @@ pub fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>,
         submitted,
         &out.map(|out| format!(" --out {}", shell_quoted(out))).unwrap_or_default(),
     );
-}
-
-/// Prints the command that grades a stored submission. An exam has no checks to run.
-pub fn print_grading_command(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>) {
-    if screen.json || submitted.exam.is_some() {
+    if screen.is_workstation {
         return;
     }
-    let name = &submitted.lab;
     screen.print_prose(text!("To grade it as your instructor will:", "강사와 똑같이 채점해 보려면:"));
     let student = submitted.student.as_deref().map(|student| format!(" --student {}", shell_quoted(student)));
     let (out, student) = (out.unwrap_or(name), student.unwrap_or_default());

@@ -1,5 +1,6 @@
 //! `labkit` as a program of the workstation. It passes its requests directly to the lab.
 
+mod habits;
 mod node;
 mod own_lab;
 mod saving;
@@ -11,7 +12,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 use futures::future::BoxFuture;
 use labkit_cluster::client::Session;
 use labkit_cluster::node::{SessionOptions, WORKSTATION, Workstation};
-use labkit_cluster::shell::{self, Call, CommandResult, Editor, ProcessContext, Program, Sink, StreamError};
+use labkit_cluster::shell::{Call, CommandResult, Editor, ProcessContext, Program, Sink, StreamError};
 use labkit_lab::{Language, text};
 use tokio::sync::mpsc;
 
@@ -53,6 +54,7 @@ type Download = Arc<dyn Fn(String, String) + Send + Sync>;
 pub(crate) fn open(lab: &Arc<LiveLab>, language: Language, download: Option<Download>) -> Workstation {
     let mut workstation = lab.workstation().clone();
     workstation.programs.push(("labkit", Arc::new(Labkit { lab: lab.clone(), language, download })));
+    workstation.programs.extend(habits::programs(language));
     workstation
 }
 
@@ -143,6 +145,7 @@ impl Labkit {
         let language = early.language.map_or(self.language, |tag| Language::of_tag(&tag));
         Screen {
             json: early.json,
+            is_workstation: true,
             width: usize::from(width).max(24),
             height: height.into(),
             is_terminal: is_terminal(&call.io.stdout),
@@ -155,14 +158,7 @@ impl Labkit {
     async fn execute(&self, screen: Screen, call: &Call<'_>) -> CommandResult {
         let name = call.arguments().first().map_or("", String::as_str);
         let outcome = match name {
-            "kubectl" | "etcdctl" => {
-                let ended =
-                    shell::spawn(call.arguments().to_vec(), call.context.clone(), call.io.clone()).await;
-                return match ended {
-                    Ok(code) => Ok(code),
-                    Err(why) => call.print_error(why).await,
-                };
-            }
+            "kubectl" | "etcdctl" => return habits::run(call, &[], call.arguments()).await,
             "shell" if self.is_own_lab(&call.arguments()[1..]) => {
                 screen.print(text!(
                     "This terminal is already connected to the lab.",

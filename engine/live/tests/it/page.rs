@@ -218,6 +218,10 @@ fn the_playground_opens_the_editor_of_the_page_and_can_be_reset() {
         assert_eq!(started["hasTasks"], false);
         page.open_terminal(1).await;
         page.check("labkit kubectl create configmap colors --from-literal sky=blue", "created").await;
+        page.check("k get configmap colors -o name", "configmap/colors").await;
+        page.check("ssh root@worker2 hostname | tr a-z A-Z", "WORKER2").await;
+        page.check("systemctl status kubelet", "only on the nodes").await;
+        page.check("help", "open a shell on a node").await;
         page.press("kubectl edit configmap colors\r");
         let edit = page.receive("edit").await;
         page.send(json!({"type": "edited", "id": edit["id"], "text": edit["text"].as_str().unwrap().replace("blue", "red")}));

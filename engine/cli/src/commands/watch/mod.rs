@@ -215,7 +215,7 @@ fn print_summary(screen: &Screen, reason: &ExitReason, last: Option<&CheckResult
             "The lab has ended. Run labkit timeline to see what happened.",
             "실습이 끝났습니다. 일어난 일 보기: labkit timeline."
         ),
-        ExitReason::AllDone => check::all_done(),
+        ExitReason::AllDone => check::all_done(screen),
     };
     screen.print_prose(&text);
     exit

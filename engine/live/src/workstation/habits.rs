@@ -1,0 +1,76 @@
+//! The commands that people type on a workstation out of habit: `help`, `k`, `ssh`, and the programs of nodes.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_cluster::shell::{self, Call, CommandResult, Program};
+use labkit_lab::{Language, text};
+
+const NAMES: [&str; 6] = ["help", "k", "ssh", "crictl", "journalctl", "systemctl"];
+
+pub(super) fn programs(language: Language) -> impl Iterator<Item = (&'static str, Arc<dyn Program>)> {
+    let habits: Arc<dyn Program> = Arc::new(Habits { language });
+    NAMES.into_iter().map(move |name| (name, habits.clone()))
+}
+
+struct Habits {
+    language: Language,
+}
+
+impl Program for Habits {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        Box::pin(async move {
+            let (name, arguments) = (call.name(), call.arguments());
+            let message = match (name, arguments) {
+                ("help", _) => return call.print(help().for_language(self.language)).await.map(|()| 0),
+                ("k", _) => return run(call, &["kubectl"], arguments).await,
+                ("ssh", [host, command @ ..]) if !host.starts_with('-') => {
+                    let node = host.rsplit('@').next().unwrap_or(host);
+                    return run(call, &["labkit", "node", node, "--"], command).await;
+                }
+                ("ssh", _) => text!("usage: ssh NODE [COMMAND]", "사용법: ssh NODE [COMMAND]"),
+                _ => text!(
+                    "this program is only on the nodes. Run it there: labkit node NODE -- {name}",
+                    "이 프로그램은 노드에만 있습니다. 노드에서 실행하세요: labkit node NODE -- {name}"
+                ),
+            };
+            call.print_error(message.for_language(self.language)).await
+        })
+    }
+}
+
+/// Runs another program of the workstation with the streams of this call.
+pub(super) async fn run(call: &Call<'_>, first: &[&str], rest: &[String]) -> CommandResult {
+    let words = first.iter().map(|word| (*word).to_owned()).chain(rest.iter().cloned()).collect();
+    match shell::spawn(words, call.context.clone(), call.io.clone()).await {
+        Ok(code) => Ok(code),
+        Err(why) => call.print_error(why).await,
+    }
+}
+
+fn help() -> labkit_lab::Text {
+    text!(
+        "This is a simulated computer that is connected to the cluster.
+
+  kubectl, k      use the Kubernetes API
+  etcdctl         use etcd
+  ssh NODE        open a shell on a node, like labkit node NODE
+  vi FILE         edit a file
+  labkit check    check your work
+  labkit help     list the commands for hints, faults and the clock
+
+Tab completes commands and arguments. Ctrl-C interrupts a command.
+",
+        "클러스터에 연결된 시뮬레이션 컴퓨터입니다.
+
+  kubectl, k      쿠버네티스 API 사용
+  etcdctl         etcd 사용
+  ssh NODE        노드에서 셸 열기(labkit node NODE와 같음)
+  vi FILE         파일 편집
+  labkit check    한 일 검사
+  labkit help     힌트, 장애, 시계 명령 보기
+
+Tab으로 명령과 인자를 자동 완성하고, Ctrl-C로 명령을 중단합니다.
+"
+    )
+}
