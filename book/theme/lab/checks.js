@@ -25,6 +25,7 @@ export class Checks {
   #submitButton;
   /** @type {string | undefined} */
   #taskId;
+  #lastPoints = 0;
 
   /** @param {Session} session @param {Notices} notices @param {(command: string) => void} insert */
   constructor(session, notices, insert) {
@@ -77,11 +78,13 @@ export class Checks {
     const { tasks, currentTask, exam, points, pointsMax } = results;
     const minutes = exam && Math.ceil(exam.secondsLeft / 60);
     const task = currentTask === null ? undefined : tasks[currentTask];
-    if (task?.id !== this.#taskId) {
+    // The hints may be about a check that has just passed. The button shows them again.
+    if (task?.id !== this.#taskId || points > this.#lastPoints) {
       this.#hints.replaceChildren();
       this.#body.scrollTop = 0;
     }
     this.#taskId = task?.id;
+    this.#lastPoints = points;
     const score = exam ? word(`${minutes} min left`, `${minutes}분 남음`) : `${points} / ${pointsMax}`;
     if (this.#points.textContent !== score) this.#points.textContent = score;
     this.#points.classList.toggle("passed", !task);
@@ -117,7 +120,8 @@ export class Checks {
         "Every check passes. Choose Submit to download your submission, and read on to learn what happened.",
         "모든 검사를 통과했습니다. 제출을 눌러 제출물을 내려받고, 본문에서 무슨 일이 있었는지 확인하세요.",
       );
-      return [...lines, element("p", { class: "done" }, icon("check"), text)];
+      const next = document.querySelector(".pager a[rel=next]")?.cloneNode(true) ?? "";
+      return [...lines, element("p", { class: "done" }, icon("check"), text), element("p", { class: "next" }, next)];
     }
     if (!exam) return [...lines, previousTask(tasks, tasks.indexOf(task)), checkList(task, questions, this.#insert)];
     const rows = questions

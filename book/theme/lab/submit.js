@@ -44,14 +44,14 @@ export async function submit(session) {
 function score({ points, pointsMax }) {
   if (points === undefined) return "";
   const number = element("strong", { class: points === pointsMax ? "passed" : "" }, `${points} / ${pointsMax}`);
-  return element("p", { class: "lab-score" }, number, word(" points in grading", " 점 (채점 결과)"));
+  return element("p", { class: "lab-score" }, number, word(" points", "점"));
 }
 
 /** @param {Submission} submission */
 function warnings({ lost = [], leftOut = {}, pointsOfOthers, tasksLeft }) {
   const texts = lost.map(({ title, live, graded, actual, inKorean }) =>
     word(
-      `“${title[language]}” earned ${live} points in the running lab, but earns ${graded} in grading: ${actual}. Reset that task and redo it.`,
+      `“${title[language]}” scored ${live} in the running lab, but scores ${graded} in grading: ${actual}. Reset that task and redo it.`,
       `“${title[language]}”: 실습할 때는 ${live}점, 채점하면 ${graded}점입니다. 이유: ${inKorean?.actual ?? actual}. 그 과제를 초기화하고 다시 하세요.`,
     ),
   );

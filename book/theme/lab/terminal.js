@@ -67,7 +67,7 @@ export class Terminal {
     const style = getComputedStyle(document.documentElement);
     this.#xterm = new Xterm({
       fontFamily: style.getPropertyValue("--font-mono"),
-      fontSize: innerWidth < 600 ? 12 : 13,
+      fontSize: innerWidth < 1400 ? 12 : 13,
       lineHeight: 1.2,
       scrollback: 5000,
       cursorStyle: "bar",
@@ -105,6 +105,9 @@ export class Terminal {
     if (this.#shell++ > 0) {
       const leaveFullScreen = this.#xterm.buffer.active.type === "alternate" ? "\x1b[?1049l" : "";
       this.#xterm.write(`${leaveFullScreen}${SOFT_RESET}\r\n\x1b[90m── ${word("new shell", "새 셸")} ──\x1b[0m\r\n`);
+    } else if (this.#number === 1) {
+      const welcome = word("Click a command, or type help.", "명령을 클릭하거나 help를 입력하세요.");
+      this.#xterm.write(`\x1b[90m${welcome}\x1b[0m\r\n`);
     }
     this.#setState("starting");
     this.#send("open", { columns: this.#xterm.cols, rows: this.#xterm.rows });
@@ -119,6 +122,7 @@ export class Terminal {
   /** @param {string} text */
   input(text) {
     if (text === "\r") this.#noteEnter();
+    delete this.element.dataset.advice;
     this.#send("input", { text });
   }
 
@@ -128,6 +132,7 @@ export class Terminal {
     if (this.state !== "prompt") return;
     this.#pending = undefined;
     this.input(`${CLEAR_LINE}\x1b[200~${command}\x1b[201~`);
+    this.element.dataset.advice = word("Press Enter to run the command", "Enter를 눌러 명령을 실행하세요");
     this.#xterm.scrollToBottom();
   }
 
