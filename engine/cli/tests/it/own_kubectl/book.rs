@@ -27,7 +27,7 @@ static REWRITES: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         ),
         (r"kubectl (kustomize|\w+ -k |apply edit-last|auth reconcile|cluster-info dump)", "refused $0"),
         (r"kubectl get --raw .*timeoutSeconds=", "waiting $0"),
-        (r"kubectl logs (--selector|-l) ", "unordered $0"),
+        (r"kubectl (logs (--selector|-l)|label \S+ --list) ", "unordered $0"),
         (r"^kubectl certificate approve .*", "$0; advance 5s"),
         (r"(?s)^.*openssl req .*", "# mask: all LS0tLS1CRUdJTi[\\w+/=]+|X509SHA256=\\w+ => RANDOM_KEY\nopenssl() { command openssl \"$$@\" 2>/dev/null; }\n$0"),
         (r"kubectl .*--token=nonsense", "differs 'discovery is not cached, so it fails first' $0"),
