@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::home::Home;
 
 /// A lab whose answers differ between students.
-const LAB: &str = "\
+pub const LAB: &str = "\
 apiVersion: labkit.dev/v1alpha1
 kind: Lab
 metadata: {name: vault}

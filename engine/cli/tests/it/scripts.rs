@@ -4,7 +4,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::class::{HEAD, row, vault};
+use crate::class::{HEAD, LAB, row};
 use crate::home::{CommandOutput, Home};
 use crate::live::has;
 
@@ -13,8 +13,13 @@ fn class(home: &Home) {
     class_with_connection_attempt(home, 9);
 }
 
-/// Writes a key until it succeeds. The lab kills its leader after a second, so a write may fail.
-const PUT: &str = "until etcdctl put door open; do sleep 0.1; done";
+const PUT: &str = "etcdctl put door open";
+
+/// Writes the lab with a harmless fault. Scripts run in real time, so any of their requests could meet the loss of the leader.
+fn vault(home: &Home) {
+    crate::class::vault(home);
+    home.write("vault/lab.yaml", LAB.replace("kill: etcd/leader", "kill: controllerManager"));
+}
 
 /// Writes a class in which one script tries to connect to a port of this machine.
 fn class_with_connection_attempt(home: &Home, port: u16) {
