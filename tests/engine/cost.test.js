@@ -17,17 +17,17 @@ after(() => {
   return browser.close();
 });
 
-/** Returns the processor time of all pages and workers, and the private memory of the largest one's process. */
+/** Returns the processor time and the private memory of the page's process. Chromium also starts a spare one. */
 async function usage() {
   const session = await browser.newBrowserCDPSession();
   const { processInfo } = await session.send("SystemInfo.getProcessInfo");
   const renderers = processInfo.filter(({ type }) => type === "renderer");
-  const statuses = renderers.map(({ id }) => fs.readFileSync(`/proc/${id}/status`, "utf8"));
-  return {
-    seconds: renderers.reduce((sum, { cpuTime }) => sum + cpuTime, 0),
-    megabytes: Math.max(...statuses.map((status) => Number(status.match(/RssAnon:\s+(\d+)/)?.[1]) / 1000)),
+  const usages = renderers.map(({ id, cpuTime }) => ({
+    seconds: cpuTime,
+    megabytes: Number(fs.readFileSync(`/proc/${id}/status`, "utf8").match(/RssAnon:\s+(\d+)/)?.[1]) / 1000,
     clock: performance.now() / 1000,
-  };
+  }));
+  return usages.sort((one, other) => other.megabytes - one.megabytes)[0];
 }
 
 test("a page without a running lab loads at most 500 kB", async (context) => {
@@ -66,7 +66,7 @@ test("labs start from the stored module", async (context) => {
     });
     await sleep(15_000);
     const settled = await usage();
-    await sleep(15_000);
+    await sleep(45_000);
     const idle = await usage();
     const share = (100 * (idle.seconds - settled.seconds)) / (idle.clock - settled.clock);
     context.diagnostic(

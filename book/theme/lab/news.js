@@ -8,7 +8,7 @@ import { Interrupted } from "./session.js";
 
 const PAUSED = word("The checks are paused with the clock.", "시간이 멈춘 동안에는 검사도 멈춥니다.");
 const INTERVAL_MIN_MS = 200;
-const INTERVAL_MAX_MS = 3000;
+const INTERVAL_MAX_MS = 8000;
 
 /**
  * Reports each change of the results while the lab runs. Returns a function to call when the reader has done something.
@@ -41,7 +41,7 @@ export function followChecks(session, { onResults, onNote }) {
     }
     isPolling = false;
     if (session.isRunning) timer = setTimeout(poll, intervalMs);
-    intervalMs = Math.min(1.5 * intervalMs, INTERVAL_MAX_MS);
+    intervalMs = Math.min(1.3 * intervalMs, INTERVAL_MAX_MS);
   }
 
   function refresh() {

@@ -17,9 +17,10 @@ use crate::machine::Worker;
 /// was.
 const STEP_MAX: Duration = Duration::from_secs(1);
 
-/// Limits of the pause between two turns. It is short after a message from the page, so that commands respond quickly.
+/// Limits of the pause between two turns. It is short after a message from the page, so that commands respond quickly,
+/// and long in an idle lab, because waking up costs more than the work of a turn.
 const PAUSE_MIN: Duration = Duration::from_millis(4);
-const PAUSE_MAX: Duration = Duration::from_millis(100);
+const PAUSE_MAX: Duration = Duration::from_millis(500);
 
 /// Real time after which a fast-forward lets the worker receive messages.
 const BUSY_MAX: Duration = Duration::from_millis(50);
