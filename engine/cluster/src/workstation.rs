@@ -53,6 +53,7 @@ impl Cluster {
                 ("jq", labkit_shell::jq()),
                 ("kubectl", self.kubectl_program()),
             ],
+            fallback: None,
             sockets: Arc::new(WorkstationSockets(self.clone())),
             processes: Processes::default(),
         }

@@ -18,6 +18,13 @@ const SAVED_MIB_MAX: usize = 2;
 /// The cluster writes this file, with the administrator's key. The student may add users to it.
 const KUBECONFIG: &str = ".kube/config";
 
+/// The shell writes this file, so that its history is saved with the work.
+const HISTORY: &str = ".bash_history";
+
+pub(crate) fn history_path() -> String {
+    absolute(HOME, HISTORY)
+}
+
 /// Saved files, by their path in the home folder.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct HomeFiles(BTreeMap<String, HomeFile>);
@@ -60,7 +67,7 @@ impl HomeFiles {
 
     /// Whether the student has created any of the files.
     pub fn has_own_files(&self) -> bool {
-        self.0.keys().any(|name| name != KUBECONFIG)
+        self.0.keys().any(|name| name != KUBECONFIG && name != HISTORY)
     }
 
     pub(crate) fn without_kubeconfig(mut self) -> HomeFiles {

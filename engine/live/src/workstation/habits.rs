@@ -1,16 +1,16 @@
-//! The commands that people type on a workstation out of habit: `help`, `k`, `ssh`, and the programs of nodes.
+//! The commands that people type on a workstation out of habit: `help`, `k`, `ssh`, the programs of nodes, and typos.
 
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_cluster::node::Workstation;
 use labkit_cluster::shell::{self, Call, CommandResult, Program};
-use labkit_lab::{Language, text};
+use labkit_lab::{Language, did_you_mean, text};
 
-const NAMES: [&str; 6] = ["help", "k", "ssh", "crictl", "journalctl", "systemctl"];
-
-pub(super) fn programs(language: Language) -> impl Iterator<Item = (&'static str, Arc<dyn Program>)> {
+pub(super) fn install(workstation: &mut Workstation, language: Language) {
     let habits: Arc<dyn Program> = Arc::new(Habits { language });
-    NAMES.into_iter().map(move |name| (name, habits.clone()))
+    workstation.programs.extend(["help", "k", "ssh"].map(|name| (name, habits.clone())));
+    workstation.fallback = Some(habits);
 }
 
 struct Habits {
@@ -29,14 +29,23 @@ impl Program for Habits {
                     return run(call, &["labkit", "node", node, "--"], command).await;
                 }
                 ("ssh", _) => text!("usage: ssh NODE [COMMAND]", "사용법: ssh NODE [COMMAND]"),
-                _ => text!(
+                ("crictl" | "journalctl" | "systemctl", _) => text!(
                     "this program is only on the nodes. Run it there: labkit node NODE -- {name}",
                     "이 프로그램은 노드에만 있습니다. 노드에서 실행하세요: labkit node NODE -- {name}"
                 ),
+                _ => return call.fail(127, not_found(name, self.language)).await,
             };
             call.print_error(message.for_language(self.language)).await
         })
     }
+}
+
+fn not_found(name: &str, language: Language) -> String {
+    let advice = match did_you_mean(name, ["kubectl", "etcdctl", "labkit"]) {
+        Some(near) => text!("Did you mean {near}?", "{near}인가요?"),
+        None => text!("Type help for a list of commands.", "help를 입력하면 명령 목록을 볼 수 있습니다."),
+    };
+    format!("sh: {name}: not found\n{}\n", advice.for_language(language))
 }
 
 /// Runs another program of the workstation with the streams of this call.

@@ -54,7 +54,8 @@ type Download = Arc<dyn Fn(String, String) + Send + Sync>;
 pub(crate) fn open(lab: &Arc<LiveLab>, language: Language, download: Option<Download>) -> Workstation {
     let mut workstation = lab.workstation().clone();
     workstation.programs.push(("labkit", Arc::new(Labkit { lab: lab.clone(), language, download })));
-    workstation.programs.extend(habits::programs(language));
+    workstation.environment.insert("HISTFILE".to_owned(), crate::home::history_path());
+    habits::install(&mut workstation, language);
     workstation
 }
 

@@ -98,6 +98,7 @@ impl Shell {
         if let Some(line) = terminal.next_entered() {
             return Ok(Some(line));
         }
+        terminal.history.load(&self.context);
         let editor = Editor::new(terminal.history.entries());
         let mut prompt =
             Prompt { text: prompt, terminal, output: &io.stdout, editor, display: Display::default() };
@@ -109,6 +110,7 @@ impl Shell {
             }
             (Action::Enter, editor) if !editor.has_overflowed => {
                 terminal.history.add(&editor.text());
+                terminal.history.save(&self.context);
                 terminal.enter(&editor.text());
                 Ok(terminal.next_entered())
             }

@@ -3,9 +3,13 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use crate::context::ProcessContext;
+
 const ENTRIES_MAX: usize = 500;
 /// Length in bytes above which a command is not kept.
 const ENTRY_BYTES_MAX: usize = 16 * 1024;
+/// Length in bytes above which a command is not written to the history file.
+const LINE_BYTES_MAX: usize = 512;
 
 /// The commands that were entered on some terminals, oldest first. Clones share them.
 #[derive(Debug, Clone, Default)]
@@ -27,6 +31,22 @@ impl History {
 
     pub(crate) fn entries(&self) -> Vec<Arc<str>> {
         self.locked().iter().cloned().collect()
+    }
+
+    /// Reads the file `$HISTFILE`, unless the history already has commands.
+    pub(crate) fn load(&self, context: &ProcessContext) {
+        let Some(path) = context.variable("HISTFILE").filter(|_| self.locked().is_empty()) else { return };
+        let bytes = context.files.read(path).unwrap_or_default();
+        String::from_utf8_lossy(&bytes).lines().for_each(|line| self.add(line));
+    }
+
+    /// Writes the commands that fit on one line to the file `$HISTFILE`.
+    pub(crate) fn save(&self, context: &ProcessContext) {
+        let Some(path) = context.variable("HISTFILE") else { return };
+        let mut lines = self.entries();
+        lines.retain(|line| line.len() <= LINE_BYTES_MAX && !line.contains('\n'));
+        // The shell must still work on a full disk.
+        let _ = context.files.write(path, (lines.join("\n") + "\n").as_bytes(), false, context.now());
     }
 
     fn locked(&self) -> MutexGuard<'_, VecDeque<Arc<str>>> {

@@ -50,18 +50,25 @@ pub struct Workstation {
     pub environment: BTreeMap<String, String>,
     /// Programs in addition to the shell's tools and those of every machine.
     pub programs: Vec<(&'static str, Arc<dyn Program>)>,
+    /// The program that runs for an unknown command.
+    pub fallback: Option<Arc<dyn Program>>,
     pub sockets: Arc<dyn Sockets>,
     pub processes: Processes,
 }
 
 struct WorkstationRuntime {
     programs: Programs,
+    fallback: Option<Arc<dyn Program>>,
     editor: Option<Arc<dyn Editor>>,
 }
 
 impl Runtime for WorkstationRuntime {
     fn installed(&self) -> Programs {
         self.programs.iter().cloned().chain(of_every_machine()).collect()
+    }
+
+    fn fallback(&self, _name: &str) -> Option<Arc<dyn Program>> {
+        self.fallback.clone()
     }
 
     fn machine_name(&self) -> Option<&str> {
@@ -81,7 +88,8 @@ impl Workstation {
     /// Opens a session. Without a command, it runs a shell.
     pub fn open_session(&self, options: SessionOptions) -> Session {
         let files = self.disk.files(self.component.world().clock().now());
-        let runtime = WorkstationRuntime { programs: self.programs.clone(), editor: options.editor.clone() };
+        let (programs, fallback) = (self.programs.clone(), self.fallback.clone());
+        let runtime = WorkstationRuntime { programs, fallback, editor: options.editor.clone() };
         let mut context = ProcessContext {
             files: lazy_files(move || files),
             processes: self.processes.clone(),
