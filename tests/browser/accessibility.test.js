@@ -60,6 +60,22 @@ for (const { language, colorScheme, width } of VARIANTS) {
   });
 }
 
+test("text and diagrams are dark on paper, even in the dark theme", async () => {
+  const page = await browser.newPage({ colorScheme: "dark" });
+  await page.goto(`${site.url}en/labs/session-1/follow-one-pod/index.html`);
+  await page.emulateMedia({ media: "print" });
+  for (const [selector, property] of [
+    ["main > p", "color"],
+    ["figure.diagram svg text", "fill"],
+  ]) {
+    const text = page.locator(selector).first();
+    const color = await text.evaluate((text, name) => getComputedStyle(text).getPropertyValue(name), property);
+    const channels = color.match(/\d+/g)?.slice(0, 3).map(Number) ?? [];
+    assert.ok(channels.length === 3 && Math.max(...channels) < 128, `${selector} is ${color}`);
+  }
+  await page.close();
+});
+
 test("a lab works with the keyboard alone", async () => {
   const page = await browser.newPage();
   const student = new Student(page);
