@@ -34,7 +34,7 @@ async function markupStaysText() {
   await student.run(`echo 'a: ${markup}' | tee '${markup}.yaml'`);
   await student.reads(/^a: <img src=x>/);
   await student.run(`labkit answer who-made-them '${markup}'`);
-  await student.sees(".lab-checks dd", markup);
+  await student.sees(".lab-checks .advice", markup);
   await page.getByRole("tab", { name: "Files" }).click();
   await student.sees(".cm-line", markup);
   await student.sees(".lab-editor select", markup);

@@ -61,10 +61,22 @@ check("work survives a reload and a crash", async (student) => {
   await saved(student);
   await student.page.reload();
   await hasWork(student);
+  await student.run("history");
+  await student.reads(/1 {2}etcdctl put color blue/);
   await student.page.workers()[0].evaluate(() => reportError(new Error("out of memory")));
   await student.sees(".lab-notice", "out of memory");
   await hasWork(student);
   student.errors.length = 0;
+});
+
+check("a cleared screen stays clear when a wide table stops the wrapping", async (student) => {
+  await student.start(LAB);
+  await student.run("seq 1001 1100");
+  await student.run("clear; printf 'a  b  %0170d\\n' 1 2 3");
+  await student.sees(".lab-viewport.wide", "a  b");
+  await student.run("kubctl get pods");
+  await student.reads("Did you mean kubectl?");
+  assert.doesNotMatch(await student.page.locator(".xterm-rows").innerText(), /10\d\d/);
 });
 
 check("a second tab takes the lab over, and the first one can take it back", async (student) => {

@@ -29,7 +29,8 @@ export function checkList(task, questions, insert) {
     const verdict = verdictOf(check);
     const sign = verdict === "failed" ? icon("close") : ["passed", "soFar"].includes(verdict) ? icon("check") : "";
     const question = questions.find(({ title, isRight, isOver }) => title.en === check.title.en && !isRight && !isOver);
-    const details = isMissing(check) && explanation(check);
+    const isWrongAnswer = isMissing(check) && question && !check.error;
+    const details = isMissing(check) && !isWrongAnswer && explanation(check);
     return element(
       "li",
       { "data-verdict": verdict },
@@ -46,6 +47,7 @@ export function checkList(task, questions, insert) {
           : "",
       verdict === "soFar" ? element("span", { class: "muted" }, VERDICTS.soFar) : "",
       element("span", { class: "points" }, `${check.points}/${check.pointsMax}`),
+      isWrongAnswer ? wrongAnswer(check) : "",
       check === first && check.hint ? element("p", { class: "advice" }, ...prose(check.hint[language])) : "",
       details || "",
     );
@@ -75,6 +77,15 @@ export function answerButton(question, insert) {
   const made = button(word("Answer", "답하기"), () => insert(command), "small quiet answer");
   made.title = made.value = command;
   return made;
+}
+
+/** @param {Check} check */
+function wrongAnswer({ actual }) {
+  const text = word(
+    `“${actual}” is not correct. Answer again, or choose Hint.`,
+    `“${actual}”은(는) 정답이 아닙니다. 다시 답하거나 힌트를 눌러 보세요.`,
+  );
+  return element("p", { class: "advice" }, text);
 }
 
 /** @param {Check} check */

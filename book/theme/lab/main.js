@@ -103,8 +103,8 @@ function describe({ isNative, downloadBytes }) {
   if (isNative) return word("The cluster runs on your computer.", "클러스터는 내 컴퓨터에서 실행됩니다.");
   const size = Math.ceil(downloadBytes / 1e6);
   return word(
-    `Runs in your browser, after one download of ${size} MB.`,
-    `브라우저 안에서 실행됩니다. 처음 한 번만 ${size} MB를 내려받습니다.`,
+    `Runs in your browser, after one download of ${size}\u00a0MB.`,
+    `브라우저 안에서 실행됩니다. 처음 한 번만 ${size}\u00a0MB를 내려받습니다.`,
   );
 }
 

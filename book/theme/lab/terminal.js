@@ -167,7 +167,15 @@ export class Terminal {
 
   #resize() {
     const size = this.element.clientHeight > 0 && this.#fit.proposeDimensions();
-    if (size) this.#xterm.resize(Math.max(size.cols, this.#wraps ? 0 : WIDE_COLUMNS), size.rows);
+    if (!size) return;
+    const buffer = this.#xterm.buffer.active;
+    const top = buffer.cursorY < this.#xterm.rows - 1 && this.#xterm.registerMarker(-buffer.cursorY);
+    this.#xterm.resize(Math.max(size.cols, this.#wraps ? 0 : WIDE_COLUMNS), size.rows);
+    if (!top) return;
+    // When lines are no longer wrapped, xterm.js fills the screen with earlier lines, even if the reader cleared them.
+    const returned = top.line - buffer.baseY;
+    top.dispose();
+    if (returned > 0) this.#xterm.write(scrollUp(returned, buffer.cursorY, size.rows));
   }
 
   #followCursor() {
@@ -235,6 +243,15 @@ export class Terminal {
     if (key === "Tab") return shiftKey;
     return ctrlKey && (code === "KeyV" || code === "Backquote" || (code === "KeyC" && this.#xterm.hasSelection()));
   }
+}
+
+/**
+ * Returns the sequence that moves lines from the screen into the scrollback. The cursor stays with its text.
+ * @param {number} lines @param {number} cursorRow @param {number} rows
+ */
+function scrollUp(lines, cursorRow, rows) {
+  const steps = rows - 1 - cursorRow + lines;
+  return `${"\x1bD".repeat(steps)}\x1b[${steps}A`;
 }
 
 /** xterm.js scrolls only with a wheel. @param {HTMLElement} viewport @param {Xterm} xterm */
