@@ -160,7 +160,9 @@ check("a download that has failed can be repeated", async (student) => {
 
 check("the terminal takes a large paste, and text from an input method", async (student) => {
   await student.start(LAB);
-  await student.enter("cat > large");
+  // Until the command runs, the terminal brackets a paste for the shell. Ctrl-D would then not be at the start of a line.
+  await student.enter("echo ready; cat > large");
+  await student.reads(/^ready/);
   await student.paste(`${"x".repeat(99)}\n`.repeat(10_000));
   await student.page.keyboard.press("Control+d");
   await student.waitForPrompt();
