@@ -67,7 +67,7 @@ rows:
   out: |
     tar: removing leading '/' from member names
     written outside
-- run: kubectl cp web:/tmp/nope back.txt | head -n 1
+- run: kubectl cp web:/tmp/nope back.txt >said.txt 2>&1; grep tar said.txt
   out: |
     tar: /tmp/nope: No such file or directory
 - run: kubectl port-forward pod/web :80 >ports.log & sleep 2; curl -s http://127.0.0.1:$(sed -nE 's/.*127.0.0.1:([0-9]+).*/\1/p' ports.log); kill $!
