@@ -181,25 +181,34 @@ pub fn matches_scopes(quota: &Object, kind: GroupResource<'_>, object: &Object) 
     let plain = list(spec, "scopes").iter().filter_map(Value::as_str).map(|scope| (scope, "Exists", &[][..]));
     let selected = list(&spec["scopeSelector"], "matchExpressions").iter();
     let selected = selected.map(|one| (text(one, "scopeName"), text(one, "operator"), list(one, "values")));
-    plain
-        .chain(selected)
-        .all(|(scope, operator, values)| kind == PODS && is_in_scope(object, scope, operator, values))
+    plain.chain(selected).all(|(scope, operator, values)| match scope {
+        "VolumeAttributesClass" => {
+            kind == CLAIMS && has_class(object, "volumeAttributesClassName", operator, values)
+        }
+        "PriorityClass" => kind == PODS && has_class(object, "priorityClassName", operator, values),
+        _ => kind == PODS && is_in_scope(object, scope),
+    })
 }
 
-fn is_in_scope(pod: &Object, scope: &str, operator: &str, values: &[Value]) -> bool {
-    let is_listed = |name: &str| values.iter().any(|value| value == name);
-    let class = pod.str_at(&["spec", "priorityClassName"]).unwrap_or_default();
+fn has_class(object: &Object, field: &str, operator: &str, values: &[Value]) -> bool {
+    let class = object.str_at(&["spec", field]).unwrap_or_default();
+    let is_listed = values.iter().any(|value| value == class);
+    match operator {
+        "In" => is_listed,
+        "NotIn" => !is_listed,
+        "DoesNotExist" => class.is_empty(),
+        _ => !class.is_empty(),
+    }
+}
+
+fn is_in_scope(pod: &Object, scope: &str) -> bool {
     let spec = pod.rest.get("spec").unwrap_or(&Value::Null);
-    match (scope, operator) {
-        ("PriorityClass", "In") => is_listed(class),
-        ("PriorityClass", "NotIn") => !is_listed(class),
-        ("PriorityClass", "DoesNotExist") => class.is_empty(),
-        ("PriorityClass", _) => !class.is_empty(),
-        ("Terminating", _) => spec.get("activeDeadlineSeconds").is_some(),
-        ("NotTerminating", _) => spec.get("activeDeadlineSeconds").is_none(),
-        ("BestEffort", _) => pod_amounts::qos_class(spec) == "BestEffort",
-        ("NotBestEffort", _) => pod_amounts::qos_class(spec) != "BestEffort",
-        ("CrossNamespacePodAffinity", _) => has_affinity_across_namespaces(spec),
+    match scope {
+        "Terminating" => spec.get("activeDeadlineSeconds").is_some(),
+        "NotTerminating" => spec.get("activeDeadlineSeconds").is_none(),
+        "BestEffort" => pod_amounts::qos_class(spec) == "BestEffort",
+        "NotBestEffort" => pod_amounts::qos_class(spec) != "BestEffort",
+        "CrossNamespacePodAffinity" => has_affinity_across_namespaces(spec),
         _ => false,
     }
 }

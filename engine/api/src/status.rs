@@ -26,8 +26,8 @@ pub struct Status {
     pub reason: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details: Option<StatusDetails>,
-    /// HTTP status code.
-    #[serde(default)]
+    /// HTTP status code. The Status of a successful deletion has none.
+    #[serde(default, skip_serializing_if = "is_zero")]
     pub code: u16,
 }
 
@@ -67,6 +67,10 @@ fn kind() -> String {
 
 fn api_version() -> String {
     "v1".to_owned()
+}
+
+fn is_zero(code: &u16) -> bool {
+    *code == 0
 }
 
 impl Status {
@@ -147,8 +151,9 @@ impl Status {
 
     /// A validation error. `causes` contains the invalid fields and their messages.
     pub fn invalid(gvk: &GroupVersionKind, name: &str, causes: Vec<StatusCause>) -> Status {
-        let lines: Vec<String> =
-            causes.iter().map(|cause| format!("{}: {}", cause.field, cause.message)).collect();
+        let mut seen = std::collections::BTreeSet::new();
+        let lines = causes.iter().map(|cause| format!("{}: {}", cause.field, cause.message));
+        let lines: Vec<String> = lines.filter(|line| seen.insert(line.clone())).collect();
         let all = match lines.as_slice() {
             [one] => one.clone(),
             many => format!("[{}]", many.join(", ")),

@@ -118,6 +118,62 @@ pub fn is_env_var_name(value: &str) -> Vec<String> {
     errors
 }
 
+/// Validates the name of an environment variable in a pod. kubectl's generators use the stricter [`is_env_var_name`].
+pub fn is_relaxed_env_var_name(value: &str) -> Vec<String> {
+    if value.bytes().all(|byte| matches!(byte, b' '..=b'~') && byte != b'=') {
+        return Vec::new();
+    }
+    vec![
+        "a valid environment variable name must consist only of printable ASCII characters other than '='"
+            .to_owned(),
+    ]
+}
+
+/// Validates a search domain of a pod's resolver.
+pub fn is_search_domain(value: &str) -> Vec<String> {
+    const PART: &str = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
+    let mut errors = too_long(value, SUBDOMAIN_LENGTH_MAX);
+    if !value.split('.').all(|part| matches_label(&part.strip_prefix('_').unwrap_or(part).replace('_', "-")))
+    {
+        let rule = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or \
+                    '.', and must start and end with an alphanumeric character";
+        errors.push(regex_error(rule, &format!("{PART}(\\.{PART})*"), &["example.com"]));
+    }
+    errors
+}
+
+/// Validates a host of an Ingress, which may start with `*.`.
+pub fn is_ingress_host(value: &str) -> Vec<String> {
+    if !value.contains('*') {
+        return is_dns1123_subdomain(value);
+    }
+    let mut errors = too_long(value, SUBDOMAIN_LENGTH_MAX);
+    if !value.strip_prefix("*.").is_some_and(matches_subdomain) {
+        let rule = "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which \
+                    must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric \
+                    character";
+        errors.push(regex_error(rule, &format!("\\*\\.{SUBDOMAIN}"), &["*.example.com"]));
+    }
+    errors
+}
+
+pub fn is_http_header_name(value: &str) -> Vec<String> {
+    if !value.is_empty() && value.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
+        return Vec::new();
+    }
+    let rule = "a valid HTTP header must consist of alphanumeric characters or '-'";
+    vec![regex_error(rule, "[-A-Za-z0-9]+", &["X-Header-Name"])]
+}
+
+pub fn is_valid_percent(value: &str) -> Vec<String> {
+    let digits = value.strip_suffix('%').unwrap_or_default();
+    if !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Vec::new();
+    }
+    let rule = "a valid percent string must be a numeric string followed by an ending '%'";
+    vec![regex_error(rule, "[0-9]+%", &["1%", "93%"])]
+}
+
 /// Validates a port number.
 pub fn is_valid_port_num(port: i64) -> Vec<String> {
     if (1..=65535).contains(&port) { Vec::new() } else { vec![inclusive_range_error(1, 65535)] }

@@ -34,6 +34,7 @@ use crate::outbound::kubelets::Kubelets;
 use crate::registry::Registry;
 use crate::registry::address_range::AddressRange;
 use crate::registry::service_allocator::ServiceAllocator;
+use crate::storage::encryption::EncryptionConfig;
 use crate::storage::lease::LeaseManager;
 use crate::storage::{EtcdClient, Store};
 
@@ -56,6 +57,9 @@ pub struct ServerConfig {
     /// Settings for authentication, authorization and admission.
     pub access: AccessOptions,
     pub audit: AuditConfig,
+    /// `--encryption-provider-config`. With `None`, the server skips encrypted values. With an empty configuration,
+    /// requests for them fail.
+    pub encryption: Option<EncryptionConfig>,
 }
 
 /// Why the server could not start.
@@ -98,7 +102,7 @@ impl Server {
             let auditor = Auditor::new(&component, config.audit).map_err(StartError::AuditLog)?;
             let range = config.service_cluster_ip_range;
             let range = AddressRange::parse(&range).ok_or(StartError::ServiceClusterIpRange(range))?;
-            let store = Store::new(config.etcd.with_deadline(REQUEST_TIMEOUT));
+            let store = Store::new(config.etcd.with_deadline(REQUEST_TIMEOUT), config.encryption);
             let leases = LeaseManager::new(config.event_ttl);
             let allocator = ServiceAllocator::new(range.clone());
             let (backends, allocators) = (config.backends, vec![Box::new(allocator) as _]);

@@ -136,6 +136,7 @@ pub fn config(etcd: impl EtcdClient + 'static) -> ServerConfig {
         public_address: None,
         access: AccessOptions::default(),
         audit: AuditConfig::default(),
+        encryption: None,
     }
 }
 

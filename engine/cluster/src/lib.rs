@@ -54,6 +54,7 @@ pub mod spec;
 mod states;
 pub mod target;
 pub mod timeline;
+pub mod upstream_flags;
 mod workstation;
 
 pub use cluster::{BootError, Cluster, ComponentInfo, LocalNodePort};

@@ -159,6 +159,10 @@ async fn start_api_server(cluster: &Cluster, index: u8) -> Result<(), BootError>
         etcd_compaction_interval: flags.etcd_compaction_interval,
         public_address: address(&inner.spec, index),
         access: flags.access,
+        // Only in a manifest can the flag be removed while etcd has encrypted values.
+        encryption: flags
+            .encryption
+            .or_else(|| inner.spec.control_plane.as_ref().map(|_| Default::default())),
         audit: AuditConfig {
             options: flags.audit,
             files: control_plane::log_files(inner, index),

@@ -362,7 +362,6 @@ impl ClusterSpec {
                     "이 --authorization-mode로는 kubelet이 아무것도 할 수 없습니다. Node,RBAC처럼 앞에 Node를 넣으세요",
                 )
             }
-            Some(Err(message)) => report("/apiServer/flags", &message, &message),
             _ => {}
         }
         let flag = |name: &str| self.api_server.as_ref().and_then(|server| server.flags.get(name));
@@ -379,15 +378,19 @@ impl ClusterSpec {
                 "--audit-log-path는 컨트롤 플레인 노드의 파일입니다: `controlPlane: {}`를 추가하세요",
             );
         }
-        if let Some(manager) = &self.controller_manager
-            && let Err(message) = labkit_controllers::ControllerManagerConfig::from_flags(&manager.flags)
-        {
-            report("/controllerManager/flags", &message, &message);
-        }
-        if let Some(scheduler) = &self.scheduler
-            && let Err(message) = labkit_scheduler::SchedulerConfig::from_flags(&scheduler.flags)
-        {
-            report("/scheduler/flags", &message, &message);
+        let programs = [
+            ("/apiServer/flags", "kube-apiserver", self.api_server.as_ref().map(|own| &own.flags)),
+            (
+                "/controllerManager/flags",
+                "kube-controller-manager",
+                self.controller_manager.as_ref().map(|own| &own.flags),
+            ),
+            ("/scheduler/flags", "kube-scheduler", self.scheduler.as_ref().map(|own| &own.flags)),
+        ];
+        for (pointer, program, flags) in programs {
+            if let Some(Err(message)) = flags.map(|flags| crate::upstream_flags::check(program, flags)) {
+                report(pointer, &message, &message);
+            }
         }
         let missing = [
             (self.controller_manager.is_none(), "controllerManager"),

@@ -159,10 +159,16 @@ fn check(
 ) -> Result<(), TypeError> {
     let go = &field.go;
     let refuse = |value: &Value, at: &Path<'_>, go: &str| {
+        // The converter goes by the underlying type.
+        let plain = match field.cardinality {
+            _ if go != field.options.go_type => go,
+            Cardinality::Map => "map[",
+            _ => "string",
+        };
         let (found, of, at) = (go_name(value), of.descriptor.name(), at.plain());
         Err(TypeError {
             json: format!("json: cannot unmarshal {found} into Go struct field {of}.{at} of type {go}"),
-            converted: unconvertible(value, go),
+            converted: unconvertible(value, plain),
         })
     };
     let mut single = |value: &mut Value, at: &Path<'_>| {
@@ -198,6 +204,9 @@ fn check(
             .iter_mut()
             .filter(|(_, entry)| !entry.is_null())
             .try_for_each(|(key, entry)| single(entry, &path.then(Step::Key(key)))),
+        (Cardinality::Map, value) if !field.options.go_type.is_empty() => {
+            refuse(value, path, &field.options.go_type)
+        }
         (Cardinality::Map, value) => refuse(value, path, &format!("map[string]{go}")),
         (Cardinality::List, Value::Array(items)) => items
             .iter_mut()

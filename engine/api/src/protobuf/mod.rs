@@ -22,7 +22,7 @@ use crate::resource::GroupVersionKind;
 use crate::status::Status;
 
 pub use fields::{TypeError, go_name, has_spec, is_known, prune_unknown};
-pub use internal::internal_json;
+pub use internal::{internal_json, internal_value};
 pub(crate) use json::INLINE;
 pub use response::{envelope, list, object, partial, status, watch_event};
 

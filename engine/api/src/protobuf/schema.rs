@@ -44,6 +44,8 @@ pub(crate) struct FieldOptions {
     pub patch_strategy: String,
     #[prost(string, tag = "50006")]
     pub patch_merge_key: String,
+    #[prost(string, tag = "50007")]
+    pub go_type: String,
 }
 
 /// The options of a message, see `proto/options.proto`.
@@ -158,6 +160,8 @@ impl Field {
         let is_pointer = is_pointer(field);
         let is_omitted = !is_struct && !is_pointer && !options.always;
         let (element, go) = Element::of(kind);
+        let is_named = !options.go_type.is_empty() && cardinality != Cardinality::Map;
+        let go = if is_named { options.go_type.clone() } else { go };
         Field { cardinality, element, go, is_omitted, is_pointer, options }
     }
 }
@@ -173,7 +177,8 @@ impl Element {
             Kind::String => (Element::Text, "string".to_owned()),
             Kind::Bytes => (Element::Bytes, "[]uint8".to_owned()),
             Kind::Message(inner) => {
-                let go = format!("v1.{}", inner.name());
+                let version = inner.package_name().rsplit('.').next().unwrap_or_default();
+                let go = format!("{version}.{}", inner.name());
                 // Messages that are not encoded as a JSON object with their fields.
                 let element = match inner.full_name() {
                     "meta.v1.Time" | "meta.v1.MicroTime" => Element::Time,

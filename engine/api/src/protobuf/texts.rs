@@ -49,7 +49,7 @@ fn check_base64(text: &str) -> Result<(), String> {
 
 /// Checks an RFC 3339 time with Go's error messages.
 pub(super) fn check_time(text: &str) -> Result<(), String> {
-    if text.parse::<jiff::Timestamp>().is_ok() {
+    if text.parse::<jiff::Timestamp>().is_ok() && !text.contains(['t', 'z', ' ']) {
         return Ok(());
     }
     let refuse = |rest: &str, part: &str| {
@@ -73,6 +73,9 @@ pub(super) fn check_time(text: &str) -> Result<(), String> {
     }
     if rest.is_empty() || !rest.starts_with(['Z', '+', '-']) {
         return refuse(rest, "Z07:00");
+    }
+    if let Some(extra) = rest.strip_prefix('Z').filter(|extra| !extra.is_empty()) {
+        return Err(format!("parsing time {text:?}: extra text: {extra:?}"));
     }
     Err(format!("parsing time {text:?}: day out of range"))
 }

@@ -65,6 +65,11 @@ where
     }
 
     async fn validate(&mut self, object: &Object, present: &Object) -> Result<(), Status> {
+        let request = self.validation.request;
+        if request.info.subresource.is_none() && request.reads_warnings() {
+            let warnings = request.info.kind.storage_kind().strategy.update_warnings(object, present);
+            warnings.iter().for_each(|warning| request.warnings.add(warning));
+        }
         self.validation.validate(Some(object), Some(present)).await
     }
 

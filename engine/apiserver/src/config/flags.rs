@@ -13,6 +13,7 @@ use crate::audit::AuditOptions;
 use crate::auth::authn::NO_PASSWORDS;
 use crate::flow_control::options::FlowControlOptions;
 use crate::registry::address_range::AddressRange;
+use crate::storage::encryption::EncryptionConfig;
 
 /// Settings of a server from its flags.
 #[derive(Debug, Clone)]
@@ -22,6 +23,7 @@ pub struct Flags {
     pub etcd_compaction_interval: Duration,
     pub access: AccessOptions,
     pub audit: AuditOptions,
+    pub encryption: Option<EncryptionConfig>,
 }
 
 impl Default for Flags {
@@ -32,6 +34,7 @@ impl Default for Flags {
             etcd_compaction_interval: crate::controllers::compaction::INTERVAL,
             access: AccessOptions::default(),
             audit: AuditOptions::default(),
+            encryption: None,
         }
     }
 }
@@ -75,6 +78,9 @@ impl Flags {
                 }
                 "authorization-mode" => {
                     parsed.access.authorization_modes = parse_modes(value).map_err(invalid)?;
+                }
+                "encryption-provider-config" => {
+                    parsed.encryption = Some(EncryptionConfig::parse(value).map_err(invalid)?);
                 }
                 "enable-admission-plugins" => plugins.0.clone_from(value),
                 "disable-admission-plugins" => plugins.1.clone_from(value),

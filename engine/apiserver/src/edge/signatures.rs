@@ -18,7 +18,22 @@ macro_rules! verify_signatures {
             signature: &rustls::DigitallySignedStruct,
         ) -> Result<rustls::client::danger::HandshakeSignatureValid, rustls::Error> {
             let algorithms = rustls::crypto::ring::default_provider().signature_verification_algorithms;
-            rustls::crypto::$method(message, certificate, signature, &algorithms)
+            rustls::crypto::$method(message, certificate, signature, &algorithms).or_else(|error| {
+                let candidates = algorithms.mapping.iter().find(|(scheme, _)| *scheme == signature.scheme);
+                let is_valid = $crate::auth::authn::client_certificate::version_1(certificate)
+                    .zip(candidates)
+                    .is_some_and(|(certificate, (_, candidates))| {
+                        let key = &certificate.public_key().subject_public_key.data;
+                        candidates
+                            .iter()
+                            .any(|one| one.verify_signature(key, message, signature.signature()).is_ok())
+                    });
+                if is_valid {
+                    Ok(rustls::client::danger::HandshakeSignatureValid::assertion())
+                } else {
+                    Err(error)
+                }
+            })
         }
     };
 }

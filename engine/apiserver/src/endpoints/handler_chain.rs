@@ -142,11 +142,22 @@ impl HandlerChain {
             let why = "create not allowed while custom resource definition is terminating";
             return Err(Status::failure(405, "MethodNotAllowed", why));
         }
+        let timeout = request.query.get("timeout");
+        if !timeout.is_empty() {
+            let invalid =
+                |why| Status::bad_request(format!("invalid timeout specified in the request URL - {why}"));
+            labkit_api::duration::parse_duration(timeout).map_err(invalid)?;
+        }
         self.on_demand.before_handler(&request).await?;
         let (audit, encoding) = (request.audit.clone(), request.encoding());
         let (warnings, webhook_time) = (request.warnings.clone(), request.webhook_time.clone());
         let in_flight = self.metrics.track_in_flight(verb);
-        let answer = verbs::dispatch(request).await;
+        let encrypted = self.server.registry.store.encrypted.as_ref().filter(|_| verb != Verb::Create);
+        let key = encrypted.map(|_| (request.info.namespace.clone(), request.info.name.clone()));
+        let mut answer = verbs::dispatch(request).await;
+        if let Some((encrypted, (namespace, name))) = encrypted.zip(key) {
+            answer = encrypted.check_readable(kind, &namespace, &name).and(answer);
+        }
         drop(in_flight);
         let response = answer.unwrap_or_else(|status| {
             audit.set_response_status(&status);

@@ -107,6 +107,11 @@ impl ResourceRequest {
         Ok(ObjectFormat { kind: self.info.kind, view, encoding, include_object, managed_fields, now })
     }
 
+    /// Clients that omit managedFields are components of the cluster, which ignore warnings.
+    pub fn reads_warnings(&self) -> bool {
+        !self.http.headers().contains_key(labkit_client::OMIT_MANAGED_FIELDS)
+    }
+
     /// Decodes the body to an object of the expected kind, with warnings, and records it.
     pub fn decode_object(
         &self,

@@ -39,7 +39,10 @@ pub(crate) fn next_step(
     if !object.metadata.is_being_deleted() {
         kind.strategy.add_deletion_finalizers(&mut marked);
     }
-    let finalizers_changed = set_propagation_finalizers(&mut marked, options.propagation);
+    let has_policy = marked.metadata.finalizers.iter().any(|name| name == ORPHAN || name == FOREGROUND);
+    let orphans = kind.orphans_by_default && !has_policy && !marked.metadata.is_being_deleted();
+    let propagation = options.propagation.or(orphans.then_some(PropagationPolicy::Orphan));
+    let finalizers_changed = set_propagation_finalizers(&mut marked, propagation);
     let is_held = !marked.metadata.finalizers.is_empty() || kind.strategy.has_spec_finalizers(&marked);
     match grace {
         GracePeriod::Seconds(0) if !is_held => DeletionStep::MarkAndRemove(Box::new(marked)),

@@ -28,7 +28,7 @@ impl Registry {
         dry_run: bool,
         validator: &mut dyn Validator,
     ) -> Result<Arc<Entry>, Status> {
-        if !object.metadata.resource_version.is_empty() {
+        if object.metadata.resource_version.parse::<u64>().is_ok_and(|version| version != 0) {
             return Err(Status::failure(
                 500,
                 "",
@@ -110,11 +110,13 @@ impl Registry {
             let asked = allocation.is_some().then(|| object.clone());
             loop {
                 if let Some(allocation) = &mut allocation {
-                    allocation.allocate(&mut object, None)?;
+                    allocation.allocate(&mut object, None, dry_run)?;
                 }
                 let mut errors = metadata::validate(kind, &object);
-                errors.extend(kind.strategy.validate(&object));
-                errors.extend(kind.strategy.validate_create(&object));
+                if !name.is_empty() {
+                    errors.extend(kind.strategy.validate(&object));
+                    errors.extend(kind.strategy.validate_create(&object));
+                }
                 invalid_if_any(kind, &object.metadata.name, errors)?;
                 validator.validate(Some(&object), None).await?;
                 let exists = |present: Option<&Entry>| {

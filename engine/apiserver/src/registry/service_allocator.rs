@@ -15,7 +15,7 @@ use labkit_kinds::groups::core::services;
 use labkit_kinds::groups::networking::ip_addresses;
 use labkit_kinds::json::{list, spec_of};
 use labkit_kinds::kind::Kind;
-use labkit_kinds::validation::field::{self, FormattedValue};
+use labkit_kinds::validation::field;
 use labkit_kinds::validation::service_type;
 use labkit_sim::Rng;
 use rand::RngCore;
@@ -82,7 +82,7 @@ struct ServiceAllocation<'a> {
 
 #[async_trait::async_trait]
 impl Allocation for ServiceAllocation<'_> {
-    fn allocate(&mut self, object: &mut Object, old: Option<&Object>) -> Result<(), Status> {
+    fn allocate(&mut self, object: &mut Object, old: Option<&Object>, dry_run: bool) -> Result<(), Status> {
         let kind = &services::KIND;
         let errors = service_type::init_ip_families(object, old);
         invalid_if_any(kind, &object.metadata.name, errors)?;
@@ -96,7 +96,7 @@ impl Allocation for ServiceAllocation<'_> {
             object.remove_at(&["spec", "clusterIPs"]);
         }
         if service_type::has_node_ports(spec_of(object)) {
-            errors.extend(self.allocate_ports(object, old, &mut allocated));
+            errors.extend(self.allocate_ports(object, old, &mut allocated, dry_run));
         }
         invalid_if_any(kind, &object.metadata.name, errors)?;
         self.allocate_health_check_node_port(object, old, &allocated)
@@ -215,7 +215,7 @@ impl ServiceAllocation<'_> {
             return Ok(None);
         }
         let refusal = |why: &str| {
-            let shown = FormattedValue::literal(format!("[]string{{{}}}", field::quoted(&asked)));
+            let shown = &json!([asked]);
             let detail = format!("failed to allocate IP {asked}: {why}");
             Ok(Some(field::invalid("spec.clusterIPs", shown, &detail)))
         };
@@ -250,6 +250,7 @@ impl ServiceAllocation<'_> {
         object: &mut Object,
         old: Option<&Object>,
         allocated: &mut Allocated,
+        dry_run: bool,
     ) -> Vec<StatusCause> {
         let own = old
             .and_then(|old| old.rest.get("spec"))
@@ -258,13 +259,15 @@ impl ServiceAllocation<'_> {
         let own: BTreeSet<i64> = own.iter().filter_map(node_port).collect();
         let mut errors = Vec::new();
         let mut rng = self.rng_for("port", object);
+        let allocates = object.at(&["spec", "allocateLoadBalancerNodePorts"]) != Some(&json!(false));
         let ports =
             object.rest.get_mut("spec").and_then(|spec| spec.get_mut("ports")).and_then(Value::as_array_mut);
         for (index, port) in ports.into_iter().flatten().enumerate() {
             let path = format!("spec.ports[{index}].nodePort");
             let chosen = node_port(port);
             let number = match chosen {
-                Some(number) if !NODE_PORTS.contains(&number) => {
+                // As upstream, a dry run does not check the range.
+                Some(number) if !NODE_PORTS.contains(&number) && !dry_run => {
                     errors.push(field::invalid(path, number, &out_of_range()));
                     continue;
                 }
@@ -275,6 +278,7 @@ impl ServiceAllocation<'_> {
                     continue;
                 }
                 Some(number) => number,
+                None if !allocates => continue,
                 None => random_free_port(allocated, &mut rng),
             };
             port["nodePort"] = json!(number);

@@ -77,7 +77,13 @@ impl Registry {
                         continue;
                     }
                 }
-                let lost = match changed? {
+                let changed = match changed? {
+                    PreparedUpdate::Nothing if self.store.is_stale(kind, &key) => {
+                        PreparedUpdate::To(Box::new(Object::clone(&old)))
+                    }
+                    changed => changed,
+                };
+                let lost = match changed {
                     PreparedUpdate::Nothing => return self.convert_entry(kind, current).await,
                     PreparedUpdate::To(object) if options.dry_run => {
                         return self.convert_entry(kind, Arc::new(Entry::unstored(*object))).await;
@@ -171,7 +177,7 @@ fn prepare_update(
         _ => kind.strategy.prepare_for_update(&mut object, old),
     }
     if let Some(allocation) = allocation.filter(|_| options.subresource.is_none()) {
-        allocation.allocate(&mut object, Some(old))?;
+        allocation.allocate(&mut object, Some(old), options.dry_run)?;
     }
     let mut errors = metadata::validate_update(kind, &object, old);
     errors.extend(match options.subresource {

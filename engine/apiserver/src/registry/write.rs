@@ -79,7 +79,7 @@ pub(crate) trait Allocator: std::fmt::Debug + Send + Sync {
 #[async_trait::async_trait]
 pub(crate) trait Allocation: Send {
     /// Sets the values that the object requests or lacks.
-    fn allocate(&mut self, object: &mut Object, old: Option<&Object>) -> Result<(), Status>;
+    fn allocate(&mut self, object: &mut Object, old: Option<&Object>, dry_run: bool) -> Result<(), Status>;
 
     /// The keys that are written together with the object.
     fn related_keys(&mut self, object: &Object, old: Option<&Object>) -> RelatedKeys;

@@ -11,7 +11,7 @@ use labkit_etcd::{
     RangeResponse, TxnRequest, TxnResponse, WatchRequest, WatchResponse,
 };
 
-type Reply<'a, T> = BoxFuture<'a, Result<T, EtcdError>>;
+pub(super) type Reply<'a, T> = BoxFuture<'a, Result<T, EtcdError>>;
 
 /// A client of an etcd cluster. An external cluster runs in real time, so its lab must run at wall pace.
 ///

@@ -3,6 +3,7 @@
 
 pub(crate) mod cache;
 pub(crate) mod change_window;
+pub(crate) mod encryption;
 pub(crate) mod entry;
 pub(crate) mod error;
 mod etcd;
@@ -23,6 +24,7 @@ use tokio::time::Instant;
 
 use crate::metrics::etcd::Operation;
 use cache::Cache;
+use encryption::{Encrypted, EncryptionConfig};
 pub(crate) use entry::{Entry, encode};
 pub use etcd::EtcdClient;
 
@@ -30,6 +32,7 @@ pub use etcd::EtcdClient;
 #[derive(Debug, Clone)]
 pub(crate) struct Store {
     etcd: Arc<dyn EtcdClient>,
+    pub encrypted: Option<Encrypted>,
 }
 
 /// Result of a compare-and-swap.
@@ -85,8 +88,14 @@ pub(crate) fn prefix(kind: &Kind) -> String {
 }
 
 impl Store {
-    pub fn new(etcd: Arc<dyn EtcdClient>) -> Store {
-        Store { etcd }
+    pub fn new(etcd: Arc<dyn EtcdClient>, encryption: Option<EncryptionConfig>) -> Store {
+        let encrypted = encryption.map(Encrypted::new);
+        Store { etcd: encrypted.as_ref().map_or(etcd.clone(), |encrypted| encrypted.client(etcd)), encrypted }
+    }
+
+    /// Whether an update must write the object even without a change, to encrypt it with the current key.
+    pub fn is_stale(&self, kind: &Kind, key: &str) -> bool {
+        self.encrypted.as_ref().is_some_and(|encrypted| encrypted.is_stale((prefix(kind) + key).as_bytes()))
     }
 
     pub fn etcd(&self) -> &dyn EtcdClient {

@@ -48,6 +48,7 @@ mod reads;
 mod services;
 mod streams;
 mod updates;
+mod validation;
 mod warnings;
 mod watches;
 mod webhook_server;
@@ -118,14 +119,30 @@ impl Kubelets for FakeNodes {
         .boxed()
     }
 
+    /// The pod `echo` echoes on port 80.
     fn pod_ports(
         &self,
         node: &str,
         _: &str,
-        _: &str,
+        pod: &str,
     ) -> BoxFuture<'static, Result<mpsc::Sender<PortRequest>, KubeletError>> {
-        let message = format!("pod not found on {node}");
-        async move { Err(KubeletError::Refused { code: 404, message }) }.boxed()
+        if pod != "echo" {
+            let message = format!("pod not found on {node}");
+            return async move { Err(KubeletError::Refused { code: 404, message }) }.boxed();
+        }
+        let (ports, mut requests) = mpsc::channel::<PortRequest>(1);
+        labkit_sim::spawn(async move {
+            while let Some(PortRequest { port, answer }) = requests.recv().await {
+                let (client, mut own) = labkit_client::Pipe::pair();
+                let _ = answer.send(if port == 80 { Ok(client) } else { Err("refused".to_owned()) });
+                labkit_sim::spawn(async move {
+                    while let Some(bytes) = own.receiver.recv().await {
+                        let _ = own.sender.send(bytes).await;
+                    }
+                });
+            }
+        });
+        async move { Ok(ports) }.boxed()
     }
 }
 

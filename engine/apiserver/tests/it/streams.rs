@@ -72,6 +72,26 @@ fn invalid_exec_requests_are_refused() {
 }
 
 #[test]
+fn client_libraries_forward_ports_on_channels() {
+    run_test(|cluster| async move {
+        let mut echo = pod("echo");
+        echo["spec"]["nodeName"] = json!("worker1");
+        cluster.post(PODS, echo).await;
+        let (target, v4) = (format!("{PODS}/echo/portforward"), websocket("v4.channel.k8s.io"));
+        assert_eq!(refusal(&cluster, "GET", &target, &v4).await, "400 query parameter \"port\" is required");
+        let response = cluster.send("GET", &format!("{target}?ports=80,81"), &v4, "").await;
+        let Body::Upgraded(mut pipe) = response.into_body() else { panic!("no upgrade") };
+        for header in [[0, 80, 0], [1, 80, 0], [2, 81, 0], [3, 81, 0]] {
+            assert_eq!(pipe.receiver.recv().await.unwrap(), &header[..]);
+        }
+        let error = pipe.receiver.recv().await.unwrap();
+        assert!(error[0] == 3 && String::from_utf8_lossy(&error).contains("refused"), "{error:?}");
+        pipe.sender.send(Bytes::from_static(b"\x00ping")).await.unwrap();
+        assert_eq!(pipe.receiver.recv().await.unwrap(), &b"\x00ping"[..]);
+    });
+}
+
+#[test]
 fn kubelet_errors_are_reported_per_protocol() {
     run_test(|cluster| async move {
         bound(&cluster, "worker2").await;

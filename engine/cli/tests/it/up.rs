@@ -48,6 +48,10 @@ fn up_accepts_clients_of_another_ca() {
         format!("req -new {key} -keyout bo.key -out bo.csr -subj /O=ops/CN=bo"),
         "x509 -req -in bo.csr -CA ca.crt -CAkey ca.key -CAcreateserial -extfile leaf.cnf -out bo.crt"
             .to_owned(),
+        // Without extensions, OpenSSL before 3.2 writes a certificate of version 1.
+        "x509 -req -in bo.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out plain.crt".to_owned(),
+        format!("req -x509 {key} -keyout other.key -out other.crt -subj /CN=elsewhere"),
+        "x509 -req -in bo.csr -CA other.crt -CAkey other.key -CAcreateserial -out forged.crt".to_owned(),
     ] {
         let mut openssl = Command::new("openssl");
         let ran = openssl.args(line.split(' ')).current_dir(home.path()).output().unwrap();
@@ -59,6 +63,8 @@ fn up_accepts_clients_of_another_ca() {
     home.write("bare", config.lines().filter(is_own).collect::<Vec<_>>().join("\n"));
     let whoami = "kubectl --kubeconfig bare --client-certificate bo.crt --client-key bo.key auth whoami";
     cluster.check(whoami, &["[ops system:authenticated]"]);
+    cluster.check(&whoami.replace("bo.crt", "plain.crt"), &["[ops system:authenticated]"]);
+    cluster.check(&format!("{} 2>&1 || true", whoami.replace("bo.crt", "forged.crt")), &["Unauthorized"]);
     send_signal(cluster.process.id(), Signal::SIGTERM);
     cluster.process.wait().unwrap();
 }

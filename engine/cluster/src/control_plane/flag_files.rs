@@ -18,7 +18,7 @@ const AUDIT_POLICY_FLAG: &str = "audit-policy-file";
 const ADMISSION_FLAG: &str = "admission-control-config-file";
 const AUTHORIZATION_FLAG: &str = "authorization-config";
 
-pub(super) static FLAG_FILES: [FlagFile; 10] = [
+pub(super) static FLAG_FILES: [FlagFile; 11] = [
     file(ADMISSION_FLAG, "admission-config", "/etc/kubernetes/admission-config.yaml"),
     file(AUDIT_POLICY_FLAG, "audit-policy", "/etc/kubernetes/audit-policy.yaml"),
     file("audit-webhook-config-file", "audit-webhook", "/etc/kubernetes/audit-webhook.conf"),
@@ -31,6 +31,7 @@ pub(super) static FLAG_FILES: [FlagFile; 10] = [
         "authorization-webhook",
         "/etc/kubernetes/authorization-webhook.conf",
     ),
+    file("encryption-provider-config", "encryption-config", "/etc/kubernetes/encryption-config.yaml"),
     file("oidc-ca-file", "oidc-ca", "/etc/kubernetes/oidc-ca.crt"),
     file("requestheader-client-ca-file", "requestheader-ca", "/etc/kubernetes/requestheader-ca.crt"),
 ];

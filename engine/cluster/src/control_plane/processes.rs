@@ -20,6 +20,7 @@ use crate::process;
 use crate::programs::Placement;
 use crate::spec::Flags;
 use crate::target::Target;
+use crate::upstream_flags;
 
 /// Exit code after SIGKILL: 128 + 9.
 const KILLED: i32 = 137;
@@ -89,7 +90,7 @@ async fn run(inner: Arc<Inner>, node: &str, program: SystemComponent, call: &Cal
     let target = target_of(&inner.spec, node, program);
     let own_log = target.and_then(|target| inner.control_plane.logs.get(&target));
     let attachment = own_log.map(|own| own.attach(log.clone()));
-    let component = match start(&inner, (node, program), call.words, files).await {
+    let component = match start(&inner, (node, program), call.words, files, &|line| log(now, line)).await {
         Ok(target) => inner.world.find(&target.component()),
         Err(why) => {
             log(now, format!("Error: {why}"));
@@ -162,11 +163,16 @@ async fn start(
     (node, program): (&str, SystemComponent),
     command: &[String],
     files: SystemFiles,
+    log: &(dyn Fn(String) + Sync),
 ) -> Result<Target, String> {
     let target = target_of(&inner.spec, node, program)
         .ok_or_else(|| format!("this cluster has no {} on {node}", program.name()))?;
     let at_start = manifests::flags(&inner.spec, node, program);
     let (mut settings, missing) = parse(command, &at_start.fixed)?;
+    for (name, _) in settings.flags.extract_if(.., |name, _| upstream_flags::is_ignored(program.name(), name))
+    {
+        log(upstream_flags::notice(program.name(), &name));
+    }
     flag_files::read(&mut settings.flags, &files)?;
     check(&target, &settings.flags)?;
     if let Some((name, value)) = missing.first_key_value() {

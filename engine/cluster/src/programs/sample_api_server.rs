@@ -112,6 +112,7 @@ impl SampleApiServer {
             public_address: None,
             access: flags.access,
             audit: AuditConfig::default(),
+            encryption: None,
         };
         let server = component.run(Server::start(component.world(), config)).await;
         let running =

@@ -78,6 +78,71 @@ fn configuration_files_are_files_of_the_node() {
     });
 }
 
+fn encryption(providers: &[&str]) -> String {
+    format!(
+        "{{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, \
+         resources: [{{resources: [secrets], providers: [{}]}}]}}",
+        providers.join(", ")
+    )
+}
+
+#[test]
+fn secrets_are_encrypted_at_rest_and_keys_are_rotated() {
+    let provider = |name: &str| format!("{name}: {{keys: [{{name: k, secret: {}=}}]}}", "Q".repeat(43));
+    let [cbc, gcm, secretbox] = ["aescbc", "aesgcm", "secretbox"].map(provider);
+    run_with_flags(&[("encryption-provider-config", &encryption(&["identity: {}"]))], |cluster| async move {
+        let configure = async |providers: &[&str]| {
+            let script = format!(
+                "echo '{}' > /etc/kubernetes/encryption-config.yaml; \
+                 crictl stop $(crictl ps | grep apiserver | cut -d' ' -f1)",
+                encryption(providers)
+            );
+            on_node(&cluster, "master", &script).await;
+            tokio::time::sleep(Duration::from_secs(120)).await;
+        };
+        let get = format!("{TLS} get --print-value-only /registry/secrets/default/a");
+        let stored = async || etcdctl(&cluster, "master", &get).await.0;
+        let read = async || send(&cluster, "GET", "default/secrets/a", Value::Null).await;
+        let secret = json!({"metadata": {"name": "a"}, "data": {"password": "aHVudGVy"}});
+        send(&cluster, "POST", "default/secrets", secret).await;
+
+        let mut previous = "identity: {}";
+        for (provider, name) in [(&cbc, "aescbc"), (&gcm, "aesgcm"), (&secretbox, "secretbox")] {
+            let prefix = format!("k8s:enc:{name}:v1:k:");
+            configure(&[provider, previous]).await;
+            assert!(!stored().await.starts_with(&prefix));
+            // An update without a change encrypts the value with the first provider.
+            let replaced = send(&cluster, "PUT", "default/secrets/a", read().await).await;
+            assert_eq!(replaced["data"]["password"], "aHVudGVy", "{replaced}");
+            let value = stored().await;
+            assert!(value.starts_with(&prefix) && !value.contains("password"), "{value}");
+            previous = provider;
+        }
+
+        configure(&[&cbc, "identity: {}"]).await;
+        let lost = "Internal error occurred: unable to transform key \"/registry/secrets/default/a\": \
+                    no matching prefix found";
+        assert_eq!(read().await, lost);
+        assert_eq!(send(&cluster, "GET", "default/secrets", Value::Null).await, lost);
+        configure(&["aescbc: {keys: [{name: k, secret: c2hvcnQ=}]}"]).await;
+        let logged = log(&cluster, "kube-apiserver");
+        assert!(logged.contains("secret is not of the expected length, got 5"), "{logged}");
+        assert!(!logged.contains("c2hvcnQ="), "{logged}");
+    });
+}
+
+#[test]
+fn a_flag_without_effect_is_logged() {
+    run(1, |cluster| async move {
+        let edit = format!("sed -i s/--v=2/--profiling=false/ {MANIFESTS}/kube-scheduler.yaml");
+        on_node(&cluster, "master", &edit).await;
+        tokio::time::sleep(Duration::from_secs(60)).await;
+        let logged = log(&cluster, "kube-scheduler");
+        assert!(logged.starts_with("labkit: kube-scheduler has the flag --profiling, but"), "{logged}");
+        assert!(logged.contains("successfully acquired lease"), "{logged}");
+    });
+}
+
 #[test]
 fn secrets_appear_in_no_log_report_or_trace() {
     let policy = "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata}]}";

@@ -62,6 +62,9 @@ impl CustomColumn {
             return Value::Null;
         };
         match self.kind.as_str() {
+            "string" if value.is_array() || value.is_object() => {
+                json!(labkit_api::canonical::sorted(value).to_string())
+            }
             "string" => json!(labkit_api::canonical::go_text(value)),
             "integer" => value.as_f64().map_or(Value::Null, |number| json!(number.trunc() as i64)),
             "number" => value.as_f64().map_or(Value::Null, |number| json!(number)),
@@ -102,7 +105,7 @@ mod tests {
         check("string", ".spec.parts[1].name", json!("q"));
         check("string", ".spec.parts[-1].name", json!("q"));
         check("string", ".spec.parts[*].name", json!("p"));
-        check("string", ".spec.map", json!("map[k:v]"));
+        check("string", ".spec.map", json!(r#"{"k":"v"}"#));
         check("string", ".metadata.labels.a\\.b/c", json!("x"));
         check("string", ".metadata.labels['a\\.b/c']", json!("x"));
         check("string", ".status.conditions[?(@.type==\"Ready\")].status", json!("True"));

@@ -4,6 +4,7 @@ use labkit_api::StatusCause;
 use serde_json::Value;
 
 use crate::json::{list, text};
+use crate::validation::cursor::validate_value;
 use crate::validation::{client_config, field};
 
 /// Validates `spec.conversion` of a definition.
@@ -29,7 +30,10 @@ pub(super) fn validate(conversion: &Value, errors: &mut Vec<StatusCause>) {
                     let detail = "required when strategy is set to Webhook";
                     errors.push(field::required(CLIENT_CONFIG, detail));
                 }
-                config => errors.extend(client_config::validate(config, CLIENT_CONFIG)),
+                config => errors.extend(validate_value(config, CLIENT_CONFIG, |config| {
+                    client_config::validate(config);
+                    client_config::validate_bundle(config);
+                })),
             }
             let is_known = |version: &Value| version == "v1" || version == "v1beta1";
             if versions.is_empty() {

@@ -130,6 +130,7 @@ fn build_kind(spec: &Value, names: &Value, version: &Value, storage_version: &st
         allows_unconditional_update: false,
         allows_create_on_update: false,
         returns_deleted_object: false,
+        orphans_by_default: false,
         has_ttl: false,
         schema: |_| String::new(),
         strategy: custom,

@@ -103,7 +103,8 @@ impl Strategy for CustomKind {
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
-        let value = object.to_value();
+        let mut value = object.to_value();
+        prune::fill_defaults(&mut value, &self.schema);
         self.columns.iter().map(|column| column.cell(&value, now)).collect()
     }
 

@@ -2,24 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use labkit_api::StatusCause;
-use labkit_api::protobuf::internal_json;
+use k8s_openapi::api::resource::v1;
+use labkit_api::validation::is_dns1123_label;
 use serde_json::{Value, json};
 
 use super::claim::{REQUESTS_MAX, RequestNames};
-use super::{
-    device, validate_configuration, validate_driver, validate_label, validate_list, validate_pool,
-    validate_raw, validate_set,
-};
+use super::{configuration, device, driver_name, pool_name, raw_object, set};
 use crate::json::{list, text};
-use crate::validation::field::{self, FormattedValue};
-use crate::validation::selectors::validate_node_selector;
-
-const CONSUMERS_MAX: usize = 256;
-const CONFIGURATIONS_MAX: usize = 64;
-const CONDITIONS_MAX: usize = 8;
-const DATA_BYTES_MAX: usize = 10 * 1024;
-const SOURCES: &[&str] = &["FromClaim", "FromClass"];
+use crate::validation::cursor::{Field, at, fields};
+use crate::validation::field::FormattedValue;
+use crate::validation::selectors;
 
 /// The identity of a device as Go prints a `SharedDeviceID`.
 fn identity(device: &Value) -> Value {
@@ -47,107 +39,94 @@ pub(crate) fn drop_deallocated(status: &mut Value, old: &Value) {
     }
 }
 
-/// Validates a new status. `spec` is the spec of the same claim.
 pub(crate) fn validate(
-    status: &Value,
-    old: &Value,
-    spec: &Value,
+    claim: Field<v1::ResourceClaim>,
+    old: Field<v1::ResourceClaim>,
     is_being_deleted: bool,
-) -> Vec<StatusCause> {
-    let consumers = list(status, "reservedFor");
-    let at = "status.reservedFor";
-    let uid = |consumer: &Value| text(consumer, "uid").to_owned();
-    let mut errors = validate_set(consumers, CONSUMERS_MAX, at, uid, |consumer, path| {
-        let missing =
-            ["resource", "name", "uid"].into_iter().filter(|field| text(consumer, field).is_empty());
-        missing.map(|field| field::required(format!("{path}.{field}"), "")).collect()
+) {
+    let status = at!(claim.status);
+    fields!(status: v1::ResourceClaimStatus { reserved_for, devices, allocation });
+    set(reserved_for, 256, |consumer| {
+        fields!(consumer: v1::ResourceClaimConsumerReference { resource, name, uid; api_group });
+        resource.require();
+        name.require();
+        uid.require().text()
     });
-    let devices = allocated(status);
-    let key = |device: &Value| identity(device).to_string();
-    errors.extend(validate_set(
-        list(status, "devices"),
-        usize::MAX,
-        "status.devices",
-        key,
-        |device, path| validate_report(device, &devices, path),
-    ));
-    let allocation = status.get("allocation");
-    if !consumers.is_empty() && allocation.is_none() {
-        errors.push(field::forbidden(at, "may not be specified when `allocated` is not set"));
-    } else if is_being_deleted && consumers.iter().any(|one| !list(old, "reservedFor").contains(one)) {
-        let detail =
-            "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set";
-        errors.push(field::forbidden(at, detail));
+    let allocated = allocated(status.value);
+    set(devices, usize::MAX, |device| report(device, &allocated));
+    let known = list(at!(old.status).value, "reservedFor");
+    if !reserved_for.is_empty() && !allocation.is_set() {
+        reserved_for.forbidden("may not be specified when `allocated` is not set");
+    } else if is_being_deleted && reserved_for.items().iter().any(|one| !known.contains(one.value)) {
+        reserved_for.forbidden(
+            "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set",
+        );
     }
-    match (allocation, old.get("allocation")) {
-        (Some(new), Some(old)) if new != old => {
-            let shown = FormattedValue::literal(internal_json("resource.v1.AllocationResult", new));
-            errors.push(field::invalid("status.allocation", shown, "field is immutable"));
-        }
-        (Some(new), None) => errors.extend(validate_allocation(new, &RequestNames::of(spec))),
-        _ => {}
+    match at!(old.status.allocation) {
+        _ if !allocation.is_set() => {}
+        old if old.is_set() => allocation.immutable(old),
+        _ => new_allocation(allocation, &RequestNames::of(at!(claim.spec))),
     }
-    errors
 }
 
-fn validate_allocation(allocation: &Value, names: &RequestNames<'_>) -> Vec<StatusCause> {
-    let devices = allocation.get("devices").unwrap_or(&Value::Null);
-    let at = |field: &str| format!("status.allocation.{field}");
-    let mut errors =
-        validate_list(list(devices, "results"), REQUESTS_MAX, &at("devices.results"), |result, path| {
-            let mut errors = names.validate(text(result, "request"), &format!("{path}.request"));
-            errors.extend(validate_device_reference(result, path));
-            errors.extend(device::validate_binding(result, path));
-            errors
+fn new_allocation(allocation: Field<v1::AllocationResult>, names: &RequestNames<'_>) {
+    fields!(allocation: v1::AllocationResult { devices, node_selector; allocation_timestamp });
+    fields!(devices: v1::DeviceAllocationResult { results, config });
+    for result in results.at_most(REQUESTS_MAX).items() {
+        fields!(result: v1::DeviceRequestAllocationResult {
+            request, driver, pool, device, binding_conditions, binding_failure_conditions;
+            admin_access, consumed_capacity, share_id, tolerations
         });
-    let configurations = list(devices, "config");
-    errors.extend(validate_list(configurations, CONFIGURATIONS_MAX, &at("devices.config"), |one, path| {
-        let mut errors = match text(one, "source") {
-            "" => vec![field::required(format!("{path}.source"), "")],
-            source if !SOURCES.contains(&source) => {
-                vec![field::not_supported(format!("{path}.source"), source, SOURCES)]
-            }
-            _ => Vec::new(),
-        };
-        errors.extend(names.validate_all(one, path));
-        errors.extend(validate_configuration(one, path));
-        errors
-    }));
-    if let Some(selector) = allocation.get("nodeSelector") {
-        errors.extend(validate_node_selector(selector, &at("nodeSelector")));
+        names.validate(request);
+        reference(driver, pool, device);
+        device::binding(binding_conditions, binding_failure_conditions);
     }
-    errors
+    for config in config.at_most(64).items() {
+        fields!(config: v1::DeviceAllocationConfiguration { source, requests, opaque });
+        source.require().one_of(&["FromClaim", "FromClass"]);
+        names.validate_all(requests);
+        configuration(opaque);
+    }
+    node_selector.if_set(selectors::node_selector);
 }
 
-/// Validates the driver, the pool and the name of a device.
-fn validate_device_reference(device: &Value, path: &str) -> Vec<StatusCause> {
-    let mut errors = validate_driver(text(device, "driver"), &format!("{path}.driver"));
-    errors.extend(validate_pool(text(device, "pool"), &format!("{path}.pool")));
-    errors.extend(validate_label(text(device, "device"), &format!("{path}.device")));
-    errors
+fn reference(driver: Field<String>, pool: Field<String>, device: Field<String>) {
+    driver_name(driver);
+    pool_name(pool);
+    device.or_zero().check(is_dns1123_label);
 }
 
-/// Validates a driver's report about one device.
-fn validate_report(device: &Value, allocated: &BTreeSet<String>, path: &str) -> Vec<StatusCause> {
-    let mut errors = validate_device_reference(device, path);
-    let identity = identity(device).to_string();
+/// Validates a driver's report about one device, and returns the device's identity.
+fn report(report: Field<v1::AllocatedDeviceStatus>, allocated: &BTreeSet<String>) -> String {
+    fields!(report: v1::AllocatedDeviceStatus {
+        driver, pool, device, conditions, data, network_data;
+        share_id
+    });
+    reference(driver, pool, device);
+    let identity = identity(report.value).to_string();
     if !allocated.contains(&identity) {
-        let detail = "must be an allocated device in the claim";
-        errors.push(field::invalid(path, FormattedValue::literal(identity), detail));
+        report.invalid_as(FormattedValue::literal(&identity), "must be an allocated device in the claim");
     }
-    let conditions = list(device, "conditions").len();
-    if conditions > CONDITIONS_MAX {
-        errors.push(field::too_many(format!("{path}.conditions"), conditions, CONDITIONS_MAX as u64));
-    }
-    let data = device.get("data");
-    errors.extend(data.and_then(|data| validate_raw(data, DATA_BYTES_MAX, &format!("{path}.data"))));
-    errors
+    conditions.at_most(8);
+    data.if_set(raw_object);
+    fields!(network_data: v1::NetworkDeviceData { interface_name, hardware_address, ips });
+    interface_name.at_most_bytes(256);
+    hardware_address.at_most_bytes(128);
+    set(ips, 16, Field::text);
+    identity
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::validation::field::check;
+    use crate::validation::{cursor::validate_change, field::check};
+    use labkit_api::{Object, StatusCause};
+
+    fn errors(status: &Value, old: &Value) -> Vec<StatusCause> {
+        let spec = json!({"devices": {"requests": [{"name": "gpu", "exactly": {}}]}});
+        let claim = |status| Object::from_value(json!({"spec": spec, "status": status})).unwrap();
+        validate_change(&claim(status), &claim(old), |new, old| validate(new, old, false))
+    }
 
     fn result(device: &str) -> Value {
         json!({"request": "gpu", "driver": "a.example", "pool": "node1", "device": device})
@@ -155,20 +134,18 @@ mod tests {
 
     #[test]
     fn an_allocation_is_immutable() {
-        let spec = json!({"devices": {"requests": [{"name": "gpu", "exactly": {}}]}});
         let status = json!({"allocation": {"devices": {"results": [result("gpu-0")]}}});
-        check(validate(&status, &json!({}), &spec, false), &[]);
+        check(errors(&status, &json!({})), &[]);
         let other = json!({"allocation": {"devices": {"results": [result("gpu-1")]}}});
-        let errors = validate(&other, &status, &spec, false);
-        assert!(errors[0].message.ends_with("field is immutable"), "{errors:?}");
+        assert!(errors(&other, &status)[0].message.ends_with("field is immutable"));
         let user = json!({"resource": "pods", "name": "p", "uid": "u"});
         check(
-            validate(&json!({"reservedFor": [user]}), &json!({}), &spec, false),
+            errors(&json!({"reservedFor": [user]}), &json!({})),
             &["status.reservedFor: Forbidden: may not be specified when `allocated` is not set"],
         );
         let report = json!({"driver": "a.example", "pool": "node1", "device": "gpu-9"});
         check(
-            validate(&json!({"devices": [report]}), &json!({}), &spec, false),
+            errors(&json!({"devices": [report]}), &json!({})),
             &[
                 "status.devices[0]: Invalid value: {\"Driver\":\"a.example\",\"Pool\":\"node1\",\"Device\":\"gpu-9\",\
                \"ShareID\":\"\"}: must be an allocated device in the claim",

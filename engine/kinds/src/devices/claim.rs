@@ -2,25 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_api::StatusCause;
-use labkit_api::validation::is_dns1123_subdomain;
+use k8s_openapi::api::resource::v1;
+use labkit_api::validation::{
+    is_dns1123_label, is_dns1123_subdomain, is_qualified_name, is_valid_label_value,
+};
 use serde_json::{Value, json};
 
-use super::{
-    name_of, selector, string_of, taints, validate_configuration, validate_fully_qualified_name,
-    validate_label, validate_list, validate_set,
-};
-use crate::json::{items_mut, list, text};
-use crate::validation::field::{self, FormattedValue, invalid_all};
+use super::{EFFECTS, configuration, qualified_name, selector, set};
+use crate::json::items_mut;
+use crate::validation::cursor::{Field, at, fields};
 
 /// `AllocationResultsMaxSize`: maximum number of devices in one claim.
-pub(crate) const REQUESTS_MAX: usize = 32;
-const ALTERNATIVES_MAX: usize = 8;
-const CONSTRAINTS_MAX: usize = 32;
-const CONFIGURATIONS_MAX: usize = 32;
-const MODES: &[&str] = &["All", "ExactCount"];
-const REQUEST_RULE: &str =
-    "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
+pub(super) const REQUESTS_MAX: usize = 32;
 
 /// Sets the default allocation mode, count and toleration operator of each request.
 pub(crate) fn set_defaults(spec: &mut Value) {
@@ -50,140 +43,117 @@ fn set_request_defaults(request: &mut Value) {
 }
 
 /// Names of the requests in a claim, with the names of their subrequests.
-pub(crate) struct RequestNames<'a>(BTreeMap<&'a str, BTreeSet<&'a str>>);
+pub(super) struct RequestNames<'a>(BTreeMap<&'a str, BTreeSet<&'a str>>);
 
 impl<'a> RequestNames<'a> {
-    pub(crate) fn of(spec: &'a Value) -> RequestNames<'a> {
-        let requests = spec.get("devices").map_or(&[][..], |devices| list(devices, "requests"));
-        let alternatives = |request: &'a Value| {
-            list(request, "firstAvailable").iter().map(|alternative| text(alternative, "name")).collect()
-        };
-        RequestNames(requests.iter().map(|request| (text(request, "name"), alternatives(request))).collect())
+    pub fn of(spec: Field<'a, v1::ResourceClaimSpec>) -> RequestNames<'a> {
+        let names = at!(spec.devices.requests).items().into_iter().map(|request| {
+            let alternatives = at!(request.first_available).items().into_iter();
+            (at!(request.name).text(), alternatives.map(|own| at!(own.name).text()).collect())
+        });
+        RequestNames(names.collect())
     }
 
     /// Validates a reference to a request: `request` or `request/subrequest`.
-    pub(crate) fn validate(&self, reference: &str, path: &str) -> Vec<StatusCause> {
-        let unknown = || field::invalid(path, reference, REQUEST_RULE);
-        let parts: Vec<&str> = reference.split('/').collect();
-        let is_known = match parts.as_slice() {
+    pub fn validate<'b>(&self, reference: Field<'b, String>) -> &'b str {
+        let parts: Vec<&str> = reference.text().split('/').collect();
+        let is_known = match parts[..] {
             [request] => self.0.contains_key(request),
             [request, alternative] => self.0.get(request).is_some_and(|names| names.contains(alternative)),
-            _ => return vec![unknown()],
+            _ => false,
         };
-        let mut errors: Vec<StatusCause> = parts.iter().flat_map(|part| validate_label(part, path)).collect();
-        if !is_known {
-            errors.push(unknown());
-        }
-        errors
+        parts.iter().filter(|_| parts.len() <= 2).for_each(|part| reference.check_as(part, is_dns1123_label));
+        let detail = "must be the name of a request in the claim or the name of a request and a subrequest \
+                      separated by '/'";
+        reference.invalid_if(!is_known, detail);
+        reference.text()
     }
 
-    /// Validates the references in the field `requests`.
-    pub(crate) fn validate_all(&self, of: &Value, path: &str) -> Vec<StatusCause> {
-        validate_set(
-            list(of, "requests"),
-            REQUESTS_MAX,
-            &format!("{path}.requests"),
-            string_of,
-            |name, path| self.validate(name.as_str().unwrap_or_default(), path),
-        )
+    pub fn validate_all(&self, references: Field<Vec<String>>) {
+        set(references, REQUESTS_MAX, |reference| self.validate(reference));
     }
 }
 
-pub(crate) fn validate(spec: &Value, path: &str) -> Vec<StatusCause> {
-    let (names, devices) = (RequestNames::of(spec), spec.get("devices").unwrap_or(&Value::Null));
-    let at = |field: &str| format!("{path}.devices.{field}");
-    let mut errors =
-        validate_set(list(devices, "requests"), REQUESTS_MAX, &at("requests"), name_of, validate_request);
-    let constraints = list(devices, "constraints");
-    errors.extend(validate_list(constraints, CONSTRAINTS_MAX, &at("constraints"), |constraint, path| {
-        let mut errors = names.validate_all(constraint, path);
-        errors.extend(validate_constraint(constraint, path));
-        errors
-    }));
-    let configurations = list(devices, "config");
-    errors.extend(validate_list(configurations, CONFIGURATIONS_MAX, &at("config"), |configuration, path| {
-        let mut errors = names.validate_all(configuration, path);
-        errors.extend(validate_configuration(configuration, path));
-        errors
-    }));
-    errors
-}
-
-fn validate_constraint(constraint: &Value, path: &str) -> Vec<StatusCause> {
-    let attribute = ["matchAttribute", "distinctAttribute"]
-        .into_iter()
-        .find_map(|name| Some((name, constraint.get(name)?.as_str()?)));
-    match attribute {
-        Some((name, attribute)) => validate_fully_qualified_name(attribute, &format!("{path}.{name}")),
-        None => {
-            let detail = "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required, but multiple fields \
-                          are set";
-            vec![field::required(path, detail)]
-        }
+pub(crate) fn validate(spec: Field<v1::ResourceClaimSpec>) {
+    fields!(spec: v1::ResourceClaimSpec { devices });
+    fields!(devices: v1::DeviceClaim { requests, constraints, config });
+    let names = RequestNames::of(spec);
+    set(requests, REQUESTS_MAX, request);
+    for constraint in constraints.at_most(32).items() {
+        fields!(constraint: v1::DeviceConstraint { requests, match_attribute, distinct_attribute });
+        names.validate_all(requests);
+        let Some(name) = [match_attribute, distinct_attribute].into_iter().find(|name| name.is_set()) else {
+            constraint.required(
+                "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required, but multiple fields are set",
+            );
+            continue;
+        };
+        qualified_name(name.text(), &name);
+        let detail = "a fully qualified name must be a domain and a name separated by a slash";
+        name.invalid_if(!name.text().contains('/'), detail);
+    }
+    for config in config.at_most(32).items() {
+        fields!(config: v1::DeviceClaimConfiguration { requests, opaque });
+        names.validate_all(requests);
+        configuration(opaque);
     }
 }
 
-fn validate_request(request: &Value, path: &str) -> Vec<StatusCause> {
-    let mut errors = validate_label(text(request, "name"), &format!("{path}.name"));
-    let alternatives = list(request, "firstAvailable");
-    match (request.get("exactly"), alternatives.is_empty()) {
-        (None, true) => {
-            errors.push(field::required(path, "exactly one of `exactly` or `firstAvailable` is required"));
-        }
-        (Some(_), false) => {
-            let detail =
-                "exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set";
-            errors.push(field::invalid(path, FormattedValue::literal("null"), detail));
-        }
-        (None, false) => {
-            let at = format!("{path}.firstAvailable");
-            errors.extend(validate_set(alternatives, ALTERNATIVES_MAX, &at, name_of, |alternative, path| {
-                let mut errors = validate_label(text(alternative, "name"), &format!("{path}.name"));
-                errors.extend(validate_device_request(alternative, path));
-                errors
-            }));
-        }
-        (Some(exactly), true) => errors.extend(validate_device_request(exactly, &format!("{path}.exactly"))),
+fn request(request: Field<'_, v1::DeviceRequest>) -> &str {
+    fields!(request: v1::DeviceRequest { name, exactly, first_available });
+    name.or_zero().check(is_dns1123_label);
+    let rule = "exactly one of `exactly` or `firstAvailable` is required";
+    match (exactly.is_set(), first_available.is_empty()) {
+        (false, true) => request.required(rule),
+        (true, false) => request.invalid_as(&Value::Null, &format!("{rule}, but multiple fields are set")),
+        (false, false) => set(first_available, 8, |alternative| {
+            fields!(alternative: v1::DeviceSubRequest {
+                name;
+                allocation_mode, capacity, count, device_class_name, selectors, tolerations
+            });
+            name.or_zero().check(is_dns1123_label);
+            exact_request(alternative.cast());
+            name.text()
+        }),
+        (true, true) => exact_request(exactly),
     }
-    errors
+    name.text()
 }
 
-/// Validates the fields that `exactly` and the subrequests in `firstAvailable` share.
-fn validate_device_request(request: &Value, path: &str) -> Vec<StatusCause> {
-    let at = format!("{path}.deviceClassName");
-    let mut errors = match text(request, "deviceClassName") {
-        "" => vec![field::required(at, "")],
-        class => invalid_all(&at, class, is_dns1123_subdomain(class)),
-    };
-    errors.extend(selector::validate_all(list(request, "selectors"), &format!("{path}.selectors")));
-    let count = request.get("count").and_then(Value::as_i64).unwrap_or_default();
-    match text(request, "allocationMode") {
-        "All" if count != 0 => {
-            let detail = "must not be specified when allocationMode is 'All'";
-            errors.push(field::invalid(format!("{path}.count"), count, detail));
-        }
-        "All" => {}
-        "ExactCount" if count <= 0 => {
-            errors.push(field::invalid(format!("{path}.count"), count, "must be greater than zero"));
-        }
-        "ExactCount" => {}
-        mode => errors.push(field::not_supported(format!("{path}.allocationMode"), mode, MODES)),
+fn exact_request(request: Field<v1::ExactDeviceRequest>) {
+    fields!(request: v1::ExactDeviceRequest {
+        device_class_name, selectors, allocation_mode, count, tolerations;
+        admin_access, capacity
+    });
+    device_class_name.require().check(is_dns1123_subdomain);
+    selector::validate_all(selectors);
+    match allocation_mode.text() {
+        "All" => count.invalid_if(!count.is_empty(), "must not be specified when allocationMode is 'All'"),
+        "ExactCount" => count.positive(),
+        _ => allocation_mode.unsupported(&["All", "ExactCount"]),
     }
-    for (index, toleration) in list(request, "tolerations").iter().enumerate() {
-        errors.extend(taints::validate_toleration(toleration, &format!("{path}.tolerations[{index}]")));
+    for toleration in tolerations.items() {
+        fields!(toleration: v1::DeviceToleration { key, operator, value, effect; toleration_seconds });
+        key.nonempty().check(is_qualified_name);
+        match operator.text() {
+            "Exists" => value.invalid_if(!value.is_empty(), "must be empty for operator `Exists`"),
+            "Equal" => _ = value.check(is_valid_label_value),
+            _ => operator.unsupported(&["Equal", "Exists"]),
+        }
+        effect.nonempty().one_of(EFFECTS);
     }
-    errors
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::validation::{cursor::validate_value, field};
 
     #[track_caller]
     fn check(devices: Value, expected: &[&str]) {
         let mut spec = json!({"devices": devices});
         set_defaults(&mut spec);
-        field::check(validate(&spec, "spec"), expected);
+        field::check(validate_value(&spec, "spec", validate), expected);
     }
 
     #[test]

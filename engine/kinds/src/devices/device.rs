@@ -3,22 +3,18 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use labkit_api::StatusCause;
-use labkit_api::validation::{is_dns1123_subdomain, is_qualified_name};
+use k8s_openapi::api::core::v1::NodeSelector;
+use k8s_openapi::api::resource::v1;
+use labkit_api::validation::{
+    is_dns1123_label, is_dns1123_subdomain, is_qualified_name, is_valid_label_value,
+};
 use regex::Regex;
 use serde_json::Value;
 
-use super::{capacity, taints, validate_label, validate_list, validate_qualified_name, validate_set};
-use crate::json::{list, text};
-use crate::validation::field::{self, FormattedValue, invalid_all};
-use crate::validation::selectors::validate_node_selector;
-
-const ATTRIBUTES_AND_CAPACITIES_MAX: usize = 32;
-const ATTRIBUTE_BYTES_MAX: usize = 64;
-const TAINTS_MAX: usize = 16;
-const COUNTER_SETS_MAX: usize = 2;
-const COUNTERS_MAX: usize = 32;
-const BINDING_CONDITIONS_MAX: usize = 4;
+use super::{EFFECTS, capacity, qualified_name, set};
+use crate::validation::cursor::{Field, fields};
+use crate::validation::field;
+use crate::validation::selectors::node_selector;
 
 /// A version as defined by <https://semver.org>, 2.0.0.
 static VERSION: LazyLock<Regex> = LazyLock::new(|| {
@@ -28,11 +24,6 @@ static VERSION: LazyLock<Regex> = LazyLock::new(|| {
     let pattern = format!(r"^{number}\.{number}\.{number}(-{word}(\.{word})*)?(\+{build}(\.{build})*)?$");
     Regex::new(&pattern).expect("the pattern is fixed")
 });
-
-/// Returns the entries of a map, sorted by name. Upstream validates them in a random order.
-fn entries<'a>(of: &'a Value, field: &str) -> BTreeMap<&'a String, &'a Value> {
-    of.get(field).and_then(Value::as_object).into_iter().flatten().collect()
-}
 
 /// Removes fields whose feature gates are off by default: DRANodeAllocatableResources, DRAListTypeAttributes.
 pub(crate) fn drop_disabled_fields(device: &mut Value) {
@@ -46,178 +37,119 @@ pub(crate) fn drop_disabled_fields(device: &mut Value) {
     }
 }
 
-/// Validates one device. `selects_nodes` is the slice's `perDeviceNodeSelection`.
-pub(crate) fn validate(device: &Value, selects_nodes: bool, path: &str) -> Vec<StatusCause> {
-    let at = |field: &str| format!("{path}.{field}");
-    let (attributes, capacities) = (entries(device, "attributes"), entries(device, "capacity"));
-    let mut errors = validate_label(text(device, "name"), &at("name"));
-    let count = attributes.len() + capacities.len();
-    if count > ATTRIBUTES_AND_CAPACITIES_MAX {
-        let detail = format!(
-            "the total number of attributes and capacities must not exceed {ATTRIBUTES_AND_CAPACITIES_MAX}"
-        );
-        errors.push(field::invalid(path, FormattedValue::literal(count.to_string()), &detail));
+/// Validates one device, and returns its name. `selects_nodes` is the slice's `perDeviceNodeSelection`.
+pub(crate) fn validate(device: Field<'_, v1::Device>, selects_nodes: bool) -> &str {
+    fields!(device: v1::Device {
+        name, attributes, capacity, allow_multiple_allocations, taints, consumes_counters, node_name,
+        node_selector, all_nodes, binding_conditions, binding_failure_conditions;
+        binds_to_node, node_allocatable_resource_mappings
+    });
+    name.or_zero().check(is_dns1123_label);
+    let count = attributes.entries().len() + capacity.entries().len();
+    if count > 32 {
+        device.invalid_as(count as i64, "the total number of attributes and capacities must not exceed 32");
     }
-    for (name, attribute) in attributes {
-        errors.extend(validate_qualified_name(name, &at("attributes")));
-        errors.extend(validate_attribute(attribute, &format!("{path}.attributes[{name}]")));
+    for (name, value) in attributes.entries() {
+        qualified_name(name, &attributes);
+        attribute(value);
     }
-    let is_shared = device.get("allowMultipleAllocations") == Some(&Value::Bool(true));
-    for (name, capacity) in capacities {
-        errors.extend(validate_qualified_name(name, &at("capacity")));
-        errors.extend(capacity::validate(capacity, is_shared, &format!("{path}.capacity[{name}]")));
+    for (name, value) in capacity.entries() {
+        qualified_name(name, &capacity);
+        capacity::validate(value, allow_multiple_allocations.is_true());
     }
-    errors.extend(validate_list(list(device, "taints"), TAINTS_MAX, &at("taints"), taints::validate_taint));
-    let counters = list(device, "consumesCounters");
-    let set = |counters: &Value| text(counters, "counterSet").to_owned();
-    errors.extend(validate_set(
-        counters,
-        COUNTER_SETS_MAX,
-        &at("consumesCounters"),
-        set,
-        |counters, path| validate_counters(counters, "counterSet", path),
-    ));
-    errors.extend(validate_nodes(device, selects_nodes, path));
-    errors.extend(validate_binding(device, path));
-    errors
-}
-
-/// Validates a set of counters. `name` is the field that contains the name of the set.
-pub(crate) fn validate_counters(counters: &Value, name: &str, path: &str) -> Vec<StatusCause> {
-    let at = format!("{path}.{name}");
-    let mut errors = match text(counters, name) {
-        "" => vec![field::required(at, "")],
-        set => validate_label(set, &at),
-    };
-    let (counters, at) = (entries(counters, "counters"), format!("{path}.counters"));
-    match counters.len() {
-        0 => errors.push(field::required(at, "")),
-        count if count > COUNTERS_MAX => errors.push(field::too_many(at, count, COUNTERS_MAX as u64)),
-        _ => errors.extend(counters.keys().flat_map(|counter| validate_label(counter, &at))),
+    for taint in taints.at_most(16).items() {
+        fields!(taint: v1::DeviceTaint { key, value, effect; time_added });
+        key.or_zero().check(is_qualified_name);
+        value.check(is_valid_label_value);
+        effect.require().one_of(EFFECTS);
     }
-    errors
-}
-
-fn validate_attribute(attribute: &Value, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let too_long = |name: &str| {
-        let is_long = text(attribute, name).len() > ATTRIBUTE_BYTES_MAX;
-        is_long.then(|| field::too_long(format!("{path}.{name}"), ATTRIBUTE_BYTES_MAX))
-    };
-    errors.extend(too_long("string"));
-    if let Some(version) = attribute.get("version").and_then(Value::as_str) {
-        if !VERSION.is_match(version) {
-            let detail = "must be a string compatible with semver.org spec 2.0.0";
-            errors.push(field::invalid(format!("{path}.version"), version, detail));
+    set(consumes_counters, 2, |consumption| {
+        fields!(consumption: v1::DeviceCounterConsumption { counter_set, counters });
+        named_counters(counter_set, counters)
+    });
+    if selects_nodes {
+        let detail = "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when \
+                      `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
+        match &node_choices(node_name, "must not be empty", node_selector, &[("allNodes", all_nodes)])[..] {
+            [] => device.required(detail),
+            [_] => {}
+            chosen => device.invalid_as(&format!("{{{}}}", chosen.join(", ")), detail),
         }
-        errors.extend(too_long("version"));
+    } else if node_name.is_set() || node_selector.is_set() || all_nodes.is_set() {
+        let detail = "`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is \
+                      set to true in the ResourceSlice spec";
+        device.invalid_as(&Value::Null, detail);
     }
-    match attribute.as_object().map_or(0, serde_json::Map::len) {
-        0 => errors.push(field::invalid(path, "", "exactly one value must be specified")),
-        1 => {}
-        _ => {
-            let shown = labkit_api::protobuf::internal_json("resource.v1.DeviceAttribute", attribute);
-            errors.push(field::invalid(
-                path,
-                FormattedValue::literal(shown),
-                "exactly one value must be specified",
-            ));
-        }
-    }
-    errors
+    binding(binding_conditions, binding_failure_conditions);
+    name.text()
 }
 
-fn validate_nodes(device: &Value, selects_nodes: bool, path: &str) -> Vec<StatusCause> {
-    let given: Vec<&str> = ["nodeName", "nodeSelector", "allNodes"]
-        .into_iter()
-        .filter(|name| device.get(*name).is_some())
-        .collect();
-    if !selects_nodes {
-        let detail = "`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to \
-                      true in the ResourceSlice spec";
-        let refusal = || field::invalid(path, FormattedValue::literal("null"), detail);
-        return (!given.is_empty()).then(refusal).into_iter().collect();
+/// Validates a set of counters, and returns its name.
+pub(crate) fn named_counters<'a>(
+    name: Field<'a, String>,
+    counters: Field<BTreeMap<String, v1::Counter>>,
+) -> &'a str {
+    name.require().check(is_dns1123_label);
+    match counters.require().entries() {
+        entries if entries.len() > 32 => counters.add([field::too_many(counters.path(), entries.len(), 32)]),
+        entries => entries.iter().for_each(|(name, _)| counters.check_as(name, is_dns1123_label)),
     }
-    let (chosen, mut errors) = validate_choice(device, &given, "must not be empty", path);
-    let detail = "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is \
-                  set to true in the ResourceSlice spec";
-    match chosen.len() {
-        0 => errors.push(field::required(path, detail)),
-        1 => {}
-        _ => errors.push(field::invalid(path, &format!("{{{}}}", chosen.join(", ")), detail)),
-    }
-    errors
+    name.text()
 }
 
-/// Validates the given node selection fields of a device or a slice. Returns the names of the fields that are set, in
-/// backquotes, and the errors. `empty` is the error detail for an empty `nodeName`.
-pub(crate) fn validate_choice(
-    of: &Value,
-    given: &[&str],
+fn attribute(attribute: Field<v1::DeviceAttribute>) {
+    fields!(attribute: v1::DeviceAttribute { string, version; bool, bools, int, ints, strings, versions });
+    string.at_most_bytes(64);
+    let is_wrong = version.is_set() && !VERSION.is_match(version.text());
+    version.invalid_if(is_wrong, "must be a string compatible with semver.org spec 2.0.0");
+    version.at_most_bytes(64);
+    match attribute.value.as_object().map_or(0, serde_json::Map::len) {
+        0 => attribute.invalid_as("", "exactly one value must be specified"),
+        count => attribute.invalid_if(count > 1, "exactly one value must be specified"),
+    }
+}
+
+/// Validates the fields of a device or a slice that select nodes. Returns the names of those that are set, in
+/// backquotes. `empty` is the error for an empty name.
+pub(crate) fn node_choices(
+    name: Field<String>,
     empty: &str,
-    path: &str,
-) -> (Vec<String>, Vec<StatusCause>) {
-    let (mut chosen, mut errors) = (Vec::new(), Vec::new());
-    for name in given {
-        let at = format!("{path}.{name}");
-        match &of[*name] {
-            Value::String(node) if node.is_empty() => {
-                errors.push(field::invalid(at, "", empty));
-                continue;
-            }
-            Value::String(node) => errors.extend(invalid_all(&at, node, is_dns1123_subdomain(node))),
-            Value::Bool(false) => {
-                errors.push(field::invalid(at, false, "must be either unset or set to true"));
-                continue;
-            }
-            Value::Object(_) => errors.extend(validate_node_selector(&of[*name], &at)),
-            _ => {}
-        }
-        chosen.push(format!("`{name}`"));
+    selector: Field<NodeSelector>,
+    switches: &[(&str, Field<bool>)],
+) -> Vec<String> {
+    name.invalid_if(name.is_set() && name.is_empty(), empty);
+    name.nonempty().check(is_dns1123_subdomain);
+    selector.if_set(node_selector);
+    let mut choices = vec![("nodeName", !name.is_empty()), ("nodeSelector", selector.is_set())];
+    for (name, switch) in switches {
+        switch.invalid_if(switch.is_false(), "must be either unset or set to true");
+        choices.push((name, switch.is_true()));
     }
-    (chosen, errors)
+    choices.iter().filter(|(_, is_set)| *is_set).map(|(name, _)| format!("`{name}`")).collect()
 }
 
-/// Validates `bindingConditions` and `bindingFailureConditions`.
-pub(crate) fn validate_binding(device: &Value, path: &str) -> Vec<StatusCause> {
-    const FIELDS: [&str; 2] = ["bindingConditions", "bindingFailureConditions"];
-    let [conditions, failures] = FIELDS.map(|field| list(device, field));
-    let [at_conditions, at_failures] = FIELDS.map(|field| format!("{path}.{field}"));
-    let judge = |condition: &Value, path: &str| {
-        let condition = condition.as_str().unwrap_or_default();
-        invalid_all(path, condition, is_qualified_name(condition))
-    };
-    let mut errors = validate_list(conditions, BINDING_CONDITIONS_MAX, &at_conditions, judge);
-    errors.extend(validate_list(failures, BINDING_CONDITIONS_MAX, &at_failures, judge));
-    // Upstream reports duplicates in either list under `bindingConditions`.
+pub(super) fn binding(conditions: Field<Vec<String>>, failures: Field<Vec<String>>) {
+    let [conditions, failures] = [conditions.at_most(4), failures.at_most(4)];
     for list in [conditions, failures] {
-        for (index, condition) in list.iter().enumerate().filter(|(index, one)| list[..*index].contains(one))
-        {
-            errors.push(field::duplicate(format!("{at_conditions}[{index}]"), condition));
-        }
+        list.each(|condition| _ = condition.check(is_qualified_name));
+        // Upstream reports duplicates in either list under `bindingConditions`.
+        let mut seen = Default::default();
+        list.reported_at(&conditions).each(|condition| condition.unique(&mut seen));
     }
-    for (index, condition) in failures.iter().enumerate().filter(|(_, one)| conditions.contains(one)) {
-        let detail = "bindingFailureConditions must not overlap with bindingConditions";
-        errors.push(field::invalid(format!("{at_failures}[{index}]"), condition, detail));
+    for failure in failures.items().into_iter().filter(|own| conditions.texts().contains(&own.text())) {
+        failure.invalid("bindingFailureConditions must not overlap with bindingConditions");
     }
     match (conditions.is_empty(), failures.is_empty()) {
-        (true, false) => {
-            let detail = "bindingConditions are required to use bindingFailureConditions";
-            errors.push(field::invalid(at_conditions, FormattedValue::literal("null"), detail));
-        }
-        (false, true) => {
-            let detail = "bindingFailureConditions are required to use bindingConditions";
-            errors.push(field::invalid(at_failures, FormattedValue::literal("null"), detail));
-        }
+        (true, false) => conditions.invalid("bindingConditions are required to use bindingFailureConditions"),
+        (false, true) => failures.invalid("bindingFailureConditions are required to use bindingConditions"),
         _ => {}
     }
-    errors
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::validation::field::check;
+    use crate::validation::{cursor::validate_value, field::check};
     use serde_json::json;
 
     #[test]
@@ -225,12 +157,12 @@ mod tests {
         let attributes = json!({"model": {"string": "a100"}, "a.example/driver": {"version": "1.2.3-rc.1"}});
         let gpu =
             json!({"name": "gpu-0", "attributes": attributes, "capacity": {"memory": {"value": "40Gi"}}});
-        check(validate(&gpu, false, "d"), &[]);
+        check(validate_value(&gpu, "d", |device| _ = validate(device, false)), &[]);
         let wrong = json!({
             "name": "GPU", "attributes": {"driver": {"version": "1.2"}, "none": {}}, "nodeName": "n",
             "taints": [{"key": "broken", "effect": "Never"}],
         });
-        let errors = validate(&wrong, false, "d");
+        let errors = validate_value(&wrong, "d", |device| _ = validate(device, false));
         assert!(
             errors[0].message.starts_with("Invalid value: \"GPU\": a lowercase RFC 1123 label"),
             "{errors:?}"

@@ -6,186 +6,85 @@ mod capacity;
 pub(crate) mod claim;
 pub(crate) mod device;
 pub(crate) mod selector;
-mod taints;
 
 use std::collections::BTreeSet;
 
-use labkit_api::StatusCause;
-use labkit_api::validation::{is_dns1123_label, is_dns1123_subdomain};
-use serde_json::Value;
+use k8s_openapi::api::resource::v1;
+use k8s_openapi::apimachinery::pkg::runtime::RawExtension;
+use labkit_api::validation::is_dns1123_subdomain;
+use serde_json::json;
 
-use crate::json::text;
-use crate::validation::field::{self, invalid_all};
+use crate::validation::cursor::{Field, Place, fields};
 
-const DRIVER_BYTES_MAX: usize = 63;
-const POOL_BYTES_MAX: usize = 253;
-const IDENTIFIER_BYTES_MAX: usize = 32;
+const EFFECTS: &[&str] = &["NoExecute", "NoSchedule", "None"];
 
-/// Validates the name of a driver: a DNS subdomain in upper or lower case.
-pub(crate) fn validate_driver(name: &str, path: &str) -> Vec<StatusCause> {
-    if name.is_empty() {
-        return vec![field::required(path, "")];
+/// A DNS subdomain in upper or lower case.
+pub(crate) fn driver_name(name: Field<String>) {
+    name.require().at_most_bytes(63).check(|name| is_dns1123_subdomain(&name.to_lowercase()));
+}
+
+/// DNS subdomains separated by slashes.
+pub(crate) fn pool_name(name: Field<String>) {
+    if name.require().at_most_bytes(253).is_set() {
+        name.text().split('/').for_each(|part| name.check_as(part, is_dns1123_subdomain));
     }
-    let too_long = (name.len() > DRIVER_BYTES_MAX).then(|| field::too_long(path, DRIVER_BYTES_MAX));
-    too_long.into_iter().chain(invalid_all(path, name, is_dns1123_subdomain(&name.to_lowercase()))).collect()
 }
 
-/// Validates the name of a pool: DNS subdomains separated by slashes.
-pub(crate) fn validate_pool(name: &str, path: &str) -> Vec<StatusCause> {
-    if name.is_empty() {
-        return vec![field::required(path, "")];
-    }
-    let too_long = (name.len() > POOL_BYTES_MAX).then(|| field::too_long(path, POOL_BYTES_MAX));
-    let parts = name.split('/').flat_map(|part| invalid_all(path, part, is_dns1123_subdomain(part)));
-    too_long.into_iter().chain(parts).collect()
-}
-
-/// Validates the name of a device, a request or a counter.
-pub(crate) fn validate_label(name: &str, path: &str) -> Vec<StatusCause> {
-    invalid_all(path, name, is_dns1123_label(name))
-}
-
-/// Validates the name of an attribute or a capacity: `model` or `gpu.example.com/model`.
-pub(crate) fn validate_qualified_name(name: &str, path: &str) -> Vec<StatusCause> {
-    match name.split('/').collect::<Vec<_>>().as_slice() {
-        [identifier] => validate_identifier(identifier, path),
+/// The name of an attribute or a capacity: `model` or `gpu.example.com/model`.
+fn qualified_name(name: &str, place: &Place<'_>) {
+    let identifier = match name.split('/').collect::<Vec<_>>()[..] {
+        [identifier] => identifier,
         [domain, identifier] => {
-            let mut errors = match *domain {
-                "" => vec![field::invalid(path, "", "the domain must not be empty")],
-                domain => validate_driver(domain, path),
-            };
-            match *identifier {
-                "" => errors.push(field::invalid(path, "", "the name must not be empty")),
-                identifier => errors.extend(validate_identifier(identifier, path)),
+            match domain {
+                "" => place.invalid_as("", "the domain must not be empty"),
+                domain => driver_name(place.cast().with_value(&json!(domain))),
             }
-            errors
+            if identifier.is_empty() {
+                return place.invalid_as("", "the name must not be empty");
+            }
+            identifier
         }
         // Upstream accepts names with more slashes.
-        _ => Vec::new(),
-    }
-}
-
-/// Validates the name of an attribute in a constraint, which must have a domain.
-pub(crate) fn validate_fully_qualified_name(name: &str, path: &str) -> Vec<StatusCause> {
-    let mut errors = validate_qualified_name(name, path);
-    if !name.contains('/') {
-        let detail = "a fully qualified name must be a domain and a name separated by a slash";
-        errors.push(field::invalid(path, name, detail));
-    }
-    errors
-}
-
-fn validate_identifier(name: &str, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    if name.len() > IDENTIFIER_BYTES_MAX {
-        errors.push(field::too_long(path, IDENTIFIER_BYTES_MAX));
-    }
-    let is_valid = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
-        && name.bytes().next().is_some_and(|first| !first.is_ascii_digit());
+        _ => return,
+    };
+    place.too_long_if_above(identifier.len(), 32);
+    let is_valid = identifier.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+        && identifier.bytes().next().is_some_and(|first| !first.is_ascii_digit());
     if !is_valid {
         let detail = "a valid C identifier must start with alphabetic character or '_', followed by a string of \
                       alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for \
                       validation is '[A-Za-z_][A-Za-z0-9_]*')";
-        errors.push(field::invalid(path, name, detail));
+        place.invalid_as(identifier, detail);
     }
-    errors
 }
 
-/// Validates each item of a list. The items of a list that is too long are not validated.
-pub(crate) fn validate_list(
-    items: &[Value],
+/// Validates each item of a list. `validate` returns the item's key, which must be unique.
+pub(crate) fn set<'a, T, K: Into<String>>(
+    list: Field<'a, Vec<T>>,
     items_max: usize,
-    path: &str,
-    validate_item: impl Fn(&Value, &str) -> Vec<StatusCause>,
-) -> Vec<StatusCause> {
-    if items.len() > items_max {
-        return vec![field::too_many(path, items.len(), items_max as u64)];
-    }
-    items
-        .iter()
-        .enumerate()
-        .flat_map(|(index, item)| validate_item(item, &format!("{path}[{index}]")))
-        .collect()
-}
-
-/// Like [`validate_list`], and refuses items with equal keys.
-pub(crate) fn validate_set(
-    items: &[Value],
-    items_max: usize,
-    path: &str,
-    key: impl Fn(&Value) -> String,
-    validate_item: impl Fn(&Value, &str) -> Vec<StatusCause>,
-) -> Vec<StatusCause> {
-    let mut errors = validate_list(items, items_max, path, validate_item);
-    if items.len() > items_max {
-        return errors;
-    }
-    let mut keys = BTreeSet::new();
-    for (index, item) in items.iter().enumerate() {
-        let key = key(item);
-        if keys.contains(&key) {
-            errors.push(field::duplicate(format!("{path}[{index}]"), &key));
-        }
-        keys.insert(key);
-    }
-    errors
-}
-
-/// Key function for objects with names.
-pub(crate) fn name_of(item: &Value) -> String {
-    text(item, "name").to_owned()
-}
-
-/// Key function for strings.
-pub(crate) fn string_of(item: &Value) -> String {
-    item.as_str().unwrap_or_default().to_owned()
-}
-
-/// Validates a device configuration, which has parameters for a driver.
-pub(crate) fn validate_configuration(configuration: &Value, path: &str) -> Vec<StatusCause> {
-    const PARAMETERS_BYTES_MAX: usize = 10 * 1024;
-    let Some(opaque) = configuration.get("opaque") else {
-        return vec![field::required(format!("{path}.opaque"), "")];
-    };
-    let mut errors = validate_driver(text(opaque, "driver"), &format!("{path}.opaque.driver"));
-    let parameters = opaque.get("parameters").unwrap_or(&Value::Null);
-    errors.extend(validate_raw(parameters, PARAMETERS_BYTES_MAX, &format!("{path}.opaque.parameters")));
-    errors
-}
-
-/// Validates a JSON object whose content only the driver knows.
-pub(crate) fn validate_raw(value: &Value, bytes_max: usize, path: &str) -> Option<StatusCause> {
-    match value {
-        Value::Null => Some(field::required(path, "")),
-        value if value.to_string().len() > bytes_max => Some(field::too_long(path, bytes_max)),
-        Value::Object(_) => None,
-        _ => Some(field::invalid(path, "<value omitted>", "must be a valid JSON object")),
+    validate: impl FnMut(Field<'a, T>) -> K,
+) {
+    let keys: Vec<String> = list.at_most(items_max).items().into_iter().map(validate).map(K::into).collect();
+    let mut seen = BTreeSet::new();
+    for (index, key) in keys.iter().enumerate().filter(|(_, key)| !seen.insert(*key)) {
+        list.item(index).with_value(&json!(key)).duplicate_if(true);
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::validation::field::check;
+/// The parameters for a driver.
+pub(crate) fn configuration(opaque: Field<v1::OpaqueDeviceConfiguration>) {
+    if !opaque.is_set() {
+        return opaque.required("");
+    }
+    fields!(opaque: v1::OpaqueDeviceConfiguration { driver, parameters });
+    driver_name(driver);
+    parameters.required_if(!parameters.is_set(), "");
+    parameters.if_set(raw_object);
+}
 
-    #[test]
-    fn name_errors_match_upstream() {
-        check(validate_driver("GPU.example.com", "d"), &[]);
-        check(validate_pool("node-1/slot-2", "p"), &[]);
-        check(validate_fully_qualified_name("gpu.example.com/numa_node", "a"), &[]);
-        check(
-            validate_fully_qualified_name("numa", "a"),
-            &[
-                "a: Invalid value: \"numa\": a fully qualified name must be a domain and a name separated by a slash",
-            ],
-        );
-        check(
-            validate_qualified_name("a.example/numa-node", "a"),
-            &[
-                "a: Invalid value: \"numa-node\": a valid C identifier must start with alphabetic character or '_', \
-               followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', \
-               regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')",
-            ],
-        );
+fn raw_object(raw: Field<RawExtension>) {
+    raw.too_long_if_above(raw.value.to_string().len(), 10 * 1024);
+    if !raw.value.is_object() {
+        raw.invalid_as("<value omitted>", "must be a valid JSON object");
     }
 }

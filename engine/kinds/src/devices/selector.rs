@@ -3,15 +3,11 @@
 
 use std::sync::LazyLock;
 
-use labkit_api::StatusCause;
+use k8s_openapi::api::resource::v1;
 use labkit_expr::{CelType, Checker, Dialect, Shape};
-use serde_json::Value;
 
-use super::validate_list;
-use crate::json::text;
-use crate::validation::field;
+use crate::validation::cursor::{Field, fields};
 
-const SELECTORS_MAX: usize = 32;
 const EXPRESSION_BYTES_MAX: usize = 10 * 1024;
 /// `CELSelectorExpressionMaxCost`.
 const COST_MAX: u64 = 1_000_000;
@@ -29,41 +25,43 @@ static DEVICE: LazyLock<Shape> = LazyLock::new(|| {
     Shape::new(CelType::object("kubernetes.DRADevice", fields.into()), 0)
 });
 
-pub(crate) fn validate_all(selectors: &[Value], path: &str) -> Vec<StatusCause> {
-    validate_list(selectors, SELECTORS_MAX, path, |selector, path| match selector.get("cel") {
-        None => vec![field::required(format!("{path}.cel"), "")],
-        Some(cel) => {
-            validate(text(cel, "expression"), &format!("{path}.cel.expression")).into_iter().collect()
+pub(crate) fn validate_all(selectors: Field<Vec<v1::DeviceSelector>>) {
+    for selector in selectors.at_most(32).items() {
+        fields!(selector: v1::DeviceSelector { cel });
+        fields!(cel: v1::CELDeviceSelector { expression });
+        if !cel.is_set() {
+            cel.required("");
+        } else if expression.at_most_bytes(EXPRESSION_BYTES_MAX).text().len() <= EXPRESSION_BYTES_MAX {
+            compile(expression);
         }
-    })
+    }
 }
 
-fn validate(expression: &str, path: &str) -> Option<StatusCause> {
-    if expression.len() > EXPRESSION_BYTES_MAX {
-        return Some(field::too_long(path, EXPRESSION_BYTES_MAX));
-    }
+fn compile(expression: Field<String>) {
     let checker = Checker::new(Dialect::DeviceSelectors).with("device", DEVICE.of.clone());
-    let detail = match checker.check(expression) {
-        Err(report) => format!("compilation failed: {report}"),
+    match checker.check(expression.text()) {
+        Err(report) => expression.invalid(&format!("compilation failed: {report}")),
         Ok(checked) if ![CelType::BOOL, CelType::Dyn].contains(&checked.result) => {
-            format!("must evaluate to bool or the unknown type, not {}", checked.result)
+            expression.invalid(&format!("must evaluate to bool or the unknown type, not {}", checked.result));
         }
         Ok(checked) => {
-            let is_too_complex = checked.max_cost(&DEVICE) > COST_MAX;
-            return is_too_complex.then(|| field::forbidden(path, "too complex, exceeds cost limit"));
+            expression.forbidden_if(checked.max_cost(&DEVICE) > COST_MAX, "too complex, exceeds cost limit")
         }
-    };
-    Some(field::invalid(path, expression, &detail))
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::validation::{cursor::validate_value, field};
     use serde_json::json;
 
     #[track_caller]
     fn check(expression: &str, expected: &[&str]) {
-        field::check(validate_all(&[json!({"cel": {"expression": expression}})], "s"), expected);
+        field::check(
+            validate_value(&json!([{"cel": {"expression": expression}}]), "s", validate_all),
+            expected,
+        );
     }
 
     #[test]
@@ -93,8 +91,5 @@ mod tests {
                not string",
             ],
         );
-        let errors = validate_all(&[json!({"cel": {"expression": "device.driver =="}})], "s");
-        assert!(errors[0].message.contains("compilation failed: ERROR: <input>:1:"), "{errors:?}");
-        field::check(validate_all(&[json!({})], "s"), &["s[0].cel: Required value"]);
     }
 }

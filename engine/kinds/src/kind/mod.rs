@@ -18,9 +18,10 @@ pub use custom::{CustomDefinition, ScalePaths, WebhookConversion};
 pub(crate) use normalize::{normalize_built_in, normalize_metadata};
 pub use prepare::restore_field;
 pub(crate) use prepare::{
-    field_text, restore_all_except, set_missing_fields, set_missing_numbers, update_generation,
+    field_text, restore_all_except, set_missing, set_missing_fields, set_missing_numbers, update_generation,
 };
 pub use strategy::Strategy;
+pub(crate) use strategy::errors_not_in;
 pub use subresource::Subresource;
 
 /// A kind that the server has an endpoint for. Each kind has a file that passes its Rust type to [`Kind::defaults_for`]
@@ -53,6 +54,8 @@ pub struct Kind {
     pub allows_create_on_update: bool,
     /// Whether a delete request returns the object and not a Status.
     pub returns_deleted_object: bool,
+    /// Whether a deletion without a propagation policy leaves the dependents.
+    pub orphans_by_default: bool,
     /// Whether stored objects expire after `--event-ttl`.
     pub has_ttl: bool,
     /// Adds the kind's schema to an OpenAPI document and returns its name there.
@@ -138,6 +141,7 @@ impl Kind {
             allows_unconditional_update: true,
             allows_create_on_update: false,
             returns_deleted_object: false,
+            orphans_by_default: false,
             has_ttl: false,
             schema: add_schema::<T>,
             strategy,

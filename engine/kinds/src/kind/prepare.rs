@@ -34,7 +34,14 @@ pub(crate) fn set_missing_fields(object: &mut Object, path: &[&str], defaults: V
     for name in &path[1..] {
         place = place.and_then(|value| value.get_mut(*name));
     }
-    let (Some(Value::Object(fields)), Value::Object(defaults)) = (place, defaults) else { return };
+    if let Some(place) = place {
+        set_missing(place, defaults);
+    }
+}
+
+/// Sets defaults for missing fields of a JSON object.
+pub(crate) fn set_missing(place: &mut Value, defaults: Value) {
+    let (Value::Object(fields), Value::Object(defaults)) = (place, defaults) else { return };
     for (name, value) in defaults {
         fields.entry(name).or_insert(value);
     }

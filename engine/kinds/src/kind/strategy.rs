@@ -1,5 +1,7 @@
 //! Behaviour of a kind. Counterparts: `rest.RESTCreateStrategy`, `rest.RESTUpdateStrategy`, `registry/*/strategy.go`.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
 use labkit_api::managed_fields::FieldSchema;
 use labkit_api::protobuf::TypeError;
@@ -114,9 +116,15 @@ pub trait Strategy: Sync {
 
     /// Validates an update: the new object, and which fields changed.
     fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let mut errors = self.validate(object);
+        let mut errors = self.new_errors(object, old);
         errors.extend(self.validate_update(object, old));
         errors
+    }
+
+    /// Returns the errors of [`Strategy::validate`] that `old` does not have. An object that was stored under weaker
+    /// rules can therefore still be changed in its other fields.
+    fn new_errors(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        errors_not_in(old, object, &|object| self.validate(object))
     }
 
     /// Validates an update of the subresource `status`.
@@ -127,6 +135,11 @@ pub trait Strategy: Sync {
     /// Warnings that clients get when they create the object. Counterpart: `WarningsOnCreate`.
     fn warnings(&self, _object: &Object) -> Vec<String> {
         Vec::new()
+    }
+
+    /// Warnings for an update. Counterpart: `WarningsOnUpdate`.
+    fn update_warnings(&self, object: &Object, old: &Object) -> Vec<String> {
+        if object.rest == old.rest { Vec::new() } else { self.warnings(object) }
     }
 
     /// Field ownership for server-side apply, for kinds that are not built in.
@@ -179,4 +192,19 @@ pub trait Strategy: Sync {
     fn to_served_version(&self, object: Object) -> Object {
         object
     }
+}
+
+/// Returns the errors that `validate` finds in `object` and not in `old`.
+pub(crate) fn errors_not_in(
+    old: &Object,
+    object: &Object,
+    validate: &dyn Fn(&Object) -> Vec<StatusCause>,
+) -> Vec<StatusCause> {
+    let mut errors = validate(object);
+    if !errors.is_empty() {
+        let known: BTreeSet<_> =
+            validate(old).into_iter().map(|error| (error.field, error.message)).collect();
+        errors.retain(|error| !known.contains(&(error.field.clone(), error.message.clone())));
+    }
+    errors
 }

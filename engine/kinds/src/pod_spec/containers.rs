@@ -2,262 +2,158 @@
 
 use std::collections::BTreeSet;
 
-use labkit_api::StatusCause;
-use labkit_api::validation::{
-    inclusive_range_error, is_dns1123_label, is_env_var_name, is_valid_port_name, is_valid_port_num,
-};
-use serde_json::Value;
+use k8s_openapi::api::core::v1;
+use labkit_api::validation::{is_dns1123_label, is_valid_port_name};
 
-use super::{resources, volumes};
-use crate::json::{list, text};
-use crate::validation::field::{self, invalid_all};
+use super::volumes::{self, Volumes};
+use super::{claims, environment, ephemeral, probes, security};
+use crate::validation::cursor::{Field, at, fields};
+use crate::validation::{field, resources};
 
-const PULL_POLICIES: &[&str] = &["Always", "IfNotPresent", "Never"];
-const PROTOCOLS: &[&str] = &["SCTP", "TCP", "UDP"];
+pub(super) const PULL_POLICIES: &[&str] = &["Always", "IfNotPresent", "Never"];
 
-const RESTART_POLICIES: &[&str] = &["Always", "Never", "OnFailure"];
-const RESTART_RULES_MAX: usize = 20;
-const EXIT_CODES_MAX: usize = 255;
+/// The parts of a pod that its containers refer to.
+pub(super) struct Pod<'a> {
+    pub volumes: Volumes<'a>,
+    pub claims: BTreeSet<&'a str>,
+    pub grace_period_seconds: i64,
+    pub restart_policy: &'a str,
+    pub has_host_users: bool,
+}
 
-/// Validates `containers` and `initContainers`. Names must be unique across both lists.
-pub(crate) fn validate_all(spec: &Value, volume_names: &BTreeSet<String>, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    if list(spec, "containers").is_empty() {
-        errors.push(field::required(format!("{path}.containers"), ""));
-    }
+/// Returns the init containers, the regular containers and the ephemeral containers.
+pub(super) fn all(spec: Field<'_, v1::PodSpec>) -> Vec<Field<'_, v1::Container>> {
+    [at!(spec.init_containers), at!(spec.containers), at!(spec.ephemeral_containers).cast()]
+        .map(Field::items)
+        .concat()
+}
+
+pub(super) fn validate_all<'a>(
+    pod: &Pod<'_>,
+    containers: Field<'a, Vec<v1::Container>>,
+    init_containers: Field<'a, Vec<v1::Container>>,
+    ephemeral_containers: Field<'a, Vec<v1::EphemeralContainer>>,
+) {
     let mut names = BTreeSet::new();
-    for field in ["containers", "initContainers"] {
-        let mut host_ports = BTreeSet::new();
-        for (index, container) in list(spec, field).iter().enumerate() {
-            let at = format!("{path}.{field}[{index}]");
-            let name = text(container, "name");
-            if !name.is_empty() && !names.insert(name) {
-                errors.push(field::duplicate(format!("{at}.name"), name));
-            }
-            errors.extend(validate(container, volume_names, &at));
-            errors.extend(validate_restarts(container, &at));
-            errors.extend(validate_host_ports(container, &mut host_ports, &at));
-            if field == "initContainers" {
-                errors.extend(validate_init(container, &at));
-            }
+    for container in containers.require().items() {
+        common(container, pod);
+        at!(container.name).or_zero().unique(&mut names);
+        probes::validate(container, pod.grace_period_seconds);
+        restarts(container);
+    }
+    host_ports(&containers.items());
+    for container in init_containers.items() {
+        common(container, pod);
+        restarts(container);
+        at!(container.name).nonempty().unique(&mut names);
+        // Init containers run one at a time, so they can use the same port. Upstream reports each as the first.
+        host_ports(&[container.reported_at(&init_containers.item(0))]);
+        if at!(container.restart_policy).is("Always") {
+            probes::validate(container, pod.grace_period_seconds);
+        } else {
+            runs_once(container);
         }
     }
-    errors
+    let targets = names.clone();
+    for container in ephemeral_containers.items() {
+        common(container.cast(), pod);
+        image_has_no_padding(container.cast());
+        at!(container.name).or_zero().unique(&mut names);
+        ephemeral::validate(container, &targets);
+    }
 }
 
-pub(crate) fn validate(container: &Value, volume_names: &BTreeSet<String>, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    match text(container, "name") {
-        "" => errors.push(field::required(format!("{path}.name"), "")),
-        name => errors.extend(invalid_all(&format!("{path}.name"), name, is_dns1123_label(name))),
-    }
-    match text(container, "image") {
-        "" => errors.push(field::required(format!("{path}.image"), "")),
-        image if image.trim() != image => {
-            errors.push(field::invalid(
-                format!("{path}.image"),
-                image,
-                "must not have leading or trailing whitespace",
-            ));
+/// The checks for all three kinds of containers. Their callers check the probes, the hooks and the restart policy.
+fn common(container: Field<v1::Container>, pod: &Pod<'_>) {
+    fields!(container: v1::Container {
+        name, image, termination_message_policy, ports, env, env_from, volume_mounts, volume_devices,
+        image_pull_policy, resources, resize_policy, security_context;
+        lifecycle, liveness_probe, readiness_probe, startup_probe, restart_policy, restart_policy_rules, args,
+        command, stdin, stdin_once, termination_message_path, tty, working_dir
+    });
+    name.require().check(is_dns1123_label);
+    image.require();
+    termination_message_policy.require().one_of(&["File", "FallbackToLogsOnError"]);
+    let mut port_names = BTreeSet::new();
+    for port in ports.items() {
+        fields!(port: v1::ContainerPort { name, container_port, host_port, protocol; host_ip });
+        if is_valid_port_name(name.check(is_valid_port_name).text()).is_empty() {
+            name.unique(&mut port_names);
         }
-        _ => {}
+        container_port.require().port();
+        host_port.port();
+        protocol.require().one_of(probes::PROTOCOLS);
     }
-    let policy = text(container, "imagePullPolicy");
-    if !policy.is_empty() && !PULL_POLICIES.contains(&policy) {
-        errors.push(field::not_supported(format!("{path}.imagePullPolicy"), policy, PULL_POLICIES));
-    }
-    errors.extend(validate_ports(container, path));
-    errors.extend(validate_env(container, path));
-    errors.extend(volumes::validate_mounts(container, volume_names, path));
-    for (probe, is_readiness) in [("livenessProbe", false), ("readinessProbe", true), ("startupProbe", false)]
-    {
-        if let Some(value) = container.get(probe) {
-            errors.extend(validate_probe(value, is_readiness, &format!("{path}.{probe}")));
-        }
-    }
-    errors.extend(resources::validate(
-        container.get("resources").unwrap_or(&Value::Null),
-        &format!("{path}.resources"),
-    ));
-    errors
+    env.each(environment::variable);
+    environment::sources(env_from);
+    volumes::mounts(volume_mounts, volume_devices, &pod.volumes, at!(security_context.privileged).is_true());
+    volumes::devices(volume_devices, volume_mounts, &pod.volumes);
+    image_pull_policy.require().one_of(PULL_POLICIES);
+    resources::requirements(resources, false);
+    claims::validate_uses(at!(resources.claims), &pod.claims);
+    resize_policies(resize_policy, pod.restart_policy);
+    security_context.if_set(|context| security::of_container(context, pod.has_host_users));
 }
 
-fn validate_ports(container: &Value, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
+pub(super) fn image_has_no_padding(container: Field<v1::Container>) {
+    let image = at!(container.image);
+    image.invalid_if(image.text().trim() != image.text(), "must not have leading or trailing whitespace");
+}
+
+fn host_ports(containers: &[Field<v1::Container>]) {
+    let mut taken = BTreeSet::new();
+    for port in containers.iter().flat_map(|container| at!(container.ports).items()) {
+        let host_port = at!(port.host_port);
+        let Some(number) = host_port.nonempty().number() else { continue };
+        let address = format!("{}/{}/{number}", at!(port.protocol).text(), at!(port.host_ip).text());
+        if let Some(address) = taken.replace(address) {
+            port.add([field::duplicate(host_port.path(), &address)]);
+        }
+    }
+}
+
+fn resize_policies(policies: Field<Vec<v1::ContainerResizePolicy>>, pod_restart_policy: &str) {
     let mut names = BTreeSet::new();
-    for (index, port) in list(container, "ports").iter().enumerate() {
-        let at = format!("{path}.ports[{index}]");
-        let name = text(port, "name");
-        if !name.is_empty() {
-            errors.extend(invalid_all(&format!("{at}.name"), name, is_valid_port_name(name)));
-            if !names.insert(name) {
-                errors.push(field::duplicate(format!("{at}.name"), name));
-            }
-        }
-        match port.get("containerPort").and_then(Value::as_i64) {
-            None | Some(0) => errors.push(field::required(format!("{at}.containerPort"), "")),
-            Some(number) => {
-                let complaints = is_valid_port_num(number);
-                errors.extend(
-                    complaints.iter().map(|why| field::invalid(format!("{at}.containerPort"), number, why)),
-                );
-            }
-        }
-        let protocol = text(port, "protocol");
-        if !PROTOCOLS.contains(&protocol) {
-            errors.push(field::not_supported(format!("{at}.protocol"), protocol, PROTOCOLS));
-        }
-    }
-    errors
-}
-
-fn validate_host_ports(
-    container: &Value,
-    taken: &mut BTreeSet<(i64, String)>,
-    path: &str,
-) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    for (index, port) in list(container, "ports").iter().enumerate() {
-        let Some(number) = port.get("hostPort").and_then(Value::as_i64).filter(|number| *number != 0) else {
-            continue;
-        };
-        let at = format!("{path}.ports[{index}].hostPort");
-        errors.extend(is_valid_port_num(number).iter().map(|why| field::invalid(at.clone(), number, why)));
-        if !taken.insert((number, text(port, "protocol").to_owned())) {
-            let shown = format!("{}//{number}", text(port, "protocol"));
-            errors.push(field::duplicate(at, shown.as_str()));
-        }
-    }
-    errors
-}
-
-fn validate_env(container: &Value, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    for (index, variable) in list(container, "env").iter().enumerate() {
-        let at = format!("{path}.env[{index}]");
-        match text(variable, "name") {
-            "" => errors.push(field::required(format!("{at}.name"), "")),
-            name => errors.extend(invalid_all(&format!("{at}.name"), name, is_env_var_name(name))),
-        }
-        let Some(from) = variable.get("valueFrom").and_then(Value::as_object) else { continue };
-        if from.is_empty() {
-            let detail =
-                "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef` or `secretKeyRef`";
-            errors.push(field::invalid(format!("{at}.valueFrom"), "", detail));
-        } else if !text(variable, "value").is_empty() {
-            let detail = "may not be specified when `value` is not empty";
-            errors.push(field::invalid(format!("{at}.valueFrom"), "", detail));
-        }
-        for (source, reference) in from.iter().filter(|(source, _)| source.ends_with("KeyRef")) {
-            if text(reference, "key").is_empty() {
-                errors.push(field::required(format!("{at}.valueFrom.{source}.key"), ""));
-            }
-        }
-    }
-    errors
-}
-
-fn validate_probe(probe: &Value, is_readiness: bool, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let number = |field: &str| probe.get(field).and_then(Value::as_i64);
-    for name in
-        ["initialDelaySeconds", "timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold"]
-    {
-        errors.extend(field::validate_nonnegative_field(&format!("{path}.{name}"), number(name)));
-    }
-    if let Some(threshold) = number("successThreshold").filter(|threshold| !is_readiness && *threshold > 1) {
-        errors.push(field::invalid(format!("{path}.successThreshold"), threshold, "must be 1"));
-    }
-    let handlers =
-        ["exec", "httpGet", "tcpSocket", "grpc"].into_iter().filter(|handler| probe.get(handler).is_some());
-    let handlers: Vec<&str> = handlers.collect();
-    match handlers.as_slice() {
-        [] => errors.push(field::required(path, "must specify a handler type")),
-        [handler] => errors.extend(validate_handler(&probe[*handler], handler, &format!("{path}.{handler}"))),
-        [_, more @ ..] => {
-            let refusal = |handler: &&str| {
-                field::forbidden(format!("{path}.{handler}"), "may not specify more than 1 handler type")
-            };
-            errors.extend(more.iter().map(refusal));
-        }
-    }
-    errors
-}
-
-fn validate_handler(action: &Value, handler: &str, path: &str) -> Vec<StatusCause> {
-    match handler {
-        "exec" if list(action, "command").is_empty() => vec![field::required(format!("{path}.command"), "")],
-        "exec" => Vec::new(),
-        _ => match action.get("port") {
-            Some(Value::String(name)) => invalid_all(&format!("{path}.port"), name, is_valid_port_name(name)),
-            Some(Value::Number(number))
-                if is_valid_port_num(number.as_i64().unwrap_or_default()).is_empty() =>
-            {
-                Vec::new()
-            }
-            port => vec![field::invalid(
-                format!("{path}.port"),
-                port.and_then(Value::as_i64).unwrap_or_default(),
-                &inclusive_range_error(1, 65535),
-            )],
-        },
+    for policy in policies.items() {
+        fields!(policy: v1::ContainerResizePolicy { resource_name, restart_policy });
+        resource_name.or_zero().reported_at(&policy).unique(&mut names);
+        resource_name.reported_at(&policies).require().one_of(&["cpu", "memory"]);
+        let restart_policy = restart_policy.reported_at(&policies);
+        restart_policy.require().one_of(&["NotRequired", "RestartContainer"]);
+        let detail = "must be 'NotRequired' when pod `restartPolicy` is 'Never'";
+        restart_policy.invalid_if(pod_restart_policy == "Never" && !restart_policy.is("NotRequired"), detail);
     }
 }
 
-/// Validates a container's `restartPolicy` and `restartPolicyRules`. The action `RestartAllContainers` is not
-/// supported, as if its feature gate were off.
-fn validate_restarts(container: &Value, path: &str) -> Vec<StatusCause> {
-    let (policy, rules) = (text(container, "restartPolicy"), list(container, "restartPolicyRules"));
-    let at = format!("{path}.restartPolicy");
-    let mut errors = Vec::new();
-    if policy.is_empty() && !rules.is_empty() {
-        errors.push(field::required(at, "must specify restartPolicy when restart rules are used"));
-    } else if !policy.is_empty() && !RESTART_POLICIES.contains(&policy) {
-        errors.push(field::not_supported(at, policy, RESTART_POLICIES));
-    }
-    if rules.len() > RESTART_RULES_MAX {
-        let at = format!("{path}.restartPolicyRules");
-        errors.push(field::too_many(at, rules.len(), RESTART_RULES_MAX as u64));
-    }
-    for (index, rule) in rules.iter().enumerate() {
-        let at = format!("{path}.restartPolicyRules[{index}]");
-        if text(rule, "action") != "Restart" {
-            errors.push(field::not_supported(format!("{at}.action"), text(rule, "action"), &["Restart"]));
-        }
-        let at = format!("{at}.exitCodes");
-        match rule.get("exitCodes") {
-            None => errors.push(field::required(at, "must be specified")),
-            Some(codes) if !matches!(text(codes, "operator"), "In" | "NotIn") => {
-                let operators = &["In", "NotIn"];
-                errors.push(field::not_supported(
-                    format!("{at}.operator"),
-                    text(codes, "operator"),
-                    operators,
-                ));
-            }
-            Some(codes) if list(codes, "values").len() > EXIT_CODES_MAX => {
-                let count = list(codes, "values").len();
-                errors.push(field::too_many(format!("{at}.values"), count, EXIT_CODES_MAX as u64));
-            }
-            Some(_) => {}
+fn restarts(container: Field<v1::Container>) {
+    let (policy, rules) = (at!(container.restart_policy), at!(container.restart_policy_rules));
+    let detail = "must specify restartPolicy when restart rules are used";
+    policy.required_if(!policy.is_set() && rules.is_set(), detail);
+    policy.one_of(&["Always", "Never", "OnFailure"]);
+    for rule in rules.at_most(20).items() {
+        fields!(rule: v1::ContainerRestartRule { action, exit_codes });
+        action.or_zero().one_of(&["Restart", "RestartAllContainers"]);
+        exit_codes.required_if(!exit_codes.is_set(), "must be specified");
+        if exit_codes.is_set() {
+            fields!(exit_codes: v1::ContainerRestartRuleOnExitCodes { operator, values });
+            operator.or_zero().one_of(&["In", "NotIn"]);
+            values.at_most(255);
         }
     }
-    errors
 }
 
-/// Init containers that run once cannot have probes or lifecycle hooks. Sidecars (`restartPolicy: Always`) can.
-fn validate_init(container: &Value, path: &str) -> Vec<StatusCause> {
-    if text(container, "restartPolicy") == "Always" {
-        return Vec::new();
+/// An init container that is not a sidecar has no probes and no hooks, and is not restarted for a resize.
+fn runs_once(container: Field<v1::Container>) {
+    const DETAIL: &str = "may not be set for init containers without restartPolicy=Always";
+    at!(container.lifecycle).forbidden_if_set(DETAIL);
+    at!(container.liveness_probe).forbidden_if_set(DETAIL);
+    at!(container.readiness_probe).forbidden_if_set(DETAIL);
+    at!(container.startup_probe).forbidden_if_set(DETAIL);
+    for policy in at!(container.resize_policy).items() {
+        let (policy, detail) = (
+            at!(policy.restart_policy),
+            "must not be set to 'RestartContainer' for non-sidecar initContainers",
+        );
+        policy.invalid_if(policy.is("RestartContainer"), detail);
     }
-    let mut errors = Vec::new();
-    for name in ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] {
-        if container.get(name).is_some() {
-            errors.push(field::forbidden(
-                format!("{path}.{name}"),
-                "may not be set for init containers without restartPolicy=Always",
-            ));
-        }
-    }
-    errors
 }

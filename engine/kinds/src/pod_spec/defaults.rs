@@ -3,7 +3,9 @@
 use serde_json::{Map, Value, json};
 
 use super::disabled_fields::drop_disabled_fields;
-use crate::json::items_mut;
+use crate::json::{items_mut, text};
+use crate::kind::set_missing;
+use crate::validation::{resources, volume_drivers};
 
 type Fields = Map<String, Value>;
 
@@ -37,6 +39,21 @@ pub(crate) fn set_pod_defaults(spec: &mut Fields) {
             }
         }
     }
+    default_pod_requests(spec);
+}
+
+/// A pod with limits of its own requests what its containers request, or else its limits.
+fn default_pod_requests(spec: &mut Fields) {
+    let Some(limits) = spec.get("resources").and_then(|resources| resources.get("limits")).cloned() else {
+        return;
+    };
+    let containers =
+        json!({"containers": spec.get("containers"), "initContainers": spec.get("initContainers")});
+    let mut sums = labkit_api::pod_amounts::of_pod(&containers, "requests");
+    sums.retain(|name, _| resources::is_for_pods(name) && resources::allows_overcommit(name));
+    set_missing(&mut spec["resources"], json!({"requests": {}}));
+    set_missing(&mut spec["resources"]["requests"], json!(sums));
+    set_missing(&mut spec["resources"]["requests"], limits);
 }
 
 /// With `hostNetwork`, the host port of a container port defaults to the port itself.
@@ -70,8 +87,9 @@ fn set_container_defaults(container: &mut Fields) {
         port.entry("protocol").or_insert(json!("TCP"));
     }
     for variable in objects(container.get_mut("env")) {
-        let reference = variable.get_mut("valueFrom").and_then(|from| from.get_mut("fieldRef"));
-        set_field_ref_default(reference);
+        if let Some(source) = variable.get_mut("valueFrom").and_then(Value::as_object_mut) {
+            set_downward_defaults(source);
+        }
     }
     for probe in ["livenessProbe", "readinessProbe", "startupProbe"] {
         if let Some(probe) = container.get_mut(probe).and_then(Value::as_object_mut) {
@@ -87,11 +105,10 @@ fn set_container_defaults(container: &mut Fields) {
 
 /// Whether an image reference has the tag `latest` or no tag.
 fn is_latest(image: &str) -> bool {
-    if image.contains('@') {
-        return false;
-    }
     let last = image.rsplit('/').next().unwrap_or_default();
-    last.split_once(':').is_none_or(|(_, tag)| tag == "latest")
+    let (name, tag) = last.split_once(':').unwrap_or((last, "latest"));
+    let is_valid = !name.is_empty() && !name.contains(char::is_uppercase) && !image.contains(' ');
+    is_valid && !image.contains('@') && tag == "latest"
 }
 
 fn set_probe_defaults(probe: &mut Fields) {
@@ -115,14 +132,20 @@ fn set_http_get_defaults(action: Option<&mut Value>) {
     }
 }
 
-fn set_field_ref_default(reference: Option<&mut Value>) {
-    if let Some(reference) = reference.and_then(Value::as_object_mut) {
-        reference.entry("apiVersion").or_insert(json!("v1"));
+/// `source` is the source of a variable, or a file of the downward API.
+fn set_downward_defaults(source: &mut Fields) {
+    for (name, reference) in source {
+        match name.as_str() {
+            "fieldRef" => set_missing(reference, json!({"apiVersion": "v1"})),
+            "resourceFieldRef" => set_missing(reference, json!({"divisor": "0"})),
+            "fileKeyRef" => set_missing(reference, json!({"optional": false})),
+            _ => {}
+        }
     }
 }
 
 fn set_volume_defaults(volume: &mut Fields) {
-    if volume.len() <= 1 {
+    if volume.keys().all(|name| name == "name") {
         volume.insert("emptyDir".to_owned(), json!({}));
     }
     for source in ["secret", "configMap", "downwardAPI", "projected"] {
@@ -130,18 +153,25 @@ fn set_volume_defaults(volume: &mut Fields) {
             source.entry("defaultMode").or_insert(json!(420));
         }
     }
-    if let Some(path) = volume.get_mut("hostPath").and_then(Value::as_object_mut) {
-        path.entry("type").or_insert(json!(""));
+    volume_drivers::set_defaults(volume);
+    if let Some(image) = volume.get_mut("image") {
+        let policy = if is_latest(text(image, "reference")) { "Always" } else { "IfNotPresent" };
+        set_missing(image, json!({"pullPolicy": policy}));
+    }
+    if let Some(claim) =
+        volume.get_mut("ephemeral").and_then(|source| source.pointer_mut("/volumeClaimTemplate/spec"))
+    {
+        set_missing(claim, json!({"volumeMode": "Filesystem"}));
     }
     for item in objects(volume.get_mut("downwardAPI").and_then(|source| source.get_mut("items"))) {
-        set_field_ref_default(item.get_mut("fieldRef"));
+        set_downward_defaults(item);
     }
     for source in objects(volume.get_mut("projected").and_then(|source| source.get_mut("sources"))) {
         if let Some(token) = source.get_mut("serviceAccountToken").and_then(Value::as_object_mut) {
             token.entry("expirationSeconds").or_insert(json!(3600));
         }
         for item in objects(source.get_mut("downwardAPI").and_then(|source| source.get_mut("items"))) {
-            set_field_ref_default(item.get_mut("fieldRef"));
+            set_downward_defaults(item);
         }
     }
 }
@@ -173,6 +203,7 @@ mod tests {
         for (image, latest) in [
             ("nginx", true),
             ("nginx:latest", true),
+            ("Nginx", false),
             ("nginx:1.27", false),
             ("host:5000/nginx", true),
             ("host:5000/nginx:1", false),

@@ -6,7 +6,7 @@ use labkit_api::StatusCause;
 use serde_json::{Value, json};
 
 use crate::json::{items_mut, list, string_map, text};
-use crate::validation::field::{self, FormattedValue, format_go_map};
+use crate::validation::field::{self, FormattedValue};
 
 const TERMS: &str =
     "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms";
@@ -46,7 +46,8 @@ pub(crate) fn validate(new: &Value, old: &Value) -> Vec<StatusCause> {
                        `spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions \
                        to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it \
                        was previously negative)";
-        errors.push(field::forbidden("spec", mutable));
+        let changes = field::diff("core.v1.PodSpec", old, &with_mutable_fields_of(new, old));
+        errors.push(field::forbidden("spec", &format!("{mutable}\n{changes}")));
     }
     errors
 }
@@ -80,8 +81,7 @@ fn validate_node_selector(new: &Value, old: &Value) -> Option<StatusCause> {
     let [after, before] = [new, old].map(|spec| string_map(spec.get("nodeSelector")));
     let is_kept = before.iter().all(|(label, value)| after.get(label) == Some(value));
     let detail = "only additions to spec.nodeSelector are allowed (no mutations or deletions)";
-    (!is_kept)
-        .then(|| field::invalid("spec.nodeSelector", FormattedValue::literal(format_go_map(&after)), detail))
+    (!is_kept).then(|| field::invalid("spec.nodeSelector", &json!(after), detail))
 }
 
 /// Requirements can be added to the terms, but not changed or removed.
@@ -109,6 +109,20 @@ fn validate_node_affinity(new: &Value, old: &Value) -> Vec<StatusCause> {
 fn terms(spec: &Value) -> &[Value] {
     let required = spec.pointer("/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution");
     required.map_or(&[], |required| list(required, "nodeSelectorTerms"))
+}
+
+/// Returns `new` with the images, deadline, tolerations and gates of `old`.
+fn with_mutable_fields_of(new: &Value, old: &Value) -> Value {
+    let mut spec = new.clone();
+    for field in ["containers", "initContainers"] {
+        for (container, before) in items_mut(spec.get_mut(field)).zip(list(old, field)) {
+            container["image"] = before["image"].clone();
+        }
+    }
+    for name in ["activeDeadlineSeconds", "tolerations", "schedulingGates"] {
+        spec[name] = old[name].clone();
+    }
+    spec
 }
 
 /// Returns the spec without its mutable fields.

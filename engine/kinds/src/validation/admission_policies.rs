@@ -3,18 +3,17 @@
 
 use std::collections::BTreeSet;
 
+use k8s_openapi::api::admissionregistration::v1;
+use labkit_api::Object;
 use labkit_api::validation::{is_dns1035_label, is_dns1123_subdomain, is_path_segment_name};
-use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use super::field::{self, invalid_all};
-use super::selectors::{self, as_json, validate_label_selector};
-use super::webhooks::{set_scopes, supported, validate_match_conditions};
-use crate::json::{list, text, texts};
-use crate::kind::{self, Strategy};
-
-const OPERATIONS: &[&str] = &["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
-const SCOPES: &[&str] = &["*", "Cluster", "Namespaced"];
+use super::admission_expressions::Scope;
+use super::cursor::{Field, Rule, at, fields};
+use super::selectors::label_selector;
+use super::webhooks::{self, set_scopes};
+use crate::json::{list, string_map, text, texts};
+use crate::kind;
 
 /// Sets the defaults of `matchConstraints` or `matchResources`.
 pub(crate) fn set_match_defaults(object: &mut Object, field: &str) {
@@ -28,189 +27,82 @@ pub(crate) fn set_match_defaults(object: &mut Object, field: &str) {
     }
 }
 
-/// Validates the fields that both kinds of policies share, apart from the expressions of variables.
-pub(crate) fn validate_policy(spec: &Value) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let policy = text(spec, "failurePolicy");
-    errors.extend(supported("spec.failurePolicy".to_owned(), policy, &["Fail", "Ignore"]));
-    errors.extend(spec.get("paramKind").into_iter().flat_map(validate_param_kind));
-    match spec.get("matchConstraints") {
-        None => errors.push(field::required("spec.matchConstraints", "")),
-        Some(constraints) => {
-            errors.extend(validate_match(constraints, "spec.matchConstraints"));
-            if list(constraints, "resourceRules").is_empty() {
-                errors.push(field::required("spec.matchConstraints.resourceRules", ""));
-            }
+/// Validates the fields that both kinds of policies share, and returns the scope of their expressions.
+pub(crate) fn validate_policy(spec: Field<v1::ValidatingAdmissionPolicySpec>) -> Scope {
+    at!(spec.failure_policy).one_of(&["Fail", "Ignore"]);
+    at!(spec.param_kind).if_set(validate_param_kind);
+    let constraints = at!(spec.match_constraints).require();
+    validate_match(constraints);
+    constraints.if_set(|constraints| _ = at!(constraints.resource_rules).require());
+    let mut scope = Scope::of(spec.value);
+    webhooks::match_conditions(at!(spec.match_conditions), &scope);
+    for variable in at!(spec.variables).items() {
+        fields!(variable: v1::Variable { name; expression });
+        match name.text().trim() {
+            "" => name.required("name is not specified"),
+            _ => name.invalid_if(!is_identifier(name.text()), "must be a valid CEL identifier"),
         }
     }
-    validate_match_conditions(spec, "spec.matchConditions", &mut errors);
-    for (index, variable) in list(spec, "variables").iter().enumerate() {
-        let at = format!("spec.variables[{index}]");
-        match text(variable, "name") {
-            name if name.trim().is_empty() => {
-                errors.push(field::required(format!("{at}.name"), "name is not specified"));
-            }
-            name if !is_identifier(name) => {
-                errors.push(field::invalid(format!("{at}.name"), name, "must be a valid CEL identifier"));
-            }
-            _ => {}
-        }
-    }
-    errors
-}
-
-/// Validates a policy only if its spec changed, so that one that an earlier release stored can still be labelled or lose
-/// a finalizer.
-pub(crate) fn validate_if_changed(
-    strategy: &dyn Strategy,
-    policy: &Object,
-    old: &Object,
-) -> Vec<StatusCause> {
-    if policy.rest.get("spec") == old.rest.get("spec") { Vec::new() } else { strategy.validate(policy) }
+    spec.add(scope.add_variables(spec.value));
+    scope
 }
 
 /// Validates the fields that both kinds of bindings share.
-pub(crate) fn validate_binding(spec: &Value) -> Vec<StatusCause> {
-    let mut errors = match text(spec, "policyName") {
-        "" => vec![field::required("spec.policyName", "")],
-        name => invalid_all("spec.policyName", name, is_dns1123_subdomain(name)),
-    };
-    errors.extend(spec.get("paramRef").into_iter().flat_map(validate_param_reference));
-    let matches = spec.get("matchResources").into_iter();
-    errors.extend(matches.flat_map(|matches| validate_match(matches, "spec.matchResources")));
-    errors
+pub(crate) fn validate_binding(spec: Field<v1::MutatingAdmissionPolicyBindingSpec>) {
+    fields!(spec: v1::MutatingAdmissionPolicyBindingSpec { policy_name, param_ref, match_resources });
+    policy_name.require().check(is_dns1123_subdomain);
+    param_ref.if_set(validate_param_reference);
+    validate_match(match_resources);
 }
 
-fn validate_param_kind(kind: &Value) -> Vec<StatusCause> {
-    let at = "spec.paramKind.apiVersion";
-    let api_version = text(kind, "apiVersion");
-    let mut errors = match api_version.split('/').collect::<Vec<_>>().as_slice() {
-        [""] => vec![field::required(at, "")],
-        [version] | ["", version] | [_, version] if version.is_empty() => {
-            vec![field::invalid(at, api_version, "version must be specified")]
-        }
-        [version] => joined(at, version, &is_dns1035_label(version)),
+fn validate_param_kind(param_kind: Field<v1::ParamKind>) {
+    fields!(param_kind: v1::ParamKind { api_version, kind });
+    let check = |part: &str, rule: Rule| match rule(part).join(",") {
+        errors if !errors.is_empty() => api_version.invalid_as(part, &errors),
+        _ => {}
+    };
+    match api_version.text().split('/').collect::<Vec<_>>()[..] {
+        [""] => api_version.required(""),
+        [_, ""] => api_version.invalid("version must be specified"),
+        [version] | ["", version] => check(version, is_dns1035_label),
         [group, version] => {
-            let mut errors =
-                if group.is_empty() { Vec::new() } else { joined(at, group, &is_dns1123_subdomain(group)) };
-            errors.extend(joined(at, version, &is_dns1035_label(version)));
-            errors
+            check(group, is_dns1123_subdomain);
+            check(version, is_dns1035_label);
         }
-        _ => {
-            let detail = format!("unexpected GroupVersion string: {api_version}");
-            vec![field::invalid(at, api_version, &detail)]
-        }
-    };
-    match text(kind, "kind") {
-        "" => errors.push(field::required("spec.paramKind.kind", "")),
-        name => {
-            let complaints = is_dns1035_label(&name.to_lowercase());
-            if !complaints.is_empty() {
-                let detail =
-                    "may have mixed case, but should otherwise match: ".to_owned() + &complaints.join(",");
-                errors.push(field::invalid("spec.paramKind.kind", name, &detail));
-            }
-        }
+        _ => api_version.invalid(&format!("unexpected GroupVersion string: {}", api_version.text())),
     }
-    errors
+    let errors = is_dns1035_label(&kind.text().to_lowercase()).join(",");
+    let detail = format!("may have mixed case, but should otherwise match: {errors}");
+    kind.invalid_if(kind.require().is_set() && !errors.is_empty(), &detail);
 }
 
-/// Reports all errors about one value in one message.
-fn joined(path: &str, value: &str, complaints: &[String]) -> Vec<StatusCause> {
-    let all = (!complaints.is_empty()).then(|| field::invalid(path, value, &complaints.join(",")));
-    all.into_iter().collect()
-}
-
-fn validate_param_reference(reference: &Value) -> Vec<StatusCause> {
+fn validate_param_reference(reference: Field<v1::ParamRef>) {
     const EXCLUSIVE: &str = "name and selector are mutually exclusive";
-    let at = |field: &str| format!("spec.paramRef.{field}");
-    let (name, selector) = (text(reference, "name"), reference.get("selector"));
-    let mut errors = Vec::new();
-    if !name.is_empty() {
-        errors.extend(invalid_all(&at("name"), name, is_path_segment_name(name)));
-        errors.extend(selector.map(|_| field::forbidden(at("name"), EXCLUSIVE)));
-    }
-    match selector {
-        Some(selector) => {
-            errors.extend(validate_label_selector(selector, &at("selector")));
-            if !name.is_empty() {
-                errors.push(field::forbidden(at("selector"), EXCLUSIVE));
-            }
-        }
-        None if name.is_empty() => {
-            errors.push(field::required("spec.paramRef", "one of name or selector must be specified"));
-        }
-        None => {}
-    }
-    match text(reference, "parameterNotFoundAction") {
-        "" => errors.push(field::required(at("parameterNotFoundAction"), "")),
-        action => errors.extend(supported(at("parameterNotFoundAction"), action, &["Deny", "Allow"])),
-    }
-    errors
+    fields!(reference: v1::ParamRef { name, selector, parameter_not_found_action; namespace });
+    let has_both = name.is_set() && selector.is_set();
+    name.check(is_path_segment_name).forbidden_if(has_both, EXCLUSIVE);
+    label_selector(selector);
+    selector.forbidden_if(has_both, EXCLUSIVE);
+    reference.required_if(!name.is_set() && !selector.is_set(), "one of name or selector must be specified");
+    parameter_not_found_action.require().one_of(&["Deny", "Allow"]);
 }
 
-fn validate_match(matches: &Value, path: &str) -> Vec<StatusCause> {
-    let at = |field: &str| format!("{path}.{field}");
-    let policy = text(matches, "matchPolicy");
-    let mut errors: Vec<StatusCause> =
-        supported(at("matchPolicy"), policy, &["Equivalent", "Exact"]).into_iter().collect();
-    for name in ["namespaceSelector", "objectSelector"] {
-        let selector = matches.get(name).unwrap_or(&Value::Null);
-        errors.extend(validate_label_selector(selector, &at(name)));
+fn validate_match(matches: Field<v1::MatchResources>) {
+    fields!(matches: v1::MatchResources {
+        match_policy, namespace_selector, object_selector, resource_rules, exclude_resource_rules
+    });
+    match_policy.one_of(&["Equivalent", "Exact"]);
+    label_selector(namespace_selector);
+    label_selector(object_selector.reported_at(&matches.below("labelSelector")));
+    for rule in [resource_rules.items(), exclude_resource_rules.items()].concat() {
+        fields!(rule: v1::NamedRuleWithOperations {
+            resource_names;
+            api_groups, api_versions, operations, resources, scope
+        });
+        let mut names = BTreeSet::new();
+        resource_names.each(|name| name.check(is_path_segment_name).unique(&mut names));
+        webhooks::rule(rule.cast());
     }
-    for name in ["resourceRules", "excludeResourceRules"] {
-        for (index, rule) in list(matches, name).iter().enumerate() {
-            errors.extend(validate_rule(rule, &format!("{path}.{name}[{index}]")));
-        }
-    }
-    errors
-}
-
-fn validate_rule(rule: &Value, path: &str) -> Vec<StatusCause> {
-    let at = |field: &str| format!("{path}.{field}");
-    let mut errors = Vec::new();
-    let mut names = BTreeSet::new();
-    for (index, name) in texts(rule, "resourceNames").enumerate() {
-        let at = format!("{path}.resourceNames[{index}]");
-        errors.extend(invalid_all(&at, name, is_path_segment_name(name)));
-        if !names.insert(name) {
-            errors.push(field::duplicate(at, name));
-        }
-    }
-    let lists = [
-        ("operations", "operations"),
-        ("apiGroups", "API groups"),
-        ("apiVersions", "API versions"),
-        ("resources", "resources"),
-    ];
-    for (name, noun) in lists {
-        let items = list(rule, name);
-        // For resources, `*` does not include subresources.
-        let star = if name == "resources" { "*/*" } else { "*" };
-        if items.is_empty() {
-            errors.push(field::required(at(name), ""));
-        } else if items.len() > 1 && items.iter().any(|item| item == star) {
-            let detail = format!("if '{star}' is present, must not specify other {noun}");
-            errors.push(field::invalid(at(name), as_json(&rule[name]), &detail));
-        }
-        for (index, item) in items.iter().filter_map(Value::as_str).enumerate() {
-            let at = format!("{path}.{name}[{index}]");
-            if name == "operations" && !OPERATIONS.contains(&item) {
-                errors.push(field::not_supported(at, item, OPERATIONS));
-            } else if item.is_empty() && matches!(name, "apiVersions" | "resources") {
-                errors.push(field::required(at, ""));
-            }
-        }
-    }
-    let resources = list(rule, "resources");
-    let is_whole =
-        |resource: &Value| resource.as_str().is_some_and(|name| name != "*" && !name.contains('/'));
-    if resources.iter().any(|resource| resource == "*") && resources.iter().any(is_whole) {
-        let detail = "if '*' is present, must not specify other resources without subresources";
-        errors.push(field::invalid(at("resources"), as_json(&rule["resources"]), detail));
-    }
-    errors.extend(supported(at("scope"), text(rule, "scope"), SCOPES));
-    errors
 }
 
 /// Whether CEL accepts the name of a variable.
@@ -230,65 +122,28 @@ pub(crate) fn param_kind_cell(spec: &Value) -> Value {
 pub(crate) fn param_reference_cell(spec: &Value) -> Value {
     let Some(reference) = spec.get("paramRef") else { return json!("<unset>") };
     json!(match (text(reference, "namespace"), text(reference, "name"), reference.get("selector")) {
-        (_, "", Some(selector)) => selectors::format_label_selector(selector),
+        (_, "", Some(selector)) => format_label_selector(selector),
         (_, "", None) => "<unset>".to_owned(),
         ("", name, _) => format!("*/{name}"),
         (namespace, name, _) => format!("{namespace}/{name}"),
     })
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::validation::field::check;
-
-    #[test]
-    fn policy_errors_match_upstream() {
-        let rule = json!({
-            "apiGroups": ["*", "apps"], "apiVersions": ["v1"], "operations": ["MAKE"], "resources": ["*", "pods"],
-        });
-        let policy = json!({
-            "paramKind": {"apiVersion": "a/b/c", "kind": "ConfigMap"},
-            "matchConstraints": {"resourceRules": [rule]},
-            "matchConditions": [{"name": "a", "expression": "true"}, {"name": "a", "expression": " "}],
-            "variables": [{"name": "in", "expression": "1"}],
-        });
-        check(
-            validate_policy(&policy),
-            &[
-                "spec.paramKind.apiVersion: Invalid value: \"a/b/c\": unexpected GroupVersion string: a/b/c",
-                "spec.matchConstraints.resourceRules[0].operations[0]: Unsupported value: \"MAKE\": supported values: \
-                 \"*\", \"CONNECT\", \"CREATE\", \"DELETE\", \"UPDATE\"",
-                "spec.matchConstraints.resourceRules[0].apiGroups: Invalid value: [\"*\",\"apps\"]: if '*' is present, \
-                 must not specify other API groups",
-                "spec.matchConstraints.resourceRules[0].resources: Invalid value: [\"*\",\"pods\"]: if '*' is present, \
-                 must not specify other resources without subresources",
-                "spec.matchConditions[1].expression: Required value",
-                "spec.matchConditions[1].name: Duplicate value: \"a\"",
-                "spec.variables[0].name: Invalid value: \"in\": must be a valid CEL identifier",
-            ],
-        );
-    }
-
-    #[test]
-    fn a_binding_has_a_parameter_name_or_selector() {
-        let binding = json!({"policyName": "p", "paramRef": {"name": "a", "selector": {}}});
-        check(
-            validate_binding(&binding),
-            &[
-                "spec.paramRef.name: Forbidden: name and selector are mutually exclusive",
-                "spec.paramRef.selector: Forbidden: name and selector are mutually exclusive",
-                "spec.paramRef.parameterNotFoundAction: Required value",
-            ],
-        );
-        check(
-            validate_binding(&json!({"paramRef": {"parameterNotFoundAction": "Warn"}})),
-            &[
-                "spec.policyName: Required value",
-                "spec.paramRef: Required value: one of name or selector must be specified",
-                "spec.paramRef.parameterNotFoundAction: Unsupported value: \"Warn\": supported values: \"Deny\", \
-                 \"Allow\"",
-            ],
-        );
-    }
+/// Formats a `metav1.LabelSelector` as Go does:
+/// `&LabelSelector{MatchLabels:map[string]string{a: b,},MatchExpressions:[]LabelSelectorRequirement{},}`.
+fn format_label_selector(selector: &Value) -> String {
+    let labels: String = string_map(selector.get("matchLabels"))
+        .iter()
+        .map(|(key, value)| format!("{key}: {value},"))
+        .collect();
+    let requirement = |requirement: &Value| {
+        let values: Vec<&str> = texts(requirement, "values").collect();
+        let (key, operator) = (text(requirement, "key"), text(requirement, "operator"));
+        format!("LabelSelectorRequirement{{Key:{key},Operator:{operator},Values:[{}],}},", values.join(" "))
+    };
+    let requirements: String = list(selector, "matchExpressions").iter().map(requirement).collect();
+    format!(
+        "&LabelSelector{{MatchLabels:map[string]string{{{labels}}},\
+         MatchExpressions:[]LabelSelectorRequirement{{{requirements}}},}}"
+    )
 }

@@ -2,15 +2,13 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use labkit_api::StatusCause;
+use k8s_openapi::api::admissionregistration::v1;
 use labkit_api::validation::is_dns1123_subdomain;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use serde::{Deserialize, Deserializer};
-use serde_json::Value;
 
-use super::field;
-use crate::json::text;
+use super::cursor::{Field, at, fields};
 
 /// Where a webhook is. Either `url` or `service` is set.
 #[derive(Debug, Clone, Default, Deserialize)]
@@ -61,102 +59,67 @@ impl ServiceReference {
     }
 }
 
-/// Validates a `clientConfig` at the field `path`.
-pub(crate) fn validate(config: &Value, path: &str) -> Vec<StatusCause> {
-    let mut errors = match (config.get("url").and_then(Value::as_str), config.get("service")) {
-        (Some(url), None) => validate_url(url, &format!("{path}.url")),
-        (None, Some(service)) => validate_service(service, &format!("{path}.service")),
-        _ => vec![field::required(path, "exactly one of url or service is required")],
-    };
-    let bundle = text(config, "caBundle");
-    if !bundle.trim().is_empty() && !BASE64_STANDARD.decode(bundle).is_ok_and(|pem| has_certificate(&pem)) {
-        let why = "unable to load root certificates: unable to parse bytes as PEM block";
-        errors.push(field::invalid(format!("{path}.caBundle"), bundle, why));
+/// Validates the `clientConfig` of an admission webhook or a conversion webhook.
+pub(crate) fn validate(config: Field<v1::WebhookClientConfig>) {
+    fields!(config: v1::WebhookClientConfig { url, service; ca_bundle });
+    match (url.is_set(), service.is_set()) {
+        (true, false) => validate_url(url),
+        (false, true) => validate_service(service),
+        _ => config.required("exactly one of url or service is required"),
     }
-    errors
 }
 
-fn has_certificate(pem: &[u8]) -> bool {
-    pem.trim_ascii().is_empty() || CertificateDer::pem_slice_iter(pem).any(|block| block.is_ok())
+/// Upstream checks the bundle only for conversion webhooks.
+pub(crate) fn validate_bundle(config: Field<v1::WebhookClientConfig>) {
+    let has_certificate = |pem: Vec<u8>| {
+        pem.trim_ascii().is_empty() || CertificateDer::pem_slice_iter(&pem).any(|block| block.is_ok())
+    };
+    let bundle = at!(config.ca_bundle).cast::<String>();
+    let detail = "unable to load root certificates: unable to parse bytes as PEM block";
+    bundle.invalid_if(!BASE64_STANDARD.decode(bundle.text()).is_ok_and(has_certificate), detail);
 }
 
-fn validate_url(url: &str, path: &str) -> Vec<StatusCause> {
+fn validate_url(url: Field<String>) {
     const FORM: &str = "; desired format: https://host[/path]";
-    let (scheme, rest) = url.split_once("://").unwrap_or(("", url));
+    let (scheme, rest) = url.text().split_once("://").unwrap_or(("", ""));
     let (rest, fragment) = rest.split_once('#').unwrap_or((rest, ""));
     let (rest, query) = rest.split_once('?').unwrap_or((rest, ""));
     let authority = rest.split('/').next().unwrap_or_default();
     let (user, host) = authority.rsplit_once('@').unwrap_or(("", authority));
-    let mut errors = Vec::new();
-    let mut check = |is_valid: bool, value: &str, why: String| {
-        if !is_valid {
-            errors.push(field::invalid(path, value, &why));
-        }
-    };
-    check(scheme == "https", scheme, format!("'https' is the only allowed URL scheme{FORM}"));
-    check(!host.is_empty(), host, format!("host must be specified{FORM}"));
-    check(user.is_empty(), user, "user information is not permitted in the URL".to_owned());
-    check(fragment.is_empty(), fragment, "fragments are not permitted in the URL".to_owned());
-    check(query.is_empty(), query, "query parameters are not permitted in the URL".to_owned());
-    errors
+    let checks = [
+        (
+            scheme.eq_ignore_ascii_case("https"),
+            scheme,
+            format!("'https' is the only allowed URL scheme{FORM}"),
+        ),
+        (!host.is_empty(), host, format!("host must be specified{FORM}")),
+        (user.is_empty(), user, "user information is not permitted in the URL".to_owned()),
+        (fragment.is_empty(), fragment, "fragments are not permitted in the URL".to_owned()),
+        (query.is_empty(), query, "query parameters are not permitted in the URL".to_owned()),
+    ];
+    checks.iter().filter(|(is_valid, ..)| !is_valid).for_each(|(_, value, why)| url.invalid_as(*value, why));
 }
 
-fn validate_service(service: &Value, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    for name in ["name", "namespace"] {
-        if text(service, name).is_empty() {
-            errors.push(field::required(format!("{path}.{name}"), ""));
-        }
+fn validate_service(service: Field<v1::ServiceReference>) {
+    fields!(service: v1::ServiceReference { name, namespace, port, path });
+    // Upstream swaps the two paths.
+    namespace.reported_at(&name).require();
+    name.reported_at(&namespace).require();
+    port.within(1..=65535, "port is not valid: must be between 1 and 65535, inclusive");
+    if matches!(path.text(), "" | "/") {
+        return;
     }
-    let port = service.get("port").and_then(Value::as_i64).unwrap_or(443);
-    if !(1..=65535).contains(&port) {
-        let why = "port is not valid: must be between 1 and 65535, inclusive";
-        errors.push(field::invalid(format!("{path}.port"), port, why));
-    }
-    let given = text(service, "path");
-    let at = format!("{path}.path");
-    if matches!(given, "" | "/") {
-        return errors;
-    }
-    if !given.starts_with('/') {
-        errors.push(field::invalid(at.as_str(), given, "must start with a '/'"));
-    }
-    let inner = given.strip_prefix('/').unwrap_or(given);
+    path.invalid_if(!path.text().starts_with('/'), "must start with a '/'");
+    let mut letters = path.text().chars();
+    letters.next();
+    let inner = letters.as_str();
     for (index, segment) in inner.strip_suffix('/').unwrap_or(inner).split('/').enumerate() {
         if segment.is_empty() {
-            let why = format!("segment[{index}] may not be empty");
-            errors.push(field::invalid(at.as_str(), given, &why));
-            continue;
+            path.invalid(&format!("segment[{index}] may not be empty"));
+        } else {
+            is_dns1123_subdomain(segment)
+                .iter()
+                .for_each(|why| path.invalid(&format!("segment[{index}]: {why}")));
         }
-        let complaints = is_dns1123_subdomain(segment).into_iter();
-        errors.extend(
-            complaints.map(|why| field::invalid(at.as_str(), given, &format!("segment[{index}]: {why}"))),
-        );
-    }
-    errors
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde_json::json;
-
-    #[track_caller]
-    fn check(config: Value, expected: &[&str]) {
-        field::check(validate(&config, "c"), expected);
-    }
-
-    #[test]
-    fn a_webhook_is_at_a_url_or_a_service() {
-        check(json!({"url": "https://localhost:9443/validate"}), &[]);
-        check(json!({"service": {"name": "a", "namespace": "b", "path": "/mutate/pods", "port": 8443}}), &[]);
-        check(json!({}), &["c: Required value: exactly one of url or service is required"]);
-        let why = "'https' is the only allowed URL scheme; desired format: https://host[/path]";
-        check(json!({"url": "http://a"}), &[&format!("c.url: Invalid value: \"http\": {why}")]);
-        let service = json!({"name": "a", "namespace": "b", "path": "/x//y"});
-        check(
-            json!({"service": service}),
-            &["c.service.path: Invalid value: \"/x//y\": segment[1] may not be empty"],
-        );
     }
 }

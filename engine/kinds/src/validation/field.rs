@@ -1,9 +1,14 @@
 //! Validation errors of fields, with upstream's messages. Counterpart: `k8s.io/apimachinery/pkg/util/validation/field`.
 
-use std::collections::BTreeMap;
-
 use labkit_api::StatusCause;
+use labkit_api::canonical::escape_html;
+use labkit_api::protobuf::internal_value;
+use serde::Serialize;
 use serde_json::Value;
+use serde_json::ser::PrettyFormatter;
+use similar::TextDiff;
+
+const DIFF_LINES_MAX: usize = 5_000;
 
 /// A value formatted for an error message: strings with quotes, numbers and booleans without.
 #[derive(Debug)]
@@ -44,7 +49,7 @@ impl From<&Value> for FormattedValue {
     fn from(value: &Value) -> FormattedValue {
         match value {
             Value::String(text) => text.into(),
-            other => FormattedValue(other.to_string()),
+            other => FormattedValue(escape_html(&other.to_string())),
         }
     }
 }
@@ -65,13 +70,6 @@ pub fn quoted(text: &str) -> String {
     }
     quoted.push('"');
     quoted
-}
-
-/// Formats a `map[string]string` like Go's `%#v`.
-pub(crate) fn format_go_map(map: &BTreeMap<String, String>) -> String {
-    let pairs: Vec<String> =
-        map.iter().map(|(key, value)| format!("{}:{}", quoted(key), quoted(value))).collect();
-    format!("map[string]string{{{}}}", pairs.join(", "))
 }
 
 fn cause(reason: &str, field: impl Into<String>, what: &str, detail: &str) -> StatusCause {
@@ -146,6 +144,22 @@ pub(crate) fn validate_immutable_field(field: &str, new: &Value, old: &Value) ->
 pub fn validate_nonnegative_field(field: &str, value: Option<i64>) -> Option<StatusCause> {
     let value = value.filter(|value| *value < 0)?;
     Some(invalid(field, value, "must be greater than or equal to 0"))
+}
+
+/// Returns the differences between two values as upstream appends them to some errors. `message` is their type.
+pub(crate) fn diff(message: &str, old: &Value, new: &Value) -> String {
+    let [old, new] = [old, new].map(|value| {
+        let mut text = Vec::new();
+        let mut serializer =
+            serde_json::Serializer::with_formatter(&mut text, PrettyFormatter::with_indent(b" "));
+        internal_value(message, value).serialize(&mut serializer).expect("JSON can be written to memory");
+        escape_html(&String::from_utf8_lossy(&text)) + "\n"
+    });
+    // The search for the shortest differences takes quadratic time.
+    if old.lines().count().max(new.lines().count()) > DIFF_LINES_MAX {
+        return String::new();
+    }
+    TextDiff::from_lines(&old, &new).unified_diff().to_string()
 }
 
 /// Formats errors as clients show them: `spec.replicas: Required value`.

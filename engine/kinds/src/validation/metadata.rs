@@ -2,10 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use labkit_api::validation::{is_qualified_name, is_valid_label_value};
-use labkit_api::{Object, OwnerReference, StatusCause};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use labkit_api::validation::{is_dns1123_subdomain, is_qualified_name, is_valid_label_value};
+use labkit_api::{Object, StatusCause};
+use serde_json::json;
 
-use super::field::{self, FormattedValue, invalid_all};
+use super::cursor::{Field, Place, at};
+use super::field::{self, invalid_all};
 use crate::groups::apiextensions::custom_resource_definitions;
 use crate::kind::Kind;
 
@@ -35,14 +38,71 @@ pub fn validate(kind: &Kind, object: &Object) -> Vec<StatusCause> {
     errors.extend(validate_owners(object));
     for finalizer in &meta.finalizers {
         errors.extend(invalid_all("metadata.finalizers", finalizer, is_qualified_name(finalizer)));
-        // For custom resources and definitions, upstream only warns about such finalizers.
-        let is_own = kind.custom.is_none() && !std::ptr::eq(kind, &custom_resource_definitions::KIND);
-        if is_own && !finalizer.contains('/') && !STANDARD_FINALIZERS.contains(&finalizer.as_str()) {
-            let detail = "name is neither a standard finalizer name nor is it fully qualified";
-            errors.push(field::invalid("metadata.finalizers", finalizer, detail));
+    }
+    if STANDARD_FINALIZERS[1..].iter().all(|name| meta.finalizers.iter().any(|finalizer| finalizer == name)) {
+        let detail = "finalizer orphan and foregroundDeletion cannot be both set";
+        errors.push(field::invalid("metadata.finalizers", &json!(meta.finalizers), detail));
+    }
+    // For custom resources and definitions, upstream only warns about other finalizers.
+    if kind.custom.is_none() && !std::ptr::eq(kind, &custom_resource_definitions::KIND) {
+        for (index, finalizer) in meta.finalizers.iter().enumerate() {
+            let path = format!("metadata.finalizers[{index}]");
+            errors.extend(invalid_all(&path, finalizer, is_known_finalizer(finalizer)));
         }
     }
     errors
+}
+
+pub(crate) fn is_known_finalizer(name: &str) -> Vec<String> {
+    if name.contains('/') || STANDARD_FINALIZERS.contains(&name) {
+        return Vec::new();
+    }
+    vec!["name is neither a standard finalizer name nor is it fully qualified".to_owned()]
+}
+
+/// Validates the labels of a template or a selector.
+pub(crate) fn check_labels(labels: Field<BTreeMap<String, String>>) {
+    labels.if_set(|labels| labels.add(validate_labels(&labels.to_map(), &labels.path())));
+}
+
+/// Validates the labels and annotations of a template. Upstream reports them below `place`.
+pub(crate) fn check_template_metadata(metadata: Field<ObjectMeta>, place: &Place<'_>) {
+    check_labels(at!(metadata.labels).reported_at(&place.below("labels")));
+    at!(metadata.annotations).if_set(|annotations| {
+        place.add(validate_annotations(&annotations.to_map(), &place.below("annotations").path()));
+    });
+}
+
+/// Validates a name such as `example.com/controller`.
+pub(crate) fn check_domain_prefixed_path(name: Field<String>) {
+    const PATH: &str = r"[A-Za-z0-9/\-._~%!$&'()*+,;=:]+";
+    if !name.require().is_set() {
+        return;
+    }
+    match name.text().split_once('/') {
+        Some((domain, path)) if !domain.is_empty() && !path.is_empty() => {
+            name.check_as(domain, is_dns1123_subdomain);
+            if !path.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"/-._~%!$&'()*+,;=:".contains(&byte))
+            {
+                name.invalid_as(path, &format!("Invalid path (regex used for validation is '{PATH}')"));
+            }
+        }
+        _ => name.invalid("must be a domain-prefixed path (such as \"acme.io/foo\")"),
+    }
+}
+
+/// Validates a domain with at least two or three segments.
+pub(crate) fn check_domain(name: Field<String>, segments_min: usize) {
+    let errors = is_dns1123_subdomain(name.text());
+    if !name.require().is_set() {
+        return;
+    }
+    if !errors.is_empty() {
+        name.invalid(&errors.join(","));
+    } else if name.text().split('.').count() < segments_min {
+        let count = if segments_min == 2 { "two" } else { "three" };
+        name.invalid(&format!("should be a domain with at least {count} segments separated by dots"));
+    }
 }
 
 /// Validates the metadata of an update.
@@ -72,11 +132,7 @@ pub fn validate_update(kind: &Kind, object: &Object, old: &Object) -> Vec<Status
         }
     }
     if meta.resource_version.is_empty() {
-        errors.push(field::invalid(
-            "metadata.resourceVersion",
-            FormattedValue::literal("0x0"),
-            "must be specified for an update",
-        ));
+        errors.push(field::invalid("metadata.resourceVersion", 0, "must be specified for an update"));
     }
     errors
 }
@@ -110,17 +166,12 @@ fn validate_owners(object: &Object) -> Vec<StatusCause> {
         }
         for (name, value) in [("kind", &owner.kind), ("name", &owner.name), ("uid", &owner.uid)] {
             if value.is_empty() {
-                let detail = format!("{name} must not be empty");
-                errors.push(field::invalid(format!("{OWNERS}.{name}"), "", &detail));
+                errors.push(field::invalid(format!("{OWNERS}.{name}"), "", "must not be empty"));
             }
         }
         if owner.api_version == "v1" && owner.kind == "Event" {
             let detail = "/v1, Kind=Event is disallowed from being an owner";
-            errors.push(field::invalid(
-                OWNERS,
-                FormattedValue::literal(format_owner_reference(owner)),
-                detail,
-            ));
+            errors.push(field::invalid(OWNERS, &json!(owner), detail));
         }
         if owner.controller != Some(true) {
             continue;
@@ -133,23 +184,7 @@ fn validate_owners(object: &Object) -> Vec<StatusCause> {
         let detail = format!(
             "Only one reference can have Controller set to true. Found \"true\" in references for {first} and {name}"
         );
-        let all: Vec<String> = owners.iter().map(format_owner_reference).collect();
-        let shown = FormattedValue::literal(format!("[]v1.OwnerReference{{{}}}", all.join(", ")));
-        errors.push(field::invalid(OWNERS, shown, &detail));
+        errors.push(field::invalid(OWNERS, &json!(owners), &detail));
     }
     errors
-}
-
-/// Formats an owner reference like Go's `%#v`. Pointers have a fixed address.
-fn format_owner_reference(owner: &OwnerReference) -> String {
-    let flag = |flag: Option<bool>| flag.map_or("(*bool)(nil)", |_| "(*bool)(0xc000012345)");
-    format!(
-        "v1.OwnerReference{{APIVersion:{}, Kind:{}, Name:{}, UID:{}, Controller:{}, BlockOwnerDeletion:{}}}",
-        field::quoted(&owner.api_version),
-        field::quoted(&owner.kind),
-        field::quoted(&owner.name),
-        field::quoted(&owner.uid),
-        flag(owner.controller),
-        flag(owner.block_owner_deletion),
-    )
 }

@@ -5,16 +5,14 @@
 
 use std::collections::BTreeSet;
 
-use labkit_api::validation::is_valid_port_num;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use super::field::{self, FormattedValue, quoted};
+use super::field::{self};
 use crate::json::{items_mut, list, string_list, text};
 
 const FAMILIES: &[&str] = &["IPv4", "IPv6"];
 const FAMILY_POLICIES: &[&str] = &["PreferDualStack", "RequireDualStack", "SingleStack"];
-const TRAFFIC_POLICIES: &[&str] = &["Cluster", "Local"];
 
 fn has_cluster_ip(spec: &Value) -> bool {
     matches!(text(spec, "type"), "ClusterIP" | "NodePort" | "LoadBalancer")
@@ -98,9 +96,14 @@ pub fn init_ip_families(service: &mut Object, old: Option<&Object>) -> Vec<Statu
     };
     let old = old.and_then(|old| old.rest.get("spec")).unwrap_or(&Value::Null);
     let ip = text(spec, "clusterIP").to_owned();
+    if ip.is_empty() && !list(spec, "clusterIPs").is_empty() {
+        let detail = "must be empty when `clusterIP` is not specified";
+        return vec![field::invalid("spec.clusterIPs", &spec["clusterIPs"], detail)];
+    }
     let has_selector = spec["selector"].as_object().is_some_and(|selector| !selector.is_empty());
     let is_free = ip == "None" && !has_selector;
     let policy = match (text(spec, "ipFamilyPolicy"), text(old, "ipFamilyPolicy")) {
+        ("", _) if spec.get("ipFamilyPolicy").is_some() => "",
         ("", "") if is_free => "RequireDualStack",
         ("", "") => "SingleStack",
         ("", before) => before,
@@ -121,7 +124,7 @@ pub fn init_ip_families(service: &mut Object, old: Option<&Object>) -> Vec<Statu
         families.truncate(1);
     }
     if families.is_empty() && ip.contains(':') {
-        let shown = FormattedValue::literal(format!("[]string{{{}}}", quoted(&ip)));
+        let shown = &json!([ip]);
         return vec![field::invalid("spec.clusterIPs[0]", shown, "IPv6 is not configured on this cluster")];
     }
     let mut errors = Vec::new();
@@ -165,43 +168,6 @@ fn validate_families(policy: &str, families: &[String]) -> Vec<StatusCause> {
     }
     if !FAMILY_POLICIES.contains(&policy) {
         errors.push(field::not_supported("spec.ipFamilyPolicy", policy, FAMILY_POLICIES));
-    }
-    errors
-}
-
-/// Validates node ports and `externalTrafficPolicy`.
-pub(crate) fn validate_traffic(spec: &Value) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    for (index, port) in list(spec, "ports").iter().enumerate() {
-        if port.get("nodePort").is_some() && text(spec, "type") == "ClusterIP" {
-            let detail = "may not be used when `type` is 'ClusterIP'";
-            errors.push(field::forbidden(format!("spec.ports[{index}].nodePort"), detail));
-        }
-    }
-    let path = "spec.externalTrafficPolicy";
-    match text(spec, "externalTrafficPolicy") {
-        "" if is_external(spec) => errors.push(field::required(path, "")),
-        "" => {}
-        policy if !is_external(spec) => {
-            errors.push(field::invalid(path, policy, "may only be set for externally-accessible services"));
-        }
-        policy if !TRAFFIC_POLICIES.contains(&policy) => {
-            errors.push(field::not_supported(path, policy, TRAFFIC_POLICIES));
-        }
-        _ => {}
-    }
-    let path = "spec.healthCheckNodePort";
-    match spec.get("healthCheckNodePort").and_then(Value::as_i64) {
-        None if has_health_checks(spec) => errors.push(field::required(path, "")),
-        None => {}
-        Some(port) if !has_health_checks(spec) => {
-            let detail =
-                "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
-            errors.push(field::invalid(path, port, detail));
-        }
-        Some(port) => {
-            errors.extend(is_valid_port_num(port).iter().map(|why| field::invalid(path, port, why)))
-        }
     }
     errors
 }
@@ -273,10 +239,7 @@ mod tests {
         assert_eq!(spec, json!({"type": "ClusterIP", "ports": [{"port": 80}]}));
         let mut spec = json!({"type": "ClusterIP", "ports": [{"port": 80, "nodePort": 30081}]});
         drop_type_dependent_fields(&mut spec, &old);
-        assert_eq!(
-            validate_traffic(&spec)[0].message,
-            "Forbidden: may not be used when `type` is 'ClusterIP'"
-        );
+        assert_eq!(spec["ports"][0]["nodePort"], 30081);
     }
 
     #[test]

@@ -1,16 +1,21 @@
 //! Defaults and validation that both kinds of webhook configurations share.
 //! Counterpart: `pkg/apis/admissionregistration/{v1,validation}`.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
-use labkit_api::validation::is_qualified_name;
+use k8s_openapi::api::admissionregistration::v1;
+use labkit_api::validation::{is_dns1035_label, is_qualified_name};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Map, Value, json};
 
 use super::admission_expressions::Scope;
-use super::selectors::validate_label_selector;
-use super::{client_config, field};
-use crate::json::{items_mut, items_of, list, text};
-use crate::kind::{AGE, Column, Strategy};
+use super::client_config;
+use super::cursor::{Field, fields, validate_object};
+use super::metadata::check_domain;
+use super::selectors::label_selector;
+use crate::json::{items_mut, items_of};
+use crate::kind::{AGE, Column, Strategy, set_missing};
 use crate::table;
 
 pub(crate) const COLUMNS: &[Column] = &[
@@ -19,7 +24,6 @@ pub(crate) const COLUMNS: &[Column] = &[
 ];
 
 const MATCH_CONDITIONS_MAX: usize = 64;
-const SECONDS: std::ops::RangeInclusive<i64> = 1..=30;
 
 /// The strategy of both kinds.
 pub(crate) struct WebhookConfigurations {
@@ -45,7 +49,7 @@ impl Strategy for WebhookConfigurations {
             if let Some(service) =
                 webhook.get_mut("clientConfig").and_then(|config| config.get_mut("service"))
             {
-                set_missing_field(service, "port", json!(443));
+                set_missing(service, json!({"port": 443}));
             }
             set_scopes(webhook, "rules");
         }
@@ -62,7 +66,7 @@ impl Strategy for WebhookConfigurations {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        validate(object)
+        validate_object(object, validate)
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -73,95 +77,91 @@ impl Strategy for WebhookConfigurations {
 /// Sets the default scope of rules, which is `*`.
 pub(crate) fn set_scopes(of: &mut Map<String, Value>, field: &str) {
     for rule in items_mut(of.get_mut(field)) {
-        set_missing_field(rule, "scope", json!("*"));
+        set_missing(rule, json!({"scope": "*"}));
     }
 }
 
-fn set_missing_field(value: &mut Value, name: &str, default: Value) {
-    if let Some(fields) = value.as_object_mut() {
-        fields.entry(name).or_insert(default);
-    }
-}
-
-fn validate(object: &Object) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let mut names: Vec<&str> = Vec::new();
-    for (index, webhook) in webhooks(object).iter().enumerate() {
-        let path = |field: &str| format!("webhooks[{index}].{field}");
-        let name = text(webhook, "name");
-        if name.split('.').filter(|segment| !segment.is_empty()).count() < 3 {
-            let why = "should be a domain with at least three segments separated by dots";
-            errors.push(field::invalid(path("name"), name, why));
-        } else if names.contains(&name) {
-            errors.push(field::duplicate(path("name"), name));
-        }
-        names.push(name);
-        if list(webhook, "admissionReviewVersions").is_empty() {
-            let why = "must specify one of v1, v1beta1";
-            errors.push(field::required(path("admissionReviewVersions"), why));
-        }
-        match text(webhook, "sideEffects") {
-            "" => {
-                let why = "must specify one of None, NoneOnDryRun";
-                errors.push(field::required(path("sideEffects"), why));
-            }
-            effects => errors.extend(supported(path("sideEffects"), effects, &["None", "NoneOnDryRun"])),
-        }
-        errors.extend(supported(path("failurePolicy"), text(webhook, "failurePolicy"), &["Fail", "Ignore"]));
-        errors.extend(supported(path("matchPolicy"), text(webhook, "matchPolicy"), &["Equivalent", "Exact"]));
-        let seconds = webhook.get("timeoutSeconds").and_then(Value::as_i64);
-        if let Some(seconds) = seconds.filter(|seconds| !SECONDS.contains(seconds)) {
-            let why = "the timeout value must be between 1 and 30 seconds";
-            errors.push(field::invalid(path("timeoutSeconds"), seconds, why));
-        }
-        for selector in ["namespaceSelector", "objectSelector"] {
-            errors.extend(validate_label_selector(&webhook[selector], &path(selector)));
-        }
-        let config = webhook.get("clientConfig").unwrap_or(&Value::Null);
-        errors.extend(client_config::validate(config, &path("clientConfig")));
-        validate_match_conditions(webhook, &path("matchConditions"), &mut errors);
-        for (rule, value) in list(webhook, "rules").iter().enumerate() {
-            for field in ["operations", "apiGroups", "apiVersions", "resources"] {
-                if list(value, field).is_empty() {
-                    errors.push(field::required(path(&format!("rules[{rule}].{field}")), ""));
-                }
-            }
-        }
-    }
-    errors
-}
-
-/// `owner` is a webhook or the spec of a policy.
-pub(crate) fn validate_match_conditions(owner: &Value, path: &str, errors: &mut Vec<StatusCause>) {
-    let conditions = list(owner, "matchConditions");
-    if conditions.len() > MATCH_CONDITIONS_MAX {
-        errors.push(field::too_many(path, conditions.len(), MATCH_CONDITIONS_MAX as u64));
-    }
-    let scope = Scope::of(owner);
-    let mut names: Vec<&str> = Vec::new();
-    for (index, condition) in conditions.iter().enumerate() {
-        let at = |name: &str| format!("{path}[{index}].{name}");
-        errors.extend(match text(condition, "expression").trim() {
-            "" => Some(field::required(at("expression"), "")),
-            source => scope.validate(at("expression"), source, &["bool"]),
+/// A validating configuration has the same fields, except `reinvocationPolicy`.
+fn validate(configuration: Field<v1::MutatingWebhookConfiguration>) {
+    fields!(configuration: v1::MutatingWebhookConfiguration { webhooks; metadata });
+    let mut names = BTreeSet::new();
+    for webhook in webhooks.items() {
+        fields!(webhook: v1::MutatingWebhook {
+            name, rules, failure_policy, match_policy, side_effects, timeout_seconds, namespace_selector,
+            object_selector, reinvocation_policy, client_config, match_conditions, admission_review_versions
         });
-        let name = text(condition, "name");
-        if name.is_empty() {
-            errors.push(field::required(at("name"), ""));
-            continue;
-        }
-        let complaints = is_qualified_name(name).into_iter();
-        errors.extend(complaints.map(|why| field::invalid(at("name"), name, &why)));
-        if names.contains(&name) {
-            errors.push(field::duplicate(at("name"), name));
-        }
-        names.push(name);
+        check_domain(name, 3);
+        rules.each(rule);
+        failure_policy.one_of(&["Fail", "Ignore"]);
+        match_policy.one_of(&["Equivalent", "Exact"]);
+        side_effects.required_if(!side_effects.is_set(), "must specify one of None, NoneOnDryRun");
+        side_effects.one_of(&["None", "NoneOnDryRun"]);
+        timeout_seconds.within(1..=30, "the timeout value must be between 1 and 30 seconds");
+        label_selector(namespace_selector);
+        label_selector(object_selector);
+        reinvocation_policy.one_of(&["IfNeeded", "Never"]);
+        client_config::validate(client_config);
+        self::match_conditions(match_conditions, &Scope::of(webhook.value));
+        review_versions(admission_review_versions);
+        name.nonempty().unique(&mut names);
     }
 }
 
-/// Returns an error for a value that is not in the list.
-pub(crate) fn supported(path: String, value: &str, values: &[&str]) -> Option<StatusCause> {
-    (!value.is_empty() && !values.contains(&value)).then(|| field::not_supported(path, value, values))
+fn review_versions(versions: Field<Vec<String>>) {
+    let mut seen = BTreeSet::new();
+    for version in versions.require_with("must specify one of v1, v1beta1").items() {
+        if seen.insert(version.text()) {
+            _ = version.check(is_dns1035_label)
+        } else {
+            version.invalid("duplicate version")
+        }
+    }
+    let has_known = seen.is_empty() || seen.contains("v1") || seen.contains("v1beta1");
+    versions.invalid_if(!has_known, "must include at least one of v1, v1beta1");
+}
+
+/// Validates a rule of a webhook or a policy.
+pub(crate) fn rule(rule: Field<v1::RuleWithOperations>) {
+    fields!(rule: v1::RuleWithOperations { operations, api_groups, api_versions, resources, scope });
+    let alone = |list: Field<Vec<String>>, wildcard: &str, noun: &str| {
+        let is_mixed = list.len() > 1 && list.texts().contains(&wildcard);
+        list.invalid_if(is_mixed, &format!("if '{wildcard}' is present, must not specify other {noun}"));
+    };
+    alone(operations.require(), "*", "operations");
+    operations.each(|operation| operation.one_of(&["*", "CONNECT", "CREATE", "DELETE", "UPDATE"]));
+    alone(api_groups.require(), "*", "API groups");
+    alone(api_versions.require(), "*", "API versions");
+    api_versions.each(|version| _ = version.require());
+    let mut seen = BTreeSet::new();
+    for resource in resources.require().items() {
+        let name = resource.require().text();
+        if let Some((whole, part)) = name.split_once('/') {
+            for wildcard in [format!("{whole}/*"), format!("*/{part}")] {
+                resource.invalid_if(
+                    seen.contains(&*wildcard),
+                    &format!("if '{wildcard}' is present, must not specify {name}"),
+                );
+            }
+        }
+        seen.insert(name);
+    }
+    alone(resources, "*/*", "resources");
+    let has_whole = seen.iter().any(|name| !matches!(*name, "" | "*") && !name.contains('/'));
+    let detail = "if '*' is present, must not specify other resources without subresources";
+    resources.invalid_if(seen.contains("*") && has_whole, detail);
+    scope.one_of(&["*", "Cluster", "Namespaced"]);
+}
+
+pub(crate) fn match_conditions(conditions: Field<Vec<v1::MatchCondition>>, scope: &Scope) {
+    let mut names = BTreeSet::new();
+    for condition in conditions.at_most(MATCH_CONDITIONS_MAX).items() {
+        fields!(condition: v1::MatchCondition { expression, name });
+        match expression.text().trim() {
+            "" => expression.required(""),
+            source => condition.add(scope.validate(expression.path(), source, &["bool"])),
+        }
+        name.require().check(is_qualified_name).unique(&mut names);
+    }
 }
 
 fn webhooks(object: &Object) -> &[Value] {

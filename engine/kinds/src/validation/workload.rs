@@ -1,12 +1,17 @@
 //! Defaults, validation and columns that workloads share: selector, pod template, replicas.
 
 use jiff::Timestamp;
+use k8s_openapi::api::core::v1;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1 as meta;
+use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use labkit_api::Object;
 use labkit_api::selector::LabelSelector;
-use labkit_api::{Object, StatusCause};
+use labkit_api::validation::is_valid_percent;
 use serde_json::{Value, json};
 
-use super::field::{self, FormattedValue, format_go_map};
-use crate::json::{items_of, list, string_map, texts};
+use super::cursor::{Field, at};
+use super::selectors::label_selector;
+use crate::json::items_of;
 use crate::{pod_spec, table};
 
 /// Sets defaults in the pod template at `path`. Missing parents are created, as Go's struct fields always exist.
@@ -21,108 +26,60 @@ pub(crate) fn set_template_defaults(object: &mut Object, path: &[&str]) {
     }
 }
 
-/// Validates replicas, selector and template. `noun` is the kind's name in error messages.
-pub(crate) fn validate(object: &Object, noun: &str) -> Vec<StatusCause> {
-    let mut errors = validate_replicas(object);
-    errors.extend(validate_selector(object, Some(noun)));
-    let template = object.at(&["spec", "template"]).unwrap_or(&Value::Null);
-    let kind = if noun == "daemonset" { "DaemonSet" } else { "ReplicaSet" };
-    errors.extend(pod_spec::validate::validate_template(template, "spec.template", kind));
-    errors
+/// Validates the selector of a Deployment, a ReplicaSet or a StatefulSet. `noun` is the kind's name in messages.
+pub(crate) fn selector(selector: Field<meta::LabelSelector>, noun: &str) {
+    selector.required_if(!selector.is_set(), "");
+    label_selector(selector);
+    selector.invalid_if(
+        selector.is_set() && selector.is_empty(),
+        &format!("empty selector is invalid for {noun}"),
+    );
 }
 
-/// Validates `replicas` and `minReadySeconds`.
-pub(crate) fn validate_replicas(object: &Object) -> Vec<StatusCause> {
-    let non_negative =
-        |name| field::validate_nonnegative_field(&format!("spec.{name}"), object.i64_at(&["spec", name]));
-    ["replicas", "minReadySeconds"].into_iter().filter_map(non_negative).collect()
-}
-
-/// Validates the selector and checks that it matches the template's labels. `noun` is the kind's name in error
-/// messages; with `None`, the selector may be empty.
-pub(crate) fn validate_selector(object: &Object, noun: Option<&str>) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let selector = object.at(&["spec", "selector"]).unwrap_or(&Value::Null);
-    let is_empty = |field| {
-        selector.get(field).is_none_or(|part| {
-            part.as_object()
-                .map_or_else(|| part.as_array().is_none_or(Vec::is_empty), serde_json::Map::is_empty)
-        })
+/// Checks that the selector matches the template. Returns false if the selector is invalid.
+pub(crate) fn selects(selector: Field<meta::LabelSelector>, template: Field<v1::PodTemplateSpec>) -> bool {
+    let parsed = if selector.is_set() {
+        LabelSelector::from_value(selector.value)
+    } else {
+        Ok(LabelSelector::nothing())
     };
-    if selector.is_null() {
-        errors.push(field::required("spec.selector", ""));
-    } else if let Some(noun) = noun.filter(|_| is_empty("matchLabels") && is_empty("matchExpressions")) {
-        let shown = FormattedValue::literal(format_label_selector(selector));
-        errors.push(field::invalid("spec.selector", shown, &format!("empty selector is invalid for {noun}")));
+    let Ok(parsed) = parsed else { return false };
+    let labels = at!(template.metadata.labels);
+    labels.invalid_if(!parsed.matches(&labels.to_map()), "`selector` does not match template `labels`");
+    true
+}
+
+/// Validates the selector and the template of a Deployment or a ReplicaSet.
+pub(crate) fn replica_set(selector: Field<meta::LabelSelector>, template: Field<v1::PodTemplateSpec>) {
+    self::selector(selector, "deployment");
+    if selects(selector, template) {
+        pod_spec::validate::template(template);
+        runs_forever(template, "ReplicaSet");
+    } else {
+        selector.invalid("invalid label selector");
     }
-    let template = object.at(&["spec", "template"]).unwrap_or(&Value::Null);
-    let labels = string_map(template.get("metadata").and_then(|metadata| metadata.get("labels")));
-    let misfit = || {
-        let shown =
-            if labels.is_empty() { "map[string]string(nil)".to_owned() } else { format_go_map(&labels) };
-        let detail = "`selector` does not match template `labels`";
-        field::invalid("spec.template.metadata.labels", FormattedValue::literal(shown), detail)
-    };
-    match LabelSelector::from_value(selector) {
-        // A missing selector matches nothing.
-        _ if selector.is_null() => errors.push(misfit()),
-        Err(error) => errors.push(field::invalid(
-            "spec.selector",
-            FormattedValue::literal(format_label_selector(selector)),
-            &error,
-        )),
-        Ok(selector) if !errors.iter().any(|error| error.field == "spec.selector") => {
-            if !selector.matches(&labels) {
-                errors.push(misfit());
-            }
-        }
-        Ok(_) => {}
-    }
-    errors
 }
 
-/// The selector is immutable.
-pub(crate) fn validate_selector_update(object: &Object, old: &Object) -> Vec<StatusCause> {
-    let selector = object.at(&["spec", "selector"]).unwrap_or(&Value::Null);
-    if Some(selector) == old.at(&["spec", "selector"]) {
-        return Vec::new();
-    }
-    vec![field::invalid(
-        "spec.selector",
-        FormattedValue::literal(format_label_selector(selector)),
-        "field is immutable",
-    )]
+/// The pods of a workload must restart, and have no deadline.
+pub(crate) fn runs_forever(template: Field<v1::PodTemplateSpec>, kind: &str) {
+    at!(template.spec.restart_policy).or_zero().one_of(&["Always"]);
+    at!(template.spec.active_deadline_seconds)
+        .if_set(|deadline| deadline.forbidden(&format!("activeDeadlineSeconds in {kind} is not Supported")));
 }
 
-/// Formats a `v1.LabelSelector` like Go's `%#v`.
-pub(crate) fn format_label_selector(selector: &Value) -> String {
-    let labels = match selector.get("matchLabels") {
-        None => "map[string]string(nil)".to_owned(),
-        labels => format_go_map(&string_map(labels)),
+/// Validates a number of pods or a percentage, and returns it. An invalid one counts as 0.
+pub(crate) fn count_or_percent(amount: Field<IntOrString>) -> i64 {
+    let Some(text) = amount.value.as_str() else {
+        amount.cast::<i32>().nonnegative();
+        return amount.value.as_i64().unwrap_or_default();
     };
-    let requirement = |requirement: &Value| {
-        let text = |name| requirement.get(name).and_then(Value::as_str).unwrap_or_default();
-        let values = texts(requirement, "values").map(field::quoted);
-        let values: Vec<String> = values.collect();
-        let values = if values.is_empty() {
-            "[]string(nil)".to_owned()
-        } else {
-            format!("[]string{{{}}}", values.join(", "))
-        };
-        format!(
-            "v1.LabelSelectorRequirement{{Key:{:?}, Operator:{:?}, Values:{values}}}",
-            text("key"),
-            text("operator")
-        )
-    };
-    let expressions: Vec<String> = list(selector, "matchExpressions").iter().map(requirement).collect();
-    let expressions = match expressions.as_slice() {
-        [] => "(nil)".to_owned(),
-        some => format!("{{{}}}", some.join(", ")),
-    };
-    format!(
-        "v1.LabelSelector{{MatchLabels:{labels}, MatchExpressions:[]v1.LabelSelectorRequirement{expressions}}}"
-    )
+    amount.check_as(text, is_valid_percent);
+    text.strip_suffix('%').unwrap_or(text).parse().unwrap_or_default()
+}
+
+pub(crate) fn at_most_all(amount: Field<IntOrString>) {
+    let percent = amount.value.as_str().and_then(|text| text.strip_suffix('%')?.parse::<u64>().ok());
+    amount.invalid_if(percent.is_some_and(|percent| percent > 100), "must not be greater than 100%");
 }
 
 /// Appends the cells AGE, CONTAINERS, IMAGES and SELECTOR to a workload's own cells. Its spec is at `path`.

@@ -365,7 +365,7 @@ impl Reader {
             _ => spec.controller_manager = Some(ControllerManagerSpec { flags: alone, ..Default::default() }),
         }
         match spec.problems().into_iter().next().map(|problem| problem.message) {
-            Some(message) if message.contains("unknown flag") => {
+            Some(message) if message.contains("unknown flag") || message.starts_with("labkit:") => {
                 self.not_served(&format!("{component}.extraArgs: {name}"));
             }
             Some(message) if message.contains("invalid argument") => {

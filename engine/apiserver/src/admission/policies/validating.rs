@@ -123,5 +123,11 @@ fn refuse(attributes: &Attributes<'_>, object: Option<&Object>, binding: &Bindin
         _ => 422,
     };
     status.reason = denial.reason;
+    // For an invalid object, kubectl prints the causes and not the message.
+    status
+        .details
+        .get_or_insert_default()
+        .causes
+        .push(labkit_api::StatusCause { message: why, ..Default::default() });
     status
 }

@@ -13,13 +13,13 @@ use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::ClientCertVerifier;
 use rustls::{CertificateError, Error, RootCertStore};
 use sha2::{Digest, Sha256};
-use x509_parser::prelude::{FromDer, X509Certificate};
+use x509_parser::prelude::{FromDer, X509Certificate, X509Version};
 
 use super::CREDENTIAL_ID;
 
 /// CA certificates that the certificates of clients are signed with.
 #[derive(Debug, Clone)]
-pub(crate) struct ClientAuthorities(pub Arc<dyn ClientCertVerifier>);
+pub(crate) struct ClientAuthorities(pub Arc<dyn ClientCertVerifier>, Arc<[CertificateDer<'static>]>);
 
 /// The certificate of a connection. It is an extension of each request.
 #[derive(Debug, Clone)]
@@ -44,7 +44,20 @@ impl ClientAuthorities {
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider).build();
         let empty = |_| "data does not contain any valid RSA or ECDSA certificates".to_owned();
-        verifier.map(ClientAuthorities).map_err(empty)
+        let all = CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect();
+        verifier.map(|verifier| ClientAuthorities(verifier, all)).map_err(empty)
+    }
+
+    fn have_signed(&self, certificate: &X509Certificate<'_>) -> bool {
+        let algorithms = rustls::crypto::ring::default_provider().signature_verification_algorithms.all;
+        let (signed, signature) = (certificate.tbs_certificate.as_ref(), &certificate.signature_value.data);
+        let authorities = self.1.iter().filter_map(|der| X509Certificate::from_der(der).ok());
+        authorities.filter(|(_, authority)| authority.subject() == certificate.issuer()).any(
+            |(_, authority)| {
+                let key = &authority.public_key().subject_public_key.data;
+                algorithms.iter().any(|algorithm| algorithm.verify_signature(key, signed, signature).is_ok())
+            },
+        )
     }
 }
 
@@ -105,6 +118,9 @@ impl ClientCertificate {
         let now = UnixTime::since_unix_epoch(Duration::from_secs(seconds));
         let why = match authorities.0.verify_client_cert(&self.chain[0], &self.chain[1..], now) {
             Ok(_) => return Ok(()),
+            Err(_) if version_1(&self.chain[0]).is_some_and(|own| authorities.have_signed(&own)) => {
+                return Ok(());
+            }
             Err(Error::InvalidCertificate(CertificateError::BadEncoding)) => "malformed certificate",
             Err(Error::InvalidCertificate(
                 CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. },
@@ -125,6 +141,12 @@ impl ClientCertificate {
             "x509: certificate has expired or is not yet valid: current time {now} is {side} {limit}"
         ))
     }
+}
+
+/// Parses a certificate of X.509 version 1, as `openssl x509 -req` writes it. Go accepts it, and rustls does not.
+pub(crate) fn version_1(der: &[u8]) -> Option<X509Certificate<'_>> {
+    let (_, certificate) = X509Certificate::from_der(der).ok()?;
+    (certificate.version() == X509Version::V1).then_some(certificate)
 }
 
 fn subject(certificate: &X509Certificate<'_>, der: &[u8]) -> UserInfo {

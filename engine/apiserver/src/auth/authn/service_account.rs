@@ -48,6 +48,9 @@ pub(crate) struct PrivateClaims {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<ObjectRef>,
     pub serviceaccount: ObjectRef,
+    /// When an extended token would have expired.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnafter: Option<i64>,
 }
 
 /// Reference to an object by name and uid.
@@ -112,7 +115,7 @@ pub(super) async fn authenticate(access: &AccessControl, token: &str, audiences:
             claims.aud
         ));
     }
-    let PrivateClaims { namespace, serviceaccount, pod, secret, node } = &claims.private;
+    let PrivateClaims { namespace, serviceaccount, pod, secret, node, .. } = &claims.private;
     check_exists(access, &service_accounts::KIND, namespace, serviceaccount).await?;
     let bound: [(&'static Kind, &Option<ObjectRef>); 2] = [(&pods::KIND, pod), (&secrets::KIND, secret)];
     for (kind, bound) in bound {

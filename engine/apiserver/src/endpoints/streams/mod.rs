@@ -11,6 +11,7 @@
 
 pub(crate) mod body;
 pub(crate) mod channels;
+pub(crate) mod port_channels;
 pub(crate) mod port_forward;
 mod spdy;
 pub(crate) mod upgrade;

@@ -9,16 +9,16 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::spdy::{self, Frame, InvalidFrame, Reader, Reset, Writer};
 
-/// Supported subprotocols: SPDY frames in WebSocket messages.
-pub(crate) const PROTOCOLS: &[&str] = &["SPDY/3.1+portforward.k8s.io"];
+/// kubectl's subprotocol: SPDY frames in WebSocket messages.
+pub(crate) const PROTOCOL: &str = "SPDY/3.1+portforward.k8s.io";
 
 /// Maximum number of open streams per client; each connection has two.
 const STREAMS_MAX: usize = 512;
 /// Number of messages buffered for a slow pod. When the buffer is full, the stream is reset.
-const BUFFERED_MESSAGES_MAX: usize = 1024;
+pub(super) const BUFFERED_MESSAGES_MAX: usize = 1024;
 
 /// An event on a connection to a pod.
-enum Event {
+pub(super) enum Event {
     Bytes {
         data: u32,
         bytes: Bytes,
@@ -207,7 +207,7 @@ impl Forwarder {
 }
 
 /// Connects to the port and transfers data until the pod closes the connection.
-async fn connection(
+pub(super) async fn connection(
     data: u32,
     port: u16,
     ports: mpsc::Sender<PortRequest>,

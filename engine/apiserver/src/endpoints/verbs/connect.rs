@@ -12,7 +12,7 @@ use serde_json::json;
 use crate::admission::plugin::Operation;
 use crate::auth::authz::{Attributes, Decision};
 use crate::endpoints::resource_request::ResourceRequest;
-use crate::endpoints::streams::{channels, port_forward, upgrade};
+use crate::endpoints::streams::{channels, port_channels, port_forward, upgrade};
 use crate::outbound::kubelets::{KubeletError, SessionRequest};
 
 pub(super) fn connect(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
@@ -118,11 +118,17 @@ async fn forward_ports(request: &ResourceRequest, node: &str) -> Result<Response
     // error and not one about the protocol.
     let ports = request.server.kubelets.pod_ports(node, &request.info.namespace, &request.info.name).await;
     let ports = ports.map_err(proxy_error)?;
-    let protocol = upgrade::negotiate(request.http.headers(), port_forward::PROTOCOLS)?;
+    let protocol =
+        upgrade::negotiate(request.http.headers(), &[port_forward::PROTOCOL, port_channels::PROTOCOL])?;
+    let numbers =
+        (protocol == port_channels::PROTOCOL).then(|| port_channels::ports(&request.query)).transpose()?;
     let (client, own) = Pipe::pair();
     let audit = request.audit.clone();
     labkit_sim::spawn(async move {
-        port_forward::serve(own, ports).await;
+        match numbers {
+            Some(numbers) => _ = port_channels::serve(own, numbers, ports).await,
+            None => port_forward::serve(own, ports).await,
+        }
         drop(audit);
     });
     Ok(upgrade::switch(protocol, client))

@@ -25,13 +25,17 @@ pub(super) fn delete(request: ResourceRequest) -> BoxFuture<'static, Result<Resp
             DeleteResult::Removed(entry) if !kind.returns_deleted_object => {
                 let object = entry.object();
                 let meta = &object.metadata;
-                return Ok(request.status_response(&Status::success(StatusDetails {
+                let status = Status::success(StatusDetails {
                     name: meta.name.clone(),
                     group: kind.group.to_owned(),
                     kind: kind.plural.to_owned(),
                     uid: meta.uid.clone(),
                     ..Default::default()
-                })));
+                });
+                request.audit.set_response_status(&status);
+                let mut response = respond::status(request.encoding(), &Status { code: 0, ..status });
+                *response.status_mut() = StatusCode::OK;
+                return Ok(response);
             }
             DeleteResult::Terminating(entry) if options.returns_accepted => {
                 return Ok(respond::entry(&request.object_format()?, StatusCode::ACCEPTED, &entry));

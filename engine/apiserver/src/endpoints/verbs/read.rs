@@ -85,9 +85,7 @@ pub(super) fn written_response(
     warnings: &[String],
 ) -> Result<Response, Status> {
     let mut warnings = warnings.to_vec();
-    // Clients that omit managedFields are components of the cluster; they ignore warnings.
-    if code == StatusCode::CREATED && !request.http.headers().contains_key(labkit_client::OMIT_MANAGED_FIELDS)
-    {
+    if code == StatusCode::CREATED && request.reads_warnings() {
         warnings.extend(request.info.kind.storage_kind().strategy.warnings(&entry.object()));
     }
     Ok(respond::add_warnings(respond::entry(&request.object_format()?, code, entry), &warnings))

@@ -21,6 +21,9 @@ use crate::endpoints::resource_request::ResourceRequest;
 /// Minimum and default lifetime of a token, in seconds.
 const SECONDS_MIN: i64 = 600;
 const SECONDS_DEFAULT: i64 = 3600;
+/// The token that every pod gets asks for this time. It is valid for a year, for programs that read it only once.
+const SECONDS_OF_DEFAULT_VOLUME: i64 = 3607;
+const SECONDS_EXTENDED: i64 = 365 * 24 * 3600;
 
 pub(super) fn request(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
     Box::pin(async move {
@@ -44,9 +47,14 @@ pub(super) fn request(request: ResourceRequest) -> BoxFuture<'static, Result<Res
         };
         let now = request.registry().world.clock().now();
         let audiences: Vec<String> = string_list(spec_of(&token_request), "audiences");
+        let aud = request.server.access_control.audiences_or_default(&audiences);
+        let is_extended = seconds == SECONDS_OF_DEFAULT_VOLUME
+            && private.pod.is_some()
+            && aud == request.server.access_control.audiences_or_default(&[]);
+        let private = PrivateClaims { warnafter: is_extended.then(|| now.as_second() + seconds), ..private };
         let claims = Claims {
-            aud: request.server.access_control.audiences_or_default(&audiences),
-            exp: now.as_second() + seconds,
+            aud,
+            exp: now.as_second() + if is_extended { SECONDS_EXTENDED } else { seconds },
             iat: now.as_second(),
             iss: service_account::ISSUER.to_owned(),
             jti: request.registry().uid(),

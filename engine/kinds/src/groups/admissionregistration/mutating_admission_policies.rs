@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use jiff::Timestamp;
-use k8s_openapi::api::admissionregistration::v1::MutatingAdmissionPolicy;
+use k8s_openapi::api::admissionregistration::v1::{self, MutatingAdmissionPolicy};
 use labkit_api::{Object, StatusCause};
 use labkit_expr::{Dialect, Environment, ExprError, Expression};
 use serde_json::{Value, json};
@@ -13,11 +13,9 @@ use crate::json::{list, spec_of, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::admission_expressions::Scope;
-use crate::validation::admission_policies::{
-    param_kind_cell, set_match_defaults, validate_if_changed, validate_policy,
-};
+use crate::validation::admission_policies::{param_kind_cell, set_match_defaults, validate_policy};
+use crate::validation::cursor::{Field, at, fields, validate_object};
 use crate::validation::field;
-use crate::validation::webhooks::supported;
 
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
@@ -103,30 +101,7 @@ impl Strategy for MutatingAdmissionPolicies {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let (mut errors, mut scope) = (validate_policy(spec), Scope::of(spec));
-        errors.extend(scope.add_variables(spec));
-        scope.dialect = Dialect::Mutations;
-        errors.extend(validate_operations(spec, "matchConstraints"));
-        let mutations = list(spec, "mutations");
-        if mutations.is_empty() {
-            errors.push(field::required("spec.mutations", "mutations must contain at least one item"));
-        }
-        for (index, mutation) in mutations.iter().enumerate() {
-            errors.extend(validate_mutation(mutation, &scope, &format!("spec.mutations[{index}]")));
-        }
-        match text(spec, "reinvocationPolicy") {
-            "" => errors.push(field::required("spec.reinvocationPolicy", "")),
-            policy => {
-                let at = "spec.reinvocationPolicy".to_owned();
-                errors.extend(supported(at, policy, &["IfNeeded", "Never"]));
-            }
-        }
-        errors
-    }
-
-    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        validate_if_changed(self, object, old)
+        validate_object(object, validate)
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -135,91 +110,46 @@ impl Strategy for MutatingAdmissionPolicies {
     }
 }
 
-/// Refuses rules for deletions. `field` is `matchConstraints` or `matchResources`.
-pub(crate) fn validate_operations(spec: &Value, field: &str) -> Vec<StatusCause> {
-    let rules = spec.get(field).map_or(&[][..], |matches| list(matches, "resourceRules"));
-    let operations = rules.iter().flat_map(|rule| list(rule, "operations")).filter_map(Value::as_str);
-    let path = format!("spec.{field}.resourceRules.operations");
-    operations
-        .filter(|operation| !OPERATIONS.contains(operation))
-        .map(|operation| field::not_supported(path.as_str(), operation, OPERATIONS))
-        .collect()
+fn validate(policy: Field<MutatingAdmissionPolicy>) {
+    let spec = at!(policy.spec);
+    fields!(spec: v1::MutatingAdmissionPolicySpec {
+        match_constraints, mutations, reinvocation_policy;
+        failure_policy, match_conditions, param_kind, variables
+    });
+    let scope = Scope { dialect: Dialect::Mutations, ..validate_policy(spec.cast()) };
+    validate_operations(match_constraints);
+    let mutations = mutations.require_with("mutations must contain at least one item");
+    mutations.each(|mutation| validate_mutation(mutation, &scope));
+    reinvocation_policy.require().one_of(&["IfNeeded", "Never"]);
 }
 
-fn validate_mutation(mutation: &Value, scope: &Scope, path: &str) -> Vec<StatusCause> {
-    let Some(patch_type) = PatchType::of(mutation) else {
-        let path = format!("{path}.patchType");
-        return vec![match text(mutation, "patchType") {
-            "" => field::required(path, ""),
-            other => field::not_supported(path, other, &PatchType::ALL.map(PatchType::name)),
-        }];
+/// Refuses rules for deletions.
+pub(super) fn validate_operations(matches: Field<v1::MatchResources>) {
+    let rules = at!(matches.resource_rules);
+    for operation in rules.items().into_iter().flat_map(|rule| at!(rule.operations).items()) {
+        operation.reported_at(&rules.below("operations")).one_of(OPERATIONS);
+    }
+}
+
+fn validate_mutation(mutation: Field<v1::Mutation>, scope: &Scope) {
+    fields!(mutation: v1::Mutation { patch_type, apply_configuration, json_patch });
+    patch_type.require().one_of(&PatchType::ALL.map(PatchType::name));
+    let Some(patch_type) = PatchType::of(mutation.value) else { return };
+    let (own, other) = match patch_type {
+        PatchType::ApplyConfiguration => (apply_configuration, json_patch.cast::<v1::ApplyConfiguration>()),
+        PatchType::JsonPatch => (json_patch.cast(), apply_configuration),
     };
-    let (own, name) = (patch_type.field(), patch_type.name());
-    let mut errors = Vec::new();
-    match mutation.get(own) {
-        None => {
-            let detail = format!("must be specified when patchType is {name}");
-            errors.push(field::required(format!("{path}.{own}"), &detail));
-        }
-        Some(patch) => {
-            let path = format!("{path}.{own}.expression");
-            errors.extend(match text(patch, "expression").trim() {
-                "" => Some(field::required(path, "")),
-                source => scope.validate(path.clone(), source, &[patch_type.result()]).or_else(|| {
-                    patch_type.compile(source).err().map(|why| field::invalid(path, source, &why))
-                }),
-            });
-        }
+    let (expression, when) =
+        (at!(own.expression), format!("be specified when patchType is {}", patch_type.name()));
+    match expression.text().trim() {
+        _ if !own.is_set() => own.required(&format!("must {when}")),
+        "" => expression.required(""),
+        source => own.add(scope.validate(expression.path(), source, &[patch_type.result()]).or_else(|| {
+            patch_type.compile(source).err().map(|why| field::invalid(expression.path(), source, &why))
+        })),
     }
-    for other in PatchType::ALL.map(PatchType::field).into_iter().filter(|other| *other != own) {
-        if mutation.get(other).is_some() {
-            let detail = format!("must not be specified when patchType is {name}");
-            errors.push(field::invalid(format!("{path}.{other}"), &format!("{{{other}}}"), &detail));
-        }
-    }
-    errors
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[track_caller]
-    fn check(mutation: Value, expected: &[&str]) {
-        let scope = Scope { dialect: Dialect::Mutations, ..Scope::of(&Value::Null) };
-        field::check(validate_mutation(&mutation, &scope, "m"), expected);
-    }
-
-    #[test]
-    fn mutations_have_one_valid_expression() {
-        let apply = |source: &str| json!({"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": source}});
-        check(apply("Object{spec: Object.spec{replicas: object.spec.replicas + 1}}"), &[]);
-        check(apply(" "), &["m.applyConfiguration.expression: Required value"]);
-        check(
-            apply("{'a': 1}"),
-            &[
-                "m.applyConfiguration.expression: Invalid value: \"{'a': 1}\": must evaluate to Object but got map(string, int)",
-            ],
-        );
-        check(
-            apply("Object{spec: params}"),
-            &[
-                "m.applyConfiguration.expression: Invalid value: \"Object{spec: params}\": compilation failed: ERROR: \
-               <input>:1:14: undeclared reference to 'params' (in container '')\n | Object{spec: params}\n | .............^",
-            ],
-        );
-        check(
-            json!({"patchType": "Merge"}),
-            &[
-                "m.patchType: Unsupported value: \"Merge\": supported values: \"ApplyConfiguration\", \"JSONPatch\"",
-            ],
-        );
-        check(
-            json!({"patchType": "JSONPatch", "applyConfiguration": {}}),
-            &[
-                "m.jsonPatch: Required value: must be specified when patchType is JSONPatch",
-                "m.applyConfiguration: Invalid value: \"{applyConfiguration}\": must not be specified when patchType is JSONPatch",
-            ],
-        );
+    if other.is_set() {
+        let name = PatchType::ALL.into_iter().find(|other| *other != patch_type).map_or("", PatchType::field);
+        other.invalid_as(&format!("{{{name}}}"), &format!("must not {when}"));
     }
 }

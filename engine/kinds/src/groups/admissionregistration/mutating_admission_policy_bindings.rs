@@ -10,6 +10,7 @@ use crate::json::{spec_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::admission_policies::{param_reference_cell, set_match_defaults, validate_binding};
+use crate::validation::cursor::{Field, at, validate_object};
 
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
@@ -34,10 +35,10 @@ impl Strategy for MutatingAdmissionPolicyBindings {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let mut errors = validate_binding(spec);
-        errors.extend(validate_operations(spec, "matchResources"));
-        errors
+        validate_object(object, |binding: Field<MutatingAdmissionPolicyBinding>| {
+            validate_binding(at!(binding.spec));
+            validate_operations(at!(binding.spec.match_resources));
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

@@ -3,20 +3,17 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
-use k8s_openapi::api::admissionregistration::v1::ValidatingAdmissionPolicy;
-use labkit_api::validation::is_qualified_name;
+use k8s_openapi::api::admissionregistration::v1::{self, ValidatingAdmissionPolicy};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, spec_of, text};
+use crate::json::{list, spec_of};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::admission_expressions::Scope;
-use crate::validation::admission_policies::{
-    param_kind_cell, set_match_defaults, validate_if_changed, validate_policy,
-};
-use crate::validation::field;
-use crate::validation::webhooks::supported;
+use crate::validation::admission_policies::{param_kind_cell, set_match_defaults, validate_policy};
+use crate::validation::cursor::{Field, at, fields, validate_object};
+use labkit_api::validation::is_qualified_name;
 
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
@@ -56,22 +53,7 @@ impl Strategy for ValidatingAdmissionPolicies {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let (mut errors, mut scope) = (validate_policy(spec), Scope::of(spec));
-        errors.extend(scope.add_variables(spec));
-        if list(spec, "validations").is_empty() && list(spec, "auditAnnotations").is_empty() {
-            let why = "validations or auditAnnotations must contain at least one item";
-            errors.push(field::required("spec.validations", why));
-        }
-        for (index, validation) in list(spec, "validations").iter().enumerate() {
-            errors.extend(validate_validation(validation, &scope, &format!("spec.validations[{index}]")));
-        }
-        errors.extend(validate_annotations(list(spec, "auditAnnotations"), &scope, &object.metadata.name));
-        errors
-    }
-
-    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        validate_if_changed(self, object, old)
+        validate_object(object, |policy| validate(policy, &object.metadata.name))
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -80,51 +62,50 @@ impl Strategy for ValidatingAdmissionPolicies {
     }
 }
 
-fn validate_validation(validation: &Value, scope: &Scope, path: &str) -> Vec<StatusCause> {
-    let at = |name: &str| format!("{path}.{name}");
-    let mut errors = Vec::from_iter(match text(validation, "expression") {
-        source if source.trim().is_empty() => {
-            Some(field::required(at("expression"), "expression is not specified"))
-        }
-        source => scope.validate(at("expression"), source, &["bool"]),
+fn validate(policy: Field<ValidatingAdmissionPolicy>, name: &str) {
+    let spec = at!(policy.spec);
+    fields!(spec: v1::ValidatingAdmissionPolicySpec {
+        validations, audit_annotations;
+        failure_policy, match_conditions, match_constraints, param_kind, variables
     });
-    for name in ["messageExpression", "message"] {
-        errors.extend(match text(validation, name) {
-            "" => None,
-            blank if blank.trim().is_empty() => {
-                Some(field::invalid(at(name), blank, "must be non-empty if specified"))
-            }
-            message if name == "message" => {
-                let has_lines = message.trim().contains(['\n', '\r']);
-                has_lines.then(|| field::invalid(at(name), message, "must not contain line breaks"))
+    let scope = validate_policy(spec);
+    for list in [*validations, *audit_annotations] {
+        let detail = "validations or auditAnnotations must contain at least one item";
+        list.required_if(validations.is_empty() && audit_annotations.is_empty(), detail);
+    }
+    validations.each(|validation| validate_validation(validation, &scope));
+    let mut keys = BTreeSet::new();
+    for annotation in audit_annotations.items() {
+        fields!(annotation: v1::AuditAnnotation { key, value_expression });
+        key.check_as(&format!("{name}/{}", key.text()), is_qualified_name);
+        match value_expression.text().trim() {
+            "" => value_expression.required("valueExpression is not specified"),
+            source if source.len() > ANNOTATION_EXPRESSION_BYTES_MAX => {
+                value_expression
+                    .required(&format!("must not exceed {ANNOTATION_EXPRESSION_BYTES_MAX} bytes in length"));
             }
             source => {
-                Scope { has_authorizer: false, ..scope.clone() }.validate(at(name), source, &["string"])
+                annotation.add(scope.validate(value_expression.path(), source, &["string", "null_type"]))
             }
-        });
+        }
+        key.or_zero().unique(&mut keys);
     }
-    errors.extend(supported(at("reason"), text(validation, "reason"), REASONS));
-    errors
 }
 
-fn validate_annotations(annotations: &[Value], scope: &Scope, policy: &str) -> Vec<StatusCause> {
-    let (mut errors, mut keys) = (Vec::new(), BTreeSet::new());
-    for (index, annotation) in annotations.iter().enumerate() {
-        let at = |name: &str| format!("spec.auditAnnotations[{index}].{name}");
-        let (key, path) = (text(annotation, "key"), at("valueExpression"));
-        let name = format!("{policy}/{key}");
-        errors.extend(field::invalid_all(&at("key"), &name, is_qualified_name(&name)));
-        errors.extend(match text(annotation, "valueExpression").trim() {
-            "" => Some(field::required(path, "valueExpression is not specified")),
-            source if source.len() > ANNOTATION_EXPRESSION_BYTES_MAX => {
-                let detail = format!("must not exceed {ANNOTATION_EXPRESSION_BYTES_MAX} bytes in length");
-                Some(field::required(path, &detail))
-            }
-            source => scope.validate(path, source, &["string", "null_type"]),
-        });
-        if !keys.insert(key) {
-            errors.push(field::duplicate(at("key"), key));
-        }
+fn validate_validation(validation: Field<v1::Validation>, scope: &Scope) {
+    const BLANK: &str = "must be non-empty if specified";
+    fields!(validation: v1::Validation { expression, message_expression, message, reason });
+    match expression.text().trim() {
+        "" => expression.required("expression is not specified"),
+        _ => validation.add(scope.validate(expression.path(), expression.text(), &["bool"])),
     }
-    errors
+    if message_expression.text().trim().is_empty() {
+        message_expression.invalid_if(message_expression.is_set(), BLANK);
+    } else {
+        let scope = Scope { has_authorizer: false, ..scope.clone() };
+        validation.add(scope.validate(message_expression.path(), message_expression.text(), &["string"]));
+    }
+    message.invalid_if(message.is_set() && message.text().trim().is_empty(), BLANK);
+    message.invalid_if(message.text().trim().contains(['\n', '\r']), "must not contain line breaks");
+    reason.one_of(REASONS);
 }

@@ -2,17 +2,16 @@
 //! `kube-aggregator/pkg/registry/apiservice`.
 
 use jiff::Timestamp;
-use k8s_openapi::kube_aggregator::pkg::apis::apiregistration::v1::APIService;
-use labkit_api::validation::{
-    is_dns1035_label, is_dns1123_subdomain, is_path_segment_name, is_valid_port_num,
-};
+use k8s_openapi::kube_aggregator::pkg::apis::apiregistration::v1::{self, APIService};
 use labkit_api::{Object, StatusCause, Time};
 use serde_json::{Value, json};
 
 use crate::conditions::{self, Condition};
+use crate::groups::core::config_maps::decoded_len;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field, set_missing_fields};
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_object};
+use labkit_api::validation::{is_dns1035_label, is_dns1123_subdomain, is_path_segment_name};
 
 pub static KIND: Kind = Kind {
     categories: &["api-extensions"],
@@ -66,31 +65,7 @@ impl Strategy for ApiServices {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = |name: &str| object.str_at(&["spec", name]).unwrap_or_default();
-        let (group, version) = (spec("group"), spec("version"));
-        let mut errors = Vec::new();
-        let expected = format!("{version}.{group}");
-        if object.metadata.name != expected && !object.metadata.name.is_empty() {
-            let why = format!("must be `spec.version+\".\"+spec.group`: {expected:?}");
-            errors.push(field::invalid("metadata.name", &object.metadata.name, &why));
-        }
-        if group.is_empty() && version != "v1" {
-            let why = "only v1 may have an empty group and it better be legacy kube";
-            errors.push(field::required("spec.group", why));
-        }
-        if !group.is_empty() {
-            errors.extend(field::invalid_all("spec.group", group, is_dns1123_subdomain(group)));
-        }
-        errors.extend(field::invalid_all("spec.version", version, is_dns1035_label(version)));
-        for (name, most) in [("groupPriorityMinimum", 20_000), ("versionPriority", 1000)] {
-            let priority = object.i64_at(&["spec", name]).unwrap_or_default();
-            if !(1..=most).contains(&priority) {
-                let why = format!("must be positive and less than {most}");
-                errors.push(field::invalid(format!("spec.{name}"), priority, &why));
-            }
-        }
-        errors.extend(validate_service(object));
-        errors
+        validate_object(object, |service| validate(service, &object.metadata.name))
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -113,36 +88,37 @@ impl Strategy for ApiServices {
     }
 }
 
-fn validate_service(object: &Object) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let bundle = object.str_at(&["spec", "caBundle"]).unwrap_or_default();
-    let is_insecure = object.at(&["spec", "insecureSkipTLSVerify"]) == Some(&json!(true));
-    let Some(service) = object.at(&["spec", "service"]) else {
-        if !bundle.is_empty() {
-            let shown = format!("{} bytes", bundle.len() / 4 * 3);
-            let why = "local APIServices may not have a caBundle";
-            errors.push(field::invalid("spec.caBundle", shown.as_str(), why));
-        }
-        if is_insecure {
-            let why = "local APIServices may not have insecureSkipTLSVerify";
-            errors.push(field::invalid("spec.insecureSkipTLSVerify", true, why));
-        }
-        return errors;
-    };
-    for name in ["namespace", "name"] {
-        if service[name].as_str().unwrap_or_default().is_empty() {
-            errors.push(field::required(format!("spec.service.{name}"), ""));
-        }
+fn validate(api: Field<APIService>, name: &str) {
+    let spec = at!(api.spec);
+    fields!(spec: v1::APIServiceSpec {
+        group, version, group_priority_minimum, version_priority, service, ca_bundle, insecure_skip_tls_verify
+    });
+    let expected = format!("{}.{}", version.text(), group.text());
+    if name != expected && !name.is_empty() {
+        at!(api.metadata.name)
+            .invalid_as(name, &format!("must be `spec.version+\".\"+spec.group`: {expected:?}"));
     }
-    let port = service["port"].as_i64().unwrap_or_default();
-    let complaints = is_valid_port_num(port);
-    if !complaints.is_empty() {
-        let why = format!("port is not valid: {}", complaints.join(", "));
-        errors.push(field::invalid("spec.service.port", port, &why));
+    group.required_if(
+        group.is_empty() && !version.is("v1"),
+        "only v1 may have an empty group and it better be legacy kube",
+    );
+    group.check(is_dns1123_subdomain);
+    version.or_zero().check(is_dns1035_label);
+    group_priority_minimum.or_zero().within(1..=20_000, "must be positive and less than 20000");
+    version_priority.or_zero().within(1..=1000, "must be positive and less than 1000");
+    let insecure = insecure_skip_tls_verify;
+    if !service.is_set() {
+        if !ca_bundle.is_empty() {
+            let shown = format!("{} bytes", decoded_len(ca_bundle.value));
+            ca_bundle.invalid_as(&shown, "local APIServices may not have a caBundle");
+        }
+        return insecure
+            .invalid_if(insecure.is_true(), "local APIServices may not have insecureSkipTLSVerify");
     }
-    if is_insecure && !bundle.is_empty() {
-        let why = "may not be true if caBundle is present";
-        errors.push(field::invalid("spec.insecureSkipTLSVerify", true, why));
-    }
-    errors
+    fields!(service: v1::ServiceReference { namespace, name, port });
+    namespace.require();
+    name.require();
+    port.within(1..=65535, "port is not valid: must be between 1 and 65535, inclusive");
+    insecure
+        .invalid_if(insecure.is_true() && !ca_bundle.is_empty(), "may not be true if caBundle is present");
 }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table::{self, or_none};
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
 
 pub(crate) static KIND: Kind = Kind {
     columns: &[
@@ -23,13 +23,11 @@ struct ControllerRevisions;
 
 impl Strategy for ControllerRevisions {
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let revision = object.i64_at(&["revision"]);
-        field::validate_nonnegative_field("revision", revision).into_iter().collect()
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let data = |object: &Object| object.rest.get("data").unwrap_or(&Value::Null).clone();
-        field::validate_immutable_field("data", &data(object), &data(old)).into_iter().collect()
+        validate_change::<ControllerRevision>(object, old, |new, old| at!(new.data).immutable(at!(old.data)))
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -44,4 +42,11 @@ impl Strategy for ControllerRevisions {
         let revision = object.i64_at(&["revision"]).unwrap_or_default();
         vec![or_none(&controller.unwrap_or_default()), json!(revision), table::age(object, now)]
     }
+}
+
+fn validate(history: Field<ControllerRevision>) {
+    fields!(history: ControllerRevision { revision, data; metadata });
+    revision.nonnegative();
+    let detail = if data.is_set() { "data must be a valid JSON object" } else { "data is mandatory" };
+    data.required_if(!data.value.is_object(), detail);
 }

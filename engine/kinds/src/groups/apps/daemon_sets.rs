@@ -1,14 +1,17 @@
 //! DaemonSets. Counterpart: `pkg/registry/apps/daemonset`, `pkg/apis/apps/v1/defaults.go`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::apps::v1::DaemonSet;
+use k8s_openapi::api::apps::v1::{self, DaemonSet};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
+use crate::pod_spec;
 use crate::pod_spec::warnings as pod_warnings;
 use crate::table;
-use crate::validation::{field, workload};
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object, warnings_of};
+use crate::validation::selectors::label_selector;
+use crate::validation::workload;
 
 pub(crate) static KIND: Kind = Kind {
     short_names: &["ds"],
@@ -28,8 +31,6 @@ pub(crate) static KIND: Kind = Kind {
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<DaemonSet>(&DaemonSets)
 };
-
-const UPDATE_STRATEGIES: &[&str] = &["OnDelete", "RollingUpdate"];
 
 /// Annotation that counts changes of the template.
 const TEMPLATE_GENERATION: &str = "deprecated.daemonset.template.generation";
@@ -79,39 +80,14 @@ impl Strategy for DaemonSets {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = workload::validate(object, "daemonset");
-        match object.str_at(&["spec", "updateStrategy", "type"]).unwrap_or_default() {
-            "OnDelete" => {}
-            "RollingUpdate" => {
-                let rolling = object.at(&["spec", "updateStrategy", "rollingUpdate"]).unwrap_or(&Value::Null);
-                let is_zero = |name: &str| {
-                    matches!(rolling.get(name), None | Some(Value::Null))
-                        || rolling[name] == 0
-                        || rolling[name] == "0%"
-                };
-                if is_zero("maxUnavailable") && is_zero("maxSurge") {
-                    let path = "spec.updateStrategy.rollingUpdate.maxUnavailable";
-                    errors.push(field::invalid(
-                        path,
-                        &rolling["maxUnavailable"],
-                        "may not be 0 when `maxSurge` is 0",
-                    ));
-                }
-                if !is_zero("maxUnavailable") && !is_zero("maxSurge") {
-                    let path = "spec.updateStrategy.rollingUpdate.maxSurge";
-                    let detail = "may not be set when maxUnavailable is non-zero";
-                    errors.push(field::invalid(path, &rolling["maxSurge"], detail));
-                }
-            }
-            other => errors.push(field::not_supported("spec.updateStrategy.type", other, UPDATE_STRATEGIES)),
-        }
-        let limit = object.i64_at(&["spec", "revisionHistoryLimit"]);
-        errors.extend(field::validate_nonnegative_field("spec.revisionHistoryLimit", limit));
-        errors
+        validate_object(object, validate)
     }
 
-    fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        workload::validate_selector_update(object, old)
+    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        let selector = validate_change::<DaemonSet>(object, old, |new, old| {
+            at!(new.spec.selector).immutable(at!(old.spec.selector))
+        });
+        [selector, self.new_errors(object, old)].concat()
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -128,6 +104,33 @@ impl Strategy for DaemonSets {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        pod_warnings::of(object, pod_warnings::TEMPLATE, "")
+        warnings_of::<DaemonSet>(object, |root| pod_warnings::of_template(at!(root.spec.template)))
     }
+}
+
+fn validate(daemon_set: Field<DaemonSet>) {
+    let spec = at!(daemon_set.spec);
+    fields!(spec: v1::DaemonSetSpec {
+        selector, template, min_ready_seconds, update_strategy, revision_history_limit
+    });
+    label_selector(selector);
+    workload::selects(selector, template);
+    selector.invalid_if(selector.is_set() && selector.is_empty(), "empty selector is invalid for daemonset");
+    pod_spec::validate::template(template);
+    workload::runs_forever(template, "DaemonSet");
+    min_ready_seconds.nonnegative();
+    fields!(update_strategy: v1::DaemonSetUpdateStrategy { type_, rolling_update });
+    match type_.text() {
+        "OnDelete" => {}
+        "RollingUpdate" => {
+            fields!(rolling_update: v1::RollingUpdateDaemonSet { max_unavailable, max_surge });
+            let amounts = [max_unavailable, max_surge].map(workload::count_or_percent);
+            workload::at_most_all(max_unavailable);
+            workload::at_most_all(max_surge);
+            max_surge.invalid_if(!amounts.contains(&0), "may not be set when maxUnavailable is non-zero");
+            max_unavailable.required_if(amounts == [0, 0], "cannot be 0 when maxSurge is 0");
+        }
+        _ => update_strategy.unsupported(&["RollingUpdate", "OnDelete"]),
+    }
+    revision_history_limit.nonnegative();
 }

@@ -1,14 +1,14 @@
 //! Deployments. Counterpart: `pkg/registry/apps/deployment`, `pkg/apis/apps/v1/defaults.go`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::apps::v1::Deployment;
-use labkit_api::int_or_string::scaled_value;
+use k8s_openapi::api::apps::v1::{self, Deployment};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field, update_generation};
 use crate::pod_spec::warnings as pod_warnings;
-use crate::validation::{field, workload};
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object, warnings_of};
+use crate::validation::workload;
 
 pub static KIND: Kind = Kind {
     short_names: &["deploy"],
@@ -35,8 +35,6 @@ pub static KIND: Kind = Kind {
     is_eager: true,
     ..Kind::defaults_for::<Deployment>(&Deployments)
 };
-
-const STRATEGIES: &[&str] = &["Recreate", "RollingUpdate"];
 
 struct Deployments;
 
@@ -74,28 +72,13 @@ impl Strategy for Deployments {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = workload::validate(object, "deployment");
-        errors.extend(validate_strategy(object));
-        let number = |name: &str| object.i64_at(&["spec", name]);
-        errors.extend(field::validate_nonnegative_field(
-            "spec.revisionHistoryLimit",
-            number("revisionHistoryLimit"),
-        ));
-        errors.extend(field::validate_nonnegative_field(
-            "spec.progressDeadlineSeconds",
-            number("progressDeadlineSeconds"),
-        ));
-        if let Some(deadline) = number("progressDeadlineSeconds")
-            && deadline <= number("minReadySeconds").unwrap_or_default()
-        {
-            let detail = "must be greater than minReadySeconds";
-            errors.push(field::invalid("spec.progressDeadlineSeconds", deadline, detail));
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        workload::validate_selector_update(object, old)
+        validate_change::<Deployment>(object, old, |new, old| {
+            at!(new.spec.selector).immutable(at!(old.spec.selector))
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -110,52 +93,42 @@ impl Strategy for Deployments {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        pod_warnings::of(object, pod_warnings::TEMPLATE, pod_warnings::POD_NAMES)
+        warnings_of::<Deployment>(object, |root| {
+            pod_warnings::of_name(object, &root, pod_warnings::POD_NAMES);
+            pod_warnings::of_template(at!(root.spec.template));
+        })
     }
 }
 
-fn validate_strategy(object: &Object) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let rolling = object.at(&["spec", "strategy", "rollingUpdate"]);
-    match object.str_at(&["spec", "strategy", "type"]).unwrap_or_default() {
-        "RollingUpdate" => errors.extend(validate_rolling_update(rolling.unwrap_or(&Value::Null))),
+fn validate(deployment: Field<Deployment>) {
+    let spec = at!(deployment.spec);
+    fields!(spec: v1::DeploymentSpec {
+        replicas, selector, template, strategy, min_ready_seconds, revision_history_limit,
+        progress_deadline_seconds;
+        paused
+    });
+    replicas.nonnegative();
+    workload::replica_set(selector, template);
+    validate_strategy(strategy);
+    min_ready_seconds.nonnegative();
+    revision_history_limit.nonnegative();
+    progress_deadline_seconds.nonnegative();
+    let shortest = min_ready_seconds.number().unwrap_or_default().saturating_add(1);
+    progress_deadline_seconds.within(shortest.., "must be greater than minReadySeconds");
+}
+
+fn validate_strategy(strategy: Field<v1::DeploymentStrategy>) {
+    fields!(strategy: v1::DeploymentStrategy { type_, rolling_update });
+    match type_.text() {
         "Recreate" => {
-            if rolling.is_some() {
-                let detail = "may not be specified when strategy `type` is 'Recreate'";
-                errors.push(field::forbidden("spec.strategy.rollingUpdate", detail));
-            }
+            rolling_update.forbidden_if_set("may not be specified when strategy `type` is 'Recreate'")
         }
-        "" => errors.push(field::required("spec.strategy", "")),
-        other => errors.push(field::not_supported("spec.strategy", other, STRATEGIES)),
-    }
-    errors
-}
-
-fn validate_rolling_update(rolling: &Value) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let mut scaled = [0; 2];
-    for (name, scaled) in ["maxUnavailable", "maxSurge"].into_iter().zip(&mut scaled) {
-        let value = rolling.get(name).unwrap_or(&Value::Null);
-        let path = format!("spec.strategy.rollingUpdate.{name}");
-        match scaled_value(value, 100, true) {
-            Ok(number) if number < 0 => {
-                errors.push(field::invalid(path, value, "must be greater than or equal to 0"));
-            }
-            Ok(number) if name == "maxUnavailable" && value.is_string() && number > 100 => {
-                errors.push(field::invalid(path, value, "must not be greater than 100%"));
-            }
-            Ok(number) => *scaled = number,
-            Err(_) => {
-                let detail = "a valid percent string must be a numeric string followed by an ending '%' (e.g. \
-                              '1%',  or '93%', regex used for validation is '[0-9]+%')";
-                errors.push(field::invalid(path, value, detail));
-            }
+        "RollingUpdate" => {
+            fields!(rolling_update: v1::RollingUpdateDeployment { max_unavailable, max_surge });
+            let amounts = [max_unavailable, max_surge].map(workload::count_or_percent);
+            max_unavailable.invalid_if(amounts == [0, 0], "may not be 0 when `maxSurge` is 0");
+            workload::at_most_all(max_unavailable);
         }
+        _ => strategy.unsupported(&["Recreate", "RollingUpdate"]),
     }
-    if errors.is_empty() && scaled == [0, 0] {
-        let path = "spec.strategy.rollingUpdate.maxUnavailable";
-        let value = rolling.get("maxUnavailable").unwrap_or(&Value::Null);
-        errors.push(field::invalid(path, value, "may not be 0 when `maxSurge` is 0"));
-    }
-    errors
 }

@@ -1,12 +1,13 @@
 //! ReplicaSets. Counterpart: `pkg/registry/apps/replicaset`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::apps::v1::ReplicaSet;
+use k8s_openapi::api::apps::v1::{self, ReplicaSet};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field, update_generation};
 use crate::pod_spec::warnings as pod_warnings;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object, warnings_of};
 use crate::validation::workload;
 
 pub(crate) static KIND: Kind = Kind {
@@ -54,11 +55,13 @@ impl Strategy for ReplicaSets {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        workload::validate(object, "deployment")
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        workload::validate_selector_update(object, old)
+        validate_change::<ReplicaSet>(object, old, |new, old| {
+            at!(new.spec.selector).immutable(at!(old.spec.selector))
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -72,6 +75,17 @@ impl Strategy for ReplicaSets {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        pod_warnings::of(object, pod_warnings::TEMPLATE, pod_warnings::POD_NAMES)
+        warnings_of::<ReplicaSet>(object, |root| {
+            pod_warnings::of_name(object, &root, pod_warnings::POD_NAMES);
+            pod_warnings::of_template(at!(root.spec.template));
+        })
     }
+}
+
+fn validate(replica_set: Field<ReplicaSet>) {
+    let spec = at!(replica_set.spec);
+    fields!(spec: v1::ReplicaSetSpec { replicas, min_ready_seconds, selector, template });
+    replicas.nonnegative();
+    min_ready_seconds.nonnegative();
+    workload::replica_set(selector, template);
 }

@@ -1,15 +1,20 @@
 //! StatefulSets. Counterpart: `pkg/registry/apps/statefulset`, `pkg/apis/apps/v1/defaults.go`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::apps::v1::{self, StatefulSet};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::items_mut;
+use crate::json::{list, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;
+use crate::validation::cursor::{Field, at, fields, validate_object, warnings_of};
+use crate::validation::volume_claims;
 use crate::validation::{field, workload};
+use labkit_api::validation::is_dns1123_label;
+use std::collections::BTreeSet;
 
 pub(crate) static KIND: Kind = Kind {
     short_names: &["sts"],
@@ -23,9 +28,6 @@ pub(crate) static KIND: Kind = Kind {
     subresources: &[Subresource::Scale, Subresource::Status],
     ..Kind::defaults_for::<StatefulSet>(&StatefulSets)
 };
-
-const MANAGEMENT_POLICIES: &[&str] = &["OrderedReady", "Parallel"];
-const RETENTION_POLICIES: &[&str] = &["Retain", "Delete"];
 
 /// Spec fields that can be updated.
 const MUTABLE: [&str; 7] = [
@@ -48,17 +50,21 @@ impl Strategy for StatefulSets {
             "persistentVolumeClaimRetentionPolicy": {},
         });
         kind::set_missing_fields(object, &["spec"], defaults);
-        kind::set_missing_fields(object, &["spec", "updateStrategy"], json!({"type": "RollingUpdate"}));
+        if object.at(&["spec", "updateStrategy", "type"]).is_none() {
+            let rolling = json!({"type": "RollingUpdate", "rollingUpdate": {}});
+            kind::set_missing_fields(object, &["spec", "updateStrategy"], rolling);
+        }
         let retain = json!({"whenDeleted": "Retain", "whenScaled": "Retain"});
         kind::set_missing_fields(object, &["spec", "persistentVolumeClaimRetentionPolicy"], retain);
         if object.str_at(&["spec", "updateStrategy", "type"]) == Some("RollingUpdate") {
-            kind::set_missing_fields(object, &["spec", "updateStrategy"], json!({"rollingUpdate": {}}));
             kind::set_missing_fields(
                 object,
                 &["spec", "updateStrategy", "rollingUpdate"],
                 json!({"partition": 0}),
             );
         }
+        // This field needs the feature gate MaxUnavailableStatefulSet.
+        object.remove_at(&["spec", "updateStrategy", "rollingUpdate", "maxUnavailable"]);
         let claims = object.rest.get_mut("spec").and_then(|spec| spec.get_mut("volumeClaimTemplates"));
         for claim in items_mut(claims).filter_map(Value::as_object_mut) {
             claim.insert("apiVersion".to_owned(), json!("v1"));
@@ -78,35 +84,20 @@ impl Strategy for StatefulSets {
         true
     }
 
+    /// The names of the pods are host names.
+    fn validate_name(&self, name: &str) -> Vec<String> {
+        is_dns1123_label(name)
+    }
+
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let policy = object.str_at(&["spec", "podManagementPolicy"]).unwrap_or_default();
-        if !MANAGEMENT_POLICIES.contains(&policy) {
-            errors.push(field::invalid(
-                "spec.podManagementPolicy",
-                policy,
-                "must be 'OrderedReady' or 'Parallel'",
-            ));
-        }
-        errors.extend(validate_update_strategy(object));
-        for policy in ["whenDeleted", "whenScaled"] {
-            let value =
-                object.str_at(&["spec", "persistentVolumeClaimRetentionPolicy", policy]).unwrap_or_default();
-            if !RETENTION_POLICIES.contains(&value) {
-                let path = format!("spec.persistentVolumeClaimRetentionPolicy.{policy}");
-                errors.push(field::not_supported(path, value, RETENTION_POLICIES));
-            }
-        }
-        errors.extend(workload::validate_replicas(object));
-        let start = object.i64_at(&["spec", "ordinals", "start"]);
-        errors.extend(field::validate_nonnegative_field("spec.ordinals.start", start));
-        errors.extend(workload::validate_selector(object, Some("statefulset")));
-        // The pod spec itself is validated when pods are created, because the volumes of `volumeClaimTemplates` are
-        // missing here.
-        let template = object.at(&["spec", "template"]).unwrap_or(&Value::Null);
-        errors.extend(pod_spec::validate::validate_template_metadata(template, "spec.template"));
-        errors.extend(pod_spec::validate::validate_always_restarts(template, "spec.template", "StatefulSet"));
-        errors
+        validate_object(object, |set: Field<StatefulSet>| validate(at!(set.spec), true))
+    }
+
+    /// An update does not validate the immutable fields.
+    fn new_errors(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        kind::errors_not_in(old, object, &|set| {
+            validate_object(set, |set: Field<StatefulSet>| validate(at!(set.spec), false))
+        })
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
@@ -132,21 +123,69 @@ impl Strategy for StatefulSets {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        pod_warnings::of(object, pod_warnings::TEMPLATE, pod_warnings::POD_NAMES)
+        warnings_of::<StatefulSet>(object, |root| {
+            pod_warnings::of_template(at!(root.spec.template));
+            at!(root.spec.volume_claim_templates)
+                .each(|claim| volume_claims::warn(at!(claim.spec).reported_at(&claim)));
+            let limit = at!(root.spec.revision_history_limit);
+            if limit.number().is_some_and(|limit| limit < 0) {
+                limit.warn("a negative value retains all historical revisions; a value >= 0 is recommended");
+            }
+        })
     }
 }
 
-fn validate_update_strategy(object: &Object) -> Option<StatusCause> {
-    let strategy = object.at(&["spec", "updateStrategy"])?;
-    let partition = object.i64_at(&["spec", "updateStrategy", "rollingUpdate", "partition"]);
-    match strategy.get("type").and_then(Value::as_str).unwrap_or_default() {
-        "RollingUpdate" => {
-            field::validate_nonnegative_field("spec.updateStrategy.rollingUpdate.partition", partition)
+fn validate(spec: Field<v1::StatefulSetSpec>, is_new: bool) {
+    fields!(spec: v1::StatefulSetSpec {
+        pod_management_policy, update_strategy, persistent_volume_claim_retention_policy,
+        volume_claim_templates, replicas, min_ready_seconds, ordinals, service_name, selector, template;
+        revision_history_limit
+    });
+    let is_known = matches!(pod_management_policy.text(), "OrderedReady" | "Parallel");
+    pod_management_policy.invalid_if(!is_known, "must be 'OrderedReady' or 'Parallel'");
+    fields!(update_strategy: v1::StatefulSetUpdateStrategy { type_, rolling_update });
+    fields!(rolling_update: v1::RollingUpdateStatefulSetStrategy { partition; max_unavailable });
+    match type_.text() {
+        "RollingUpdate" => partition.nonnegative(),
+        "OnDelete" => {
+            rolling_update.if_set(|own| own.invalid("only allowed for updateStrategy 'RollingUpdate'"))
         }
-        "OnDelete" => strategy.get("rollingUpdate").map(|rolling_update| {
-            let path = "spec.updateStrategy.rollingUpdate";
-            field::invalid(path, rolling_update, "only allowed for updateStrategy 'RollingUpdate'")
-        }),
-        _ => Some(field::invalid("spec.updateStrategy", strategy, "must be 'RollingUpdate' or 'OnDelete'")),
+        _ => update_strategy.invalid("must be 'RollingUpdate' or 'OnDelete'"),
     }
+    let retention = persistent_volume_claim_retention_policy;
+    fields!(retention: v1::StatefulSetPersistentVolumeClaimRetentionPolicy { when_deleted, when_scaled });
+    when_deleted.one_of(&["Retain", "Delete"]);
+    when_scaled.one_of(&["Retain", "Delete"]);
+    if is_new {
+        volume_claim_templates.each(|claim| volume_claims::validate(at!(claim.spec)));
+    }
+    replicas.nonnegative();
+    min_ready_seconds.nonnegative();
+    fields!(ordinals: v1::StatefulSetOrdinals { start });
+    start.nonnegative();
+    if is_new {
+        service_name.nonempty().check(is_dns1123_label);
+    }
+    workload::selector(selector, "statefulset");
+    if workload::selects(selector, template) {
+        pod_spec::validate::template(template.with_value(&completed_template(spec.value)));
+    } else {
+        selector.invalid("");
+    }
+    workload::runs_forever(template, "StatefulSet");
+}
+
+/// Returns the template as the controller uses it: with a volume for each claim, and without its own host name.
+fn completed_template(spec: &Value) -> Value {
+    let mut template = spec["template"].clone();
+    let claims = list(spec, "volumeClaimTemplates").iter();
+    let names: BTreeSet<&str> = claims.map(|claim| text(&claim["metadata"], "name")).collect();
+    let of_claims =
+        names.iter().map(|name| json!({"name": name, "persistentVolumeClaim": {"claimName": name}}));
+    let own =
+        list(&spec["template"]["spec"], "volumes").iter().filter(|own| !names.contains(text(own, "name")));
+    template["spec"]["volumes"] = of_claims.chain(own.cloned()).collect();
+    template["spec"]["hostname"] = Value::Null;
+    template["spec"]["subdomain"] = Value::Null;
+    template
 }

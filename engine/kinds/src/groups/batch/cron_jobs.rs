@@ -1,7 +1,7 @@
 //! CronJobs. Counterpart: `pkg/registry/batch/cronjob`, `pkg/apis/batch/validation`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::batch::v1::CronJob;
+use k8s_openapi::api::batch::v1::{self, CronJob};
 use labkit_api::cron_schedule::load_time_zone;
 use labkit_api::{CronSchedule, Object, StatusCause};
 use serde_json::{Value, json};
@@ -11,6 +11,7 @@ use crate::json::{list, status_of};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::warnings as pod_warnings;
 use crate::table::{self, or_none};
+use crate::validation::cursor::{Field, at, fields, validate_object, warnings_of};
 use crate::validation::{field, workload};
 
 pub(crate) static KIND: Kind = Kind {
@@ -30,8 +31,6 @@ pub(crate) static KIND: Kind = Kind {
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<CronJob>(&CronJobs)
 };
-
-const CONCURRENCY_POLICIES: &[&str] = &["Allow", "Forbid", "Replace"];
 
 /// Maximum length of a CronJob's name. The names of its jobs have 11 characters more.
 const NAME_MAX: usize = 52;
@@ -57,70 +56,12 @@ impl Strategy for CronJobs {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        if object.metadata.name.len() > NAME_MAX {
-            let detail = format!("must be no more than {NAME_MAX} characters");
-            errors.push(field::invalid("metadata.name", &object.metadata.name, &detail));
-        }
-        match object.str_at(&["spec", "schedule"]).unwrap_or_default() {
-            "" => errors.push(field::required("spec.schedule", "")),
-            schedule if schedule.contains("TZ") => {
-                let detail = "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";
-                errors.push(field::invalid("spec.schedule", schedule, detail));
-            }
-            schedule => errors.extend(
-                CronSchedule::parse(schedule)
-                    .err()
-                    .map(|why| field::invalid("spec.schedule", schedule, &why)),
-            ),
-        }
-        for name in ["startingDeadlineSeconds", "successfulJobsHistoryLimit", "failedJobsHistoryLimit"] {
-            errors.extend(field::validate_nonnegative_field(
-                &format!("spec.{name}"),
-                object.i64_at(&["spec", name]),
-            ));
-        }
-        match object.str_at(&["spec", "concurrencyPolicy"]).unwrap_or_default() {
-            "" => errors.push(field::required("spec.concurrencyPolicy", "")),
-            policy if !CONCURRENCY_POLICIES.contains(&policy) => {
-                errors.push(field::not_supported("spec.concurrencyPolicy", policy, CONCURRENCY_POLICIES));
-            }
-            _ => {}
-        }
-        match object.str_at(&["spec", "timeZone"]) {
-            Some("") => {
-                errors.push(field::invalid("spec.timeZone", "", "timeZone must be nil or non-empty string"));
-            }
-            Some(zone) if zone.eq_ignore_ascii_case("local") => {
-                let detail =
-                    "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones";
-                errors.push(field::invalid("spec.timeZone", zone, detail));
-            }
-            Some(zone) => {
-                errors.extend(
-                    load_time_zone(zone).err().map(|why| field::invalid("spec.timeZone", zone, &why)),
-                );
-            }
-            None => {}
-        }
-        let path = "spec.jobTemplate.spec";
-        let spec = object.at(&["spec", "jobTemplate", "spec"]).unwrap_or(&Value::Null);
-        errors.extend(jobs::validate_spec(spec, path));
-        if let Some(selector) = spec.get("selector") {
-            errors.push(field::invalid(
-                format!("{path}.selector"),
-                selector,
-                "`selector` will be auto-generated",
-            ));
-        }
-        if spec.get("manualSelector") == Some(&json!(true)) {
-            errors.push(field::not_supported(
-                format!("{path}.manualSelector"),
-                &json!(true),
-                &["nil", "false"],
-            ));
-        }
-        errors
+        validate_object(object, validate)
+    }
+
+    fn validate_create(&self, object: &Object) -> Vec<StatusCause> {
+        let (name, detail) = (&object.metadata.name, format!("must be no more than {NAME_MAX} characters"));
+        (name.len() > NAME_MAX).then(|| field::invalid("metadata.name", name, &detail)).into_iter().collect()
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -144,6 +85,42 @@ impl Strategy for CronJobs {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        pod_warnings::of(object, &["spec", "jobTemplate", "spec", "template", "spec"], "")
+        warnings_of::<CronJob>(object, |root| {
+            pod_warnings::of_name(object, &root, pod_warnings::POD_NAMES);
+            pod_warnings::of_template(at!(root.spec.job_template.spec.template));
+        })
     }
+}
+
+fn validate(cron_job: Field<CronJob>) {
+    let spec = at!(cron_job.spec);
+    fields!(spec: v1::CronJobSpec {
+        schedule, starting_deadline_seconds, time_zone, concurrency_policy, job_template,
+        successful_jobs_history_limit, failed_jobs_history_limit;
+        suspend
+    });
+    schedule.require().check(|schedule| match schedule.contains("TZ") {
+        true => vec!["cannot use TZ or CRON_TZ in schedule, use timeZone field instead".to_owned()],
+        false => CronSchedule::parse(schedule).err().into_iter().collect(),
+    });
+    starting_deadline_seconds.nonnegative();
+    time_zone.check(|zone| match zone.to_lowercase().as_str() {
+        "" => vec!["timeZone must be nil or non-empty string".to_owned()],
+        "local" => {
+            vec![
+                "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones"
+                    .to_owned(),
+            ]
+        }
+        _ => load_time_zone(zone).err().into_iter().collect(),
+    });
+    concurrency_policy.require().one_of(&["Allow", "Forbid", "Replace"]);
+    fields!(job_template: v1::JobTemplateSpec { spec; metadata });
+    jobs::validate_spec(spec);
+    at!(spec.selector).if_set(|selector| selector.invalid("`selector` will be auto-generated"));
+    if at!(spec.manual_selector).is_true() {
+        at!(spec.manual_selector).unsupported(&["nil", "false"]);
+    }
+    successful_jobs_history_limit.nonnegative();
+    failed_jobs_history_limit.nonnegative();
 }

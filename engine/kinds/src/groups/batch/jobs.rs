@@ -4,17 +4,22 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use k8s_openapi::api::batch::v1::Job;
+use k8s_openapi::api::batch::v1::{self, Job};
 use labkit_api::duration::human_duration;
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, spec_of, status_of, string_map, text};
+use crate::json::items_mut;
+use crate::json::{list, status_of, string_map, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;
-use crate::validation::{field, job_policies, workload};
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object, warnings_of};
+use crate::validation::metadata::check_domain_prefixed_path;
+use crate::validation::selectors::label_selector;
+use crate::validation::{job_policies, workload};
+use labkit_api::validation::is_dns1123_label;
 
 pub(crate) static KIND: Kind = Kind {
     categories: &["all"],
@@ -29,15 +34,13 @@ pub(crate) static KIND: Kind = Kind {
     ],
     subresources: &[Subresource::Status],
     selectable_fields: &["status.successful"],
+    orphans_by_default: true,
     ..Kind::defaults_for::<Job>(&Jobs)
 };
 
 /// Labels of a job's pods: the current name and the legacy one.
 const UID_LABELS: [&str; 2] = ["batch.kubernetes.io/controller-uid", "controller-uid"];
 const NAME_LABELS: [&str; 2] = ["batch.kubernetes.io/job-name", "job-name"];
-
-const COMPLETION_MODES: &[&str] = &["Indexed", "NonIndexed"];
-const RESTART_POLICIES: &[&str] = &["OnFailure", "Never"];
 
 struct Jobs;
 
@@ -84,45 +87,35 @@ impl Strategy for Jobs {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let mut errors = validate_spec(spec, "spec");
-        errors.extend(workload::validate_selector(object, None));
-        errors
+        validate_object(object, |job: Field<Job>| {
+            let (spec, selector) = (at!(job.spec), at!(job.spec.selector));
+            validate_spec(spec);
+            selector.required_if(!selector.is_set(), "");
+            label_selector(selector);
+            workload::selects(selector, at!(spec.template));
+        })
     }
 
     fn validate_create(&self, object: &Object) -> Vec<StatusCause> {
-        validate_generated_selector(object)
+        validate_object(object, |job: Field<Job>| {
+            let (spec, name) = (at!(job.spec), &object.metadata.name);
+            if !at!(spec.manual_selector).is_true() {
+                validate_generated_selector(spec, object);
+            }
+            let last_index = at!(spec.completions).number().unwrap_or_default().saturating_sub(1);
+            let host = format!("{name}-{last_index}");
+            if at!(spec.completion_mode).is("Indexed")
+                && last_index >= 0
+                && !is_dns1123_label(&host).is_empty()
+            {
+                let detail = format!("will not able to create pod with invalid DNS label: {host}");
+                at!(job.metadata.name).invalid_as(name, &detail);
+            }
+        })
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let mut errors = workload::validate_selector_update(object, old);
-        let field_of =
-            |object: &Object, name: &str| object.at(&["spec", name]).unwrap_or(&Value::Null).clone();
-        let is_suspended =
-            old.at(&["spec", "suspend"]) == Some(&json!(true)) && old.at(&["status", "startTime"]).is_none();
-        // An elastic indexed job: `completions` may change together with `parallelism`.
-        let is_elastic = field_of(object, "completionMode") == "Indexed"
-            && field_of(object, "completions") == field_of(object, "parallelism");
-        let frozen: &[(&str, bool)] = &[
-            ("completions", is_elastic),
-            ("template", is_suspended),
-            ("completionMode", false),
-            ("podFailurePolicy", false),
-            ("backoffLimitPerIndex", false),
-            ("managedBy", false),
-            ("successPolicy", false),
-        ];
-        for (name, may_change) in frozen {
-            if !may_change {
-                let path = format!("spec.{name}");
-                errors.extend(field::validate_immutable_field(
-                    &path,
-                    &field_of(object, name),
-                    &field_of(old, name),
-                ));
-            }
-        }
-        errors
+        validate_change(object, old, validate_update)
     }
 
     fn field(&self, object: &Object, path: &str) -> String {
@@ -145,7 +138,10 @@ impl Strategy for Jobs {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        pod_warnings::of(object, pod_warnings::TEMPLATE, pod_warnings::POD_NAMES)
+        warnings_of::<Job>(object, |root| {
+            pod_warnings::of_name(object, &root, pod_warnings::POD_NAMES);
+            pod_warnings::of_template(at!(root.spec.template));
+        })
     }
 }
 
@@ -166,71 +162,101 @@ fn generate_selector(object: &mut Object) {
     }
 }
 
-/// Checks that the selector and labels are the generated ones, unless `manualSelector` is set.
-fn validate_generated_selector(job: &Object) -> Vec<StatusCause> {
-    if job.at(&["spec", "manualSelector"]) == Some(&json!(true)) {
-        return Vec::new();
+/// Checks that the selector and the labels are the generated ones.
+fn validate_generated_selector(spec: Field<v1::JobSpec>, job: &Object) {
+    let (labels, selector) = (at!(spec.template.metadata.labels), at!(spec.selector));
+    let mut expected = BTreeMap::new();
+    for index in [1, 0] {
+        for (label, value) in
+            [(UID_LABELS[index], &job.metadata.uid), (NAME_LABELS[index], &job.metadata.name)]
+        {
+            let is_right = labels.entry(label).is(value);
+            labels.reported_at(&labels.key(label)).invalid_if(!is_right, &format!("must be '{value}'"));
+            expected.insert(label.to_owned(), value.clone());
+        }
     }
-    let labels = string_map(job.at(&["spec", "template", "metadata", "labels"]));
-    let expected: BTreeMap<String, String> =
-        [(UID_LABELS, &job.metadata.uid), (NAME_LABELS, &job.metadata.name)]
-            .into_iter()
-            .flat_map(|(names, value)| names.map(|name| (name.to_owned(), value.clone())))
-            .collect();
-    let mut errors = Vec::new();
-    for (label, value) in expected.iter().filter(|(label, value)| labels.get(*label) != Some(value)) {
-        let path = format!("spec.template.metadata.labels[{label}]");
-        let shown = field::FormattedValue::literal(field::format_go_map(&labels));
-        errors.push(field::invalid(path, shown, &format!("must be '{value}'")));
-    }
-    let selector = job.at(&["spec", "selector"]).unwrap_or(&Value::Null);
-    if LabelSelector::from_value(selector).is_ok_and(|selector| !selector.matches(&expected)) {
-        let shown = field::FormattedValue::literal(workload::format_label_selector(selector));
-        errors.push(field::invalid("spec.selector", shown, "`selector` not auto-generated"));
-    }
-    errors
+    let is_other =
+        LabelSelector::from_value(selector.value).is_ok_and(|selector| !selector.matches(&expected));
+    selector.invalid_if(is_other, "`selector` not auto-generated");
 }
 
-/// Validates the spec of a Job or of a CronJob's template.
-pub(crate) fn validate_spec(spec: &Value, path: &str) -> Vec<StatusCause> {
-    let number = |name: &str| spec.get(name).and_then(Value::as_i64);
-    let mut errors = Vec::new();
-    for name in
-        ["parallelism", "completions", "activeDeadlineSeconds", "backoffLimit", "ttlSecondsAfterFinished"]
-    {
-        errors.extend(field::validate_nonnegative_field(&format!("{path}.{name}"), number(name)));
+/// Validates the spec of a Job or of a CronJob's template. The caller validates the selector.
+pub(crate) fn validate_spec(spec: Field<v1::JobSpec>) {
+    fields!(spec: v1::JobSpec {
+        parallelism, completions, active_deadline_seconds, backoff_limit, ttl_seconds_after_finished,
+        backoff_limit_per_index, max_failed_indexes, managed_by, pod_failure_policy, success_policy,
+        pod_replacement_policy, template;
+        completion_mode, manual_selector, selector, suspend
+    });
+    parallelism.nonnegative();
+    completions.nonnegative();
+    active_deadline_seconds.nonnegative();
+    for number in [backoff_limit, ttl_seconds_after_finished, backoff_limit_per_index, max_failed_indexes] {
+        number.nonnegative();
     }
-    match text(spec, "completionMode") {
-        "" | "NonIndexed" => {}
-        "Indexed" => {
-            if number("completions").is_none() {
-                let detail = "when completion mode is Indexed";
-                errors.push(field::required(format!("{path}.completions"), detail));
-            }
+    let lacks_limit = max_failed_indexes.is_set() && !backoff_limit_per_index.is_set();
+    backoff_limit_per_index.required_if(lacks_limit, "when maxFailedIndexes is specified");
+    managed_by.if_set(check_domain_prefixed_path);
+    managed_by.at_most_bytes(63);
+    job_policies::completion_mode(spec);
+    job_policies::failure_policy(pod_failure_policy, spec);
+    success_policy.if_set(|policy| job_policies::success_policy(policy, spec));
+    let has_failure_policy = pod_failure_policy.is_set();
+    pod_replacement_policy.one_of(if has_failure_policy {
+        &["Failed"]
+    } else {
+        &["Failed", "TerminatingOrFailed"]
+    });
+    pod_spec::validate::template(template);
+    let policy = at!(template.spec.restart_policy);
+    match policy.text() {
+        "" | "Always" => policy.required("valid values: \"OnFailure\", \"Never\""),
+        "OnFailure" => {
+            policy.invalid_if(
+                has_failure_policy,
+                "only \"Never\" is supported when podFailurePolicy is specified",
+            );
         }
-        other => {
-            errors.push(field::not_supported(format!("{path}.completionMode"), other, COMPLETION_MODES));
-        }
+        _ => policy.one_of(&["OnFailure", "Never"]),
     }
-    errors.extend(job_policies::validate_limits(spec, path));
-    errors.extend(job_policies::validate_policies(spec, path));
-    let template = spec.get("template").unwrap_or(&Value::Null);
-    let has_failure_policy = spec.get("podFailurePolicy").is_some_and(|policy| !policy.is_null());
-    let path = format!("{path}.template");
-    errors.extend(pod_spec::validate::validate_any_template(template, &path));
-    let path = format!("{path}.spec.restartPolicy");
-    match template.get("spec").map(|spec| text(spec, "restartPolicy")).unwrap_or_default() {
-        "" | "Always" => errors.push(field::required(path, "valid values: \"OnFailure\", \"Never\"")),
-        policy if !RESTART_POLICIES.contains(&policy) => {
-            errors.push(field::not_supported(path, policy, RESTART_POLICIES));
-        }
-        policy if has_failure_policy && policy != "Never" => {
-            let detail = "only \"Never\" is supported when podFailurePolicy is specified";
-            errors.push(field::invalid(path, policy, detail));
-        }
-        _ => {}
+}
+
+fn validate_update(job: Field<Job>, old_job: Field<Job>) {
+    let (new, old) = (at!(job.spec), at!(old_job.spec));
+    let completions = at!(new.completions);
+    if !at!(new.completion_mode).is("Indexed") {
+        completions.immutable(at!(old.completions));
+    } else if completions.is_set() && completions.value != at!(old.completions).value {
+        let differs = completions.value != at!(new.parallelism).value;
+        completions.invalid_if(differs, "can only be modified in tandem with spec.parallelism");
     }
-    errors
+    at!(new.selector).immutable(at!(old.selector));
+    let template = at!(new.template);
+    if at!(old.suspend).is_true() && at!(old_job.status.active).is_empty() {
+        let [after, before] =
+            [template, at!(old.template)].map(|own| without_scheduling_fields(at!(own.spec).value));
+        at!(template.spec).invalid_if(after != before, "field is immutable");
+    } else {
+        template.immutable(at!(old.template));
+    }
+    at!(new.completion_mode).immutable(at!(old.completion_mode));
+    at!(new.pod_failure_policy).immutable(at!(old.pod_failure_policy));
+    at!(new.backoff_limit_per_index).immutable(at!(old.backoff_limit_per_index));
+    at!(new.managed_by).immutable(at!(old.managed_by));
+    at!(new.success_policy).immutable(at!(old.success_policy));
+}
+
+/// Returns a pod spec without the fields that can change while its Job is suspended.
+fn without_scheduling_fields(spec: &Value) -> Value {
+    let mut spec = spec.clone();
+    for name in ["nodeSelector", "tolerations", "schedulingGates"] {
+        spec[name] = Value::Null;
+    }
+    spec["affinity"]["nodeAffinity"] = Value::Null;
+    for list in ["containers", "initContainers"] {
+        items_mut(spec.get_mut(list)).for_each(|container| container["resources"] = Value::Null);
+    }
+    spec
 }
 
 fn status(object: &Object) -> &'static str {

@@ -4,15 +4,18 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
-use k8s_openapi::api::certificates::v1::CertificateSigningRequest;
+use k8s_openapi::api::certificates::v1::{self, CertificateSigningRequest};
 use labkit_api::{Object, StatusCause, UserInfo};
 use labkit_pki::SigningRequest;
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, items_of, list, spec_of, text};
+use crate::json::{items_mut, items_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table::{self, or_none};
+use crate::validation::cursor::{Field, at, fields, validate_object};
 use crate::validation::field;
+use labkit_api::validation::{is_dns1123_label, is_dns1123_subdomain, is_path_segment_name};
+use std::collections::BTreeSet;
 
 pub static KIND: Kind = Kind {
     short_names: &["csr"],
@@ -30,6 +33,31 @@ pub static KIND: Kind = Kind {
 
 /// Minimum of `spec.expirationSeconds`.
 const SECONDS_MIN: i64 = 600;
+const USAGES: &[&str] = &[
+    "any",
+    "cert sign",
+    "client auth",
+    "code signing",
+    "content commitment",
+    "crl sign",
+    "data encipherment",
+    "decipher only",
+    "digital signature",
+    "email protection",
+    "encipher only",
+    "ipsec end system",
+    "ipsec tunnel",
+    "ipsec user",
+    "key agreement",
+    "key encipherment",
+    "microsoft sgc",
+    "netscape sgc",
+    "ocsp signing",
+    "s/mime",
+    "server auth",
+    "signing",
+    "timestamping",
+];
 const CLIENT_SIGNER: &str = "kubernetes.io/kube-apiserver-client";
 
 struct CertificateSigningRequests;
@@ -80,36 +108,12 @@ impl Strategy for CertificateSigningRequests {
         }
     }
 
+    fn validate_name(&self, name: &str) -> Vec<String> {
+        is_path_segment_name(name)
+    }
+
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let mut errors = Vec::new();
-        if let Err(why) = parse(object) {
-            errors.push(field::invalid("spec.request", text(spec, "request"), &why));
-        }
-        if list(spec, "usages").is_empty() {
-            errors.push(field::required("spec.usages", ""));
-        }
-        match text(spec, "signerName") {
-            "" => errors.push(field::required("spec.signerName", "")),
-            name @ "kubernetes.io/legacy-unknown" => {
-                let why = "the legacy signerName is not allowed via this API version";
-                errors.push(field::invalid("spec.signerName", name, why));
-            }
-            name if !name
-                .split_once('/')
-                .is_some_and(|(domain, path)| domain.contains('.') && !path.is_empty()) =>
-            {
-                let why = "must be a fully qualified domain and path of the form 'example.com/signer-name'";
-                errors.push(field::invalid("spec.signerName", name, why));
-            }
-            _ => {}
-        }
-        let seconds = object.i64_at(&["spec", "expirationSeconds"]);
-        if let Some(seconds) = seconds.filter(|seconds| *seconds < SECONDS_MIN) {
-            let why = "may not specify a duration less than 600 seconds (10 minutes)";
-            errors.push(field::invalid("spec.expirationSeconds", seconds, why));
-        }
-        errors
+        validate_object(object, |request| validate(request, object))
     }
 
     fn validate_approval(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
@@ -144,6 +148,44 @@ impl Strategy for CertificateSigningRequests {
             json!(condition(object)),
         ]
     }
+}
+
+fn validate(signing: Field<CertificateSigningRequest>, object: &Object) {
+    let spec = at!(signing.spec);
+    fields!(spec: v1::CertificateSigningRequestSpec {
+        request, usages, signer_name, expiration_seconds;
+        extra, groups, uid, username
+    });
+    if let Err(why) = parse(object) {
+        request.invalid(&why);
+    }
+    let mut seen = BTreeSet::new();
+    usages.require().each(|usage| usage.one_of(USAGES));
+    usages.each(|usage| usage.unique(&mut seen));
+    match signer_name.text().split('/').collect::<Vec<_>>()[..] {
+        [""] => signer_name.required(""),
+        ["kubernetes.io", "legacy-unknown"] => {
+            signer_name.invalid("the legacy signerName is not allowed via this API version");
+        }
+        [domain, path] => {
+            let check_labels = |name: &str, rule: fn(&str) -> Vec<String>| {
+                if let Some(label) = name.split('.').find(|label| !rule(label).is_empty()) {
+                    for why in rule(label) {
+                        signer_name.invalid_as(name, &format!("validating label {label:?}: {why}"));
+                    }
+                }
+            };
+            check_labels(domain, is_dns1123_label);
+            if !domain.contains('.') {
+                signer_name
+                    .invalid_as(domain, "should be a domain with at least two segments separated by dots");
+            }
+            check_labels(path, is_dns1123_subdomain);
+        }
+        _ => signer_name
+            .invalid("must be a fully qualified domain and path of the form 'example.com/signer-name'"),
+    }
+    expiration_seconds.within(SECONDS_MIN.., "may not specify a duration less than 600 seconds (10 minutes)");
 }
 
 fn conditions(object: &Object) -> &[Value] {

@@ -2,13 +2,13 @@
 //! Counterpart: `pkg/registry/coordination/lease`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::coordination::v1::Lease;
+use k8s_openapi::api::coordination::v1::{self, Lease};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_object};
 
 pub static KIND: Kind = Kind {
     columns: &[
@@ -24,17 +24,22 @@ pub static KIND: Kind = Kind {
 struct Leases;
 
 impl Strategy for Leases {
+    /// Removes the fields that need the feature gate CoordinatedLeaderElection.
+    fn set_defaults(&self, object: &mut Object) {
+        object.remove_at(&["spec", "strategy"]);
+        object.remove_at(&["spec", "preferredHolder"]);
+    }
+
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let duration = object.i64_at(&["spec", "leaseDurationSeconds"]);
-        if let Some(seconds) = duration.filter(|seconds| *seconds <= 0) {
-            errors.push(field::invalid("spec.leaseDurationSeconds", seconds, "must be greater than 0"));
-        }
-        errors.extend(field::validate_nonnegative_field(
-            "spec.leaseTransitions",
-            object.i64_at(&["spec", "leaseTransitions"]),
-        ));
-        errors
+        validate_object(object, |lease: Field<Lease>| {
+            let spec = at!(lease.spec);
+            fields!(spec: v1::LeaseSpec {
+                lease_duration_seconds, lease_transitions;
+                acquire_time, holder_identity, preferred_holder, renew_time, strategy
+            });
+            lease_duration_seconds.within(1.., "must be greater than 0");
+            lease_transitions.nonnegative();
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

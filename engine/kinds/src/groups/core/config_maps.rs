@@ -7,7 +7,9 @@ use serde_json::{Map, Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
+use crate::validation::cursor::{Field, fields, validate_object};
 use crate::validation::field;
+use labkit_api::validation::is_config_map_key;
 
 pub static KIND: Kind = Kind {
     short_names: &["cm"],
@@ -29,28 +31,7 @@ struct ConfigMaps;
 
 impl Strategy for ConfigMaps {
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let (data, binary) = (entries(object, "data"), entries(object, "binaryData"));
-        for (field, entries) in [("data", &data), ("binaryData", &binary)] {
-            for key in entries.iter().flat_map(|entries| entries.keys()) {
-                let path = format!("{field}[{key}]");
-                errors.extend(field::invalid_all(&path, key, labkit_api::validation::is_config_map_key(key)));
-                if field == "binaryData" && data.is_some_and(|data| data.contains_key(key)) {
-                    errors.push(field::invalid(
-                        path,
-                        key,
-                        &format!("duplicate of key present in data[{key}]"),
-                    ));
-                }
-            }
-        }
-        let bytes = |entries: Option<&Map<String, Value>>| -> usize {
-            entries.iter().flat_map(|entries| entries.values()).filter_map(Value::as_str).map(str::len).sum()
-        };
-        if bytes(data) + bytes(binary) * 3 / 4 > DATA_BYTES_MAX {
-            errors.push(field::too_long("[]", DATA_BYTES_MAX));
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
@@ -89,4 +70,26 @@ pub(crate) fn entries<'a>(object: &'a Object, field: &str) -> Option<&'a Map<Str
 /// Total number of entries in the fields.
 pub(crate) fn count(object: &Object, fields: &[&str]) -> usize {
     fields.iter().filter_map(|field| entries(object, field)).map(Map::len).sum()
+}
+
+fn validate(config_map: Field<ConfigMap>) {
+    fields!(config_map: ConfigMap { data, binary_data; immutable, metadata });
+    let mut bytes = 0;
+    for (key, entry) in data.entries() {
+        entry.check_as(key, is_config_map_key);
+        if binary_data.entry(key).is_set() {
+            entry.invalid_as(key, "duplicate of key present in binaryData");
+        }
+        bytes += entry.text().len();
+    }
+    for (key, entry) in binary_data.entries() {
+        entry.check_as(key, is_config_map_key);
+        bytes += decoded_len(entry.value);
+    }
+    config_map.key("").too_long_if_above(bytes, DATA_BYTES_MAX);
+}
+
+/// The number of bytes in a string of base64.
+pub(crate) fn decoded_len(value: &Value) -> usize {
+    value.as_str().map_or(0, |text| text.trim_end_matches('=').len() * 3 / 4)
 }

@@ -1,14 +1,17 @@
 //! Endpoints, the predecessor of EndpointSlices. Counterpart: `pkg/registry/core/endpoint`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::core::v1::Endpoints;
+use k8s_openapi::api::core::v1::{self, Endpoints};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::{items_mut, items_of, list, text};
 use crate::kind::{AGE, Column, Kind, Strategy};
+use crate::pod_spec::probes::PROTOCOLS;
 use crate::table::{self, or_none};
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_object};
+use crate::validation::ip::{is_endpoint_ip, is_ip};
+use labkit_api::validation::{is_dns1123_label, is_dns1123_subdomain, is_qualified_name};
 
 pub static KIND: Kind = Kind {
     short_names: &["ep"],
@@ -35,27 +38,7 @@ impl Strategy for EndpointsStrategy {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        for (index, subset) in subsets(object).iter().enumerate() {
-            let path = format!("subsets[{index}]");
-            if list(subset, "addresses").is_empty() && list(subset, "notReadyAddresses").is_empty() {
-                errors.push(field::required(&path, "must specify `addresses` or `notReadyAddresses`"));
-            }
-            for (index, address) in list(subset, "addresses").iter().enumerate() {
-                let ip = text(address, "ip");
-                if ip.parse::<std::net::IpAddr>().is_err() {
-                    let detail = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
-                    errors.push(field::invalid(format!("{path}.addresses[{index}].ip"), ip, detail));
-                }
-            }
-            for (index, port) in list(subset, "ports").iter().enumerate() {
-                let number = port.get("port").and_then(Value::as_i64).unwrap_or_default();
-                let complaints = labkit_api::validation::is_valid_port_num(number);
-                let path = format!("{path}.ports[{index}].port");
-                errors.extend(complaints.iter().map(|why| field::invalid(&path, number, why)));
-            }
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -84,4 +67,27 @@ impl Strategy for EndpointsStrategy {
 
 fn subsets(object: &Object) -> &[Value] {
     items_of(object.rest.get("subsets"))
+}
+
+fn validate(endpoints: Field<Endpoints>) {
+    fields!(endpoints: Endpoints { subsets; metadata });
+    for subset in subsets.items() {
+        fields!(subset: v1::EndpointSubset { addresses, not_ready_addresses, ports });
+        let all = [addresses.items(), not_ready_addresses.items()].concat();
+        subset.required_if(all.is_empty(), "must specify `addresses` or `notReadyAddresses`");
+        for address in all {
+            fields!(address: v1::EndpointAddress { ip, hostname, node_name; target_ref });
+            ip.or_zero().check(is_ip);
+            hostname.check(is_dns1123_label);
+            node_name.check(is_dns1123_subdomain);
+            ip.or_zero().check(is_endpoint_ip);
+        }
+        for port in ports.items() {
+            fields!(port: v1::EndpointPort { name, protocol, app_protocol; port });
+            name.check(is_dns1123_label).required_if(ports.len() > 1 && name.is_empty(), "");
+            at!(port.port).or_zero().port();
+            protocol.require().one_of(PROTOCOLS);
+            app_protocol.check(is_qualified_name);
+        }
+    }
 }

@@ -2,13 +2,17 @@
 //! Counterpart: `pkg/registry/core/namespace`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::core::v1::Namespace;
+use k8s_openapi::api::core::v1::{self, Namespace};
 use labkit_api::Object;
 use serde_json::{Value, json};
 
 use crate::json::items_of;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table;
+use crate::validation::cursor::{Field, at, fields, validate_object};
+use crate::validation::metadata::is_known_finalizer;
+use labkit_api::StatusCause;
+use labkit_api::validation::{is_dns1123_label, is_qualified_name};
 
 pub static KIND: Kind = Kind {
     short_names: &["ns"],
@@ -54,11 +58,17 @@ impl Strategy for Namespaces {
     }
 
     fn validate_name(&self, name: &str) -> Vec<String> {
-        labkit_api::validation::is_dns1123_label(name)
+        is_dns1123_label(name)
     }
 
-    fn grace_period_seconds(&self, _object: &Object, _requested: Option<i64>) -> Option<i64> {
-        None
+    fn validate(&self, object: &Object) -> Vec<StatusCause> {
+        validate_object(object, |namespace: Field<Namespace>| {
+            let spec = at!(namespace.spec);
+            fields!(spec: v1::NamespaceSpec { finalizers });
+            for name in finalizers.items() {
+                name.reported_at(&finalizers).check(is_qualified_name).check(is_known_finalizer);
+            }
+        })
     }
 
     fn has_spec_finalizers(&self, object: &Object) -> bool {

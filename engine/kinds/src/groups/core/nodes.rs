@@ -1,14 +1,20 @@
 //! Nodes. Their key prefix is `minions`, for historical reasons. Counterpart: `pkg/registry/core/node`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::core::v1::Node;
+use k8s_openapi::api::core::v1::{self, Node};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::items_of;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, field_text, restore_all_except, restore_field};
+use crate::pod_spec::placement::{TAINT_EFFECTS, taint_value};
 use crate::table::{self, or_none};
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object, validate_value};
 use crate::validation::field;
+use crate::validation::ip::is_cidr;
+use crate::validation::resources;
+use labkit_api::validation::is_qualified_name;
+use std::collections::BTreeSet;
 
 pub static KIND: Kind = Kind {
     short_names: &["no"],
@@ -45,12 +51,19 @@ pub static KIND: Kind = Kind {
     ..Kind::defaults_for::<Node>(&Nodes)
 };
 
-const TAINT_EFFECTS: &[&str] = &["NoSchedule", "PreferNoSchedule", "NoExecute"];
-
 struct Nodes;
 
 impl Strategy for Nodes {
     fn set_defaults(&self, object: &mut Object) {
+        // `podCIDR` is the first of `podCIDRs`, and takes precedence if they differ.
+        let first = object.at(&["spec", "podCIDRs"]).and_then(|all| all.get(0)).cloned();
+        match (object.at(&["spec", "podCIDR"]).cloned(), first) {
+            (Some(cidr), first) if Some(&cidr) != first.as_ref() => {
+                object.set_at(&["spec", "podCIDRs"], json!([cidr]))
+            }
+            (None, Some(first)) => object.set_at(&["spec", "podCIDR"], first),
+            _ => {}
+        }
         // Allocatable resources default to the capacity.
         if let Some(capacity) = object.at(&["status", "capacity"]).cloned()
             && object.at(&["status", "allocatable"]).is_none()
@@ -68,38 +81,23 @@ impl Strategy for Nodes {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let taints = items_of(object.at(&["spec", "taints"]));
-        let mut seen: Vec<(&str, &str)> = Vec::new();
-        for (index, taint) in taints.iter().enumerate() {
-            let text = |name| taint.get(name).and_then(Value::as_str).unwrap_or_default();
-            let path = format!("metadata.taints[{index}]");
-            let complaints = labkit_api::validation::is_qualified_name(text("key"));
-            errors.extend(field::invalid_all(&format!("{path}.key"), text("key"), complaints));
-            match text("effect") {
-                "" => errors.push(field::required(format!("{path}.effect"), "")),
-                effect if !TAINT_EFFECTS.contains(&effect) => {
-                    errors.push(field::not_supported(format!("{path}.effect"), effect, TAINT_EFFECTS));
-                }
-                _ => {}
-            }
-            let pair = (text("key"), text("effect"));
-            if seen.contains(&pair) {
-                let taint = format!("{}={}:{}", pair.0, text("value"), pair.1);
-                errors.push(field::duplicate(path, field::FormattedValue::literal(taint)));
-            }
-            seen.push(pair);
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let cidr = |object: &Object| object.str_at(&["spec", "podCIDR"]).unwrap_or_default().to_owned();
-        let changed = !cidr(old).is_empty() && cidr(old) != cidr(object);
-        let refusal = || {
-            field::forbidden("spec.podCIDRs", "node updates may not change podCIDR except from \"\" to valid")
-        };
-        changed.then(refusal).into_iter().collect()
+        validate_change::<Node>(object, old, |new, old| {
+            let (new, old) = (at!(new.spec), at!(old.spec));
+            let (cidrs, provider) = (at!(new.pod_cidrs), at!(new.provider_id));
+            // Earlier releases stored `podCIDR` alone.
+            let is_changed = at!(old.pod_cidr).is_set() && at!(new.pod_cidr).value != at!(old.pod_cidr).value
+                || at!(old.pod_cidrs).is_set() && cidrs.value != at!(old.pod_cidrs).value;
+            cidrs.forbidden_if(is_changed, "node updates may not change podCIDR except from \"\" to valid");
+            let is_changed = at!(old.provider_id).is_set() && provider.value != at!(old.provider_id).value;
+            provider
+                .forbidden_if(is_changed, "node updates may not change providerID except from \"\" to valid");
+            at!(new.external_id)
+                .forbidden_if(at!(new.external_id).value != at!(old.external_id).value, "may not be updated");
+        })
     }
 
     fn field(&self, object: &Object, path: &str) -> String {
@@ -169,4 +167,36 @@ fn address(object: &Object, kind: &str) -> String {
     let addresses = items_of(object.at(&["status", "addresses"]));
     let found = addresses.iter().find(|address| address["type"] == kind);
     found.and_then(|address| address["address"].as_str()).unwrap_or_default().to_owned()
+}
+
+fn validate(node: Field<Node>) {
+    let spec = at!(node.spec);
+    fields!(spec: v1::NodeSpec {
+        taints, pod_cidrs;
+        config_source, external_id, pod_cidr, provider_id, unschedulable
+    });
+    let mut seen = BTreeSet::new();
+    for taint in taints.reported_at(&node.below("metadata.taints")).items() {
+        fields!(taint: v1::Taint { key, value, effect; time_added });
+        key.or_zero().check(is_qualified_name);
+        taint_value(value);
+        effect.require().one_of(TAINT_EFFECTS);
+        if !seen.insert((key.text(), effect.text())) {
+            let mut error = field::duplicate(taint.path(), taint.shown());
+            error.message += ": taints must be unique by key and effect pair";
+            taint.add([error]);
+        }
+    }
+    for amounts in [at!(node.status.capacity), at!(node.status.allocatable)] {
+        for (name, amount) in amounts.entries() {
+            let errors = validate_value(amount.value, &format!("{}.{name}", amounts.path()), |amount| {
+                resources::amount(name, amount);
+            });
+            node.add(errors);
+        }
+    }
+    pod_cidrs.each(|cidr| _ = cidr.check(is_cidr));
+    let families: BTreeSet<bool> = pod_cidrs.texts().iter().map(|cidr| cidr.contains(':')).collect();
+    pod_cidrs
+        .invalid_if(families.len() < pod_cidrs.len(), "may specify no more than one CIDR for each IP family");
 }

@@ -5,14 +5,13 @@ use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use super::persistent_volumes::{
-    CLASS_ANNOTATION, access_modes, or_unset, validate_access_modes, validate_positive,
-};
+use super::persistent_volumes::{CLASS_ANNOTATION, access_modes, or_unset};
 use crate::json::{spec_of, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
+use crate::validation::cursor::{Field, at, validate_change, validate_object, warnings_of};
 use crate::validation::field;
-use labkit_api::Quantity;
+use crate::validation::volume_claims;
 
 pub static KIND: Kind = Kind {
     short_names: &["pvc"],
@@ -36,6 +35,18 @@ struct PersistentVolumeClaims;
 impl Strategy for PersistentVolumeClaims {
     fn set_defaults(&self, object: &mut Object) {
         kind::set_missing_fields(object, &["spec"], json!({"volumeMode": "Filesystem"}));
+        object.remove_at(&["spec", "dataSourceRef", "namespace"]);
+        // The two sources mirror each other. The older field ignores all but claims and snapshots.
+        match (object.at(&["spec", "dataSource"]).cloned(), object.at(&["spec", "dataSourceRef"]).cloned()) {
+            (None, Some(source)) => object.set_at(&["spec", "dataSource"], source),
+            (Some(source), None) => match (text(&source, "apiGroup"), text(&source, "kind")) {
+                ("", "PersistentVolumeClaim") | ("snapshot.storage.k8s.io", "VolumeSnapshot") => {
+                    object.set_at(&["spec", "dataSourceRef"], source);
+                }
+                _ => drop(object.remove_at(&["spec", "dataSource"])),
+            },
+            _ => {}
+        }
     }
 
     fn new_status(&self) -> Option<Value> {
@@ -43,38 +54,15 @@ impl Strategy for PersistentVolumeClaims {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let mut errors = validate_access_modes(spec, "spec.accessModes");
-        match object.at(&["spec", "resources", "requests", "storage"]) {
-            None => errors.push(field::required("spec.resources[storage]", "")),
-            Some(storage) => errors.extend(validate_positive(storage, "spec.resources[storage]")),
-        }
-        errors
+        validate_object(object, |claim: Field<PersistentVolumeClaim>| {
+            volume_claims::validate(at!(claim.spec))
+        })
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let is_bound = old.str_at(&["status", "phase"]) == Some("Bound");
-        let frozen = |object: &Object| {
-            let mut object = object.clone();
-            // The binder sets the volume's name, and a bound claim may request more storage.
-            if old.str_at(&["spec", "volumeName"]).unwrap_or_default().is_empty() {
-                object.remove_at(&["spec", "volumeName"]);
-            }
-            if old.at(&["spec", "storageClassName"]).is_none() {
-                object.remove_at(&["spec", "storageClassName"]);
-            }
-            if is_bound {
-                object.remove_at(&["spec", "resources", "requests"]);
-                object.remove_at(&["spec", "volumeAttributesClassName"]);
-            }
-            object.rest.remove("spec")
-        };
-        if frozen(object) == frozen(old) {
-            return Vec::new();
-        }
-        let detail = "spec is immutable after creation except resources.requests and volumeAttributesClassName for \
-                      bound claims";
-        vec![field::forbidden("spec", detail)]
+        let mut old = old.clone();
+        self.set_defaults(&mut old);
+        validate_change(object, &old, validate_update)
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -96,26 +84,44 @@ impl Strategy for PersistentVolumeClaims {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        warnings(object)
+        warnings_of::<PersistentVolumeClaim>(object, |claim| {
+            if object.metadata.annotations.contains_key(CLASS_ANNOTATION) {
+                at!(claim.metadata.annotations)
+                    .key(CLASS_ANNOTATION)
+                    .warn("deprecated since v1.8; use \"storageClassName\" attribute instead");
+            }
+            volume_claims::warn(at!(claim.spec));
+        })
     }
 }
 
-fn warnings(claim: &Object) -> Vec<String> {
-    let mut warnings = Vec::new();
-    if claim.metadata.annotations.contains_key(CLASS_ANNOTATION) {
-        let why = "deprecated since v1.8; use \"storageClassName\" attribute instead";
-        warnings.push(format!("metadata.annotations[{CLASS_ANNOTATION}]: {why}"));
+fn validate_update(claim: Field<PersistentVolumeClaim>, old_claim: Field<PersistentVolumeClaim>) {
+    let (new, old) = (at!(claim.spec), at!(old_claim.spec));
+    let (mut after, mut before) = (new.value.clone(), old.value.clone());
+    let is_bound = at!(old_claim.status.phase).is("Bound");
+    // The controller sets the volume and the default class, and a bound claim may ask for another size or attributes.
+    let mutable = [
+        ("volumeName", at!(old.volume_name).is_empty()),
+        ("storageClassName", !at!(old.storage_class_name).is_set()),
+        ("volumeAttributesClassName", is_bound),
+    ];
+    for (name, _) in mutable.into_iter().filter(|(_, is_mutable)| *is_mutable) {
+        (before[name], after[name]) = (Value::Null, Value::Null);
     }
-    for part in ["requests", "limits"] {
-        let amount = claim.at(&["spec", "resources", part, "storage"]).map(Quantity::from_value);
-        if let Some(Ok(amount)) = amount
-            && amount.milli() % 1_000 != 0
-        {
-            let amount = amount.to_string();
-            warnings.push(format!(
-                "spec.resources.{part}[storage]: fractional byte value {amount:?} is invalid, must be an integer"
-            ));
-        }
+    let [size, old_size] = [new, old].map(|spec| at!(spec.resources.requests).entry("storage"));
+    if is_bound {
+        after["resources"]["requests"]["storage"] = old_size.value.clone();
     }
-    warnings
+    if after != before {
+        let changes = field::diff("core.v1.PersistentVolumeClaimSpec", &before, &after);
+        new.forbidden(&format!(
+            "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound \
+             claims\n{changes}"
+        ));
+    }
+    let capacity = at!(old_claim.status.capacity).entry("storage").amount().unwrap_or_default();
+    let shrinks = size.amount() < old_size.amount() && size.amount().unwrap_or_default() <= capacity;
+    new.below("resources.requests.storage")
+        .forbidden_if(shrinks, "field can not be less than status.capacity");
+    at!(new.volume_mode).reported_at(&claim.below("volumeMode")).immutable(at!(old.volume_mode));
 }

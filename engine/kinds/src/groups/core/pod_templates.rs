@@ -6,6 +6,7 @@ use labkit_api::{Object, StatusCause};
 use serde_json::Value;
 
 use crate::kind::{Column, Kind, Strategy};
+use crate::validation::cursor::{Field, at, fields, validate_object, warnings_of};
 use crate::validation::workload;
 use crate::{pod_spec, table};
 
@@ -37,8 +38,14 @@ impl Strategy for PodTemplates {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let template = object.rest.get("template").unwrap_or(&Value::Null);
-        pod_spec::validate::validate_any_template(template, "template")
+        validate_object(object, |root: Field<PodTemplate>| {
+            fields!(root: PodTemplate { template; metadata });
+            pod_spec::validate::template(template);
+        })
+    }
+
+    fn warnings(&self, object: &Object) -> Vec<String> {
+        warnings_of::<PodTemplate>(object, |root| pod_spec::warnings::of_template(at!(root.template)))
     }
 
     fn cells(&self, object: &Object, _now: Timestamp) -> Vec<Value> {

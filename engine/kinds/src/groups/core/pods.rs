@@ -14,6 +14,7 @@ use crate::kind::{
 };
 use crate::pod_spec::{self, status_cells, warnings as pod_warnings};
 use crate::table::{self, or_none};
+use crate::validation::cursor::{Field, at, validate_change, validate_object, warnings_of};
 use crate::validation::field;
 
 /// Marks the API's copy of a static pod.
@@ -95,6 +96,7 @@ impl Strategy for Pods {
         if let Some(spec) = object.rest.get_mut("spec") {
             pod_spec::label_keys::apply_match_label_keys(spec, &object.metadata.labels);
         }
+        pod_spec::annotations::copy_app_armor(object);
     }
 
     fn prepare_for_update(&self, object: &mut Object, old: &Object) {
@@ -112,12 +114,24 @@ impl Strategy for Pods {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        pod_spec::validate::validate_spec(spec_of(object), "spec")
+        validate_object(object, |pod: Field<Pod>| {
+            let (spec, metadata) = (at!(pod.spec), &object.metadata);
+            pod_spec::annotations::validate(&metadata.annotations, &at!(pod.metadata.annotations), spec);
+            pod_spec::validate::spec(spec, Some(&metadata.name));
+            pod_spec::validate::only_for_pods(spec);
+        })
     }
 
     fn validate_create(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        pod_spec::ephemeral::validate_new(spec).into_iter().collect()
+        validate_object(object, |pod: Field<Pod>| {
+            let spec = at!(pod.spec);
+            at!(spec.ephemeral_containers).forbidden_if_set("cannot be set on create");
+            if at!(spec.scheduling_gates).is_set() {
+                at!(spec.node_name)
+                    .forbidden_if_set("cannot be set until all schedulingGates have been cleared");
+            }
+            pod_spec::annotations::match_fields(&object.metadata.annotations, spec);
+        })
     }
 
     fn prepare_for_ephemeral_containers(&self, object: &mut Object, old: &Object) {
@@ -131,8 +145,8 @@ impl Strategy for Pods {
     }
 
     fn validate_ephemeral_containers(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let spec = |object: &Object| spec_of(object).clone();
-        pod_spec::ephemeral::validate_update(&spec(object), &spec(old))
+        [self.new_errors(object, old), validate_change(object, old, pod_spec::ephemeral::validate_update)]
+            .concat()
     }
 
     fn prepare_for_resize(&self, object: &mut Object, old: &Object) {
@@ -147,15 +161,18 @@ impl Strategy for Pods {
         if old.metadata.annotations.contains_key(MIRROR_ANNOTATION) {
             return vec![field::forbidden("", "static pods cannot be resized")];
         }
-        let mut errors = self.validate(object);
+        let mut errors = self.new_errors(object, old);
         let [after, before] = [object, old].map(spec_of);
         errors.extend(pod_spec::resize::validate(after, before));
         errors
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let spec = |object: &Object| object.rest.get("spec").cloned().unwrap_or_default();
-        pod_spec::update::validate(&spec(object), &spec(old))
+        let annotations = validate_object(object, |pod: Field<Pod>| {
+            let [new, old] = [object, old].map(|pod| &pod.metadata.annotations);
+            pod_spec::annotations::validate_update(new, old, &at!(pod.metadata.annotations));
+        });
+        [annotations, pod_spec::update::validate(spec_of(object), spec_of(old))].concat()
     }
 
     /// Pods without a node and pods that ended are deleted immediately.
@@ -192,8 +209,20 @@ impl Strategy for Pods {
         ]
     }
 
+    fn update_warnings(&self, _object: &Object, _old: &Object) -> Vec<String> {
+        Vec::new()
+    }
+
     fn warnings(&self, object: &Object) -> Vec<String> {
-        pod_warnings::of(object, &["spec"], "the Pod's hostname")
+        warnings_of::<Pod>(object, |pod| {
+            pod_warnings::of_name(object, &pod, "the Pod's hostname");
+            pod_warnings::of_spec(
+                at!(pod.spec),
+                &object.metadata.annotations,
+                &at!(pod.metadata.annotations),
+                false,
+            );
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 //! Counterpart: `pkg/registry/core/replicationcontroller`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::core::v1::ReplicationController;
+use k8s_openapi::api::core::v1::{self, ReplicationController};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
@@ -10,7 +10,8 @@ use crate::json::string_map;
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;
-use crate::validation::{field, workload};
+use crate::validation::cursor::{Field, at, fields, validate_object, warnings_of};
+use crate::validation::workload;
 
 pub(crate) static KIND: Kind = Kind {
     short_names: &["rc"],
@@ -27,6 +28,7 @@ pub(crate) static KIND: Kind = Kind {
     ],
     subresources: &[Subresource::Scale, Subresource::Status],
     selectable_fields: &["status.replicas"],
+    orphans_by_default: true,
     ..Kind::defaults_for::<ReplicationController>(&ReplicationControllers)
 };
 
@@ -57,25 +59,7 @@ impl Strategy for ReplicationControllers {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let replicas = object.i64_at(&["spec", "replicas"]);
-        let mut errors: Vec<StatusCause> =
-            field::validate_nonnegative_field("spec.replicas", replicas).into_iter().collect();
-        let selector = string_map(object.at(&["spec", "selector"]));
-        let template = object.at(&["spec", "template"]).unwrap_or(&Value::Null);
-        let labels = string_map(template.get("metadata").and_then(|metadata| metadata.get("labels")));
-        if selector.is_empty() {
-            errors.push(field::required("spec.selector", ""));
-        } else if selector.iter().any(|(key, value)| labels.get(key) != Some(value)) {
-            let shown = field::FormattedValue::literal(field::format_go_map(&labels));
-            let detail = "`selector` does not match template `labels`";
-            errors.push(field::invalid("spec.template.metadata.labels", shown, detail));
-        }
-        errors.extend(pod_spec::validate::validate_template(
-            template,
-            "spec.template",
-            "ReplicationController",
-        ));
-        errors
+        validate_object(object, validate)
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -93,6 +77,25 @@ impl Strategy for ReplicationControllers {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        pod_warnings::of(object, pod_warnings::TEMPLATE, "")
+        warnings_of::<ReplicationController>(object, |root| {
+            pod_warnings::of_name(object, &root, pod_warnings::POD_NAMES);
+            pod_warnings::of_template(at!(root.spec.template));
+        })
     }
+}
+
+fn validate(controller: Field<ReplicationController>) {
+    let spec = at!(controller.spec);
+    fields!(spec: v1::ReplicationControllerSpec { min_ready_seconds, selector, replicas, template });
+    min_ready_seconds.nonnegative();
+    selector.require();
+    replicas.nonnegative();
+    if !template.is_set() {
+        return template.required("");
+    }
+    let labels = at!(template.metadata.labels);
+    let matches = selector.entries().into_iter().all(|(key, value)| labels.entry(key).value == value.value);
+    labels.invalid_if(!matches, "`selector` does not match template `labels`");
+    pod_spec::validate::template(template);
+    workload::runs_forever(template, "ReplicationController");
 }

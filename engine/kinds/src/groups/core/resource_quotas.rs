@@ -5,10 +5,12 @@ use k8s_openapi::api::core::v1::ResourceQuota;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{spec_of, string_map};
+use crate::json::string_map;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
-use crate::validation::{field, quota};
+use crate::validation::cursor::{Field, at, validate_change, validate_object};
+use crate::validation::quota;
+use std::collections::BTreeSet;
 
 pub static KIND: Kind = Kind {
     short_names: &["quota"],
@@ -31,16 +33,26 @@ impl Strategy for ResourceQuotas {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let hard = object.at(&["spec", "hard"]).and_then(Value::as_object).into_iter().flatten();
-        let mut errors: Vec<StatusCause> =
-            hard.flat_map(|(name, quantity)| quota::validate_hard(name, quantity)).collect();
-        errors.extend(quota::validate(spec_of(object)));
-        errors
+        validate_object(object, |root: Field<ResourceQuota>| quota::validate(at!(root.spec)))
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let scopes = |object: &Object| object.at(&["spec", "scopes"]).unwrap_or(&Value::Null).clone();
-        field::validate_immutable_field("spec.scopes", &scopes(object), &scopes(old)).into_iter().collect()
+        validate_change::<ResourceQuota>(object, old, |new, old| {
+            let [after, before] = [new, old]
+                .map(|own| BTreeSet::from_iter(at!(own.spec.scopes).texts().into_iter().map(str::to_owned)));
+            at!(new.spec.scopes).invalid_if(after != before, "field is immutable");
+        })
+    }
+
+    fn warnings(&self, object: &Object) -> Vec<String> {
+        let hard = labkit_api::pod_amounts::parse(object.at(&["spec", "hard"]));
+        let warning = |name: &str| {
+            let short = hard.get_key_value(name).filter(|_| matches!(name, "cpu" | "memory"));
+            let (key, request) = hard.get_key_value(&format!("requests.{name}")).or(short)?;
+            let limit = hard.get(&format!("limits.{name}")).filter(|limit| request > limit)?;
+            Some(format!("ResourceQuota {key} ({request}) should be less than limits.{name} ({limit})"))
+        };
+        ["cpu", "memory", "storage", "ephemeral-storage"].into_iter().filter_map(warning).collect()
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

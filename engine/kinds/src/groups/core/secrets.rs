@@ -7,10 +7,11 @@ use k8s_openapi::api::core::v1::Secret;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Map, Value, json};
 
-use super::config_maps::{DATA_BYTES_MAX, count, entries, validate_immutable};
+use super::config_maps::{DATA_BYTES_MAX, count, decoded_len, validate_immutable};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
+use labkit_api::validation::is_config_map_key;
 
 pub static KIND: Kind = Kind {
     columns: &[
@@ -43,37 +44,27 @@ impl Strategy for Secrets {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let mut bytes = 0;
-        for (key, value) in entries(object, "data").into_iter().flatten() {
-            let path = format!("data[{key}]");
-            errors.extend(field::invalid_all(&path, key, labkit_api::validation::is_config_map_key(key)));
-            bytes += value.as_str().map_or(0, |text| text.len() / 4 * 3);
-        }
-        if bytes > DATA_BYTES_MAX {
-            errors.push(field::too_long("data", DATA_BYTES_MAX));
-        }
-        let needed: &[&str] = match object.str_at(&["type"]).unwrap_or_default() {
-            "kubernetes.io/tls" => &["tls.crt", "tls.key"],
-            "kubernetes.io/dockerconfigjson" => &[".dockerconfigjson"],
-            "kubernetes.io/ssh-auth" => &["ssh-privatekey"],
-            _ => &[],
-        };
-        let missing = needed.iter().filter(|key| object.at(&["data", key]).is_none());
-        errors.extend(missing.map(|key| field::required(format!("data[{key}]"), "")));
-        let has_account = object.metadata.annotations.get(ACCOUNT_NAME).is_some_and(|name| !name.is_empty());
-        if object.str_at(&["type"]) == Some(TOKEN_TYPE) && !has_account {
-            errors.push(field::required(format!("metadata.annotations[{ACCOUNT_NAME}]"), ""));
-        }
-        errors
+        validate_object(object, |secret| validate(secret, object))
     }
 
-    fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let kind = |object: &Object| object.rest.get("type").unwrap_or(&Value::Null).clone();
-        let mut errors: Vec<StatusCause> =
-            field::validate_immutable_field("type", &kind(object), &kind(old)).into_iter().collect();
-        errors.extend(validate_immutable(object, old, &["data"]));
-        errors
+    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        let of_type =
+            validate_change::<Secret>(object, old, |new, old| at!(new.type_).immutable(at!(old.type_)));
+        [of_type, validate_immutable(object, old, &["data"]), self.new_errors(object, old)].concat()
+    }
+
+    fn warnings(&self, object: &Object) -> Vec<String> {
+        let lacks_pem = |(key, _): &(&str, &str)| {
+            let bytes =
+                STANDARD.decode(object.str_at(&["data", key]).unwrap_or_default()).unwrap_or_default();
+            object.str_at(&["type"]) == Some("kubernetes.io/tls")
+                && !String::from_utf8_lossy(&bytes).contains("-----BEGIN ")
+        };
+        let first = [("tls.crt", "certificate"), ("tls.key", "key")].into_iter().find(lacks_pem);
+        first
+            .map(|(_, noun)| format!("tls: failed to find any PEM data in {noun} input"))
+            .into_iter()
+            .collect()
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -90,4 +81,46 @@ fn merge_string_data(object: &mut Object) {
     for (key, value) in strings {
         data.insert(key, json!(STANDARD.encode(value.as_str().unwrap_or_default())));
     }
+}
+
+fn validate(secret: Field<Secret>, object: &Object) {
+    fields!(secret: Secret { data, type_, metadata; immutable, string_data });
+    let mut bytes = 0;
+    for (key, entry) in data.entries() {
+        entry.check_as(key, is_config_map_key);
+        bytes += decoded_len(entry.value);
+    }
+    data.too_long_if_above(bytes, DATA_BYTES_MAX);
+    let has = |key: &str| data.key(key).is_set();
+    let require = |key: &str| data.key(key).required_if(!has(key), "");
+    match type_.text() {
+        TOKEN_TYPE => {
+            let lacks_account = object.metadata.annotations.get(ACCOUNT_NAME).is_none_or(String::is_empty);
+            at!(metadata.annotations).key(ACCOUNT_NAME).required_if(lacks_account, "");
+        }
+        "kubernetes.io/dockercfg" => validate_json_object(data.key(".dockercfg")),
+        "kubernetes.io/dockerconfigjson" => validate_json_object(data.key(".dockerconfigjson")),
+        "kubernetes.io/basic-auth" if !has("username") && !has("password") => {
+            ["username", "password"].into_iter().for_each(require);
+        }
+        "kubernetes.io/ssh-auth" => _ = data.key("ssh-privatekey").require(),
+        "kubernetes.io/tls" => ["tls.crt", "tls.key"].into_iter().for_each(require),
+        _ => {}
+    }
+}
+
+fn validate_json_object(entry: Field<String>) {
+    if !entry.is_set() {
+        return entry.required("");
+    }
+    let bytes = STANDARD.decode(entry.text()).unwrap_or_default();
+    let error = match (labkit_api::go_json::check(&bytes), serde_json::from_slice(&bytes)) {
+        (Err(error), _) => error,
+        (_, Ok(Value::Object(_) | Value::Null) | Err(_)) => return,
+        (_, Ok(other)) => {
+            let found = labkit_api::protobuf::go_name(&other);
+            format!("json: cannot unmarshal {found} into Go value of type map[string]interface {{}}")
+        }
+    };
+    entry.invalid_as("<secret contents redacted>", &error);
 }

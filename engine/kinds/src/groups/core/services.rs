@@ -1,20 +1,18 @@
-//! Services. [`labkit_kinds::allocate`] allocates their ClusterIPs and node ports.
+//! Services. The API server allocates their ClusterIPs and node ports.
 //! Counterpart: `pkg/registry/core/service`.
-
-use std::collections::BTreeSet;
-use std::net::IpAddr;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Service;
-use labkit_api::validation::{is_dns1123_label, is_valid_port_name, is_valid_port_num};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::{items_mut, list, spec_of, string_map, text, texts};
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table::{self, or_none};
-use crate::validation::field::{self, invalid_all};
+use crate::validation::cursor::{validate_change, validate_object};
+use crate::validation::service_spec;
 use crate::validation::service_type;
+use labkit_api::validation::is_dns1123_label;
 
 pub static KIND: Kind = Kind {
     short_names: &["svc"],
@@ -44,12 +42,6 @@ pub static KIND: Kind = Kind {
     returns_deleted_object: true,
     ..Kind::defaults_for::<Service>(&Services)
 };
-
-const TYPES: &[&str] = &["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
-const PROTOCOLS: &[&str] = &["SCTP", "TCP", "UDP"];
-const AFFINITIES: &[&str] = &["ClientIP", "None"];
-
-const TRAFFIC_DISTRIBUTIONS: &[&str] = &["PreferClose", "PreferSameNode", "PreferSameZone"];
 
 struct Services;
 
@@ -119,64 +111,11 @@ impl Strategy for Services {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let mut errors = validate_ports(spec);
-        errors.extend(service_type::validate_traffic(spec));
-        match text(spec, "type") {
-            "" => errors.push(field::required("spec.type", "")),
-            kind if !TYPES.contains(&kind) => errors.push(field::not_supported("spec.type", kind, TYPES)),
-            "ExternalName" => match text(spec, "externalName") {
-                "" => errors.push(field::required("spec.externalName", "")),
-                name => {
-                    let complaints = labkit_api::validation::is_dns1123_subdomain(name.trim_end_matches('.'));
-                    errors.extend(invalid_all("spec.externalName", name, complaints));
-                }
-            },
-            "LoadBalancer" if text(spec, "clusterIP") == "None" => {
-                errors.push(field::invalid(
-                    "spec.clusterIPs[0]",
-                    "None",
-                    "may not be set to 'None' for LoadBalancer services",
-                ));
-            }
-            _ => {}
-        }
-        match text(spec, "clusterIP") {
-            "" | "None" => {}
-            ip if ip.parse::<IpAddr>().is_err() => {
-                let detail = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
-                errors.push(field::invalid("spec.clusterIPs[0]", ip, detail));
-            }
-            _ => {}
-        }
-        let affinity = text(spec, "sessionAffinity");
-        if !AFFINITIES.contains(&affinity) {
-            errors.push(field::not_supported("spec.sessionAffinity", affinity, AFFINITIES));
-        }
-        let distribution = text(spec, "trafficDistribution");
-        if spec.get("trafficDistribution").is_some() && !TRAFFIC_DISTRIBUTIONS.contains(&distribution) {
-            let field = "spec.trafficDistribution";
-            errors.push(field::not_supported(field, distribution, TRAFFIC_DISTRIBUTIONS));
-        }
-        let selector = string_map(spec.get("selector"));
-        errors.extend(crate::validation::metadata::validate_labels(&selector, "spec.selector"));
-        errors
+        validate_object(object, service_spec::validate)
     }
 
-    fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let text =
-            |object: &Object, name: &str| object.str_at(&["spec", name]).unwrap_or_default().to_owned();
-        let (new, before) = (text(object, "clusterIP"), text(old, "clusterIP"));
-        let port = |object: &Object| object.i64_at(&["spec", "healthCheckNodePort"]);
-        if port(object).is_some() && port(old).is_some() && port(object) != port(old) {
-            return vec![field::forbidden("spec.healthCheckNodePort", "field is immutable")];
-        }
-        let is_external = |object: &Object| text(object, "type") == "ExternalName";
-        if before.is_empty() || new == before || is_external(object) || is_external(old) {
-            return Vec::new();
-        }
-        let shown = field::FormattedValue::literal(format!("[]string{{{}}}", field::quoted(&new)));
-        vec![field::invalid("spec.clusterIPs[0]", shown, "may not change once set")]
+    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        [validate_change(object, old, service_spec::validate_update), self.new_errors(object, old)].concat()
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -231,60 +170,6 @@ fn warnings(service: &Object) -> Vec<String> {
     ];
     warnings.extend(all.into_iter().filter(|(applies, _)| *applies).map(|(_, warning)| warning.to_owned()));
     warnings
-}
-
-fn validate_ports(spec: &Value) -> Vec<StatusCause> {
-    let ports = list(spec, "ports");
-    let mut errors = Vec::new();
-    let needs_ports = text(spec, "type") != "ExternalName" && text(spec, "clusterIP") != "None";
-    if ports.is_empty() && needs_ports {
-        errors.push(field::required("spec.ports", ""));
-    }
-    let (mut names, mut numbers) = (BTreeSet::new(), BTreeSet::new());
-    for (index, port) in ports.iter().enumerate() {
-        let at = format!("spec.ports[{index}]");
-        match text(port, "name") {
-            "" if ports.len() > 1 => errors.push(field::required(format!("{at}.name"), "")),
-            "" => {}
-            name => {
-                errors.extend(invalid_all(&format!("{at}.name"), name, is_dns1123_label(name)));
-                if !names.insert(name) {
-                    errors.push(field::duplicate(format!("{at}.name"), name));
-                }
-            }
-        }
-        let number = port.get("port").and_then(Value::as_i64).unwrap_or_default();
-        errors.extend(
-            is_valid_port_num(number).iter().map(|why| field::invalid(format!("{at}.port"), number, why)),
-        );
-        let protocol = text(port, "protocol");
-        match protocol {
-            "" => errors.push(field::required(format!("{at}.protocol"), "")),
-            other if !PROTOCOLS.contains(&other) => {
-                errors.push(field::not_supported(format!("{at}.protocol"), other, PROTOCOLS));
-            }
-            _ => {}
-        }
-        match port.get("targetPort") {
-            Some(Value::String(name)) => {
-                errors.extend(invalid_all(&format!("{at}.targetPort"), name, is_valid_port_name(name)))
-            }
-            target => {
-                let number = target.and_then(Value::as_i64).unwrap_or_default();
-                let complaints = is_valid_port_num(number);
-                errors.extend(
-                    complaints.iter().map(|why| field::invalid(format!("{at}.targetPort"), number, why)),
-                );
-            }
-        }
-        if !numbers.insert((number, protocol)) {
-            let shown = format!(
-                "core.ServicePort{{Name:\"\", Protocol:{protocol:?}, AppProtocol:(*string)(nil), Port:{number}, TargetPort:intstr.IntOrString{{Type:0, IntVal:0, StrVal:\"\"}}, NodePort:0}}"
-            );
-            errors.push(field::duplicate(at, field::FormattedValue::literal(shown)));
-        }
-    }
-    errors
 }
 
 fn external_ips(object: &Object) -> String {

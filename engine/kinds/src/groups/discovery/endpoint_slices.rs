@@ -1,14 +1,21 @@
 //! EndpointSlices. Counterpart: `pkg/registry/discovery/endpointslice`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::discovery::v1::EndpointSlice;
+use k8s_openapi::api::discovery::v1::{self, EndpointSlice};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::{items_mut, items_of};
 use crate::kind::{AGE, Column, Kind, Strategy};
+use crate::pod_spec::probes::PROTOCOLS;
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
+use crate::validation::ip::{is_endpoint_ip, is_ip, validate_ip};
+use crate::validation::metadata::check_domain;
+use labkit_api::validation::{
+    is_dns1123_label, is_dns1123_subdomain, is_qualified_name, is_valid_label_value,
+};
+use std::collections::BTreeSet;
 
 pub static KIND: Kind = Kind {
     columns: &[
@@ -29,9 +36,6 @@ pub static KIND: Kind = Kind {
     is_eager: true,
     ..Kind::defaults_for::<EndpointSlice>(&EndpointSlices)
 };
-
-const ADDRESS_TYPES: &[&str] = &["FQDN", "IPv4", "IPv6"];
-const ENDPOINTS_MAX: usize = 1000;
 
 struct EndpointSlices;
 
@@ -55,33 +59,13 @@ impl Strategy for EndpointSlices {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        match object.str_at(&["addressType"]).unwrap_or_default() {
-            "" => errors.push(field::required("addressType", "")),
-            kind if !ADDRESS_TYPES.contains(&kind) => {
-                errors.push(field::not_supported("addressType", kind, ADDRESS_TYPES));
-            }
-            _ => {}
-        }
-        let endpoints = items_of(object.rest.get("endpoints"));
-        if endpoints.len() > ENDPOINTS_MAX {
-            let mut error = field::required("endpoints", "");
-            error.reason = "FieldValueTooMany".to_owned();
-            error.message = format!("Too many: {}: must have at most {ENDPOINTS_MAX} items", endpoints.len());
-            errors.push(error);
-        }
-        for (index, endpoint) in endpoints.iter().enumerate() {
-            if endpoint.get("addresses").and_then(Value::as_array).is_none_or(Vec::is_empty) {
-                let field = format!("endpoints[{index}].addresses");
-                errors.push(field::required(field, "must contain at least 1 address"));
-            }
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let kind = |object: &Object| object.rest.get("addressType").cloned().unwrap_or_default();
-        field::validate_immutable_field("addressType", &kind(object), &kind(old)).into_iter().collect()
+        validate_change::<EndpointSlice>(object, old, |new, old| {
+            at!(new.address_type).immutable(at!(old.address_type))
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -126,5 +110,59 @@ fn first_three(items: Vec<String>) -> String {
             format!("{} + {} more...", items[..ENDPOINTS_SHOWN].join(","), all - ENDPOINTS_SHOWN)
         }
         _ => items.join(","),
+    }
+}
+
+fn validate(slice: Field<EndpointSlice>) {
+    fields!(slice: EndpointSlice { address_type, ports, endpoints; metadata });
+    address_type.require().one_of(&["FQDN", "IPv4", "IPv6"]);
+    let mut names = BTreeSet::new();
+    for port in ports.at_most(20_000).items() {
+        fields!(port: v1::EndpointPort { name, protocol, app_protocol; port });
+        name.nonempty().check(is_dns1123_label);
+        name.unique(&mut names);
+        protocol.one_of(PROTOCOLS);
+        app_protocol.check(is_qualified_name);
+    }
+    for endpoint in endpoints.at_most(1000).items() {
+        fields!(endpoint: v1::Endpoint {
+            addresses, node_name, hostname, hints;
+            conditions, deprecated_topology, target_ref, zone
+        });
+        for address in addresses.require_with("must contain at least 1 address").at_most(100).items() {
+            validate_address(address, addresses, address_type.text());
+        }
+        node_name.check(is_dns1123_subdomain);
+        hostname.check(is_dns1123_label);
+        hints.if_set(validate_hints);
+    }
+}
+
+fn validate_address(address: Field<String>, all: Field<Vec<String>>, family: &str) {
+    let errors_before = address.error_count();
+    match family {
+        "IPv4" => address.check(is_ip),
+        "IPv6" => address.check(|ip| validate_ip(ip).into_iter().collect()),
+        "FQDN" => return check_domain(address.with_value(&json!(address.text().trim_end_matches('.'))), 2),
+        _ => return,
+    };
+    if address.error_count() == errors_before {
+        if address.text().contains(':') != (family == "IPv6") {
+            all.invalid_as(address.text(), &format!("must be an {family} address"));
+        }
+        address.check(is_endpoint_ip);
+    }
+}
+
+fn validate_hints(hints: Field<v1::EndpointHints>) {
+    fields!(hints: v1::EndpointHints { for_zones, for_nodes });
+    let (mut zones, mut nodes) = (BTreeSet::new(), BTreeSet::new());
+    for zone in for_zones.at_most(8).items() {
+        fields!(zone: v1::ForZone { name });
+        name.or_zero().check(is_valid_label_value).unique(&mut zones);
+    }
+    for node in for_nodes.at_most(8).items() {
+        fields!(node: v1::ForNode { name });
+        name.or_zero().check(is_dns1123_subdomain).unique(&mut nodes);
     }
 }

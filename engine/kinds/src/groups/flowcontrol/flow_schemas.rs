@@ -1,16 +1,17 @@
 //! FlowSchemas. Counterpart: `pkg/registry/flowcontrol/flowschema`, `pkg/apis/flowcontrol/validation`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::flowcontrol::v1::FlowSchema;
+use k8s_openapi::api::flowcontrol::v1::{self, FlowSchema};
+use labkit_api::validation::is_dns1123_subdomain;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::flow_control::defaults;
-use crate::json::{items_of, list, spec_of};
+use crate::json::items_of;
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table::{self, or_none};
-use crate::validation::webhooks::supported;
-use crate::validation::{field, flow_schema_rules};
+use crate::validation::cursor::{Field, at, fields, validate_object};
+use crate::validation::flow_schema_rules;
 
 pub static KIND: Kind = Kind {
     columns: &[
@@ -26,8 +27,6 @@ pub static KIND: Kind = Kind {
     subresources: &[Subresource::Status],
     ..Kind::defaults_for::<FlowSchema>(&FlowSchemas)
 };
-
-const PRECEDENCE_MAX: i64 = 10_000;
 
 struct FlowSchemas;
 
@@ -45,35 +44,7 @@ impl Strategy for FlowSchemas {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let (name, spec) = (&object.metadata.name, spec_of(object));
-        let precedence = object.i64_at(&["spec", "matchingPrecedence"]).unwrap_or_default();
-        if precedence <= 0 {
-            errors.push(field::invalid("spec.matchingPrecedence", precedence, "must be a positive value"));
-        } else if precedence > PRECEDENCE_MAX {
-            let why = format!("must not be greater than {PRECEDENCE_MAX}");
-            errors.push(field::invalid("spec.matchingPrecedence", precedence, &why));
-        } else if precedence == 1 && name != defaults::EXEMPT {
-            let why = "only the schema named 'exempt' may have matchingPrecedence 1";
-            errors.push(field::invalid("spec.matchingPrecedence", precedence, why));
-        }
-        if object.str_at(&["spec", "priorityLevelConfiguration", "name"]).unwrap_or_default().is_empty() {
-            let why = "must reference a priority level";
-            errors.push(field::required("spec.priorityLevelConfiguration.name", why));
-        }
-        let method = object.str_at(&["spec", "distinguisherMethod", "type"]).unwrap_or_default();
-        errors.extend(supported("spec.distinguisherMethod".to_owned(), method, &["ByNamespace", "ByUser"]));
-        for (index, rule) in list(spec, "rules").iter().enumerate() {
-            flow_schema_rules::validate(rule, &format!("spec.rules[{index}]"), &mut errors);
-        }
-        if defaults::changes_mandatory(defaults::schemas, name, spec) {
-            errors.push(field::invalid(
-                "spec",
-                spec,
-                &format!("spec of '{name}' must equal the fixed value"),
-            ));
-        }
-        errors
+        validate_object(object, |schema| validate(schema, &object.metadata.name))
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -88,4 +59,29 @@ impl Strategy for FlowSchemas {
             json!(missing),
         ]
     }
+}
+
+fn validate(schema: Field<FlowSchema>, own_name: &str) {
+    let spec = at!(schema.spec);
+    fields!(spec: v1::FlowSchemaSpec {
+        matching_precedence, distinguisher_method, priority_level_configuration, rules
+    });
+    matching_precedence.or_zero().within(1.., "must be a positive value");
+    matching_precedence.within(..=10_000, "must not be greater than 10000");
+    matching_precedence.invalid_if(
+        matching_precedence.number() == Some(1) && own_name != defaults::EXEMPT,
+        "only the schema named 'exempt' may have matchingPrecedence 1",
+    );
+    fields!(distinguisher_method: v1::FlowDistinguisherMethod { type_ });
+    let methods = ["ByNamespace", "ByUser"];
+    if distinguisher_method.is_set() && !methods.contains(&type_.text()) {
+        distinguisher_method.reported_at(&type_).unsupported(&methods);
+    }
+    fields!(priority_level_configuration: v1::PriorityLevelConfigurationReference { name });
+    name.require_with("must reference a priority level").check(is_dns1123_subdomain);
+    rules.each(flow_schema_rules::validate);
+    spec.invalid_if(
+        defaults::changes_mandatory(defaults::schemas, own_name, spec.value),
+        &format!("spec of '{own_name}' must equal the fixed value"),
+    );
 }

@@ -1,15 +1,14 @@
 //! PriorityLevelConfigurations. Counterpart: `pkg/registry/flowcontrol/prioritylevelconfiguration`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::flowcontrol::v1::PriorityLevelConfiguration;
+use k8s_openapi::api::flowcontrol::v1::{self, PriorityLevelConfiguration};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::flow_control::defaults;
-use crate::json::spec_of;
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table::{self, number_or};
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_object};
 
 pub static KIND: Kind = Kind {
     columns: &[
@@ -55,43 +54,7 @@ impl Strategy for PriorityLevelConfigurations {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let (name, spec) = (&object.metadata.name, spec_of(object));
-        if (name == defaults::EXEMPT) != (spec["type"] == "Exempt") {
-            let why = "must be 'Exempt' if and only if `name` is 'exempt'";
-            errors.push(field::invalid("spec.type", spec["type"].as_str().unwrap_or_default(), why));
-        }
-        let has = |field: &str| object.at(&["spec", field]).is_some();
-        match object.str_at(&["spec", "type"]).unwrap_or_default() {
-            "Limited" => {
-                if !has("limited") {
-                    errors.push(field::required("spec.limited", "must not be empty when type is Limited"));
-                }
-                if has("exempt") {
-                    errors.push(field::forbidden("spec.exempt", "must be nil if the type is Limited"));
-                }
-                if has("limited") {
-                    validate_response(&spec["limited"]["limitResponse"], &mut errors);
-                }
-            }
-            "Exempt" if has("limited") => {
-                errors.push(field::forbidden("spec.limited", "must be nil if the type is not Limited"));
-            }
-            "Exempt" => {}
-            other => errors.push(field::not_supported("spec.type", other, &["Exempt", "Limited"])),
-        }
-        for part in ["limited", "exempt"] {
-            validate_shares(&spec[part], part, &mut errors);
-        }
-        if defaults::changes_mandatory(defaults::levels, name, spec) {
-            let except = if name == defaults::EXEMPT { " except the 'spec.exempt' field" } else { "" };
-            errors.push(field::invalid(
-                "spec",
-                spec,
-                &format!("spec of '{name}'{except} must equal the fixed value"),
-            ));
-        }
-        errors
+        validate_object(object, |level| validate(level, &object.metadata.name))
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -111,47 +74,66 @@ impl Strategy for PriorityLevelConfigurations {
     }
 }
 
-fn validate_shares(settings: &Value, part: &str, errors: &mut Vec<StatusCause>) {
-    for (name, max, why) in [
-        ("nominalConcurrencyShares", i64::MAX, "must be a non-negative integer"),
-        ("lendablePercent", 100, "must be between 0 and 100, inclusive"),
-        ("borrowingLimitPercent", i64::MAX, "if specified, must be a non-negative integer"),
-    ] {
-        let invalid = settings[name].as_i64().filter(|value| !(0..=max).contains(value));
-        errors.extend(invalid.map(|value| field::invalid(format!("spec.{part}.{name}"), value, why)));
+fn validate(level: Field<PriorityLevelConfiguration>, name: &str) {
+    let (spec, is_exempt) = (at!(level.spec), name == defaults::EXEMPT);
+    fields!(spec: v1::PriorityLevelConfigurationSpec { type_, exempt, limited });
+    type_.invalid_if(is_exempt != type_.is("Exempt"), "must be 'Exempt' if and only if `name` is 'exempt'");
+    match type_.text() {
+        "Exempt" => {
+            limited.forbidden_if_set("must be nil if the type is not Limited");
+            fields!(exempt: v1::ExemptPriorityLevelConfiguration {
+                nominal_concurrency_shares, lendable_percent
+            });
+            shares(nominal_concurrency_shares, lendable_percent);
+        }
+        "Limited" => {
+            exempt.forbidden_if_set("must be nil if the type is Limited");
+            limited.required_if(!limited.is_set(), "must not be empty when type is Limited");
+            fields!(limited: v1::LimitedPriorityLevelConfiguration {
+                nominal_concurrency_shares, lendable_percent, borrowing_limit_percent, limit_response
+            });
+            shares(nominal_concurrency_shares, lendable_percent);
+            borrowing_limit_percent.within(0.., "if specified, must be a non-negative integer");
+            limited.if_set(|_| response(limit_response));
+        }
+        _ => type_.unsupported(&["Exempt", "Limited"]),
+    }
+    if defaults::changes_mandatory(defaults::levels, name, spec.value) {
+        let except = if is_exempt { " except the 'spec.exempt' field" } else { "" };
+        spec.invalid(&format!("spec of '{name}'{except} must equal the fixed value"));
     }
 }
 
+fn shares(nominal: Field<i32>, lendable_percent: Field<i32>) {
+    nominal.within(0.., "must be a non-negative integer");
+    lendable_percent.between(0, 100);
+}
+
 /// Upstream's messages name the type `Limited` where they mean `Queue`.
-fn validate_response(response: &Value, errors: &mut Vec<StatusCause>) {
-    let (path, queuing) = ("spec.limited.limitResponse.queuing", &response["queuing"]);
-    match (response["type"].as_str().unwrap_or_default(), queuing.is_null()) {
-        ("Reject", true) => {}
-        ("Reject", false) => {
-            errors.push(field::forbidden(path, "must be nil if limited.limitResponse.type is not Limited"));
+fn response(response: Field<v1::LimitResponse>) {
+    fields!(response: v1::LimitResponse { type_, queuing });
+    match type_.text() {
+        "Reject" => queuing.forbidden_if_set("must be nil if limited.limitResponse.type is not Limited"),
+        "Queue" if !queuing.is_set() => {
+            queuing.required("must not be empty if limited.limitResponse.type is Limited")
         }
-        ("Queue", true) => {
-            errors.push(field::required(path, "must not be empty if limited.limitResponse.type is Limited"));
-        }
-        ("Queue", false) => {
-            let number = |name: &str| queuing[name].as_i64().unwrap_or_default();
-            let (queues, hand) = (number("queues"), number("handSize"));
-            for name in ["queueLengthLimit", "queues", "handSize"] {
-                let why = match name {
-                    _ if number(name) <= 0 => "must be positive".to_owned(),
-                    "queues" if queues > QUEUES_MAX => format!("must not be greater than {QUEUES_MAX}"),
-                    "handSize" if hand > queues => format!("should not be greater than queues ({queues})"),
-                    "handSize" if (queues as f64).log2() * hand as f64 > HASH_BITS => format!(
-                        "required entropy bits of deckSize {queues} and handSize {hand} should not be greater than \
-                         {HASH_BITS}"
-                    ),
-                    _ => continue,
-                };
-                errors.push(field::invalid(format!("{path}.{name}"), number(name), &why));
+        "Queue" => {
+            fields!(queuing: v1::QueuingConfiguration { queue_length_limit, queues, hand_size });
+            queue_length_limit.within(1.., "must be positive");
+            queues.within(1.., "must be positive");
+            queues.within(..=QUEUES_MAX, &format!("must not be greater than {QUEUES_MAX}"));
+            let [deck, hand] = [queues, hand_size].map(|field| field.number().unwrap_or_default());
+            if hand <= 0 {
+                hand_size.invalid("must be positive");
+            } else if hand > deck {
+                hand_size.invalid(&format!("should not be greater than queues ({deck})"));
+            } else if (deck as f64).log2() * hand as f64 > HASH_BITS {
+                hand_size.invalid(&format!(
+                    "required entropy bits of deckSize {deck} and handSize {hand} should not be greater than \
+                     {HASH_BITS}"
+                ));
             }
         }
-        (other, _) => {
-            errors.push(field::not_supported("spec.limited.limitResponse.type", other, &["Queue", "Reject"]));
-        }
+        _ => type_.unsupported(&["Queue", "Reject"]),
     }
 }

@@ -1,14 +1,17 @@
 //! IngressClasses. Counterpart: `pkg/registry/networking/ingressclass`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::networking::v1::IngressClass;
+use k8s_openapi::api::networking::v1::{self, IngressClass};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
+use super::ingresses::validate_reference;
 use crate::json::text;
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table::{self, or_none};
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
+use crate::validation::metadata::check_domain_prefixed_path;
+use labkit_api::validation::is_dns1123_label;
 
 pub static KIND: Kind = Kind {
     columns: &[
@@ -39,26 +42,14 @@ impl Strategy for IngressClasses {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        match object.str_at(&["spec", "controller"]).unwrap_or_default() {
-            "" => vec![field::required("spec.controller", "")],
-            name if name
-                .split_once('/')
-                .is_some_and(|(domain, path)| !domain.is_empty() && !path.is_empty()) =>
-            {
-                Vec::new()
-            }
-            name => {
-                let detail = "must be a domain-prefixed path (such as \"acme.io/foo\")";
-                vec![field::invalid("spec.controller", name, detail)]
-            }
-        }
+        validate_object(object, validate)
     }
 
-    fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let controller = |object: &Object| object.at(&["spec", "controller"]).unwrap_or(&Value::Null).clone();
-        field::validate_immutable_field("spec.controller", &controller(object), &controller(old))
-            .into_iter()
-            .collect()
+    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        let controller = validate_change::<IngressClass>(object, old, |new, old| {
+            at!(new.spec.controller).immutable(at!(old.spec.controller))
+        });
+        [controller, self.new_errors(object, old)].concat()
     }
 
     fn name_cell(&self, object: &Object) -> String {
@@ -78,5 +69,21 @@ impl Strategy for IngressClasses {
             or_none(&parameters.unwrap_or_default()),
             table::age(object, now),
         ]
+    }
+}
+
+fn validate(class: Field<IngressClass>) {
+    let spec = at!(class.spec);
+    fields!(spec: v1::IngressClassSpec { controller, parameters });
+    check_domain_prefixed_path(controller.at_most_bytes(250));
+    fields!(parameters: v1::IngressClassParametersReference { scope, namespace; api_group, kind, name });
+    parameters.cast().if_set(validate_reference);
+    scope.one_of(&["Cluster", "Namespace"]);
+    if scope.is("Namespace") {
+        namespace
+            .check(is_dns1123_label)
+            .required_if(!namespace.is_set(), "`parameters.scope` is set to 'Namespace'");
+    } else if scope.is("Cluster") {
+        namespace.forbidden_if_set("`parameters.scope` is set to 'Cluster'");
     }
 }

@@ -1,15 +1,19 @@
 //! Ingresses. Counterpart: `pkg/registry/networking/ingress`, `pkg/apis/networking/validation`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::networking::v1::Ingress;
-use labkit_api::validation::{is_dns1123_subdomain, is_valid_port_num};
+use k8s_openapi::api::networking::v1::{self, Ingress};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::{list, spec_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table::{self, or_none};
+use crate::validation::cursor::{Field, at, fields, validate_object};
 use crate::validation::field;
+use k8s_openapi::api::core::v1::TypedLocalObjectReference;
+use labkit_api::validation::{
+    is_dns1123_label, is_dns1123_subdomain, is_ingress_host, is_path_segment_name, is_valid_port_name,
+};
 
 pub static KIND: Kind = Kind {
     short_names: &["ing"],
@@ -25,7 +29,6 @@ pub static KIND: Kind = Kind {
     ..Kind::defaults_for::<Ingress>(&Ingresses)
 };
 
-const PATH_TYPES: &[&str] = &["Exact", "ImplementationSpecific", "Prefix"];
 /// Annotation that named the class before `spec.ingressClassName` existed.
 pub const CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
 
@@ -45,32 +48,20 @@ impl Strategy for Ingresses {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let mut errors = Vec::new();
-        let backend = spec.get("defaultBackend");
-        if list(spec, "rules").is_empty() && backend.is_none() {
-            let shown = field::FormattedValue::literal(if spec.is_null() {
-                "{}".to_owned()
-            } else {
-                spec.to_string()
-            });
-            errors.push(field::invalid(
-                "spec",
-                shown,
-                "either `defaultBackend` or `rules` must be specified",
-            ));
+        validate_object(object, validate)
+    }
+
+    fn validate_create(&self, object: &Object) -> Vec<StatusCause> {
+        match (
+            object.metadata.annotations.get(CLASS_ANNOTATION),
+            object.str_at(&["spec", "ingressClassName"]),
+        ) {
+            (Some(annotation), Some(class)) if annotation != class => {
+                let detail = "must match `ingressClassName` when both are specified";
+                vec![field::invalid(format!("annotations.{CLASS_ANNOTATION}"), annotation, detail)]
+            }
+            _ => Vec::new(),
         }
-        if let Some(backend) = backend {
-            errors.extend(validate_backend(backend, "spec.defaultBackend"));
-        }
-        let class = text(spec, "ingressClassName");
-        if !class.is_empty() {
-            errors.extend(field::invalid_all("spec.ingressClassName", class, is_dns1123_subdomain(class)));
-        }
-        for (index, rule) in list(spec, "rules").iter().enumerate() {
-            errors.extend(validate_rule(rule, &format!("spec.rules[{index}]")));
-        }
-        errors
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -97,77 +88,83 @@ impl Strategy for Ingresses {
 
 fn warnings(ingress: &Object) -> Vec<String> {
     let mut warnings = Vec::new();
-    if ingress.metadata.annotations.contains_key(CLASS_ANNOTATION) {
+    if ingress.metadata.annotations.contains_key(CLASS_ANNOTATION)
+        && ingress.at(&["spec", "ingressClassName"]).is_none()
+    {
         let why = "is deprecated, please use 'spec.ingressClassName' instead";
         warnings.push(format!("annotation {CLASS_ANNOTATION:?} {why}"));
     }
     warnings
 }
 
-fn validate_rule(rule: &Value, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let host = text(rule, "host");
-    if !host.is_empty() {
-        let name = host.strip_prefix("*.").unwrap_or(host);
-        errors.extend(field::invalid_all(&format!("{path}.host"), host, is_dns1123_subdomain(name)));
+fn validate(ingress: Field<Ingress>) {
+    let spec = at!(ingress.spec);
+    fields!(spec: v1::IngressSpec { rules, default_backend, tls, ingress_class_name });
+    let is_empty = rules.is_empty() && !default_backend.is_set();
+    rules.reported_at(&spec).invalid_if(is_empty, "either `defaultBackend` or `rules` must be specified");
+    default_backend.if_set(validate_backend);
+    for rule in rules.items() {
+        fields!(rule: v1::IngressRule { host, http });
+        host.invalid_if(
+            host.text().parse::<std::net::IpAddr>().is_ok(),
+            "must be a DNS name, not an IP address",
+        );
+        host.check(is_ingress_host);
+        fields!(http: v1::HTTPIngressRuleValue { paths });
+        http.if_set(|_| paths.require().each(validate_path));
     }
-    let Some(http) = rule.get("http") else { return errors };
-    let paths = list(http, "paths");
-    if paths.is_empty() {
-        errors.push(field::required(format!("{path}.http.paths"), ""));
+    for certificate in tls.items() {
+        fields!(certificate: v1::IngressTLS { hosts, secret_name });
+        hosts.each(|host| _ = host.check(is_ingress_host));
+        secret_name.check(is_dns1123_subdomain);
     }
-    for (index, entry) in paths.iter().enumerate() {
-        let at = format!("{path}.http.paths[{index}]");
-        let value = text(entry, "path");
-        match text(entry, "pathType") {
-            "" => errors.push(field::required(format!("{at}.pathType"), "pathType must be specified")),
-            "Exact" | "Prefix" if !value.starts_with('/') => {
-                errors.push(field::invalid(format!("{at}.path"), value, "must be an absolute path"));
-            }
-            "ImplementationSpecific" if !value.is_empty() && !value.starts_with('/') => {
-                errors.push(field::invalid(format!("{at}.path"), value, "must be an absolute path"));
-            }
-            other if !PATH_TYPES.contains(&other) => {
-                errors.push(field::not_supported(format!("{at}.pathType"), other, PATH_TYPES));
-            }
-            _ => {}
-        }
-        errors
-            .extend(validate_backend(entry.get("backend").unwrap_or(&Value::Null), &format!("{at}.backend")));
-    }
-    errors
+    ingress_class_name.check(is_dns1123_subdomain);
 }
 
-fn validate_backend(backend: &Value, path: &str) -> Vec<StatusCause> {
-    let (service, resource) = (backend.get("service"), backend.get("resource"));
-    let service = match (service, resource) {
-        (Some(_), Some(_)) => {
-            let detail = "cannot set both resource and service backends";
-            return vec![field::invalid(path, field::FormattedValue::literal(backend.to_string()), detail)];
+fn validate_path(entry: Field<v1::HTTPIngressPath>) {
+    fields!(entry: v1::HTTPIngressPath { path_type, path, backend });
+    let is_relative = !path.text().starts_with('/');
+    match path_type.text() {
+        _ if !path_type.is_set() => return path_type.required("pathType must be specified"),
+        "Exact" | "Prefix" => {
+            path.invalid_if(is_relative, "must be an absolute path");
+            for part in ["//", "/./", "/../", "%2f", "%2F"] {
+                path.invalid_if(path.text().contains(part), &format!("must not contain '{part}'"));
+            }
+            for end in ["/..", "/."] {
+                path.invalid_if(path.text().ends_with(end), &format!("cannot end with '{end}'"));
+            }
         }
-        (None, Some(_)) => return Vec::new(),
-        (None, None) => return vec![field::required(path, "resource or service backend is required")],
-        (Some(service), None) => service,
-    };
-    let mut errors = Vec::new();
-    if text(service, "name").is_empty() {
-        errors.push(field::required(format!("{path}.service.name"), ""));
+        "ImplementationSpecific" => path.invalid_if(path.is_set() && is_relative, "must be an absolute path"),
+        _ => path_type.unsupported(&["Exact", "ImplementationSpecific", "Prefix"]),
     }
-    let port = service.get("port").unwrap_or(&Value::Null);
-    let number = port.get("number").and_then(Value::as_i64).unwrap_or_default();
-    match (text(port, "name"), number) {
-        ("", 0) => errors.push(field::required(path, "port name or number is required")),
-        ("", number) => {
-            let path = format!("{path}.service.port.number");
-            errors.extend(is_valid_port_num(number).iter().map(|why| field::invalid(&path, number, why)));
-        }
-        (_, 0) => {}
-        _ => {
-            let detail = "cannot set both port name & port number";
-            errors.push(field::invalid(path, field::FormattedValue::literal(backend.to_string()), detail));
-        }
+    validate_backend(backend);
+}
+
+fn validate_backend(backend: Field<v1::IngressBackend>) {
+    fields!(backend: v1::IngressBackend { service, resource });
+    match (service.is_set(), resource.is_set()) {
+        (true, true) => return backend.invalid_as("", "cannot set both resource and service backends"),
+        (false, false) => return backend.invalid_as("", "resource or service backend is required"),
+        (false, true) => return validate_reference(resource),
+        (true, false) => {}
     }
-    errors
+    fields!(service: v1::IngressServiceBackend { name, port });
+    name.require().check(is_dns1123_label);
+    fields!(port: v1::ServiceBackendPort { name, number });
+    match (name.is_set(), number.is_set()) {
+        (true, true) => backend.invalid_as("", "cannot set both port name & port number"),
+        (false, false) => backend.required("port name or number is required"),
+        (true, false) => _ = name.check(is_valid_port_name),
+        (false, true) => number.port(),
+    }
+}
+
+pub(super) fn validate_reference(reference: Field<TypedLocalObjectReference>) {
+    fields!(reference: TypedLocalObjectReference { api_group, kind, name });
+    api_group.check(is_dns1123_subdomain);
+    kind.require().check(is_path_segment_name);
+    name.require().check(is_path_segment_name);
 }
 
 fn hosts(rules: &[Value]) -> String {

@@ -2,16 +2,16 @@
 //! Counterpart: `pkg/registry/networking/ipaddress`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::networking::v1::IPAddress;
-use labkit_api::validation::{is_dns1123_subdomain, is_path_segment_name};
+use k8s_openapi::api::networking::v1::{self, IPAddress};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::text;
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
-use crate::validation::field::{self, invalid_all};
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
 use crate::validation::ip::validate_ip;
+use labkit_api::validation::{is_dns1123_subdomain, is_path_segment_name};
 
 pub static KIND: Kind = Kind {
     short_names: &["ip"],
@@ -28,28 +28,13 @@ impl Strategy for IpAddresses {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let Some(parent) = object.at(&["spec", "parentRef"]) else {
-            return vec![field::required("spec.parentRef", "")];
-        };
-        let mut errors = Vec::new();
-        let group = text(parent, "group");
-        if !group.is_empty() {
-            errors.extend(invalid_all("spec.parentRef.group", group, is_dns1123_subdomain(group)));
-        }
-        for (name, is_required) in [("resource", true), ("name", true), ("namespace", false)] {
-            let path = format!("spec.parentRef.{name}");
-            match text(parent, name) {
-                "" if is_required => errors.push(field::required(path, "")),
-                "" => {}
-                value => errors.extend(invalid_all(&path, value, is_path_segment_name(value))),
-            }
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let parent = |object: &Object| object.at(&["spec", "parentRef"]).cloned().unwrap_or_default();
-        field::validate_immutable_field("spec.parentRef", &parent(object), &parent(old)).into_iter().collect()
+        validate_change::<IPAddress>(object, old, |new, old| {
+            at!(new.spec.parent_ref).immutable(at!(old.spec.parent_ref))
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -66,4 +51,17 @@ fn shown(parent: &Value) -> String {
     };
     let resource = (text(parent, "resource").to_owned() + &part(".", "group")).to_lowercase();
     format!("{resource}{}/{}", part("/", "namespace"), text(parent, "name"))
+}
+
+fn validate(address: Field<IPAddress>) {
+    let spec = at!(address.spec);
+    fields!(spec: v1::IPAddressSpec { parent_ref });
+    if !parent_ref.is_set() {
+        return parent_ref.required("");
+    }
+    fields!(parent_ref: v1::ParentReference { group, resource, name, namespace });
+    group.check(is_dns1123_subdomain);
+    resource.require().check(is_path_segment_name);
+    name.require().check(is_path_segment_name);
+    namespace.check(is_path_segment_name);
 }

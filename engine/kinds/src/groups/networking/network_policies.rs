@@ -1,26 +1,24 @@
 //! NetworkPolicies. Counterpart: `pkg/registry/networking/networkpolicy`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::networking::v1::NetworkPolicy;
+use k8s_openapi::api::networking::v1::{self, NetworkPolicy};
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::{items_mut, list, spec_of};
 use crate::kind::{self, AGE, Column, Kind, Strategy};
+use crate::pod_spec::probes::port_number_or_name;
 use crate::table::{self, or_none};
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_object};
+use crate::validation::ip::is_cidr;
+use crate::validation::selectors::label_selector;
 
 pub(crate) static KIND: Kind = Kind {
     short_names: &["netpol"],
     columns: &[Column::text("Pod-Selector", "The labels of the pods that the policy applies to."), AGE],
     ..Kind::defaults_for::<NetworkPolicy>(&NetworkPolicies)
 };
-
-const POLICY_TYPES: &[&str] = &["Egress", "Ingress"];
-const PROTOCOLS: &[&str] = &["SCTP", "TCP", "UDP"];
-
-const INVALID_CIDR: &str = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
 struct NetworkPolicies;
 
@@ -45,27 +43,7 @@ impl Strategy for NetworkPolicies {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let selector = object.at(&["spec", "podSelector"]).unwrap_or(&Value::Null);
-        if let Err(error) = LabelSelector::from_value(selector) {
-            errors.push(field::invalid(
-                "spec.podSelector",
-                field::FormattedValue::literal(selector.to_string()),
-                &error,
-            ));
-        }
-        for (index, kind) in list(spec_of(object), "policyTypes").iter().enumerate() {
-            let kind = kind.as_str().unwrap_or_default();
-            if !POLICY_TYPES.contains(&kind) {
-                errors.push(field::not_supported(format!("spec.policyTypes[{index}]"), kind, POLICY_TYPES));
-            }
-        }
-        for (direction, peers) in [("ingress", "from"), ("egress", "to")] {
-            for (index, rule) in list(spec_of(object), direction).iter().enumerate() {
-                errors.extend(validate_rule(rule, peers, &format!("spec.{direction}[{index}]")));
-            }
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -75,68 +53,59 @@ impl Strategy for NetworkPolicies {
     }
 }
 
-fn validate_rule(rule: &Value, peers: &str, path: &str) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    for (index, port) in list(rule, "ports").iter().enumerate() {
-        let protocol = port.get("protocol").and_then(Value::as_str).unwrap_or_default();
-        if !PROTOCOLS.contains(&protocol) {
-            errors.push(field::not_supported(format!("{path}.ports[{index}].protocol"), protocol, PROTOCOLS));
-        }
-        if let Some(number) = port.get("port").and_then(Value::as_i64) {
-            let complaints = labkit_api::validation::is_valid_port_num(number);
-            let path = format!("{path}.ports[{index}].port");
-            errors.extend(complaints.iter().map(|why| field::invalid(&path, number, why)));
-        }
+fn validate(policy: Field<NetworkPolicy>) {
+    let spec = at!(policy.spec);
+    fields!(spec: v1::NetworkPolicySpec { pod_selector, ingress, egress, policy_types });
+    label_selector(pod_selector);
+    for rule in ingress.items() {
+        fields!(rule: v1::NetworkPolicyIngressRule { ports, from });
+        ports.each(validate_port);
+        from.each(validate_peer);
     }
-    for (index, peer) in list(rule, peers).iter().enumerate() {
-        let path = format!("{path}.{peers}[{index}]");
-        let has = |name: &str| peer.get(name).is_some();
-        let by_labels = has("podSelector") || has("namespaceSelector");
-        if has("ipBlock") && by_labels {
-            errors.push(field::forbidden(&path, "may not specify both ipBlock and another peer"));
-        } else if has("ipBlock") {
-            errors.extend(validate_ip_block(&peer["ipBlock"], &format!("{path}.ipBlock")));
-        } else if !by_labels {
-            errors.push(field::required(&path, "must specify a peer"));
-        }
+    for rule in egress.items() {
+        fields!(rule: v1::NetworkPolicyEgressRule { ports, to });
+        ports.each(validate_port);
+        to.each(validate_peer);
     }
-    errors
+    if policy_types.len() > 2 {
+        return policy_types.invalid("may not specify more than two policyTypes");
+    }
+    policy_types.each(|direction| direction.one_of(&["Ingress", "Egress"]));
 }
 
-fn validate_ip_block(block: &Value, path: &str) -> Vec<StatusCause> {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let cidr = text(&block["cidr"]);
-    if cidr.is_empty() {
-        return vec![field::required(format!("{path}.cidr"), "")];
+fn validate_port(entry: Field<v1::NetworkPolicyPort>) {
+    fields!(entry: v1::NetworkPolicyPort { protocol, port, end_port });
+    protocol.one_of(&["TCP", "UDP", "SCTP"]);
+    end_port
+        .invalid_if(end_port.is_set() && !port.is_set(), "may not be specified when `port` is not specified");
+    end_port.invalid_if(
+        end_port.is_set() && port.value.is_string(),
+        "may not be specified when `port` is non-numeric",
+    );
+    port.if_set(port_number_or_name);
+    if let (Some(first), Some(last)) = (port.value.as_i64(), end_port.number()) {
+        port.reported_at(&end_port).invalid_if(last < first, "must be greater than or equal to `port`");
+        end_port.port();
     }
-    let Some(outer) = labkit_api::cidr::parse(&cidr) else {
-        return vec![field::invalid(format!("{path}.cidr"), &cidr, INVALID_CIDR)];
-    };
-    let mut errors = Vec::new();
-    for (index, except) in list(block, "except").iter().enumerate() {
-        let (path, except) = (format!("{path}.except[{index}]"), text(except));
-        match labkit_api::cidr::parse(&except) {
-            None => errors.push(field::invalid(path, &except, INVALID_CIDR)),
-            Some(inner) if !outer.contains(&inner) || inner.prefix_len() == outer.prefix_len() => {
-                errors.push(field::invalid(path, &except, "must be a strict subset of `cidr`"));
-            }
-            Some(_) => {}
-        }
-    }
-    errors
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+fn validate_peer(peer: Field<v1::NetworkPolicyPeer>) {
+    fields!(peer: v1::NetworkPolicyPeer { pod_selector, namespace_selector, ip_block });
+    label_selector(pod_selector);
+    label_selector(namespace_selector);
+    ip_block.if_set(validate_ip_block);
+    let by_labels = pod_selector.is_set() || namespace_selector.is_set();
+    peer.required_if(!by_labels && !ip_block.is_set(), "must specify a peer");
+    peer.forbidden_if(by_labels && ip_block.is_set(), "may not specify both ipBlock and another peer");
+}
 
-    #[test]
-    fn an_exception_is_a_strict_subset_of_its_range() {
-        let is_valid =
-            |cidr, except| validate_ip_block(&json!({"cidr": cidr, "except": [except]}), "b").is_empty();
-        assert!(is_valid("10.0.0.0/8", "10.1.2.0/24") && is_valid("0.0.0.0/0", "10.0.0.0/8"));
-        assert!(is_valid("fd00::/8", "fd00::/64"));
-        assert!(!is_valid("10.0.0.0/8", "10.0.0.0/8") && !is_valid("10.0.0.0/8", "11.0.0.0/16"));
-        assert!(!is_valid("0.0.0.0/0", "fd00::/64"));
+fn validate_ip_block(block: Field<v1::IPBlock>) {
+    fields!(block: v1::IPBlock { cidr, except });
+    let Some(outer) = labkit_api::cidr::parse(cidr.require().check(is_cidr).text()) else { return };
+    for exception in except.items() {
+        let inner = labkit_api::cidr::parse(exception.check(is_cidr).text());
+        let is_outside =
+            inner.is_some_and(|inner| !outer.contains(&inner) || inner.prefix_len() == outer.prefix_len());
+        exception.invalid_if(is_outside, "must be a strict subset of `cidr`");
     }
 }

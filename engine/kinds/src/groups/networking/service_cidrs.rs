@@ -2,13 +2,14 @@
 //! Counterpart: `pkg/registry/networking/servicecidr`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::networking::v1::ServiceCIDR;
+use k8s_openapi::api::networking::v1::{self, ServiceCIDR};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::list;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
+use crate::validation::cursor::{Field, at, fields, validate_object};
 use crate::validation::field::{self, FormattedValue};
 use crate::validation::ip::validate_cidr;
 
@@ -29,26 +30,7 @@ impl Strategy for ServiceCidrs {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let path = "spec.cidrs";
-        let all = cidrs(object);
-        match all.as_slice() {
-            [] => return vec![field::required(path, "at least one CIDR required")],
-            [_] | [_, _] => {}
-            more => return vec![field::invalid(path, shown(more), "may only hold up to 2 values")],
-        }
-        let complaint = |(index, cidr): (usize, &&str)| {
-            Some(field::invalid(format!("{path}[{index}]"), *cidr, &validate_cidr(cidr)?))
-        };
-        let mut errors: Vec<StatusCause> = all.iter().enumerate().filter_map(complaint).collect();
-        if let [first, second] = all.as_slice()
-            && errors.is_empty()
-            && first.contains(':') == second.contains(':')
-        {
-            let detail =
-                "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
-            errors.push(field::invalid(path, shown(&all), detail));
-        }
-        errors
+        validate_object(object, validate)
     }
 
     /// Existing ranges are immutable, but a range of the other IP family can be added.
@@ -83,4 +65,18 @@ fn cidrs(object: &Object) -> Vec<&str> {
 
 fn shown(cidrs: &[&str]) -> FormattedValue {
     FormattedValue::literal(json!(cidrs).to_string())
+}
+
+fn validate(range: Field<ServiceCIDR>) {
+    let spec = at!(range.spec);
+    fields!(spec: v1::ServiceCIDRSpec { cidrs });
+    if cidrs.require_with("at least one CIDR required").len() > 2 {
+        return cidrs.invalid("may only hold up to 2 values");
+    }
+    cidrs.each(|cidr| _ = cidr.check(|cidr| validate_cidr(cidr).into_iter().collect()));
+    if let ([first, second], 0) = (&cidrs.texts()[..], cidrs.error_count()) {
+        let detail =
+            "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
+        cidrs.invalid_if(first.contains(':') == second.contains(':'), detail);
+    }
 }

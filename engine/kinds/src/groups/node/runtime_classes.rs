@@ -1,15 +1,19 @@
 //! RuntimeClasses. Counterpart: `pkg/registry/node/runtimeclass`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::node::v1::RuntimeClass;
-use labkit_api::validation::is_dns1123_label;
+use k8s_openapi::api::node::v1::{self, RuntimeClass};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy};
+use crate::pod_spec::placement;
 use crate::pod_spec::warnings::deprecated_label;
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
+use crate::validation::metadata::check_labels;
+use crate::validation::resources;
+use labkit_api::validation::is_dns1123_label;
+use std::collections::BTreeSet;
 
 pub static KIND: Kind = Kind {
     columns: &[Column::text("Handler", "The name of the handler in the container runtime."), AGE],
@@ -22,15 +26,11 @@ struct RuntimeClasses;
 
 impl Strategy for RuntimeClasses {
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        match object.str_at(&["handler"]).unwrap_or_default() {
-            "" => vec![field::required("handler", "")],
-            handler => field::invalid_all("handler", handler, is_dns1123_label(handler)),
-        }
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let handler = |object: &Object| object.rest.get("handler").unwrap_or(&Value::Null).clone();
-        field::validate_immutable_field("handler", &handler(object), &handler(old)).into_iter().collect()
+        validate_change::<RuntimeClass>(object, old, |new, old| at!(new.handler).immutable(at!(old.handler)))
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -48,4 +48,20 @@ fn warnings(class: &Object) -> Vec<String> {
     let why = selector.into_iter().flatten().filter_map(|(label, _)| deprecated_label(label));
     warnings.extend(why.map(|why| format!("scheduling.nodeSelector: {why}")));
     warnings
+}
+
+fn validate(class: Field<RuntimeClass>) {
+    fields!(class: RuntimeClass { handler, overhead, scheduling; metadata });
+    handler.require().check(is_dns1123_label);
+    fields!(overhead: v1::Overhead { pod_fixed });
+    resources::overhead(pod_fixed, &overhead);
+    fields!(scheduling: v1::Scheduling { node_selector, tolerations });
+    check_labels(node_selector);
+    tolerations.each(placement::toleration);
+    let mut seen = BTreeSet::new();
+    for own in tolerations.items() {
+        own.duplicate_if(
+            !seen.insert([at!(own.key), at!(own.operator), at!(own.value), at!(own.effect)].map(Field::text)),
+        );
+    }
 }

@@ -1,14 +1,15 @@
 //! PodDisruptionBudgets. Counterpart: `pkg/registry/policy/poddisruptionbudget`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::policy::v1::PodDisruptionBudget;
-use labkit_api::int_or_string::scaled_value;
+use k8s_openapi::api::policy::v1::{self, PodDisruptionBudget};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_object};
+use crate::validation::selectors::label_selector;
+use crate::validation::workload;
 
 pub static KIND: Kind = Kind {
     short_names: &["pdb"],
@@ -24,8 +25,6 @@ pub static KIND: Kind = Kind {
     ..Kind::defaults_for::<PodDisruptionBudget>(&PodDisruptionBudgets)
 };
 
-const EVICTION_POLICIES: &[&str] = &["AlwaysAllow", "IfHealthyBudget"];
-
 struct PodDisruptionBudgets;
 
 impl Strategy for PodDisruptionBudgets {
@@ -37,37 +36,12 @@ impl Strategy for PodDisruptionBudgets {
         true
     }
 
+    fn validate_name(&self, name: &str) -> Vec<String> {
+        labkit_api::validation::is_path_segment_name(name)
+    }
+
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        let bound = |name: &str| object.at(&["spec", name]);
-        if bound("minAvailable").is_some() && bound("maxUnavailable").is_some() {
-            let shown = field::FormattedValue::literal(object.rest["spec"].to_string());
-            let detail = "minAvailable and maxUnavailable cannot be both set";
-            errors.push(field::invalid("spec", shown, detail));
-        }
-        for name in ["minAvailable", "maxUnavailable"] {
-            let Some(value) = bound(name) else { continue };
-            let path = format!("spec.{name}");
-            match scaled_value(value, 100, true) {
-                Ok(number) if number < 0 => {
-                    errors.push(field::invalid(path, value, "must be greater than or equal to 0"));
-                }
-                Ok(number) if value.is_string() && number > 100 => {
-                    errors.push(field::invalid(path, value, "must not be greater than 100%"));
-                }
-                Ok(_) => {}
-                Err(_) => {
-                    let detail = "a valid percent string must be a numeric string followed by an ending '%' (e.g. \
-                                  '1%',  or '93%', regex used for validation is '[0-9]+%')";
-                    errors.push(field::invalid(path, value, detail));
-                }
-            }
-        }
-        let policy = object.str_at(&["spec", "unhealthyPodEvictionPolicy"]).unwrap_or("IfHealthyBudget");
-        if !EVICTION_POLICIES.contains(&policy) {
-            errors.push(field::not_supported("spec.unhealthyPodEvictionPolicy", policy, EVICTION_POLICIES));
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -78,4 +52,19 @@ impl Strategy for PodDisruptionBudgets {
             table::age(object, now),
         ]
     }
+}
+
+fn validate(budget: Field<PodDisruptionBudget>) {
+    let spec = at!(budget.spec);
+    fields!(spec: v1::PodDisruptionBudgetSpec {
+        min_available, max_unavailable, selector, unhealthy_pod_eviction_policy
+    });
+    let has_both = min_available.is_set() && max_unavailable.is_set();
+    spec.invalid_if(has_both, "minAvailable and maxUnavailable cannot be both set");
+    for amount in [min_available, max_unavailable] {
+        workload::count_or_percent(amount);
+        workload::at_most_all(amount);
+    }
+    label_selector(selector);
+    unhealthy_pod_eviction_policy.one_of(&["AlwaysAllow", "IfHealthyBudget"]);
 }

@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::role_bindings;
 use crate::kind::{Kind, Strategy};
+use crate::validation::cursor::{Field, fields, validate_object};
 
 pub static KIND: Kind = Kind {
     columns: role_bindings::COLUMNS,
@@ -26,7 +27,10 @@ impl Strategy for ClusterRoleBindings {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        role_bindings::validate(object, &["ClusterRole"], false)
+        validate_object(object, |binding: Field<ClusterRoleBinding>| {
+            fields!(binding: ClusterRoleBinding { ; metadata, role_ref, subjects });
+            role_bindings::validate(binding.cast(), false);
+        })
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {

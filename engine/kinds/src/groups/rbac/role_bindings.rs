@@ -1,14 +1,15 @@
 //! RoleBindings. Counterpart: `pkg/registry/rbac/rolebinding`, `pkg/apis/rbac/validation`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::rbac::v1::RoleBinding;
+use k8s_openapi::api::rbac::v1::{self, RoleBinding};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::json::{items_mut, items_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
-use crate::validation::field::{self, FormattedValue};
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
+use labkit_api::validation::{is_dns1123_subdomain, is_path_segment_name};
 
 pub static KIND: Kind = Kind {
     columns: COLUMNS,
@@ -25,7 +26,6 @@ pub(crate) const COLUMNS: &[Column] = &[
 ];
 
 const GROUP: &str = "rbac.authorization.k8s.io";
-const SUBJECTS: &[&str] = &["ServiceAccount", "User", "Group"];
 
 struct RoleBindings;
 
@@ -39,7 +39,7 @@ impl Strategy for RoleBindings {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        validate(object, &["Role", "ClusterRole"], true)
+        validate_object(object, |binding| validate(binding, true))
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
@@ -68,62 +68,33 @@ pub(crate) fn set_defaults(object: &mut Object) {
     }
 }
 
-/// With `has_namespace`, a service account without a namespace is in the namespace of the binding.
-pub(crate) fn validate(object: &Object, roles: &[&str], has_namespace: bool) -> Vec<StatusCause> {
-    let mut errors = Vec::new();
-    let role = |name: &str| object.str_at(&["roleRef", name]).unwrap_or_default();
-    if role("apiGroup") != GROUP {
-        errors.push(field::not_supported("roleRef.apiGroup", role("apiGroup"), &[GROUP]));
-    }
-    if !roles.contains(&role("kind")) {
-        errors.push(field::not_supported("roleRef.kind", role("kind"), roles));
-    }
-    match role("name") {
-        "" => errors.push(field::required("roleRef.name", "")),
-        name => {
-            let complaints = labkit_api::validation::is_path_segment_name(name);
-            errors.extend(field::invalid_all("roleRef.name", name, complaints));
-        }
-    }
-    for (index, subject) in subjects(object).iter().enumerate() {
-        let path = |name: &str| format!("subjects[{index}].{name}");
-        if text(subject, "name").is_empty() {
-            errors.push(field::required(path("name"), ""));
-        }
-        let group = text(subject, "apiGroup");
-        match text(subject, "kind") {
+/// A service account without a namespace is in the namespace of the binding, if that has one.
+pub(super) fn validate(binding: Field<RoleBinding>, is_namespaced: bool) {
+    fields!(binding: RoleBinding { role_ref, subjects; metadata });
+    fields!(role_ref: v1::RoleRef { api_group, kind, name });
+    api_group.one_of(&[GROUP]);
+    kind.or_zero().one_of(if is_namespaced { &["Role", "ClusterRole"] } else { &["ClusterRole"] });
+    name.require().check(is_path_segment_name);
+    for subject in subjects.items() {
+        fields!(subject: v1::Subject { name, kind, api_group, namespace });
+        let name = name.require();
+        match kind.text() {
             "ServiceAccount" => {
-                if !group.is_empty() {
-                    errors.push(field::not_supported(path("apiGroup"), group, &[""]));
-                }
-                if !has_namespace && text(subject, "namespace").is_empty() {
-                    errors.push(field::required(path("namespace"), ""));
-                }
+                name.check(is_dns1123_subdomain);
+                api_group.one_of(&[""]);
+                namespace.required_if(!is_namespaced && namespace.is_empty(), "");
             }
-            "User" | "Group" => {
-                if group != GROUP {
-                    errors.push(field::not_supported(path("apiGroup"), group, &[GROUP]));
-                }
-            }
-            other => errors.push(field::not_supported(path("kind"), other, SUBJECTS)),
+            "User" | "Group" => api_group.one_of(&[GROUP]),
+            _ => kind.unsupported(&["ServiceAccount", "User", "Group"]),
         }
     }
-    errors
 }
 
-/// `roleRef` is immutable.
-pub(crate) fn validate_update(object: &Object, old: &Object) -> Vec<StatusCause> {
-    if object.rest.get("roleRef") == old.rest.get("roleRef") {
-        return Vec::new();
-    }
-    let role = |name: &str| field::quoted(object.str_at(&["roleRef", name]).unwrap_or_default());
-    let shown = format!(
-        "rbac.RoleRef{{APIGroup:{}, Kind:{}, Name:{}}}",
-        role("apiGroup"),
-        role("kind"),
-        role("name")
-    );
-    vec![field::invalid("roleRef", FormattedValue::literal(shown), "cannot change roleRef")]
+pub(super) fn validate_update(object: &Object, old: &Object) -> Vec<StatusCause> {
+    validate_change::<RoleBinding>(object, old, |new, old| {
+        at!(new.role_ref)
+            .invalid_if(at!(new.role_ref).value != at!(old.role_ref).value, "cannot change roleRef");
+    })
 }
 
 pub(crate) fn cells(object: &Object, now: Timestamp) -> Vec<Value> {

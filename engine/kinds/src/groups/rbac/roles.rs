@@ -1,11 +1,10 @@
 //! Roles. Counterpart: `pkg/registry/rbac/role`, `pkg/apis/rbac/validation`.
 
-use k8s_openapi::api::rbac::v1::Role;
+use k8s_openapi::api::rbac::v1::{self, Role};
 use labkit_api::{Object, StatusCause};
 
-use crate::json::{items_of, list};
 use crate::kind::{Kind, Strategy};
-use crate::validation::field;
+use crate::validation::cursor::{Field, fields, validate_object};
 
 pub static KIND: Kind = Kind { allows_create_on_update: true, ..Kind::defaults_for::<Role>(&Roles) };
 
@@ -17,43 +16,24 @@ impl Strategy for Roles {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        validate_rules(object, true)
+        validate_object(object, |role: Field<Role>| {
+            fields!(role: Role { rules; metadata });
+            rules.each(|rule| validate_rule(rule, true));
+        })
     }
 }
 
-/// Checks that each rule has verbs, and either groups and resources or, in a ClusterRole, URLs.
-pub(crate) fn validate_rules(object: &Object, is_namespaced: bool) -> Vec<StatusCause> {
-    let rules = items_of(object.rest.get("rules"));
-    let mut errors = Vec::new();
-    for (index, rule) in rules.iter().enumerate() {
-        let path = |name: &str| format!("rules[{index}].{name}");
-        if list(rule, "verbs").is_empty() {
-            errors.push(field::required(path("verbs"), "verbs must contain at least one value"));
-        }
-        if !list(rule, "nonResourceURLs").is_empty() {
-            let shown = field::FormattedValue::literal(rule["nonResourceURLs"].to_string());
-            if is_namespaced {
-                let detail = "namespaced rules cannot apply to non-resource URLs";
-                errors.push(field::invalid(path("nonResourceURLs"), shown, detail));
-            } else if ["apiGroups", "resources", "resourceNames"]
-                .iter()
-                .any(|name| !list(rule, name).is_empty())
-            {
-                let detail = "rules cannot apply to both regular resources and non-resource URLs";
-                errors.push(field::invalid(path("nonResourceURLs"), shown, detail));
-            }
-            continue;
-        }
-        if list(rule, "apiGroups").is_empty() {
-            errors.push(field::required(
-                path("apiGroups"),
-                "resource rules must supply at least one api group",
-            ));
-        }
-        if list(rule, "resources").is_empty() {
-            errors
-                .push(field::required(path("resources"), "resource rules must supply at least one resource"));
-        }
+/// A rule has verbs, and either groups and resources or, in a ClusterRole, URLs.
+pub(super) fn validate_rule(rule: Field<v1::PolicyRule>, is_namespaced: bool) {
+    fields!(rule: v1::PolicyRule { verbs, non_resource_urls, api_groups, resources, resource_names });
+    verbs.require_with("verbs must contain at least one value");
+    if non_resource_urls.is_empty() {
+        api_groups.require_with("resource rules must supply at least one api group");
+        resources.require_with("resource rules must supply at least one resource");
+    } else {
+        non_resource_urls.invalid_if(is_namespaced, "namespaced rules cannot apply to non-resource URLs");
+        let has_resources = [api_groups, resources, resource_names].iter().any(|list| !list.is_empty());
+        non_resource_urls
+            .invalid_if(has_resources, "rules cannot apply to both regular resources and non-resource URLs");
     }
-    errors
 }

@@ -1,20 +1,17 @@
 //! DeviceClasses. Counterpart: `pkg/registry/resource/deviceclass`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::resource::v1::DeviceClass;
-use labkit_api::validation::is_qualified_name;
+use k8s_openapi::api::resource::v1::{self, DeviceClass};
 use labkit_api::{Object, StatusCause};
 use serde_json::Value;
 
-use crate::devices::{selector, validate_configuration, validate_list};
-use crate::json::{list, spec_of};
+use crate::devices::{configuration, selector};
 use crate::kind::{AGE, Kind, Strategy};
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_object};
+use crate::validation::resources::is_extended;
 
 pub(crate) static KIND: Kind = Kind { columns: &[AGE], ..Kind::defaults_for::<DeviceClass>(&DeviceClasses) };
-
-const CONFIGURATIONS_MAX: usize = 32;
 
 struct DeviceClasses;
 
@@ -24,29 +21,23 @@ impl Strategy for DeviceClasses {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let mut errors = selector::validate_all(list(spec, "selectors"), "spec.selectors");
-        let configurations = list(spec, "config");
-        errors.extend(validate_list(
-            configurations,
-            CONFIGURATIONS_MAX,
-            "spec.config",
-            validate_configuration,
-        ));
-        let resource = object.str_at(&["spec", "extendedResourceName"]);
-        errors.extend(resource.filter(|name| !is_extended_resource(name)).map(|name| {
-            field::invalid("spec.extendedResourceName", name, "must be a valid extended resource name")
-        }));
-        errors
+        validate_object(object, |class: Field<DeviceClass>| {
+            let spec = at!(class.spec);
+            fields!(spec: v1::DeviceClassSpec { selectors, config, extended_resource_name });
+            selector::validate_all(selectors);
+            for config in config.at_most(32).items() {
+                fields!(config: v1::DeviceClassConfiguration { opaque });
+                configuration(opaque);
+            }
+            let name = extended_resource_name;
+            name.invalid_if(
+                name.is_set() && !is_extended(name.text()),
+                "must be a valid extended resource name",
+            );
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         vec![table::age(object, now)]
     }
-}
-
-/// Whether the name has a domain other than Kubernetes' own, as in `example.com/gpu`.
-fn is_extended_resource(name: &str) -> bool {
-    let is_native = !name.contains('/') || name.contains("kubernetes.io/");
-    !is_native && !name.starts_with("requests.") && is_qualified_name(&format!("requests.{name}")).is_empty()
 }

@@ -1,16 +1,15 @@
 //! ResourceClaimTemplates. Counterpart: `pkg/registry/resource/resourceclaimtemplate`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::resource::v1::ResourceClaimTemplate;
+use k8s_openapi::api::resource::v1::{self, ResourceClaimTemplate};
 use labkit_api::{Object, StatusCause};
 use serde_json::Value;
 
-use super::resource_claims::immutable_spec;
 use crate::devices::claim;
-use crate::json::spec_of;
 use crate::kind::{AGE, Kind, Strategy};
-use crate::pod_spec::validate::validate_template_metadata;
 use crate::table;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
+use crate::validation::metadata::check_template_metadata;
 
 pub static KIND: Kind =
     Kind { columns: &[AGE], ..Kind::defaults_for::<ResourceClaimTemplate>(&ResourceClaimTemplates) };
@@ -24,14 +23,18 @@ impl Strategy for ResourceClaimTemplates {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let template = spec_of(object);
-        let mut errors = validate_template_metadata(template, "spec.metadata");
-        errors.extend(claim::validate(template.get("spec").unwrap_or(&Value::Null), "spec.spec"));
-        errors
+        validate_object(object, |template: Field<ResourceClaimTemplate>| {
+            let template = at!(template.spec);
+            fields!(template: v1::ResourceClaimTemplateSpec { metadata, spec });
+            check_template_metadata(metadata, &metadata);
+            claim::validate(spec);
+        })
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        immutable_spec(object, old, "resource.v1.ResourceClaimTemplateSpec").into_iter().collect()
+        validate_change(object, old, |new: Field<ResourceClaimTemplate>, old| {
+            at!(new.spec).immutable(at!(old.spec))
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

@@ -3,15 +3,13 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::resource::v1::ResourceClaim;
-use labkit_api::protobuf::internal_json;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::devices::{allocation, claim};
-use crate::json::spec_of;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_all_except};
 use crate::table;
-use crate::validation::field::{self, FormattedValue};
+use crate::validation::cursor::{Field, at, validate_change, validate_object};
 
 pub static KIND: Kind = Kind {
     columns: &[Column::text("State", "Whether the claim is pending, allocated, reserved or deleted."), AGE],
@@ -42,37 +40,22 @@ impl Strategy for ResourceClaims {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        claim::validate(spec_of(object), "spec")
+        validate_object(object, |own: Field<ResourceClaim>| claim::validate(at!(own.spec)))
     }
 
     /// Checks only that the spec is unchanged. Users could not fix other errors in it.
     fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        immutable_spec(object, old, "resource.v1.ResourceClaimSpec").into_iter().collect()
+        validate_change(object, old, |new: Field<ResourceClaim>, old| at!(new.spec).immutable(at!(old.spec)))
     }
 
     fn validate_status_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let part = |object: &Object, name: &str| object.rest.get(name).cloned().unwrap_or_default();
-        let spec = part(object, "spec");
-        allocation::validate(
-            &part(object, "status"),
-            &part(old, "status"),
-            &spec,
-            old.metadata.is_being_deleted(),
-        )
+        let is_being_deleted = old.metadata.is_being_deleted();
+        validate_change(object, old, |new, old| allocation::validate(new, old, is_being_deleted))
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
         vec![json!(state(object)), table::age(object, now)]
     }
-}
-
-/// Returns an error if the spec changed. `message` is the name of its type in `proto/`.
-pub(crate) fn immutable_spec(object: &Object, old: &Object, message: &str) -> Option<StatusCause> {
-    let (new, old) = (object.rest.get("spec"), old.rest.get("spec"));
-    (new != old).then(|| {
-        let shown = internal_json(message, new.unwrap_or(&Value::Null));
-        field::invalid("spec", FormattedValue::literal(shown), "field is immutable")
-    })
 }
 
 fn state(claim: &Object) -> String {

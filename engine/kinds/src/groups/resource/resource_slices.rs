@@ -1,16 +1,16 @@
 //! ResourceSlices: the devices that a driver offers. Counterpart: `pkg/registry/resource/resourceslice`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::resource::v1::ResourceSlice;
+use k8s_openapi::api::resource::v1::{self, ResourceSlice};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::devices::{device, name_of, validate_driver, validate_pool, validate_set};
-use crate::json::{items_mut, list, spec_of, text};
+use crate::devices::{device, driver_name, pool_name, set};
+use crate::json::items_mut;
 use crate::kind::{self, AGE, Column, Kind, Strategy, update_generation};
 use crate::table;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
 use crate::validation::field;
-use crate::validation::selectors::as_json;
 
 pub static KIND: Kind = Kind {
     columns: &[
@@ -22,11 +22,6 @@ pub static KIND: Kind = Kind {
     selectable_fields: &["spec.nodeName", "spec.driver"],
     ..Kind::defaults_for::<ResourceSlice>(&ResourceSlices)
 };
-
-const DEVICES_MAX: usize = 128;
-/// Maximum number of devices in a slice with taints or counters.
-const ADVANCED_DEVICES_MAX: usize = 64;
-const COUNTER_SETS_MAX: usize = 8;
 
 struct ResourceSlices;
 
@@ -51,36 +46,18 @@ impl Strategy for ResourceSlices {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let spec = spec_of(object);
-        let mut errors = validate_driver(text(spec, "driver"), "spec.driver");
-        errors.extend(validate_resource_pool(spec.get("pool").unwrap_or(&Value::Null)));
-        errors.extend(validate_nodes(spec));
-        let (devices, counters) = (list(spec, "devices"), list(spec, "sharedCounters"));
-        if !devices.is_empty() && !counters.is_empty() {
-            let detail = "only one of `sharedCounters` or `devices` is allowed";
-            errors.push(field::invalid("spec", "", detail));
-        }
-        let is_advanced =
-            |device: &Value| ["taints", "consumesCounters"].iter().any(|name| !list(device, name).is_empty());
-        let most = if devices.iter().any(is_advanced) { ADVANCED_DEVICES_MAX } else { DEVICES_MAX };
-        let selects_nodes = spec.get("perDeviceNodeSelection") == Some(&json!(true));
-        errors.extend(validate_set(devices, most, "spec.devices", name_of, |device, path| {
-            device::validate(device, selects_nodes, path)
-        }));
-        let at = "spec.sharedCounters";
-        errors.extend(validate_set(counters, COUNTER_SETS_MAX, at, name_of, |counters, path| {
-            device::validate_counters(counters, "name", path)
-        }));
-        errors
+        validate_object(object, |slice: Field<ResourceSlice>| validate(at!(slice.spec)))
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let paths: [&[&str]; 3] = [&["spec", "pool", "name"], &["spec", "driver"], &["spec", "nodeName"]];
-        let changed = paths.into_iter().filter_map(|path| {
-            let value = |object: &Object| object.at(path).cloned().unwrap_or_default();
-            field::validate_immutable_field(&path.join("."), &value(object), &value(old))
-        });
-        changed.collect()
+        validate_change(object, old, |new: Field<ResourceSlice>, old| {
+            at!(new.spec.pool.name).immutable(at!(old.spec.pool.name));
+            at!(new.spec.driver).immutable(at!(old.spec.driver));
+            let node = at!(new.spec.node_name);
+            if node.value != at!(old.spec.node_name).value {
+                node.invalid_as(node.value, "field is immutable");
+            }
+        })
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
@@ -103,42 +80,39 @@ impl Strategy for ResourceSlices {
     }
 }
 
-fn validate_resource_pool(pool: &Value) -> Vec<StatusCause> {
-    let mut errors = validate_pool(text(pool, "name"), "spec.pool.name");
-    let number = |field: &str| pool.get(field).and_then(Value::as_i64).unwrap_or_default();
-    let (slices, generation) = (number("resourceSliceCount"), number("generation"));
-    if slices <= 0 {
-        errors.push(field::invalid("spec.pool.resourceSliceCount", slices, "must be greater than zero"));
-    }
-    if generation < 0 {
-        let detail = "must be greater than or equal to zero";
-        errors.push(field::invalid("spec.pool.generation", generation, detail));
-    }
-    errors
-}
-
-fn validate_nodes(spec: &Value) -> Vec<StatusCause> {
-    let given: Vec<&str> = ["nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection"]
-        .into_iter()
-        .filter(|name| spec.get(*name).is_some())
-        .collect();
+fn validate(spec: Field<v1::ResourceSliceSpec>) {
+    fields!(spec: v1::ResourceSliceSpec {
+        driver, pool, node_name, node_selector, all_nodes, per_device_node_selection, devices, shared_counters
+    });
+    driver_name(driver);
+    fields!(pool: v1::ResourcePool { name, resource_slice_count, generation });
+    pool_name(name);
+    resource_slice_count.or_zero().positive();
+    generation.within(0.., "must be greater than or equal to zero");
+    let switches = [("allNodes", all_nodes), ("perDeviceNodeSelection", per_device_node_selection)];
     let empty = "must be either unset or set to a non-empty string";
-    let (chosen, mut errors) = device::validate_choice(spec, &given, empty, "spec");
-    let terms = spec.pointer("/nodeSelector/nodeSelectorTerms");
-    if let Some(terms) = terms.filter(|terms| terms.as_array().is_some_and(|terms| terms.len() > 1)) {
-        let detail = "must have exactly one node selector term";
-        errors.push(field::invalid("spec.nodeSelector.nodeSelectorTerms", as_json(terms), detail));
-    }
+    let chosen = device::node_choices(node_name, empty, node_selector, &switches);
+    let terms = at!(node_selector.node_selector_terms);
+    terms.invalid_if(terms.len() > 1, "must have exactly one node selector term");
     let rule = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
-    match chosen.len() {
-        0 => errors.push(field::required("spec", rule)),
-        1 => {}
-        _ => {
-            let detail = format!("{rule}, but multiple fields are set");
-            errors.push(field::invalid("spec", &format!("{{{}}}", chosen.join(", ")), &detail));
-        }
+    spec.required_if(chosen.is_empty(), rule);
+    if chosen.len() > 1 {
+        spec.invalid_as(
+            &format!("{{{}}}", chosen.join(", ")),
+            &format!("{rule}, but multiple fields are set"),
+        );
     }
-    errors
+    if !devices.is_empty() && !shared_counters.is_empty() {
+        spec.invalid_as("", "only one of `sharedCounters` or `devices` is allowed");
+    }
+    let is_advanced =
+        |own: Field<v1::Device>| !at!(own.taints).is_empty() || !at!(own.consumes_counters).is_empty();
+    let devices_max = if devices.items().into_iter().any(is_advanced) { 64 } else { 128 };
+    set(devices, devices_max, |device| device::validate(device, per_device_node_selection.is_true()));
+    set(shared_counters, 8, |set| {
+        fields!(set: v1::CounterSet { name, counters });
+        device::named_counters(name, counters)
+    });
 }
 
 #[cfg(test)]

@@ -6,8 +6,9 @@ use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::kind::{AGE, Column, Kind, Strategy};
+use crate::pod_spec::validate::PREEMPTION_POLICIES;
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
 
 pub static KIND: Kind = Kind {
     short_names: &["pc"],
@@ -26,7 +27,6 @@ pub static KIND: Kind = Kind {
 /// Upstream's `scheduling.HighestUserDefinablePriority`.
 const VALUE_MAX: i64 = 1_000_000_000;
 const SYSTEM_PREFIX: &str = "system-";
-const PREEMPTION_POLICIES: &[&str] = &["Never", "PreemptLowerPriority"];
 
 /// Name, value and description of the classes that every cluster has.
 const SYSTEM_CLASSES: [(&str, i64, &str); 2] = [
@@ -72,31 +72,27 @@ impl Strategy for PriorityClasses {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        if object.metadata.name.starts_with(SYSTEM_PREFIX) {
-            let detail = "priority class names with 'system-' prefix are reserved for system use only";
-            let error = system_class_error(object).map(|why| format!("{detail}. error: {why}"));
-            errors.extend(error.map(|error| field::forbidden("metadata.name", &error)));
-        } else if object.i64_at(&["value"]).is_some_and(|value| value > VALUE_MAX) {
-            let detail = format!("maximum allowed value of a user defined priority is {VALUE_MAX}");
-            errors.push(field::forbidden("value", &detail));
-        }
-        let policy = object.str_at(&["preemptionPolicy"]).unwrap_or_default();
-        if !PREEMPTION_POLICIES.contains(&policy) {
-            errors.push(field::not_supported("preemptionPolicy", policy, PREEMPTION_POLICIES));
-        }
-        errors
+        validate_object(object, |class: Field<PriorityClass>| {
+            fields!(class: PriorityClass { metadata, value, preemption_policy; description, global_default });
+            if !object.metadata.name.starts_with(SYSTEM_PREFIX) {
+                let detail = format!("maximum allowed value of a user defined priority is {VALUE_MAX}");
+                value.forbidden_if(value.number() > Some(VALUE_MAX), &detail);
+            } else if let Some(why) = system_class_error(object) {
+                let detail = "priority class names with 'system-' prefix are reserved for system use only";
+                at!(metadata.name).forbidden(&format!("{detail}. error: {why}"));
+            }
+            preemption_policy.require().one_of(PREEMPTION_POLICIES);
+        })
     }
 
-    fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let of = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&Value::Null).clone();
-        let mut errors = Vec::new();
-        if of(object, "value") != of(old, "value") {
-            errors.push(field::forbidden("value", "may not be changed in an update."));
-        }
-        let name = "preemptionPolicy";
-        errors.extend(field::validate_immutable_field(name, &of(object, name), &of(old, name)));
-        errors
+    fn validate_full_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        validate_change::<PriorityClass>(object, old, |new, old| {
+            at!(new.value).forbidden_if(
+                at!(new.value).value != at!(old.value).value,
+                "may not be changed in an update.",
+            );
+            at!(new.preemption_policy).immutable(at!(old.preemption_policy));
+        })
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {

@@ -5,10 +5,11 @@ use k8s_openapi::api::storage::v1::CSIStorageCapacity;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::list;
 use crate::kind::{Column, Kind, Strategy};
-use crate::pod_spec::warnings::{deprecated_label, warnings_about_labels};
-use crate::validation::field;
+use crate::pod_spec::warnings::{deprecated_label, of_label_key};
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object, warnings_of};
+use crate::validation::selectors::label_selector;
+use labkit_api::validation::is_dns1123_subdomain;
 
 pub(crate) static KIND: Kind = Kind {
     columns: &[
@@ -23,19 +24,14 @@ struct CsiStorageCapacities;
 
 impl Strategy for CsiStorageCapacities {
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        match object.str_at(&["storageClassName"]).unwrap_or_default() {
-            "" => vec![field::required("storageClassName", "")],
-            _ => Vec::new(),
-        }
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let value = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&Value::Null).clone();
-        let fields = ["nodeTopology", "storageClassName"];
-        fields
-            .iter()
-            .filter_map(|name| field::validate_immutable_field(name, &value(object, name), &value(old, name)))
-            .collect()
+        validate_change::<CSIStorageCapacity>(object, old, |new, old| {
+            at!(new.node_topology).immutable(at!(old.node_topology));
+            at!(new.storage_class_name).immutable(at!(old.storage_class_name));
+        })
     }
 
     fn cells(&self, object: &Object, _now: Timestamp) -> Vec<Value> {
@@ -44,17 +40,22 @@ impl Strategy for CsiStorageCapacities {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        warnings(object)
+        warnings_of::<CSIStorageCapacity>(object, |capacity| {
+            let topology = at!(capacity.node_topology);
+            at!(topology.match_expressions).each(|requirement| of_label_key(at!(requirement.key)));
+            for (label, entry) in at!(topology.match_labels).entries() {
+                deprecated_label(label).inspect(|warning| entry.warn(warning));
+            }
+        })
     }
 }
 
-fn warnings(capacity: &Object) -> Vec<String> {
-    let mut warnings = Vec::new();
-    let topology = capacity.rest.get("nodeTopology").unwrap_or(&Value::Null);
-    warnings_about_labels(list(topology, "matchExpressions"), "nodeTopology.matchExpressions", &mut warnings);
-    for label in topology["matchLabels"].as_object().into_iter().flatten().map(|(label, _)| label) {
-        let why = deprecated_label(label);
-        warnings.extend(why.map(|why| format!("nodeTopology.matchLabels[{label}]: {why}")));
-    }
-    warnings
+fn validate(storage: Field<CSIStorageCapacity>) {
+    fields!(storage: CSIStorageCapacity {
+        node_topology, storage_class_name, capacity;
+        maximum_volume_size, metadata
+    });
+    label_selector(node_topology);
+    storage_class_name.or_zero().check(is_dns1123_subdomain);
+    capacity.at_least_zero();
 }

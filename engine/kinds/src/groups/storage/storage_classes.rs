@@ -5,11 +5,13 @@ use k8s_openapi::api::storage::v1::StorageClass;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{items_of, list};
 use crate::kind::{AGE, Column, Kind, Strategy};
-use crate::pod_spec::warnings::warnings_about_labels;
+use crate::pod_spec::warnings::deprecated_label;
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object, warnings_of};
+use labkit_api::validation::is_qualified_name;
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 pub static KIND: Kind = Kind {
     short_names: &["sc"],
@@ -25,9 +27,6 @@ pub static KIND: Kind = Kind {
     ],
     ..Kind::defaults_for::<StorageClass>(&StorageClasses)
 };
-
-const BINDING_MODES: &[&str] = &["Immediate", "WaitForFirstConsumer"];
-const RECLAIM_POLICIES: &[&str] = &["Delete", "Retain"];
 
 /// Annotations of the default class, for claims that name none. The second one is deprecated.
 const IS_DEFAULT_ANNOTATIONS: [&str; 2] =
@@ -47,30 +46,16 @@ impl Strategy for StorageClasses {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let text = |name: &str| object.str_at(&[name]).unwrap_or_default();
-        let mut errors = Vec::new();
-        if text("provisioner").is_empty() {
-            errors.push(field::required("provisioner", ""));
-        }
-        for (name, known) in [("reclaimPolicy", RECLAIM_POLICIES), ("volumeBindingMode", BINDING_MODES)] {
-            if !known.contains(&text(name)) {
-                errors.push(field::not_supported(name, text(name), known));
-            }
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let of = |object: &Object, name: &str| object.rest.get(name).unwrap_or(&Value::Null).clone();
-        let mut errors = Vec::new();
-        for name in ["parameters", "provisioner", "reclaimPolicy"] {
-            if of(object, name) != of(old, name) {
-                errors.push(field::forbidden(name, &format!("updates to {name} are forbidden.")));
-            }
-        }
-        let name = "volumeBindingMode";
-        errors.extend(field::validate_immutable_field(name, &of(object, name), &of(old, name)));
-        errors
+        validate_change::<StorageClass>(object, old, |new, old| {
+            at!(new.parameters).immutable(at!(old.parameters));
+            at!(new.provisioner).immutable(at!(old.provisioner));
+            at!(new.reclaim_policy).immutable(at!(old.reclaim_policy));
+            at!(new.volume_binding_mode).immutable(at!(old.volume_binding_mode));
+        })
     }
 
     fn name_cell(&self, object: &Object) -> String {
@@ -90,16 +75,56 @@ impl Strategy for StorageClasses {
     }
 
     fn warnings(&self, object: &Object) -> Vec<String> {
-        warnings(object)
+        warnings_of::<StorageClass>(object, |class| {
+            for requirement in at!(class.allowed_topologies)
+                .items()
+                .into_iter()
+                .flat_map(|term| at!(term.match_label_expressions).items())
+            {
+                deprecated_label(at!(requirement.key).text())
+                    .inspect(|warning| at!(requirement.key).warn(warning));
+            }
+        })
     }
 }
 
-fn warnings(class: &Object) -> Vec<String> {
-    let mut warnings = Vec::new();
-    let topologies = items_of(class.rest.get("allowedTopologies")).iter();
-    for (index, topology) in topologies.enumerate() {
-        let path = format!("allowedTopologies[{index}].matchLabelExpressions");
-        warnings_about_labels(list(topology, "matchLabelExpressions"), &path, &mut warnings);
+fn validate(class: Field<StorageClass>) {
+    fields!(class: StorageClass {
+        provisioner, parameters, reclaim_policy, volume_binding_mode, allowed_topologies;
+        allow_volume_expansion, metadata, mount_options
+    });
+    validate_driver(provisioner, parameters);
+    reclaim_policy.nonempty().one_of(&["Delete", "Retain"]);
+    volume_binding_mode.one_of(&["Immediate", "WaitForFirstConsumer"]);
+    // Upstream also reports an empty term as a duplicate.
+    let mut terms = BTreeSet::from([BTreeMap::new()]);
+    for term in allowed_topologies.items() {
+        fields!(term: k8s_openapi::api::core::v1::TopologySelectorTerm { match_label_expressions });
+        let mut requirements = BTreeMap::new();
+        for requirement in match_label_expressions.items() {
+            fields!(requirement: k8s_openapi::api::core::v1::TopologySelectorLabelRequirement {
+                key, values
+            });
+            let mut seen = BTreeSet::new();
+            values.require().each(|value| value.unique(&mut seen));
+            key.or_zero()
+                .check(is_qualified_name)
+                .duplicate_if(requirements.insert(key.text(), seen).is_some());
+        }
+        term.below("matchLabelExpressions").duplicate_if(!terms.insert(requirements));
     }
-    warnings
+}
+
+/// Validates the name of a driver, and the parameters for it.
+pub(super) fn validate_driver(name: Field<String>, parameters: Field<BTreeMap<String, String>>) {
+    name.require().if_set(|name| name.check_as(&name.text().to_lowercase(), is_qualified_name));
+    let entries = parameters.entries();
+    parameters.too_long_if_above(entries.len(), 512);
+    if parameters.entry("").is_set() {
+        parameters.invalid_as("", "field can not be empty.");
+    }
+    parameters.too_long_if_above(
+        entries.iter().map(|(key, value)| key.len() + value.text().len()).sum(),
+        256 * 1024,
+    );
 }

@@ -1,14 +1,16 @@
 //! VolumeAttachments. Counterpart: `pkg/registry/storage/volumeattachment`.
 
 use jiff::Timestamp;
-use k8s_openapi::api::storage::v1::VolumeAttachment;
+use k8s_openapi::api::storage::v1::{self, VolumeAttachment};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::spec_of;
+use crate::groups::core::persistent_volumes;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
-use crate::validation::field;
+use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};
+use crate::validation::volume_drivers::csi_driver_name;
+use labkit_api::validation::is_dns1123_subdomain;
 
 pub static KIND: Kind = Kind {
     columns: &[
@@ -31,23 +33,11 @@ impl Strategy for VolumeAttachments {
     }
 
     fn validate(&self, object: &Object) -> Vec<StatusCause> {
-        let mut errors = Vec::new();
-        for name in ["attacher", "nodeName"] {
-            if object.str_at(&["spec", name]).unwrap_or_default().is_empty() {
-                errors.push(field::required(format!("spec.{name}"), ""));
-            }
-        }
-        let source = |name: &str| object.at(&["spec", "source", name]).is_some();
-        if source("persistentVolumeName") == source("inlineVolumeSpec") {
-            let why = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
-            errors.push(field::required("spec.source", why));
-        }
-        errors
+        validate_object(object, validate)
     }
 
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
-        let spec = |object: &Object| spec_of(object).clone();
-        field::validate_immutable_field("spec", &spec(object), &spec(old)).into_iter().collect()
+        validate_change::<VolumeAttachment>(object, old, |new, old| at!(new.spec).immutable(at!(old.spec)))
     }
 
     fn cells(&self, object: &Object, now: Timestamp) -> Vec<Value> {
@@ -61,4 +51,22 @@ impl Strategy for VolumeAttachments {
             table::age(object, now),
         ]
     }
+}
+
+fn validate(attachment: Field<VolumeAttachment>) {
+    const EXACTLY_ONE: &str = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
+    let spec = at!(attachment.spec);
+    fields!(spec: v1::VolumeAttachmentSpec { attacher, source, node_name });
+    fields!(source: v1::VolumeAttachmentSource { inline_volume_spec, persistent_volume_name });
+    csi_driver_name(attacher);
+    match (inline_volume_spec.is_set(), persistent_volume_name.is_set()) {
+        (false, false) => source.required(EXACTLY_ONE),
+        (true, true) => source.forbidden(EXACTLY_ONE),
+        (true, false) => persistent_volumes::validate_spec(inline_volume_spec, true),
+        (false, true) => {
+            _ = persistent_volume_name.require_with("must specify non empty persistentVolumeName")
+        }
+    }
+    node_name.or_zero().check(is_dns1123_subdomain);
+    persistent_volume_name.check(is_dns1123_subdomain);
 }
