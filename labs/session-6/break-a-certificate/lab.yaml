@@ -8,7 +8,7 @@ objectives:
   - en: You can tell from an error message or a log which certificate has expired, and which component rejected it.
     ko: 오류 메시지와 로그를 보고 어느 인증서가 만료되었는지, 누가 거부했는지 알아낼 수 있습니다.
   - en: You can renew the certificates of a control plane, and say why that alone is not enough.
-    ko: 컨트롤 플레인의 인증서를 갱신할 수 있고, 왜 갱신만으로는 달라지는 것이 없는지 말할 수 있습니다.
+    ko: 컨트롤 플레인의 인증서를 갱신할 수 있고, 왜 갱신만으로는 충분하지 않은지 말할 수 있습니다.
 cluster:
   etcd: {members: 1}
   apiServer: {}
@@ -66,14 +66,14 @@ tasks:
     title: {en: Renew them, ko: 인증서 갱신하기}
     hints:
       - afterFailed: reached
-        en: "First renew the certificates with `labkit node master -- kubeadm certs renew all`. Not every program reloads its certificate, so restart them all afterwards."
-        ko: "먼저 갱신하세요: labkit node master -- kubeadm certs renew all. 인증서를 다시 읽지 않는 프로그램이 있으므로 그다음에 모두 재시작하세요."
-      - afterFailed: reached
-        en: "`labkit node master -- 'crictl stop $(crictl ps -q)'` stops all containers on the machine, and the kubelet restarts them. Wait for them with `labkit clock +1m`, and then scale the shop."
-        ko: "labkit node master -- 'crictl stop $(crictl ps -q)'으로 노드의 컨테이너를 모두 멈추면 kubelet이 컨테이너를 다시 시작합니다. labkit clock +1m으로 기다린 다음 shop의 레플리카를 늘리세요."
+        en: "Renew the certificates with `labkit node master -- kubeadm certs renew all`, and then scale the shop."
+        ko: "labkit node master -- kubeadm certs renew all로 인증서를 갱신한 다음 shop의 레플리카를 늘리세요."
       - afterFailed: running
         en: "If the pod is still starting, run `labkit clock +10s`. If it still does not run, remember that a pod needs the controller manager, the scheduler and the kubelet. Check the log of each of them. Which one still has an old certificate?"
         ko: "Pod가 이제 막 시작하고 있나요? labkit clock +10s. 그래도 실행되지 않는다면 더 살펴보세요. Pod가 실행되려면 컨트롤러 매니저, 스케줄러, kubelet이 모두 필요합니다. 로그를 하나씩 보세요. 아직 옛 인증서를 쓰는 것은 누구일까요?"
+      - afterFailed: running
+        en: "`labkit node master -- 'crictl stop $(crictl ps -q)'` stops all containers on the machine, and the kubelet restarts them. Wait for them with `labkit clock +1m`."
+        ko: "labkit node master -- 'crictl stop $(crictl ps -q)'으로 노드의 컨테이너를 모두 멈추면 kubelet이 컨테이너를 다시 시작합니다. labkit clock +1m으로 기다리세요."
     checks:
       - id: reached
         title: {en: You scaled the shop through the API server, ko: API 서버를 통해 shop을 바꿨다}

@@ -10,8 +10,8 @@ use crate::host_programs::check;
 
 const YEAR_AND_A_DAY: Duration = Duration::from_secs(366 * 24 * 3600);
 const EXPIRED: &str = "x509: certificate has expired or is not yet valid: current time 2027-01-0";
-const RESTART: &str = "for name in etcd apiserver controller scheduler; do \
-                       crictl stop $(crictl ps | grep $name | cut -d' ' -f1); done";
+const RESTART: &str =
+    "for name in controller scheduler; do crictl stop $(crictl ps | grep $name | cut -d' ' -f1); done";
 
 /// Returns the error that kubectl gets, or an empty string.
 async fn kubectl_error(cluster: &Cluster) -> String {
@@ -67,10 +67,11 @@ fn after_a_year_the_control_plane_needs_new_certificates() {
             "{renewed}"
         );
         assert!(renewed.contains("certificate for serving the Kubernetes API renewed\n"), "{renewed}");
-        assert!(
-            kubectl_error(&cluster).await.contains("expired"),
-            "the server still has the old certificate"
-        );
+        // The API server and etcd read the new files. A component reads its kubeconfig only when it starts.
+        tokio::time::sleep(Duration::from_secs(60)).await;
+        assert_eq!(kubectl_error(&cluster).await, "");
+        let scheduler = log(&cluster, "kube-scheduler");
+        assert!(scheduler.lines().last().unwrap().contains("Unauthorized"), "{scheduler}");
         on_node(&cluster, "master", RESTART).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert_eq!(kubectl_error(&cluster).await, "");

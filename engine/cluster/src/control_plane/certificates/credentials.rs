@@ -1,4 +1,4 @@
-//! The certificates that a component reads from the files of its node when it starts.
+//! The certificates that a component reads from the files of its node.
 
 use labkit_node::Machine;
 use labkit_pki::{Certificate, Kubeconfig, Leaf};
@@ -6,8 +6,8 @@ use labkit_pki::{Certificate, Kubeconfig, Leaf};
 use super::list::{KUBELET_CONF, KUBERNETES, PKI};
 use crate::target::Target;
 
-/// The certificates that a component uses from one start to its next restart.
-#[derive(Debug, Default)]
+/// The certificates of a running component.
+#[derive(Debug, Default, Clone)]
 pub(crate) struct Credentials {
     /// Identifies this run of the component. It is 0 for a client that keeps no connections open.
     pub run: u64,
@@ -20,6 +20,8 @@ pub(crate) struct Credentials {
     pub for_kubelets: Option<ClientIdentity>,
     /// The certificate of an etcd member for the other members, as their client and as their server.
     pub for_peers: Option<ClientIdentity>,
+    /// The texts of the files that the component reads again.
+    pub reloaded: Vec<String>,
 }
 
 /// A client certificate, and the CAs that the client trusts for server certificates.
@@ -32,7 +34,7 @@ pub(crate) struct ClientIdentity {
 impl Credentials {
     /// Reads a component's certificate files. The error is the message that the component would print.
     pub fn read(machine: &Machine, target: &Target) -> Result<Credentials, String> {
-        let none = Credentials::default();
+        let none = Credentials { reloaded: reloaded_files(machine, target), ..Credentials::default() };
         Ok(match target {
             Target::Etcd(_) => Credentials {
                 serving: Some(pair(machine, "etcd/server")?),
@@ -73,6 +75,24 @@ impl Credentials {
             Target::KubeProxy(_) | Target::Node(_) => none,
         })
     }
+
+    /// Returns the new certificates if their files have changed. The CA of etcd is read only at the start, and so is a
+    /// kubeconfig with its embedded certificate.
+    pub fn reload(&self, machine: &Machine, target: &Target) -> Option<Credentials> {
+        if reloaded_files(machine, target) == self.reloaded {
+            return None;
+        }
+        let mut new = Credentials { run: self.run, ..Credentials::read(machine, target).ok()? };
+        for (new, old) in [(&mut new.for_etcd, &self.for_etcd), (&mut new.for_peers, &self.for_peers)] {
+            if let (Some(new), Some(old)) = (new, old) {
+                new.server_authorities.clone_from(&old.server_authorities);
+            }
+        }
+        if matches!(target, Target::Etcd(_)) {
+            new.client_authorities.clone_from(&self.client_authorities);
+        }
+        Some(new)
+    }
 }
 
 impl ClientIdentity {
@@ -84,6 +104,15 @@ impl ClientIdentity {
             server_authorities: Certificate::parse_all(&config.authority_pem)?,
         })
     }
+}
+
+fn reloaded_files(machine: &Machine, target: &Target) -> Vec<String> {
+    let names: &[&str] = match target {
+        Target::Etcd(_) => &["etcd/server", "etcd/peer"],
+        Target::ApiServer(_) => &["apiserver", "ca", "apiserver-etcd-client", "apiserver-kubelet-client"],
+        _ => &[],
+    };
+    names.iter().map(|name| machine.read_file(&format!("{PKI}/{name}.crt")).unwrap_or_default()).collect()
 }
 
 fn of_file(machine: &Machine, path: &str) -> Result<ClientIdentity, String> {

@@ -1,10 +1,10 @@
-//! TLS between an API server and clients outside of the lab, with the certificates that the server has read.
+//! TLS between an API server and clients outside of the lab, with the certificates on its node.
 //!
 //! These clients use the host's clock, not the lab's. The certificate's validity period is therefore shifted by the
 //! difference between the two clocks: after `labkit clock +366d`, kubectl sees an expired certificate.
 
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Weak};
 
 use labkit_apiserver::edge::ServerTls;
 use labkit_pki::{Authority, Certificate, Key, Leaf, LeafSpec};
@@ -55,15 +55,46 @@ impl ResolvesServerCert for ForeignCertificate {
     }
 }
 
+/// The certificate in the files of a node. It is loaded again when they change.
+#[derive(Debug)]
+struct CertificateFiles {
+    cluster: Weak<Inner>,
+    node: String,
+    address: IpAddr,
+    loaded: Mutex<(String, Arc<dyn ResolvesServerCert>)>,
+}
+
+impl ResolvesServerCert for CertificateFiles {
+    fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        let inner = self.cluster.upgrade()?;
+        let text = inner.machines[&self.node].read_file(&format!("{PKI}/apiserver.crt")).unwrap_or_default();
+        let mut loaded = self.loaded.lock().expect("no panic happens under this lock");
+        if text != loaded.0
+            && let Ok(new) = load(&inner, &self.node, self.address)
+        {
+            *loaded = new;
+        }
+        loaded.1.resolve(hello)
+    }
+}
+
 /// Returns the TLS configuration of an API server that listens on `address` of this computer.
 pub(crate) fn server_tls(
-    inner: &Inner,
+    inner: &Arc<Inner>,
     index: u8,
     address: IpAddr,
     more_client_authorities: &str,
 ) -> Result<ServerTls, String> {
     let node = node_of(&inner.spec, &Target::ApiServer(index)).ok_or("the server has no node")?;
-    let read = |name: &str| inner.machines[&node].read_file(&format!("{PKI}/{name}"));
+    let authority = inner.machines[&node].read_file(&format!("{PKI}/ca.crt"))?;
+    let loaded = Mutex::new(load(inner, &node, address)?);
+    let files = CertificateFiles { cluster: Arc::downgrade(inner), node, address, loaded };
+    ServerTls::with_resolver(Arc::new(files), &format!("{authority}\n{more_client_authorities}"))
+}
+
+/// Returns the text of the server's certificate, and its resolver.
+fn load(inner: &Inner, node: &str, address: IpAddr) -> Result<(String, Arc<dyn ResolvesServerCert>), String> {
+    let read = |name: &str| inner.machines[node].read_file(&format!("{PKI}/{name}"));
     let (authority, leaf) = (read("ca.crt")?, Leaf::load(&read("apiserver.crt")?, &read("apiserver.key")?)?);
     let certificate = Certificate::parse(&leaf.cert_pem)?;
     let signer = read("ca.key").and_then(|key| Authority::load(&inner.world, &authority, &key));
@@ -89,6 +120,5 @@ pub(crate) fn server_tls(
             })
         }
     };
-    let clients = format!("{authority}\n{more_client_authorities}");
-    ServerTls::with_resolver(resolver, &clients)
+    Ok((read("apiserver.crt")?, resolver))
 }

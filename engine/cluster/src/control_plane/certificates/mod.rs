@@ -1,7 +1,7 @@
 //! The certificates of the control plane: kubeadm's files, and certificate checks without real TLS handshakes.
 //!
 //! - `list`: the certificates with kubeadm's names. `install`: writes them to new nodes.
-//! - `renewal`: their expiry dates, and new ones. `credentials`: reads them when a component starts.
+//! - `renewal`: their expiry dates, and new ones. `credentials`: reads them for a component.
 //! - `to_api_servers`, `to_etcd`, `to_kubelets`: the connections that they protect. `of_programs`: those of kubectl.
 //! - `replacement`: wrong certificates, for faults.
 //! - `edge`: TLS for clients outside of the lab. `rotation`: kubelets renew their own certificate.
@@ -81,6 +81,18 @@ impl Certificates {
 
     fn of(&self, target: &Target) -> Option<Arc<Credentials>> {
         self.locked().read.get(target).cloned()
+    }
+
+    /// Returns the certificates of a component for a new connection. API servers and etcd read their files again when
+    /// these change, and keep the previous certificates if the new files are invalid.
+    fn current(&self, inner: &Inner, target: &Target) -> Option<Arc<Credentials>> {
+        let known = self.of(target)?;
+        let machine = inner.machines.get(&node_of(&inner.spec, target)?)?;
+        let Some(reloaded) = known.reload(machine, target).map(Arc::new) else { return Some(known) };
+        let mut state = self.locked();
+        state.known.retain(|(client, server)| ![client, server].contains(&&known.run));
+        state.read.insert(target.clone(), reloaded.clone());
+        Some(reloaded)
     }
 
     /// Checks the server's certificate, unless the client is already connected.

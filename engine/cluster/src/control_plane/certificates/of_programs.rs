@@ -15,7 +15,7 @@ pub(crate) fn verify_api_server(
     host: &str,
     authorities: &[Certificate],
 ) -> Result<(), String> {
-    let verified = match inner.control_plane.certificates.of(&Target::ApiServer(index)) {
+    let verified = match inner.control_plane.certificates.current(inner, &Target::ApiServer(index)) {
         Some(server) => {
             let serving = server.serving.as_ref().ok_or("remote error: tls: internal error")?;
             serving.verify_server(host, authorities, inner.world.clock().now())
@@ -28,7 +28,7 @@ pub(crate) fn verify_api_server(
 
 /// Returns the user of a client certificate, or the reason that the API server logs.
 pub(crate) fn user_of(inner: &Inner, index: u8, certificate: &Certificate) -> Result<UserInfo, String> {
-    let server = inner.control_plane.certificates.of(&Target::ApiServer(index));
+    let server = inner.control_plane.certificates.current(inner, &Target::ApiServer(index));
     let authorities =
         server.map_or_else(|| vec![own_authority(inner)], |server| server.client_authorities.clone());
     let verified = certificate.verify_client(&authorities, inner.world.clock().now());

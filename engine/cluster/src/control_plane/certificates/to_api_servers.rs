@@ -57,6 +57,9 @@ impl ApiServers for SecuredServers {
                 certificates.of(own).ok_or(CONNECTION_REFUSED)?
             }
         };
+        let is_connected = certificates.is_connected(&client, &server);
+        let server =
+            if is_connected { server } else { certificates.current(&inner, &target).unwrap_or(server) };
         let identity = client.for_api_servers.clone().ok_or("the kubeconfig could not be read")?;
         let host = match &self.caller {
             // kubectl reaches the server from outside.

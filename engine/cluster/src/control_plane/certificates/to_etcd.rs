@@ -64,6 +64,8 @@ impl Handshake for EtcdHandshake {
         if certificates.is_connected(&client, &server) {
             return Ok(());
         }
+        let client = certificates.current(&inner, &self.api_server).unwrap_or(client);
+        let server = certificates.current(&inner, &target).unwrap_or(server);
         let Some(identity) = &client.for_etcd else { return Ok(()) };
         let is_local = node_of(&inner.spec, &self.api_server) == node_of(&inner.spec, &target);
         let host = if is_local { Some("127.0.0.1".to_owned()) } else { address_of(&inner, &target) };
@@ -119,6 +121,8 @@ impl EtcdPeers {
         if certificates.is_connected(&one, &other) {
             return None;
         }
+        let [one, other] = names.map(|name| certificates.current(inner, &Target::Etcd(name.to_owned())));
+        let (one, other) = (one?, other?);
         let (now, runs) = (inner.world.clock().elapsed(), (one.run.min(other.run), one.run.max(other.run)));
         let mut failed = self.failed.lock().expect("no panic happens under this lock");
         failed.retain(|_, at| now < *at + LOG_PERIOD);

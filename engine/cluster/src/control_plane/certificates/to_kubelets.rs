@@ -13,7 +13,7 @@ pub(crate) fn authenticate(inner: &Inner, server: &Component, kubelet: &Componen
     let certificates = &inner.control_plane.certificates;
     let index = server.name().strip_prefix("apiServer/").and_then(|index| index.parse().ok());
     // Other clients, such as the metrics server, have a token.
-    let Some(client) = index.and_then(|index| certificates.of(&Target::ApiServer(index))) else {
+    let Some(client) = index.and_then(|index| certificates.current(inner, &Target::ApiServer(index))) else {
         return true;
     };
     let Some(own) = certificates.of(&Target::Kubelet(node.to_owned())) else { return true };
