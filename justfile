@@ -74,6 +74,11 @@ install *WHEEL:
 bench *NAMES:
     .ci/bench {{NAMES}}
 
+# Compares labkit's answers with those of the kube-apiserver at SERVER. `--help` lists the FLAGS.
+differential SERVER *FLAGS:
+    cargo build --release -p labkit-cli
+    "$(.ci/pypi PyYAML)/python" -B tests/differential/compare.py "${CARGO_TARGET_DIR:-target}/release/labkit" {{SERVER}} {{FLAGS}}
+
 # Fuzzes one of the targets in tests/fuzz/fuzz_targets for a while. Requires cargo-fuzz and a C++ compiler.
 # RUSTC_BOOTSTRAP makes the stable compiler accept the flags of a nightly one.
 fuzz TARGET SECONDS="60":
