@@ -12,7 +12,7 @@
 //! Invariants: the kubelet keeps no state that a restart must not lose. The machine does not use the Kubernetes API.
 //! A pod worker sleeps until an event or until a time that it computed. It polls only for the attachment of a volume.
 //!
-//! Not implemented: image garbage collection. Volumes of other drivers are empty directories.
+//! Not implemented: image garbage collection. Network storage is a directory of the node, and an event says so.
 
 mod cluster_access;
 mod config;

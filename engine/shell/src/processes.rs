@@ -16,17 +16,23 @@ const FIRST: u32 = 1;
 
 /// The processes of a container. Clones share them.
 #[derive(Debug, Clone, Default)]
-pub struct Processes(Arc<Mutex<Table>>);
+pub struct Processes {
+    table: Arc<Mutex<Table>>,
+    /// Number of the container among those that share the table.
+    container: u32,
+}
 
 #[derive(Debug, Default)]
 struct Table {
     last_id: u32,
+    last_container: u32,
     running: BTreeMap<u32, Entry>,
 }
 
 #[derive(Debug)]
 struct Entry {
     info: ProcessInfo,
+    container: u32,
     signals: watch::Sender<Signals>,
     /// The task of a background job.
     task: Option<AbortHandle>,
@@ -66,16 +72,33 @@ pub struct Process {
 }
 
 impl Processes {
+    /// Returns the table of a pod whose containers share their processes. Its first process is `pause`.
+    pub fn of_sandbox(started: Timestamp) -> Processes {
+        let info = ProcessInfo { id: FIRST, user: 65_535, started, command: "/pause".to_owned() };
+        let pause = Entry { info, container: 0, signals: watch::Sender::default(), task: None };
+        let table = Table { last_id: FIRST, last_container: 0, running: BTreeMap::from([(FIRST, pause)]) };
+        Processes { table: Arc::new(Mutex::new(table)), container: 0 }
+    }
+
+    /// Returns the processes of another container in the same table.
+    pub fn join(&self) -> Processes {
+        let mut table = self.locked();
+        table.last_container += 1;
+        Processes { table: self.table.clone(), container: table.last_container }
+    }
+
     /// Adds a process. Returns `None` if there are too many.
     pub fn start(&self, command: String, user: i64, now: Timestamp) -> Option<Arc<Process>> {
         let mut table = self.locked();
-        if table.running.len() >= PROCESSES_MAX {
+        if table.running.values().filter(|entry| entry.container == self.container).count() >= PROCESSES_MAX {
             return None;
         }
         table.last_id += 1;
         let (id, signals) = (table.last_id, watch::Sender::new(Signals::default()));
         let info = ProcessInfo { id, user, started: now, command };
-        table.running.insert(id, Entry { info, signals: signals.clone(), task: None });
+        table
+            .running
+            .insert(id, Entry { info, container: self.container, signals: signals.clone(), task: None });
         Some(Arc::new(Process { id, signals, processes: self.clone() }))
     }
 
@@ -84,11 +107,12 @@ impl Processes {
         let table = self.locked();
         let entry = |entry: &Entry| Entry {
             info: entry.info.clone(),
+            container: entry.container,
             signals: watch::Sender::new(Signals::default()),
             task: None,
         };
         let running = table.running.iter().map(|(id, own)| (*id, entry(own))).collect();
-        Processes(Arc::new(Mutex::new(Table { last_id: table.last_id, running })))
+        Processes { table: Arc::new(Mutex::new(Table { running, ..*table })), container: self.container }
     }
 
     /// Sends a signal. Returns whether the process exists.
@@ -107,15 +131,26 @@ impl Processes {
         exists
     }
 
-    /// Sends SIGTERM to the first process.
+    /// Sends SIGTERM to the container's first process.
     pub fn terminate(&self) {
-        self.signal(FIRST, Signal::TERMINATE);
+        let first = self
+            .locked()
+            .running
+            .values()
+            .find(|entry| entry.container == self.container)
+            .map(|entry| entry.info.id);
+        self.signal(first.unwrap_or_default(), Signal::TERMINATE);
     }
 
     /// Ends the background jobs. The container's first process has ended.
     pub fn end(&self) {
-        let tasks: Vec<AbortHandle> =
-            self.locked().running.values_mut().filter_map(|entry| entry.task.take()).collect();
+        let tasks: Vec<AbortHandle> = self
+            .locked()
+            .running
+            .values_mut()
+            .filter(|entry| entry.container == self.container)
+            .filter_map(|entry| entry.task.take())
+            .collect();
         for task in tasks {
             task.abort();
         }
@@ -132,7 +167,7 @@ impl Processes {
     }
 
     fn locked(&self) -> std::sync::MutexGuard<'_, Table> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.table.lock().expect("no panic happens under this lock")
     }
 }
 

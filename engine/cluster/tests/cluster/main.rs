@@ -119,6 +119,7 @@ fn a_pod_runs_where_its_local_volume_is() {
             }),
         )
         .await;
+        cluster.machine("worker2").unwrap().write_file("/mnt/disk/data", "").unwrap();
         let on_worker2 = json!({"key": "kubernetes.io/hostname", "operator": "In", "values": ["worker2"]});
         create("", "PersistentVolume", "persistentvolumes", json!({
             "metadata": {"name": "disk"},

@@ -155,6 +155,10 @@ impl PodWorker {
         if let Some(refusal) = health_refusal(&self.pod, health).filter(|_| !is_static) {
             return Some(refusal);
         }
+        if spec.os.as_ref().is_some_and(|os| os.name != "linux") {
+            let message = "Failed to admit pod as the OS field doesn't match node OS";
+            return Some(("PodOSNotSupported", message.to_owned()));
+        }
         let mut conditions = self.pod.status.iter().flat_map(|status| status.conditions.iter().flatten());
         let checks_taints = !is_static && !conditions.any(|condition| condition.type_ == "PodScheduled");
         let own = node_status::labels(self.kubelet.machine.config());

@@ -28,12 +28,7 @@ async fn lacks_attachment(client: &Client, node: &str, namespace: &str, claim: &
     let Some(volume) = volume else { return Ok(false) };
     let volume = client.api::<PersistentVolume>().get("", &volume).await?;
     let Some(csi) = volume.spec.and_then(|spec| spec.csi) else { return Ok(false) };
-    let drivers = Resource {
-        gvk: GroupVersionKind::new("storage.k8s.io", "v1", "CSIDriver"),
-        plural: "csidrivers".to_owned(),
-        scope: Scope::Cluster,
-    };
-    let driver = client.get(&drivers, "", &csi.driver).await?;
+    let driver = client.get(&csi_drivers(), "", &csi.driver).await?;
     if driver.at(&["spec", "attachRequired"]) == Some(&Value::Bool(false)) {
         return Ok(false);
     }
@@ -41,4 +36,9 @@ async fn lacks_attachment(client: &Client, node: &str, namespace: &str, claim: &
         client.api::<Node>().get("", node).await?.status.and_then(|status| status.volumes_attached);
     let name = format!("kubernetes.io/csi/{}^{}", csi.driver, csi.volume_handle);
     Ok(!attached.into_iter().flatten().any(|volume| volume.name == name))
+}
+
+pub(super) fn csi_drivers() -> Resource {
+    let gvk = GroupVersionKind::new("storage.k8s.io", "v1", "CSIDriver");
+    Resource { gvk, plural: "csidrivers".to_owned(), scope: Scope::Cluster }
 }

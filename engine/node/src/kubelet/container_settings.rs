@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use k8s_openapi::api::core::v1::{Container, PodSecurityContext, Service, VolumeMount};
+use k8s_openapi::api::core::v1::{Container, PodSecurityContext, PodSpec, Service, VolumeMount};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use labkit_client::{Informer, ListParams};
 
@@ -17,7 +17,7 @@ use super::pod_worker::PodWorker;
 use super::qos::oom_score_adjustment;
 use super::resolv_conf::resolv_conf;
 use super::{service_links, sysctls};
-use crate::machine::{MountRequest, Settings};
+use crate::machine::{MountRequest, ProcessNamespace, Settings};
 use labkit_images::{Image, Launch};
 use labkit_shell::PATH_DEFAULT;
 
@@ -80,6 +80,12 @@ impl PodWorker {
             environment: Arc::new(environment),
             working_directory: container.working_dir.clone().unwrap_or_else(|| "/".to_owned()),
             ids: (user, group.unwrap_or_default()),
+            groups: of_pod
+                .iter()
+                .flat_map(|pod| pod.fs_group.iter().chain(pod.supplemental_groups.iter().flatten()))
+                .copied()
+                .collect(),
+            process_namespace: spec.map(|spec| process_namespace(spec, &container.name)).unwrap_or_default(),
             tty: container.tty == Some(true),
             stdin: container.stdin == Some(true),
             stdin_once: container.stdin_once == Some(true),
@@ -149,13 +155,23 @@ impl PodWorker {
 
     /// Returns the host name of the pod's containers. A pod on the host's network has the node's.
     fn host_name(&self) -> String {
-        let own = self.pod.spec.as_ref().and_then(|spec| spec.hostname.clone());
+        let own =
+            self.pod.spec.as_ref().and_then(|spec| spec.hostname_override.clone().or(spec.hostname.clone()));
         let name = match own.filter(|own| !own.is_empty()) {
             _ if self.id.host_network => self.kubelet.node_name().to_owned(),
             Some(own) => own,
             None => self.id.key.name.clone(),
         };
         name.chars().take(HOST_NAME_MAX).collect::<String>().trim_end_matches(['-', '.']).to_owned()
+    }
+}
+
+fn process_namespace(spec: &PodSpec, container: &str) -> ProcessNamespace {
+    let ephemeral = spec.ephemeral_containers.iter().flatten().find(|own| own.name == container);
+    match ephemeral.and_then(|own| own.target_container_name.clone()) {
+        _ if spec.share_process_namespace == Some(true) => ProcessNamespace::Pod,
+        Some(target) => ProcessNamespace::Container(target),
+        None => ProcessNamespace::Own,
     }
 }
 

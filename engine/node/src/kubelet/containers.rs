@@ -63,6 +63,9 @@ impl PodWorker {
         if let Some(why) = self.missing_image_path(&settings.mounts) {
             return Err(self.refuse(own, "ImageVolumeMountFailed", why));
         }
+        if let Err(why) = self.check_seccomp_profile(container) {
+            return Err(self.refuse(own, "CreateContainerError", why));
+        }
         let entrypoint = Entrypoint::new(&declared, &launch);
         let made = machine.create_container(&self.id, &container.name, &image, entrypoint, settings).await;
         let Some(id) = made else { return Err(RetryAt(Instant::now() + RELIST)) };

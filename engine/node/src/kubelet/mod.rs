@@ -10,7 +10,8 @@
 //!   its variables (no I/O).
 //! - `resolv_conf`: the name servers of containers (no I/O).
 //! - `sources`: the config maps and secrets that pods refer to. `volumes`: sets up volumes. `tokens`:
-//!   requests the tokens of service accounts. `attachment`: waits for CSI volumes.
+//!   requests the tokens of service accounts. `attachment`: waits for CSI volumes. `volume_sources`: checks paths
+//!   of the node and drivers. `prerequisites`: checks pull secrets, resource claims and seccomp profiles.
 //! - `admission`: refuses pods that do not fit the node. `resize`: changes the resources of running pods.
 //! - `eviction`: evicts pods when memory or disk space is low. `eviction_policy` chooses them (no I/O). `shutdown`: ends
 //!   all pods before the machine shuts down.
@@ -42,6 +43,7 @@ mod plan;
 mod pod_status;
 mod pod_worker;
 mod pod_workers;
+mod prerequisites;
 mod probe;
 mod qos;
 mod resize;
@@ -57,6 +59,7 @@ mod sysctls;
 mod termination;
 mod times;
 mod tokens;
+mod volume_sources;
 mod volumes;
 
 use std::sync::{Arc, OnceLock};

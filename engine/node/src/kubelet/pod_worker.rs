@@ -3,7 +3,7 @@
 //! The worker is level-based: after each event it reads the pod and the runtime's state, reports the status, takes the
 //! next actions and returns when to run again. A deletion cancels a sync that is in progress.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -78,6 +78,8 @@ pub(crate) struct PodWorker {
     pub(super) tokens: Tokens,
     /// Volumes that cannot be set up, with the reason.
     pub(super) volume_errors: BTreeMap<String, String>,
+    /// Messages of the warnings that are recorded only once.
+    pub(super) warnings: BTreeSet<String>,
     /// When to update the files of volumes.
     pub(super) refresh_at: Option<Instant>,
     began: Instant,
@@ -103,6 +105,7 @@ impl PodWorker {
             sources: PodSources::new(&kubelet.sources, &id.key.namespace),
             tokens: Tokens::new(),
             volume_errors: BTreeMap::new(),
+            warnings: BTreeSet::new(),
             refresh_at: None,
             began: Instant::now(),
             failure: None,
@@ -284,6 +287,9 @@ impl PodWorker {
                 continue;
             }
             if plan.new_sandbox {
+                if let Err(retry_at) = self.check_prerequisites().await {
+                    return earliest(Some(retry_at), self.deadline_wake());
+                }
                 if view.had_sandbox {
                     let message = "Pod sandbox changed, it will be killed and re-created.".to_owned();
                     self.kubelet.events.pod(&self.pod, EventType::Normal, "SandboxChanged", message);

@@ -7,14 +7,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use k8s_openapi::api::core::v1::{Pod, Toleration};
+use k8s_openapi::api::core::v1::{Pod, PodSpec, Toleration};
 use labkit_api::{ObjectKey, merge_keys};
 use labkit_client::Decode;
 use labkit_sim::{log_error, watch};
 use serde_json::Value;
 use tokio::time::Instant;
 
+use super::sources::SourceKind;
 use super::times::next_tick;
+use super::{environment, volumes};
 use crate::machine::{Machine, digest};
 
 /// Directory of the manifests, as kubeadm configures it (`staticPodPath`).
@@ -111,6 +113,9 @@ fn parse(content: &[u8], path: &str, node: &str) -> Result<Pod, String> {
     let name = name.ok_or("invalid pod: name is needed for the pod")?;
     let spec = pod.spec.as_mut().filter(|spec| !spec.containers.is_empty());
     let spec = spec.ok_or("invalid pod: spec.containers: Required value")?;
+    if let Some(resource) = referenced_resource(spec) {
+        return Err(format!("static pods may not reference {resource}"));
+    }
     spec.node_name = Some(node.to_owned());
     spec.restart_policy.get_or_insert_with(|| "Always".to_owned());
     spec.dns_policy.get_or_insert_with(|| "ClusterFirst".to_owned());
@@ -133,6 +138,33 @@ fn parse(content: &[u8], path: &str, node: &str) -> Result<Pod, String> {
     Ok(pod)
 }
 
+/// Returns the first kind of API object that a pod needs. Counterpart: `HasAPIObjectReference`.
+fn referenced_resource(spec: &PodSpec) -> Option<&'static str> {
+    let volumes = || spec.volumes.iter().flatten();
+    let containers = spec.init_containers.iter().flatten().chain(&spec.containers);
+    let sources = containers.flat_map(environment::sources).chain(volumes().flat_map(volumes::sources));
+    let kinds: Vec<SourceKind> = sources.map(|(kind, _)| kind).collect();
+    let mut projected = volumes().filter_map(|volume| volume.projected.as_ref()?.sources.as_ref()).flatten();
+    let has_pull_secret = spec.image_pull_secrets.iter().flatten().any(|secret| !secret.name.is_empty());
+    let references = [
+        (
+            spec.service_account_name.iter().chain(&spec.service_account).any(|name| !name.is_empty()),
+            "serviceaccounts",
+        ),
+        (has_pull_secret || kinds.contains(&SourceKind::Secret), "secrets"),
+        (kinds.contains(&SourceKind::ConfigMap), "configmaps"),
+        (spec.resource_claims.as_ref().is_some_and(|claims| !claims.is_empty()), "resourceclaims"),
+        (volumes().any(|volume| volume.csi.is_some()), "csidrivers (via CSI volumes)"),
+        (volumes().any(|volume| volume.persistent_volume_claim.is_some()), "persistentvolumeclaims"),
+        (
+            volumes().any(|volume| volume.ephemeral.is_some()),
+            "persistentvolumeclaims (via ephemeral volumes)",
+        ),
+        (projected.any(|one| one.service_account_token.is_some()), "serviceaccounts (via projected volumes)"),
+    ];
+    references.into_iter().find_map(|(is_referenced, resource)| is_referenced.then_some(resource))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -146,6 +178,23 @@ mod tests {
         assert_eq!(pod.metadata.annotations.unwrap()[HASH], pod.metadata.uid.clone().unwrap());
         let other = parsed(&manifest.replace("nginx", "redis")).unwrap();
         assert_ne!(pod.metadata.uid, other.metadata.uid);
+    }
+
+    #[test]
+    fn a_static_pod_may_not_need_the_api() {
+        for (field, resource) in [
+            ("serviceAccountName: robot", "serviceaccounts"),
+            ("imagePullSecrets: [{name: login}]", "secrets"),
+            ("volumes: [{name: v, secret: {secretName: s}}]", "secrets"),
+            ("initContainers: [{name: i, envFrom: [{configMapRef: {name: menu}}]}]", "configmaps"),
+            ("volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]", "persistentvolumeclaims"),
+        ] {
+            let text = format!(
+                "{{apiVersion: v1, kind: Pod, metadata: {{name: a}}, spec: {{containers: [{{name: c}}], {field}}}}}"
+            );
+            let error = parse(text.as_bytes(), "/x", "master").unwrap_err();
+            assert_eq!(error, format!("static pods may not reference {resource}"));
+        }
     }
 
     #[test]

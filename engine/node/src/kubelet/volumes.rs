@@ -8,6 +8,7 @@ use k8s_openapi::api::core::v1::{
     Volume, VolumeProjection,
 };
 use labkit_client::EventType::Warning;
+use serde_json::json;
 use tokio::time::Instant;
 
 use super::attachment;
@@ -18,11 +19,14 @@ use super::node_status::allocatable;
 use super::pod_worker::PodWorker;
 use super::sources::{SourceKind, SourceName, SourceValues};
 use super::tokens::{self, Tokens};
+use super::volume_sources::MountError;
 use crate::machine::{MountRequest, VolumeContent};
 use labkit_images::Image;
 use labkit_shell::VolumeFiles;
 
 const MODE_DEFAULT: i32 = 0o644;
+/// Bits that `fsGroup` adds to the mode of a read-only file.
+const MODE_OF_FS_GROUP: u32 = 0o440;
 /// Interval at which volumes that cannot be set up are tried again.
 const RETRY: Duration = Duration::from_secs(60);
 /// Directory of the machine with the data of claims.
@@ -49,7 +53,7 @@ impl PodWorker {
                 Ok(None) => {}
                 Err(why) => {
                     is_ready &= is_set_up;
-                    self.record_volume_error(&volume.name, why);
+                    self.record_volume_error(&volume.name, &why);
                 }
             }
         }
@@ -61,13 +65,11 @@ impl PodWorker {
     }
 
     /// Reports each error once.
-    fn record_volume_error(&mut self, volume: &str, why: String) {
-        if self.volume_errors.get(volume) == Some(&why) {
-            return;
+    fn record_volume_error(&mut self, volume: &str, error: &MountError) {
+        let message = error.message(volume);
+        if self.volume_errors.insert(volume.to_owned(), message.clone()).as_ref() != Some(&message) {
+            self.kubelet.events.pod(&self.pod, Warning, "FailedMount", message);
         }
-        let message = format!("MountVolume.SetUp failed for volume \"{volume}\" : {why}");
-        self.kubelet.events.pod(&self.pod, Warning, "FailedMount", message);
-        self.volume_errors.insert(volume.to_owned(), why);
     }
 
     /// Returns the content of a volume, or `None` if the volume is set up and the kubelet does not update it.
@@ -75,20 +77,24 @@ impl PodWorker {
         &mut self,
         volume: &Volume,
         is_set_up: bool,
-    ) -> Result<Option<VolumeContent>, String> {
+    ) -> Result<Option<VolumeContent>, MountError> {
         if is_written_by_kubelet(volume) {
             self.refresh_tokens(volume).await?;
             let values = self.sources.read(sources(volume)).await;
             let allocatable = allocatable(self.kubelet.machine.config());
             let facts = self.pod_facts(&allocatable);
-            return files(&facts, volume, &values, &self.tokens).map(VolumeContent::Files).map(Some);
+            let mut files = files(&facts, volume, &values, &self.tokens)?;
+            if self.pod.spec.as_ref().and_then(|spec| spec.security_context.as_ref()?.fs_group).is_some() {
+                files.values_mut().for_each(|(_, mode)| *mode |= MODE_OF_FS_GROUP);
+            }
+            return Ok(Some(VolumeContent::Files(files)));
         }
         // An image is pulled before the first container that mounts it.
         if is_set_up || volume.image.is_some() {
             return Ok(None);
         }
         if let Some(host_path) = &volume.host_path {
-            return Ok(Some(VolumeContent::Host(host_path.path.clone())));
+            return self.host_path(host_path).map(Some);
         }
         if let Some(claim) = &volume.persistent_volume_claim {
             return self.claimed_directory(&claim.claim_name, false).await.map(Some);
@@ -101,30 +107,45 @@ impl PodWorker {
             let limit = size_limit(volume).and_then(|limit| usize::try_from(limit.value()).ok());
             return Ok(Some(VolumeContent::Memory { bytes_max: limit.unwrap_or(usize::MAX) }));
         }
-        Ok(Some(VolumeContent::Empty))
+        if volume.empty_dir.is_some() {
+            return Ok(Some(VolumeContent::Empty));
+        }
+        self.mount_with_driver(&volume.name, &json!(volume), VolumeContent::Empty).await.map(Some)
     }
 
     /// Returns the directory with a claim's data: that of a `hostPath` or `local` volume, or else one that lasts as long
     /// as the claim's object. The claim of an ephemeral volume must belong to the pod.
-    async fn claimed_directory(&self, claim: &str, is_ephemeral: bool) -> Result<VolumeContent, String> {
+    async fn claimed_directory(
+        &mut self,
+        claim: &str,
+        is_ephemeral: bool,
+    ) -> Result<VolumeContent, MountError> {
         let client = &self.kubelet.client;
         let (pod, namespace) = (&self.id.key, &self.id.key.namespace);
         let found = client.api::<PersistentVolumeClaim>().get(namespace, claim).await;
         let PersistentVolumeClaim { metadata, spec, .. } = found.map_err(|error| error.to_string())?;
         if is_ephemeral && !metadata.owner_references.iter().flatten().any(|owner| owner.uid == self.id.uid) {
-            return Err(format!("PVC {namespace}/{claim} was not created for pod {pod} (pod is not owner)"));
+            return Err(
+                format!("PVC {namespace}/{claim} was not created for pod {pod} (pod is not owner)").into()
+            );
         }
-        let volume = match spec.and_then(|spec| spec.volume_name) {
+        let name = spec.and_then(|spec| spec.volume_name);
+        let volume = match &name {
             Some(name) => {
-                client.api::<PersistentVolume>().get("", &name).await.map_err(|error| error.to_string())?.spec
+                client.api::<PersistentVolume>().get("", name).await.map_err(|error| error.to_string())?.spec
             }
             None => None,
         };
-        let path = volume
-            .and_then(|spec| spec.host_path.map(|host| host.path).or(spec.local.map(|local| local.path)));
-        Ok(VolumeContent::Host(
-            path.unwrap_or_else(|| format!("{CLAIMS}/{}", metadata.uid.unwrap_or_default())),
-        ))
+        let (name, volume) = (name.unwrap_or_default(), volume.unwrap_or_default());
+        let mounted = match (&volume.host_path, &volume.local) {
+            (Some(host_path), _) => self.host_path(host_path),
+            (None, Some(local)) => self.local_path(&local.path),
+            (None, None) => {
+                let directory = VolumeContent::Host(format!("{CLAIMS}/{}", metadata.uid.unwrap_or_default()));
+                self.mount_with_driver(&name, &json!(volume), directory).await
+            }
+        };
+        mounted.map_err(|error| MountError::Persistent(name, Box::new(error)))
     }
 
     /// Returns the error for a `subPath` that is not in its image. In other volumes, a missing one is created.
@@ -158,7 +179,7 @@ pub(super) fn is_written_by_kubelet(volume: &Volume) -> bool {
 }
 
 /// Returns the config maps and secrets in a volume.
-fn sources(volume: &Volume) -> Vec<SourceName> {
+pub(super) fn sources(volume: &Volume) -> Vec<SourceName> {
     let config_map = volume.config_map.iter().map(|own| (SourceKind::ConfigMap, own.name.clone()));
     let secret =
         volume.secret.iter().map(|own| (SourceKind::Secret, own.secret_name.clone().unwrap_or_default()));
@@ -284,7 +305,7 @@ mod tests {
 
     use super::super::sources::{SourceData, SourceError};
     use super::*;
-    use serde_json::{Value, json};
+    use serde_json::Value;
 
     #[track_caller]
     fn check(volume: Value, expected: Result<&[(&str, &str, u32)], &str>) {

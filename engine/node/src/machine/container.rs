@@ -74,6 +74,7 @@ impl ContainerHandle {
             environment: container.settings.environment.clone(),
             working_directory: container.settings.working_directory.clone(),
             ids: container.settings.ids,
+            groups: container.settings.groups.clone(),
             is_terminal: false,
             is_preview: false,
             interrupts: container.console.interrupts.subscribe(),

@@ -2,7 +2,7 @@
 //! the CNI plugin.
 //!
 //! - `runtime`: the CRI's operations on sandboxes, images and containers. `payload`: their records in the trace.
-//! - `container`: a container as its processes see it. `cgroup`: its requests and limits.
+//! - `container`: a container as its processes see it. `cgroup`: its requests and limits. `namespaces`: shared processes.
 //! - `first_process`: finds the program of a container's first process. `process`: runs it as a task of the component
 //!   `node/<name>`.
 //! - `addresses`: those of pods. `sockets`: outgoing connections. `listeners`: incoming ones.
@@ -21,6 +21,7 @@ mod kubelet_port;
 mod listeners;
 mod log;
 mod log_files;
+mod namespaces;
 mod payload;
 mod ports;
 mod preview;
@@ -52,6 +53,7 @@ use labkit_images::Catalogue;
 use labkit_shell::{History, Processes, Volume};
 pub use listeners::streaming_reply;
 pub use log::{LogError, LogOptions};
+pub(crate) use namespaces::ProcessNamespace;
 pub use preview::{PodContainer, PreviewSockets};
 pub(crate) use runtime::{ContainerState, ContainerView, PodId, PodView, Settings, StoredImage};
 pub use session::{SessionError, SessionOptions};

@@ -18,6 +18,7 @@ use labkit_sim::{RecordId, caused_by};
 use super::addresses::AddressPool;
 use super::container::ContainerHandle;
 use super::first_process::FirstProcess;
+use super::namespaces::ProcessNamespace;
 use super::payload::RuntimeRequest;
 use super::process::MainProcess;
 use super::volumes::{MountRequest, PodVolume};
@@ -56,6 +57,8 @@ pub(super) struct Sandbox {
     pub created: Timestamp,
     /// Number of earlier sandboxes of the pod.
     pub attempt: u32,
+    /// The process table, if the containers share it.
+    pub processes: Option<Processes>,
 }
 
 /// One run of a container.
@@ -102,6 +105,9 @@ pub(crate) struct Settings {
     pub working_directory: String,
     /// User id and group id.
     pub ids: (i64, i64),
+    /// Supplemental groups.
+    pub groups: BTreeSet<i64>,
+    pub process_namespace: ProcessNamespace,
     pub tty: bool,
     /// Whether the first process has an open stdin.
     pub stdin: bool,
@@ -231,8 +237,8 @@ impl Machine {
             self.kernel().open_host_ports(&id, address, ports);
         }
         let attempt = known.sandbox.as_ref().map_or(0, |before| before.attempt + 1);
-        known.sandbox =
-            Some(Sandbox { id, address, ready: true, created: self.world().clock().now(), attempt });
+        let created = self.world().clock().now();
+        known.sandbox = Some(Sandbox { id, address, ready: true, created, attempt, processes: None });
         state.notify(&pod.uid, Some(record));
     }
 
@@ -271,6 +277,7 @@ impl Machine {
         let sandbox = known.sandbox.as_ref().filter(|sandbox| sandbox.ready)?.id.clone();
         let attempt = known.runs(name).last().map_or(0, |last| last.attempt + 1);
         let id = hex_id(component);
+        let processes = known.processes_in(&settings.process_namespace);
         known.remove_old_runs(name);
         let mounts = known.mounts(&settings.mounts, now);
         *last_host_id += 1;
@@ -289,7 +296,7 @@ impl Machine {
             is_removed: false,
             is_outdated: false,
             killed: watch::Sender::new(false),
-            processes: Processes::default(),
+            processes,
             console: Console::new(settings.stdin && !entrypoint.command.is_empty(), settings.tty),
             entrypoint,
             settings,

@@ -4,7 +4,11 @@ use jiff::Timestamp;
 
 use super::Machine;
 use super::runtime::{Pod, PodId};
-use labkit_shell::{Mount, Volume, VolumeFiles, absolute};
+use labkit_shell::{Mount, Volume, VolumeFiles, absolute, parent};
+
+/// Directories that every node has. A simulated one creates them at their first use.
+const USUAL_DIRECTORIES: [&str; 9] =
+    ["/etc/kubernetes/manifests", "/home", "/mnt", "/opt", "/root", "/srv", "/tmp", "/var", "/var/lib"];
 
 /// A volume of a pod.
 #[derive(Debug, Clone)]
@@ -53,10 +57,8 @@ impl Machine {
     pub(crate) fn set_up_volume(&self, pod: &PodId, name: &str, content: VolumeContent) {
         let now = self.world().clock().now();
         self.write_usual_files();
-        if let VolumeContent::Host(path) = &content
-            && ("/var/log".starts_with(&absolute("/", path)) || path.starts_with("/var/log"))
-        {
-            self.show_log_files();
+        if let VolumeContent::Host(path) = &content {
+            self.show_log_files_at(path);
         }
         let mut state = self.locked();
         let host = state.host_files.clone();
@@ -90,6 +92,28 @@ impl Machine {
         });
         if let VolumeContent::Files(files) = &content {
             known.volume.set_files(files, now);
+        }
+    }
+
+    fn show_log_files_at(&self, path: &str) {
+        if "/var/log".starts_with(&absolute("/", path)) || path.starts_with("/var/log") {
+            self.show_log_files();
+        }
+    }
+
+    /// Returns whether a path of the machine is a directory, or `None` if it does not exist.
+    pub(crate) fn is_host_directory(&self, path: &str) -> Option<bool> {
+        self.write_usual_files();
+        self.show_log_files_at(path);
+        let found = self.locked().host_files.is_directory(path);
+        found.or_else(|| USUAL_DIRECTORIES.contains(&path).then_some(true))
+    }
+
+    /// Creates an empty file in a directory that exists. The error is Go's.
+    pub(crate) fn create_host_file(&self, path: &str) -> Result<(), String> {
+        match self.is_host_directory(parent(path)) {
+            Some(true) => self.write_file(path, ""),
+            _ => Err(format!("open {path}: no such file or directory")),
         }
     }
 

@@ -52,6 +52,25 @@ fn a_claim_on_a_host_path_volume_mounts_the_directory_of_the_node() {
 }
 
 #[test]
+fn a_pod_waits_for_the_path_of_a_local_volume() {
+    run(1, 1, |cluster| async move {
+        let (modes, size) = (["ReadWriteOnce"], json!({"storage": "1Gi"}));
+        let term = json!({"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "Exists"}]});
+        let volume = json!({"accessModes": modes, "capacity": size, "local": {"path": "/mnt/ssd"},
+            "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}});
+        create(&cluster, "v1", "PersistentVolume", "v", volume).await;
+        let claim = json!({"accessModes": modes, "resources": {"requests": size}, "volumeName": "v"});
+        create(&cluster, "v1", "PersistentVolumeClaim", "data", claim).await;
+        let volumes = json!([{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]);
+        cluster.pod("db", json!({"nodeName": "worker1", "volumes": volumes})).await;
+        let error = "FailedMount: MountVolume.NewMounter initialization failed for volume \"v\" : path \"/mnt/ssd\" does not exist";
+        cluster.until_event("db", error).await;
+        cluster.on_node("mkdir -p /mnt/ssd").await;
+        cluster.until_ready("db").await;
+    });
+}
+
+#[test]
 fn a_pod_waits_for_its_volume_if_the_driver_requires_attaching() {
     run(1, 1, |cluster| async move {
         for (driver, is_required) in [("block", true), ("file", false)] {
@@ -68,7 +87,10 @@ fn a_pod_waits_for_its_volume_if_the_driver_requires_attaching() {
             create_pod(&cluster, name).await;
         }
         cluster.until_ready("file").await;
-        cluster.until_ready("unknown").await;
+        cluster.until_event("file", "Simulated: labkit: the volume driver file does not run here").await;
+        let error = "FailedMount: MountVolume.MountDevice failed for volume \"unknown\" : kubernetes.io/csi: attacher.MountDevice \
+                     failed to create newCsiDriverClient: driver name unknown not found in the list of registered CSI drivers";
+        cluster.until_event("unknown", error).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         cluster.until_waiting("block", "ContainerCreating").await;
         let volume = json!({"name": "kubernetes.io/csi/block^disk", "devicePath": ""});

@@ -15,6 +15,7 @@ mod kubelet;
 mod log_files;
 mod node;
 mod pods;
+mod prerequisites;
 mod probes;
 mod resize;
 mod restarts;

@@ -179,6 +179,17 @@ impl TestCluster {
         text
     }
 
+    /// Waits until the pod has an event that begins with this text, in the form `reason: message`.
+    pub async fn until_event(&self, name: &str, text: &str) {
+        for _ in 0..300 {
+            if self.events(name).await.iter().any(|event| event.starts_with(text)) {
+                return;
+            }
+            tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+        }
+        panic!("no event {text:?} in {:#?}", self.events(name).await);
+    }
+
     /// Waits until the pod is in this phase, and returns the pod.
     pub async fn until_phase(&self, name: &str, phase: &str) -> Value {
         let is_there = async |cluster: &TestCluster| cluster.get(name).await["status"]["phase"] == phase;

@@ -136,12 +136,17 @@ fn id(call: &Invocation<'_>) -> String {
     let (user, group) = call.shell.context.ids;
     let named = |id: i64| if id == 0 { "0(root)".to_owned() } else { id.to_string() };
     let short = |id: i64| if call.has("n") && id == 0 { "root".to_owned() } else { id.to_string() };
+    let others = call.shell.context.groups.iter().copied().filter(|other| *other != group);
+    let groups = std::iter::once(group).chain(others);
     if call.has("u") {
         short(user)
-    } else if call.has("g") || call.has("G") {
+    } else if call.has("g") {
         short(group)
+    } else if call.has("G") {
+        groups.map(short).collect::<Vec<_>>().join(" ")
     } else {
-        format!("uid={} gid={} groups={}", named(user), named(group), named(group))
+        let groups = groups.map(named).collect::<Vec<_>>().join(",");
+        format!("uid={} gid={} groups={groups}", named(user), named(group))
     }
 }
 

@@ -1,0 +1,179 @@
+//! Checks the sources of volumes that the kubelet does not write: paths of the node, and storage drivers. Counterpart:
+//! the plugins in `pkg/volume`.
+
+use k8s_openapi::api::core::v1::HostPathVolumeSource;
+use labkit_shell::absolute;
+use serde_json::Value;
+
+use super::attachment::csi_drivers;
+use super::pod_worker::PodWorker;
+use crate::machine::VolumeContent;
+
+/// Sources that the kubelet mounts itself, from a server or with a program of the node.
+const IN_TREE: [&str; 4] = ["fc", "flexVolume", "iscsi", "nfs"];
+/// Sources that no kubelet supports any longer.
+const REMOVED: [&str; 9] = [
+    "cephfs",
+    "flocker",
+    "gitRepo",
+    "glusterfs",
+    "photonPersistentDisk",
+    "quobyte",
+    "rbd",
+    "scaleIO",
+    "storageos",
+];
+/// Sources that a CSI driver has taken over.
+const MIGRATED: [(&str, &str); 7] = [
+    ("awsElasticBlockStore", "ebs.csi.aws.com"),
+    ("azureDisk", "disk.csi.azure.com"),
+    ("azureFile", "file.csi.azure.com"),
+    ("cinder", "cinder.csi.openstack.org"),
+    ("gcePersistentDisk", "pd.csi.storage.gke.io"),
+    ("portworxVolume", "pxd.portworx.com"),
+    ("vsphereVolume", "csi.vsphere.vmware.com"),
+];
+/// Trees and files that a real node has and a simulated one lacks.
+const SYSTEM_PATHS: [&str; 15] = [
+    "/boot",
+    "/dev",
+    "/etc/cni",
+    "/etc/localtime",
+    "/etc/machine-id",
+    "/etc/os-release",
+    "/etc/ssl",
+    "/lib",
+    "/proc",
+    "/run",
+    "/sys",
+    "/usr",
+    "/var/lib/containerd",
+    "/var/lib/kubelet",
+    "/var/run",
+];
+
+/// The reason why a volume is not mounted.
+#[derive(Debug)]
+pub(super) enum MountError {
+    /// The name of the operation that failed, and its error.
+    Failed(&'static str, String),
+    NoPlugin,
+    /// The error of the persistent volume with this name.
+    Persistent(String, Box<MountError>),
+}
+
+impl From<String> for MountError {
+    fn from(why: String) -> MountError {
+        MountError::Failed("SetUp", why)
+    }
+}
+
+impl MountError {
+    /// Returns the message of the event `FailedMount`.
+    pub fn message(&self, volume: &str) -> String {
+        match self {
+            MountError::Failed(operation, why) => {
+                format!("MountVolume.{operation} failed for volume \"{volume}\" : {why}")
+            }
+            MountError::Persistent(name, error) => error.message(name),
+            MountError::NoPlugin => format!(
+                "Unable to attach or mount volumes: unmounted volumes=[{volume}], unattached volumes=[], failed to process \
+                 volumes=[{volume}]: failed to get Plugin from volumeSpec for volume \"{volume}\" err=no volume plugin matched"
+            ),
+        }
+    }
+}
+
+impl PodWorker {
+    /// Checks the type of a `hostPath`, and creates the file of the type `FileOrCreate`.
+    pub(super) fn host_path(&mut self, source: &HostPathVolumeSource) -> Result<VolumeContent, MountError> {
+        let (path, machine) = (absolute("/", &source.path), self.kubelet.machine.clone());
+        let type_ = source.type_.as_deref().unwrap_or_default();
+        let expected = match type_ {
+            "" => return Ok(VolumeContent::Host(path)),
+            "Directory" | "DirectoryOrCreate" => "directory",
+            "File" | "FileOrCreate" => "file",
+            "Socket" => "socket file",
+            "CharDevice" => "character device",
+            _ => "block device",
+        };
+        match (machine.is_host_directory(&path), type_) {
+            (Some(true), _) if expected == "directory" => {}
+            (Some(false), _) if expected == "file" => {}
+            (None, "DirectoryOrCreate") => {}
+            // The directory of a socket or a device is the placeholder that an earlier pod left.
+            (None | Some(true), _) if is_system_path(&path) => {
+                self.say_simulated(format!(
+                    "a simulated node has no {path}, so the pod mounts an empty placeholder"
+                ));
+                if expected == "file" {
+                    // The disk may be full.
+                    let _ = machine.write_file(&path, "");
+                }
+            }
+            (None, "FileOrCreate") => machine.create_host_file(&path)?,
+            _ => {
+                return Err(format!("hostPath type check failed: {} is not a {expected}", source.path).into());
+            }
+        }
+        Ok(VolumeContent::Host(path))
+    }
+
+    /// Checks that the path of a `local` volume exists.
+    pub(super) fn local_path(&self, path: &str) -> Result<VolumeContent, MountError> {
+        match self.kubelet.machine.is_host_directory(&absolute("/", path)) {
+            Some(_) => Ok(VolumeContent::Host(path.to_owned())),
+            None => {
+                Err(MountError::Failed("NewMounter initialization", format!("path {path:?} does not exist")))
+            }
+        }
+    }
+
+    /// Checks the driver of a pod's volume, or of the spec of a persistent volume. `placeholder` stands in for storage
+    /// that labkit cannot reach.
+    pub(super) async fn mount_with_driver(
+        &mut self,
+        volume: &str,
+        source: &Value,
+        placeholder: VolumeContent,
+    ) -> Result<VolumeContent, MountError> {
+        let has = |field: &str| source.get(field).is_some();
+        if REMOVED.into_iter().any(has) {
+            return Err(MountError::NoPlugin);
+        }
+        let migrated = MIGRATED.into_iter().find(|(field, _)| has(field)).map(|(_, driver)| driver);
+        let driver = match source["csi"]["driver"].as_str().or(migrated) {
+            Some(driver) => {
+                // The object shows that somebody has installed the driver, whose program labkit cannot run.
+                if self.kubelet.client.get(&csi_drivers(), "", driver).await.is_err() {
+                    return Err(unregistered(driver, source["csi"]["volumeHandle"].is_string()));
+                }
+                Some(driver)
+            }
+            None => IN_TREE.into_iter().find(|field| has(field)),
+        };
+        if let Some(driver) = driver {
+            self.say_simulated(format!(
+                "the volume driver {driver} does not run here, so the volume \"{volume}\" is a directory of this node \
+                 that is empty at first"
+            ));
+        }
+        Ok(placeholder)
+    }
+}
+
+fn unregistered(driver: &str, is_persistent: bool) -> MountError {
+    let (operation, step) = match is_persistent {
+        true => ("MountDevice", "attacher.MountDevice failed to create newCsiDriverClient"),
+        false => ("SetUp", "mounter.SetUpAt failed to get CSI client"),
+    };
+    let why = format!("driver name {driver} not found in the list of registered CSI drivers");
+    MountError::Failed(operation, format!("kubernetes.io/csi: {step}: {why}"))
+}
+
+/// A node with containerd has no files of Docker.
+fn is_system_path(path: &str) -> bool {
+    let is_below =
+        |top: &str| path.strip_prefix(top).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+    SYSTEM_PATHS.into_iter().any(is_below) && !path.contains("docker")
+}
