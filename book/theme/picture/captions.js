@@ -1,7 +1,7 @@
 // The words of the picture: the names and states of its parts, and a sentence about each frame.
 
 import { word } from "../book/page.js";
-import { instanceOf, kindOf } from "./frames.js";
+import { AGENTS, instanceOf, kindOf } from "./frames.js";
 
 /** @typedef {import("./frames.js").Frame} Frame */
 /** @typedef {import("./frames.js").Part} Part */
@@ -13,6 +13,10 @@ const NAMES = {
   scheduler: word("Scheduler", "스케줄러"),
   kubelet: "kubelet",
   kubeProxy: "kube-proxy",
+  cri: word("Container runtime", "컨테이너 런타임"),
+  cni: word("CNI plugin", "CNI 플러그인"),
+  csi: word("CSI plugin", "CSI 플러그인"),
+  devicePlugin: word("Device plugin", "디바이스 플러그인"),
 };
 
 /** @type {Record<string, string>} */
@@ -56,6 +60,14 @@ const MESSAGES = {
   StartContainer: word("The kubelet starts a container.", "kubelet이 컨테이너를 시작합니다."),
   StopContainer: word("The kubelet stops a container.", "kubelet이 컨테이너를 중지합니다."),
   ContainerDied: word("The process of a container has exited.", "컨테이너의 프로세스가 종료되었습니다."),
+  ADD: word("The runtime asks for the Pod's network.", "런타임이 Pod의 네트워크 설정을 요청합니다."),
+  DEL: word("The runtime gives the Pod's network back.", "런타임이 Pod의 네트워크 해제를 요청합니다."),
+  NodeStageVolume: word("Mounts a volume on the node.", "볼륨을 노드에 마운트합니다."),
+  NodePublishVolume: word("Mounts a volume for a Pod.", "볼륨을 Pod에 마운트합니다."),
+  NodeUnpublishVolume: word("Unmounts a volume of a Pod.", "Pod에서 볼륨을 언마운트합니다."),
+  NodeUnstageVolume: word("Unmounts a volume from the node.", "노드에서 볼륨을 언마운트합니다."),
+  ListAndWatch: word("The kubelet asks for the healthy devices.", "kubelet이 정상 디바이스 목록을 요청합니다."),
+  Allocate: word("The kubelet assigns devices to a container.", "kubelet이 컨테이너에 디바이스를 할당합니다."),
   Put: word("Writes a key to etcd.", "etcd에 키를 씁니다."),
   Txn: word("Runs a transaction in etcd.", "etcd에서 트랜잭션을 실행합니다."),
   DeleteRange: word("Deletes keys from etcd.", "etcd에서 키를 삭제합니다."),
@@ -118,7 +130,7 @@ export function nameOf(id, roster) {
   const kind = kindOf(id);
   if (id === "node/") return word("Unscheduled", "배정 대기");
   if (kind === "client") return id;
-  if (kind.startsWith("kube")) return `${NAMES[kind]} (${instanceOf(id)})`;
+  if (AGENTS.includes(kind)) return `${NAMES[kind]} (${instanceOf(id)})`;
   if (!NAMES[kind]) return instanceOf(id);
   return roster?.ids[kind].length === 1 ? NAMES[kind] : `${NAMES[kind]} ${instanceOf(id)}`;
 }

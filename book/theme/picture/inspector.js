@@ -41,6 +41,13 @@ const DESCRIPTIONS = {
     "Writes the rules that forward a Service's address to its Pods.",
     "서비스 주소를 Pod로 전달하는 규칙을 설정합니다.",
   ),
+  cri: word(
+    "Runs sandboxes and containers for the kubelet.",
+    "kubelet의 요청에 따라 샌드박스와 컨테이너를 실행합니다.",
+  ),
+  cni: word("Gives each Pod its network and its address.", "Pod마다 네트워크와 주소를 설정합니다."),
+  csi: word("Mounts the volumes of its driver.", "드라이버의 볼륨을 마운트합니다."),
+  devicePlugin: word("Offers the node's GPUs to the kubelet.", "노드의 GPU를 kubelet에 알립니다."),
   pod: word(
     "One or more containers on a node. The status is the one that the API reports, even if the node is down.",
     "한 노드에서 실행되는 하나 이상의 컨테이너입니다. 노드가 중지되었더라도 API가 알려 주는 상태를 표시합니다.",

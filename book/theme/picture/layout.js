@@ -1,7 +1,7 @@
 // Places the parts of a cluster, and routes the links between them. A cluster with an API server is a star around it.
 // etcd alone is a ring.
 
-import { instanceOf, kindOf } from "./frames.js";
+import { AGENT_ROWS, AGENTS, instanceOf, kindOf } from "./frames.js";
 
 /** @typedef {import("./frames.js").Roster} Roster */
 /** @typedef {[number, number]} Point */
@@ -21,6 +21,7 @@ const NARROW = 360;
 const MARGIN = 14;
 /** The space above the pods of a node. */
 const NODE_HEAD = 72;
+const AGENT_PITCH = 30;
 
 /** @type {(value: number, least: number, most: number) => number} */
 const clamp = (value, least, most) => Math.min(most, Math.max(least, value));
@@ -151,18 +152,26 @@ function placeNodes(layout, above) {
     row.forEach((id, index) => {
       const x = width / 2 + (index - ((isNarrow ? 2 : row.length) - 1) / 2) * (card + gap);
       boxes.set(id, { x, y, width: card, height });
-      const agents = ["kubelet", "kubeProxy"].filter((kind) => roster.ids[kind].includes(`${kind}/${instanceOf(id)}`));
-      const pitch = (card - 12) / agents.length;
-      const agent = { x, y: y - height / 2 + 51, width: pitch - 4, height: 26 };
-      placeLine(
-        layout,
-        agents.map((kind) => `${kind}/${instanceOf(id)}`),
-        agent,
-        [pitch, 0],
-      );
+      agentRows(roster, id).forEach((agents, line) => {
+        const pitch = (card - 12) / agents.length;
+        const agent = { x, y: y - height / 2 + 51 + line * AGENT_PITCH, width: pitch - 4, height: 26 };
+        placeLine(layout, agents, agent, [pitch, 0]);
+      });
     });
     layout.height = y + height / 2 + (isNarrow ? 4 : MARGIN);
   }
+}
+
+/**
+ * Returns the ids of the components within a node. The first row is there even if it is empty.
+ * @param {Layout["roster"]} roster
+ * @param {string} node
+ */
+function agentRows(roster, node) {
+  const rows = AGENT_ROWS.map((kinds) =>
+    kinds.flatMap((kind) => roster.ids[kind].filter((id) => instanceOf(id) === instanceOf(node))),
+  );
+  return rows.filter((row, index) => index === 0 || row.length > 0);
 }
 
 /**
@@ -175,7 +184,7 @@ function podGrid(layout, node, card) {
   const most = layout.roster.pods[instanceOf(node)] ?? 0;
   const pitch = most <= 4 ? 38 : most <= 7 ? 24 : most <= 40 ? 26 : 14;
   const columns = most <= 7 ? 1 : Math.floor((card - 12) / pitch);
-  const top = node === "node/" ? 38 : NODE_HEAD;
+  const top = node === "node/" ? 38 : NODE_HEAD + (agentRows(layout.roster, node).length - 1) * AGENT_PITCH;
   return { top, pitch, columns, bottom: top + Math.max(1, Math.ceil(most / columns)) * pitch + 6 };
 }
 
@@ -236,7 +245,7 @@ export function route(layout, from, to) {
  * @returns {{point: Point, normal: Point} | undefined}
  */
 function port({ boxes, shape }, id, other) {
-  const outer = (/** @type {string} */ id) => id.replace(/^(kubelet|kubeProxy)\//, "node/");
+  const outer = (/** @type {string} */ id) => (AGENTS.includes(kindOf(id)) ? `node/${instanceOf(id)}` : id);
   const kind = (/** @type {string} */ id) => (id === "apiServer" || id === "etcd" ? id : kindOf(outer(id)));
   const [own, far] = [boxes.get(outer(id)), boxes.get(outer(other))];
   if (!own || !far || own === far) return undefined;

@@ -2,7 +2,7 @@
 
 import { element, loadStyle, word } from "../book/page.js";
 import { Dashboard } from "./dashboard.js";
-import { faultsOf, instanceOf, kindOf, sceneAt } from "./frames.js";
+import { AGENT_ROWS, faultsOf, instanceOf, kindOf, sceneAt } from "./frames.js";
 import { Player } from "./player.js";
 
 /** @typedef {(request: object) => Promise<any>} Request */
@@ -193,6 +193,8 @@ class LiveView {
  * @param {import("./frames.js").Scene} scene
  */
 function peersOf(id, scene) {
+  // Plugins are not on the network.
+  if (AGENT_ROWS[1].includes(kindOf(id))) return [];
   const kinds = { etcd: ["etcd", "apiServer"], apiServer: ["etcd"] }[kindOf(id)] ?? ["apiServer"];
   return [...scene.keys()].filter((other) => other !== id && kinds.includes(kindOf(other)));
 }

@@ -97,12 +97,13 @@ export function drawComponent(size, { id, part, name, agent, hasFault }) {
 }
 
 /**
- * Draws a kubelet or a kube-proxy within its node.
+ * Draws a kubelet, a kube-proxy or a plugin within its node.
  * @param {Size} size
  * @param {{id: string}} view
  */
 export function drawAgent(size, { id }) {
-  const name = kindOf(id) === "kubelet" ? "kubelet" : "kube-proxy";
+  const kind = kindOf(id);
+  const name = { kubelet: "kubelet", kubeProxy: "kube-proxy", devicePlugin: "GPU" }[kind] ?? kind.toUpperCase();
   return [outline(size, 6), caption("name centred", name, { x: 0, y: 0, size: 12.5, room: size.width - 8 })];
 }
 

@@ -2,7 +2,7 @@
 // the focus stays where it is.
 
 import { nameOf, stateOf } from "./captions.js";
-import { faultsOf, kindOf, linkFault, podsByNode } from "./frames.js";
+import { AGENTS, faultsOf, instanceOf, kindOf, linkFault, podsByNode } from "./frames.js";
 import { linksOf, podBox, pointOn, route } from "./layout.js";
 import {
   caption,
@@ -75,9 +75,10 @@ export class Stage {
       const isActive = frame?.from !== undefined && [frame.from, frame.to].includes(id);
       const agent = isActive && kind === "controllerManager" ? frame?.agent : undefined;
       const view = { id, part, name: nameOf(id, roster), agent, hasFault: faulty.includes(id) };
-      const draw = kind === "node" ? drawNode : kind.startsWith("kube") ? drawAgent : drawComponent;
+      const draw = kind === "node" ? drawNode : AGENTS.includes(kind) ? drawAgent : drawComponent;
       const isAbsent = part.state === undefined && kind !== "client";
       const classes = [kind, isAbsent ? "is-absent" : `is-${part.state}`, isActive ? "is-active" : ""];
+      if (AGENTS.includes(kind)) classes.push("in-node");
       this.#update(this.#parts, box, classes, view, () => draw(box, view));
       return id;
     });
@@ -140,7 +141,7 @@ function drawFlight(layout, scene, { from = "", to = "", kind, text = "" }, numb
   const isLost = linkFault(scene, from, to) === "partition";
   const flight = shape("g", { class: `flight is-${isLost ? "failure" : kind}` });
   if (!curve) {
-    const box = layout.boxes.get(from.replace(/^kubelet\//, "node/"));
+    const box = layout.boxes.get(AGENTS.includes(kindOf(from)) ? `node/${instanceOf(from)}` : from);
     if (!box) return flight;
     const place = `translate(${Math.max(80, Math.min(box.x, layout.width - 80))} ${box.y - box.height / 2 - 4})`;
     flight.append(shape("g", { transform: place }, drawTag(number, text, 140)));

@@ -23,7 +23,7 @@ use crate::pod_network::PodNetwork;
 use crate::pod_stores::PodStores;
 use crate::spec::{ClusterSpec, SpecProblem};
 use crate::target::Target;
-use crate::{add_on, dns, metrics_server, policy_agent, process};
+use crate::{add_on, dns, metrics_server, node_plugins, policy_agent, process};
 
 impl Cluster {
     /// Starts the components of `spec` and waits until etcd has a leader, the API servers serve and the nodes are
@@ -129,6 +129,11 @@ impl Cluster {
             }
             if spec.network.as_ref().is_some_and(|network| network.load_balancers) {
                 cluster.start_load_balancers();
+            }
+            if let Some(driver) = node_plugins::csi_driver(spec) {
+                cluster
+                    .install("the volume driver", async |client| add_on::create(client, vec![driver]).await)
+                    .await?;
             }
             if spec.metrics_server.is_some() {
                 cluster
@@ -237,7 +242,8 @@ fn targets(spec: &ClusterSpec, etcd: Option<&Etcd>) -> Vec<Target> {
     let has_proxy = spec.network.is_some();
     let nodes = spec.node_names().into_iter().flat_map(|node| {
         let proxy = has_proxy.then(|| Target::KubeProxy(node.clone()));
-        [Target::Node(node.clone()), Target::Kubelet(node)].into_iter().chain(proxy)
+        let plugins = node_plugins::targets(spec, &node);
+        [Target::Node(node.clone())].into_iter().chain(plugins).chain([Target::Kubelet(node)]).chain(proxy)
     });
     members.chain(servers).chain(managers).chain(schedulers).chain(nodes).collect()
 }

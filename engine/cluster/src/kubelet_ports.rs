@@ -80,7 +80,7 @@ impl Kubelets for KubeletPorts {
     ) -> BoxFuture<'static, Result<Session, KubeletError>> {
         let (port, cluster) = (self.port(node), self.cluster.clone());
         Box::pin(async move {
-            let port = port?;
+            let port = port?.with_runtime()?;
             let SessionRequest { namespace, pod, container, command, stdin, stdout, stderr, tty } =
                 request.clone();
             let options = SessionOptions { command, stdin, stdout, stderr, tty, ..SessionOptions::default() };
@@ -104,7 +104,7 @@ impl Kubelets for KubeletPorts {
     ) -> BoxFuture<'static, Result<mpsc::Sender<PortRequest>, KubeletError>> {
         let (port, namespace, pod) = (self.port(node), namespace.to_owned(), pod.to_owned());
         Box::pin(async move {
-            let port = port?;
+            let port = port?.with_runtime()?;
             let found = port.call(move |machine| machine.pod_ports(&namespace, &pod)).await?;
             found.map(|ports| port.forward_ports(ports)).map_err(refused)
         })
@@ -171,6 +171,13 @@ struct Port {
 }
 
 impl Port {
+    /// Fails if the container runtime, which serves the streams of containers, does not answer.
+    fn with_runtime(self) -> Result<Port, KubeletError> {
+        self.machine
+            .runtime_error()
+            .map_or(Ok(self), |message| Err(KubeletError::Refused { code: 500, message }))
+    }
+
     /// Runs a function on the kubelet's machine, after the request has passed the link.
     async fn call<T: Send + 'static>(
         &self,

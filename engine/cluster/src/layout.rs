@@ -7,6 +7,7 @@ use labkit_api::quantity::Quantity;
 use labkit_apiserver::{AuthorizationMode, Flags};
 use labkit_node::NodeConfig;
 
+use crate::node_plugins;
 use crate::spec::{ClusterSpec, NodesSpec};
 use crate::target::Target;
 
@@ -176,6 +177,7 @@ fn worker_config(nodes: &NodesSpec, number: u16) -> NodeConfig {
         memory: canonical(&nodes.memory),
         internal_ip: Ipv4Addr::new(10, 0, block, host),
         pod_cidr: format!("10.{high}.{low}.0/24"),
+        plugins: node_plugins::plugins(nodes),
         ..NodeConfig::default()
     }
 }
@@ -187,7 +189,9 @@ pub(crate) fn node_of(spec: &ClusterSpec, target: &Target) -> Option<String> {
         Target::ApiServer(index) | Target::ControllerManager(index) | Target::Scheduler(index) => {
             usize::from(*index)
         }
-        Target::Kubelet(node) | Target::KubeProxy(node) | Target::Node(node) => return Some(node.clone()),
+        Target::Kubelet(node) | Target::KubeProxy(node) | Target::Plugin(_, node) | Target::Node(node) => {
+            return Some(node.clone());
+        }
     };
     control_plane_nodes(spec).into_iter().nth(index)
 }

@@ -9,6 +9,7 @@
 //!   connections from and to pods. `connections`: messages between containers.
 //! - `programs`: the list of the programs that need the cluster, such as CoreDNS and `kubectl`.
 //!   `api_connection`: the connection from such a program to an API server. `pod_stores`: etcd in pods.
+//! - `node_plugins`: the workers' runtimes and plugins as components.
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
 //! - `dns`: creates the objects of CoreDNS for `network: {}`. `add_on`: creates the objects of a manifest.
@@ -39,6 +40,7 @@ mod kubeconfig;
 mod kubelet_ports;
 mod layout;
 mod metrics_server;
+mod node_plugins;
 #[cfg(feature = "edge")]
 mod node_ports;
 mod pod_network;

@@ -16,6 +16,7 @@ use crate::cluster::{BootError, Cluster, Inner};
 use crate::control_plane::{self, EtcdHandshake};
 use crate::kubelet_ports::KubeletPorts;
 use crate::layout::{self, has_authorization_mode};
+use crate::node_plugins;
 use crate::pod_network::PodNetwork;
 use crate::policy_agent;
 use crate::spec::{self, ClusterSpec};
@@ -100,8 +101,15 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             component.spawn(labkit_network::run_kube_proxy(client, node.clone(), kernel, mode));
             Ok(())
         }
+        Target::Plugin(..) => {
+            new_component(&cluster.inner.world, target);
+            Ok(())
+        }
         Target::Node(node) => {
             machine(cluster, node).power_on();
+            for plugin in node_plugins::targets(&cluster.inner.spec, node) {
+                Box::pin(start(cluster, &plugin)).await?;
+            }
             Box::pin(start(cluster, &Target::Kubelet(node.clone()))).await?;
             let Some(network) = &cluster.inner.spec.network else { return Ok(()) };
             if network.policies {
@@ -122,6 +130,9 @@ pub(crate) async fn end(cluster: &Cluster, target: &Target) {
         Target::Node(node) => {
             end_component(cluster, &Target::Kubelet(node.clone())).await;
             end_component(cluster, &Target::KubeProxy(node.clone())).await;
+            for plugin in node_plugins::targets(&cluster.inner.spec, node) {
+                end_component(cluster, &plugin).await;
+            }
             for target in layout::targets_on(&cluster.inner.spec, node) {
                 Box::pin(end(cluster, &target)).await;
             }
@@ -132,7 +143,11 @@ pub(crate) async fn end(cluster: &Cluster, target: &Target) {
             cluster.inner.balancer.leave(*index);
             end_component(cluster, target).await;
         }
-        Target::ControllerManager(_) | Target::Scheduler(_) | Target::Kubelet(_) | Target::KubeProxy(_) => {
+        Target::ControllerManager(_)
+        | Target::Scheduler(_)
+        | Target::Kubelet(_)
+        | Target::KubeProxy(_)
+        | Target::Plugin(..) => {
             end_component(cluster, target).await;
         }
     }

@@ -159,6 +159,7 @@ impl Cluster {
                     | Target::Scheduler(_)
                     | Target::Kubelet(_)
                     | Target::KubeProxy(_)
+                    | Target::Plugin(..)
                     | Target::Node(_) => {}
                 }
             }

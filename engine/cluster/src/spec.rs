@@ -165,6 +165,9 @@ pub struct NodesSpec {
     pub cpu: String,
     /// The memory capacity of each node, as a Kubernetes quantity.
     pub memory: String,
+    /// The plugins that run on each worker as components, which faults can stop: `cri`, `cni`, `csi`, `devicePlugin`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub plugins: Vec<String>,
 }
 
 /// `network: {}`
@@ -229,7 +232,7 @@ impl Default for NetworkSpec {
 
 impl Default for NodesSpec {
     fn default() -> NodesSpec {
-        NodesSpec { count: 1, cpu: "4".to_owned(), memory: "8Gi".to_owned() }
+        NodesSpec { count: 1, cpu: "4".to_owned(), memory: "8Gi".to_owned(), plugins: Vec::new() }
     }
 }
 
@@ -472,6 +475,7 @@ impl ClusterSpec {
                 }
             }
         }
+        problems.extend(crate::node_plugins::problems(self));
         problems
     }
 }

@@ -1,7 +1,9 @@
 //! Names of components, as faults, steps and `labkit status` use them: `etcd/etcd1`, `apiServer/0`,
-//! `controllerManager/0`, `scheduler/0`, `kubelet/worker1`, `kubeProxy/worker1`, `node/worker1`.
+//! `controllerManager/0`, `scheduler/0`, `kubelet/worker1`, `kubeProxy/worker1`, `node/worker1`, `cni/worker1`.
 
 use std::fmt;
+
+use labkit_node::Plugin;
 
 /// A component of a cluster.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,6 +17,8 @@ pub enum Target {
     Kubelet(String),
     /// The kube-proxy of a node. Its rules stay when it stops.
     KubeProxy(String),
+    /// A plugin of a node. What it has set up stays when it stops.
+    Plugin(Plugin, String),
     /// The machine of a node. Its kubelet and containers stop when its power is cut.
     Node(String),
 }
@@ -28,6 +32,7 @@ impl fmt::Display for Target {
             Target::Scheduler(index) => write!(f, "scheduler/{index}"),
             Target::Kubelet(node) => write!(f, "kubelet/{node}"),
             Target::KubeProxy(node) => write!(f, "kubeProxy/{node}"),
+            Target::Plugin(plugin, node) => f.write_str(&plugin.component(node)),
             Target::Node(node) => write!(f, "node/{node}"),
         }
     }

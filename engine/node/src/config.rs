@@ -1,10 +1,12 @@
 //! Configuration of a node: the size of the machine and the kubelet's settings.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Taint;
+
+use crate::plugin::Plugin;
 
 /// Size, addresses and periods of a node. The default is a machine with 4 CPUs and 8 GiB of memory, and the defaults of
 /// kubelet 1.36.
@@ -24,6 +26,8 @@ pub struct NodeConfig {
     pub labels: BTreeMap<String, String>,
     /// Taints of the node at its registration (`--register-with-taints`).
     pub taints: Vec<Taint>,
+    /// The plugins that run as components of their own.
+    pub plugins: BTreeSet<Plugin>,
     /// Time to pull an image that is not on the node yet.
     pub image_pull: Duration,
     /// Time to create a pod's sandbox and its network.
@@ -50,6 +54,7 @@ impl Default for NodeConfig {
             pod_cidr: "10.244.1.0/24".to_owned(),
             labels: BTreeMap::new(),
             taints: Vec::new(),
+            plugins: BTreeSet::new(),
             image_pull: Duration::from_secs(1),
             sandbox_start: Duration::from_millis(200),
             container_start: Duration::from_millis(100),
@@ -64,6 +69,15 @@ impl NodeConfig {
     /// Name of the machine in the trace.
     pub(crate) fn machine_component(&self) -> String {
         format!("node/{}", self.name)
+    }
+
+    /// Name of the container runtime in the trace.
+    pub(crate) fn runtime_component(&self) -> String {
+        if self.plugins.contains(&Plugin::Cri) {
+            Plugin::Cri.component(&self.name)
+        } else {
+            self.machine_component()
+        }
     }
 
     /// Name of the node's kubelet in the trace.

@@ -6,11 +6,13 @@
 //!   [`Workstation`], the student's simulated computer.
 //! - `kubelet`: [`run_kubelet`] registers the node, renews its lease, runs the node's pods and reports their status.
 //!   `kubelet_call`: calls to it.
+//! - `plugin`: [`Plugin`], the runtime and the network, volume and device plugins as components of their own.
 //! - `cluster_access`: [`ClusterAccess`], what a machine needs from the rest of the cluster.
 //! - `usage`: resource usage of containers. `system_files`: the files of Kubernetes' components.
 //!
 //! Invariants: the kubelet keeps no state that a restart must not lose. The machine does not use the Kubernetes API.
-//! A pod worker sleeps until an event or until a time that it computed. It polls only for the attachment of a volume.
+//! A pod worker sleeps until an event or until a time that it computed. It polls only while it waits for a
+//! volume, a claim or a plugin.
 //!
 //! Not implemented: image garbage collection. Network storage is a directory of the node, and an event says so.
 
@@ -19,6 +21,7 @@ mod config;
 mod kubelet;
 mod kubelet_call;
 mod machine;
+mod plugin;
 mod system_files;
 mod usage;
 
@@ -32,5 +35,6 @@ pub use machine::{
     LogError, LogOptions, Machine, PodContainer, PreviewSockets, SessionError, SessionOptions,
     streaming_reply,
 };
+pub use plugin::{CSI_DRIVER, Plugin};
 pub use system_files::SystemFiles;
 pub use usage::{ContainerUsage, ResourceMetrics, Usage};

@@ -69,6 +69,9 @@ pub struct UpArguments {
     /// Assign an external IP to each service of type LoadBalancer.
     #[arg(long, requires = "network")]
     pub load_balancers: bool,
+    /// Plugins to run on each worker as components that faults can stop: cri, cni, csi, devicePlugin.
+    #[arg(long, value_name = "PLUGINS", value_delimiter = ',')]
+    pub node_plugins: Vec<String>,
     /// Install a default storage class, so that each claim gets a volume.
     #[arg(long)]
     pub storage: bool,

@@ -121,7 +121,11 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
             "--etcd는 이 클러스터의 etcd 멤버 수이므로, 외부 etcd를 지정한 파일과 함께 쓸 수 없습니다"
         )));
     }
-    let nodes = (arguments.nodes > 0).then(|| NodesSpec { count: arguments.nodes, ..NodesSpec::default() });
+    let nodes = (arguments.nodes > 0).then(|| NodesSpec {
+        count: arguments.nodes,
+        plugins: arguments.node_plugins.clone(),
+        ..NodesSpec::default()
+    });
     let spec = ClusterSpec {
         kubeadm: None,
         etcd: Some(EtcdSpec { members: arguments.etcd.unwrap_or(kubeadm.etcd.members), ..kubeadm.etcd }),

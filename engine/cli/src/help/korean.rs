@@ -238,6 +238,10 @@ pub(super) const ARGUMENTS: &[(&str, &str)] = &[
     ("network", "Service를 쓸 수 있게 kube-proxy, CoreDNS, 네트워크 정책을 시작."),
     ("proxy_mode", "kube-proxy의 모드: iptables, ipvs 또는 nftables."),
     ("storage", "클레임마다 볼륨을 만들도록 기본 StorageClass를 설치."),
+    (
+        "node_plugins",
+        "워커마다 컴포넌트로 실행할 플러그인: cri, cni, csi, devicePlugin. 장애를 주입할 수 있습니다.",
+    ),
     ("load_balancers", "LoadBalancer 타입의 Service마다 외부 IP를 할당."),
     ("all", "실행 중인 실습을 모두 끝내기."),
     ("labs", "실습: 이름, 2.4 같은 번호, 또는 폴더 경로."),

@@ -91,6 +91,10 @@ fn members(cluster: &Cluster, group: &str) -> Result<Group, FaultError> {
                 let others = [Target::KubeProxy(node.clone()), Target::Node(node)];
                 members.components.extend(others.iter().map(Target::component).chain([kubelet]));
             }
+            target @ Target::Plugin(..) => {
+                let wants = "a component on the network, such as kubelet/... or node/...";
+                return Err(FaultError::WrongKind { verb: "a link", wants, target });
+            }
             target => {
                 members.names.insert(target.component());
                 members.components.insert(target.component());

@@ -2,6 +2,7 @@
 
 mod extension_server;
 mod large;
+mod node_plugins;
 #[cfg(target_os = "linux")]
 mod ports;
 

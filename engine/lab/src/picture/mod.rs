@@ -132,6 +132,11 @@ fn is_zero(number: &usize) -> bool {
     *number == 0
 }
 
+/// Whether the name belongs to a plugin of a node, such as `cni/worker1`.
+fn is_plugin(name: &str) -> bool {
+    name.split_once('/').is_some_and(|(kind, _)| labkit_cluster::node::Plugin::parse(kind).is_some())
+}
+
 /// Whether a name in the trace belongs to an etcd member.
 fn is_etcd(name: &str) -> bool {
     name.strip_prefix("etcd").is_some_and(|number| number.starts_with(|c: char| c.is_ascii_digit()))

@@ -8,7 +8,7 @@ use labkit_cluster::StateChange;
 use labkit_sim::{ComponentState, Record};
 use serde_json::Value;
 
-use super::{Part, is_etcd};
+use super::{Part, is_etcd, is_plugin};
 use crate::store_history::StoreHistory;
 
 const PODS: &str = "/registry/pods/";
@@ -75,7 +75,9 @@ impl Scene {
             self.read_revisions(&record.payload.fields());
         } else if kind.starts_with("20") && record.payload.is_routine() {
             self.read_lease_renewal(record);
-        } else if !self.inferred.is_empty() && (from.starts_with("node/") || to.starts_with("node/")) {
+        } else if !self.inferred.is_empty()
+            && (from.starts_with("node/") || to.starts_with("node/") || to.starts_with("cri/"))
+        {
             self.infer_pod(record);
         }
     }
@@ -197,6 +199,7 @@ impl Scene {
         let (kind, name) = id.split_once('/').unwrap_or_default();
         let fits = match (kind, &part) {
             ("node" | "kubelet" | "kubeProxy", _) => self.admit_node(name),
+            _ if is_plugin(id) => self.admit_node(name),
             ("pod", Some(pod)) => {
                 (pod.on.is_empty() || self.admit_node(&pod.on))
                     && (self.pod_count < PODS_MAX || self.parts.contains_key(id))

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | 0 | the writes of clients and their errors; events inside etcd members |
 //! | 1 | the writes of components; votes; containers that start or end |
-//! | 2 | the watch events that caused these; the reads of clients; the status of pods; replication, if etcd runs alone |
+//! | 2 | the watch events that caused these; the reads of clients; the status of pods; calls to a node's plugins; replication, if etcd runs alone |
 //! | 3 | the status of other objects; requests between pods |
 //! | 4 | the API server's writes to etcd; the preparation of containers |
 //! | 5 | all other requests, responses and watch events |
@@ -16,7 +16,7 @@ use labkit_cluster::TimelineEntry;
 use labkit_sim::RecordId;
 
 use super::summary::kind_of;
-use super::{FrameKind, is_etcd};
+use super::{FrameKind, is_etcd, is_plugin};
 
 /// The last tier that pictures and diagrams show.
 pub(super) const PICTURED: u8 = 4;
@@ -85,6 +85,7 @@ fn of_request(message: &TimelineEntry) -> u8 {
         "AppendEntries" | "Propose" | "InstallSnapshot" => 2,
         "HTTP" | "DNS" | "Connect" | "Datagram" => 3,
         "StartContainer" | "StopContainer" | "ContainerDied" => 1,
+        _ if is_plugin(&message.to) || is_plugin(&message.from) => 2,
         _ if message.to.starts_with("node/") => PICTURED,
         _ if resource.ends_with("/token") || resource.ends_with("reviews") => DETAIL,
         _ if resource.ends_with("/status") => match resource.split('/').next() {
@@ -100,7 +101,7 @@ fn of_request(message: &TimelineEntry) -> u8 {
 fn of_response(message: &TimelineEntry, kind: FrameKind) -> u8 {
     match kind {
         FrameKind::Failure if is_client(&message.to) => 0,
-        _ if is_client(&message.to) || is_etcd(&message.to) => 2,
+        _ if is_client(&message.to) || is_etcd(&message.to) || is_plugin(&message.from) => 2,
         _ => DETAIL,
     }
 }
@@ -110,6 +111,7 @@ pub(super) fn is_client(name: &str) -> bool {
     const COMPONENTS: [&str; 6] =
         ["apiServer/", "controllerManager/", "scheduler/", "kubelet/", "kubeProxy/", "node/"];
     !(is_etcd(name)
+        || is_plugin(name)
         || name == "cluster"
         || name == "lab"
         || COMPONENTS.iter().any(|kind| name.starts_with(kind)))
@@ -133,6 +135,8 @@ mod tests {
             ("controllerManager/0", "apiServer/0", "PUT /api/v1/nodes/worker2/status", None, 1),
             ("scheduler/0", "apiServer/0", "POST /api/v1/events", Some(4), LAST),
             ("kubectl", "apiServer/0", "GET /apis", None, 5),
+            ("cri/worker1", "cni/worker1", "ADD", None, 2),
+            ("cni/worker1", "cri/worker1", "ADDResponse", None, 2),
         ];
         let messages = (1..).zip(cases).map(|(id, (from, to, text, cause, _))| {
             let mut entry = TimelineEntry { cause, ..message(id, from, to, text) };

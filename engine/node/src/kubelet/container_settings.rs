@@ -64,6 +64,8 @@ impl PodWorker {
             })
         });
         let mounts = mounts.collect::<Result<Vec<MountRequest>, String>>()?;
+        let devices = self.kubelet.machine.devices_of(&self.id.uid, &container.name);
+        environment.extend(devices.map(|devices| ("GPU_DEVICES".to_owned(), devices)));
         environment.extend(declared);
         let service_account = spec.and_then(|spec| spec.service_account_name.clone());
         let (host_name, machine) = (self.host_name(), &self.kubelet.machine);

@@ -50,6 +50,7 @@ impl PodWorker {
     /// Stops the pod's containers and reports the pod as failed.
     async fn end(&mut self, failure: Failure, until: Instant) {
         self.stop_probing();
+        self.wait_for_runtime().await;
         let running = self.running_containers(false);
         self.record_killing_events(&running);
         let stops: Vec<_> = running.iter().map(|id| self.stopping(id)).collect();

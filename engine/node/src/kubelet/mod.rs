@@ -15,6 +15,7 @@
 //! - `admission`: refuses pods that do not fit the node. `resize`: changes the resources of running pods.
 //! - `eviction`: evicts pods when memory or disk space is low. `eviction_policy` chooses them (no I/O). `shutdown`: ends
 //!   all pods before the machine shuts down.
+//! - `plugins`: follows the state of the node's plugins, and allocates devices.
 //! - `server`: the kubelet's own API.
 //! - `deadline`: ends pods early. `termination`: ends deleted pods.
 //!   `hooks`: runs lifecycle hooks and stops containers.
@@ -40,6 +41,7 @@ mod mirror_pods;
 mod node;
 mod node_status;
 mod plan;
+mod plugins;
 mod pod_status;
 mod pod_worker;
 mod pod_workers;
@@ -118,6 +120,7 @@ pub fn run_kubelet(client: Client, machine: Machine) -> BoxFuture<'static, ()> {
             client,
             machine,
         };
+        plugins::watch(kubelet.machine.clone(), kubelet.health.clone());
         labkit_sim::spawn(kubelet.statuses.clone().run());
         labkit_sim::spawn(node::run(kubelet.clone()));
         let mut runtime = kubelet.machine.subscribe();
@@ -166,10 +169,15 @@ async fn answer_calls(kubelet: Kubelet, pods: Store<Pod>, evict: mpsc::Unbounded
 
 /// Stops the containers of a pod that is on the machine but not in the API, and removes the pod.
 async fn remove_orphan(machine: Machine, pod: PodId) {
+    while machine.runtime_error().is_some() {
+        tokio::time::sleep(plugins::PERIOD).await;
+    }
     for run in machine.pod(&pod.uid).containers {
         if matches!(run.state, ContainerState::Running { .. }) {
             machine.stop_container(&pod, &run.id, Duration::from_secs(1)).await;
         }
     }
+    plugins::stop_sandbox(&machine, &pod, drop).await;
+    plugins::unmount_volumes(&machine, &pod).await;
     machine.remove_pod(&pod.uid);
 }

@@ -12,10 +12,12 @@ use k8s_openapi::apimachinery::pkg::api::resource::Quantity as ApiQuantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::{KUBERNETES_VERSION, Quantity};
 
+use super::plugins::PluginHealth;
 use super::times::whole_seconds;
 use crate::config::NodeConfig;
 use crate::kubelet_call::KUBELET_PORT;
 use crate::machine::StoredImage;
+use crate::plugin::DEVICE_RESOURCE;
 
 /// Memory reserved for the hard eviction threshold, which is not allocatable.
 pub(super) const MEMORY_RESERVED: i128 = 100 * 1024 * 1024;
@@ -74,6 +76,7 @@ pub(super) struct NodeHealth {
     /// Whether memory and disk space are low.
     pub pressure: [bool; 2],
     pub is_shutting_down: bool,
+    pub plugins: PluginHealth,
 }
 
 impl NodeHealth {
@@ -118,7 +121,11 @@ pub(super) fn labels(config: &NodeConfig) -> BTreeMap<String, String> {
 
 /// Returns the status. Conditions that did not change keep their transition time from `before`.
 pub(super) fn status(facts: &Facts, before: Option<&NodeStatus>) -> NodeStatus {
-    let (capacity, allocatable) = capacity_and_allocatable(facts.config);
+    let (mut capacity, mut allocatable) = capacity_and_allocatable(facts.config);
+    let devices = facts.health.plugins.devices.into_iter().flatten();
+    for (list, count) in [&mut capacity, &mut allocatable].into_iter().zip(devices) {
+        list.insert(DEVICE_RESOURCE.to_owned(), ApiQuantity(count.to_string()));
+    }
     let port = DaemonEndpoint { port: KUBELET_PORT.into() };
     NodeStatus {
         addresses: Some(vec![
@@ -159,7 +166,15 @@ fn condition(
     condition: &(&str, &str, &str, &str),
 ) -> NodeCondition {
     let problem = facts.health.problems().find(|problem| problem.0 == condition.0);
-    let (type_, reason, message, _) = &problem.unwrap_or(*condition);
+    let of_plugins = facts.health.plugins.errors().filter(|_| condition.0 == "Ready");
+    let errors: Vec<String> = of_plugins.chain(problem.map(|problem| problem.2.to_owned())).collect();
+    let problem = PROBLEMS.into_iter().find(|problem| problem.0 == condition.0 && !errors.is_empty());
+    let (type_, reason, usual, _) = &problem.unwrap_or(*condition);
+    let message = match errors.as_slice() {
+        [] => (*usual).to_owned(),
+        [one] => one.clone(),
+        several => format!("[{}]", several.join(", ")),
+    };
     let status = if problem.is_some() != (*type_ == "Ready") { "True" } else { "False" };
     let old = before.and_then(|before| before.conditions.as_ref()).into_iter().flatten();
     let old = old.into_iter().find(|old| old.type_ == *type_ && old.status == status);
@@ -168,7 +183,7 @@ fn condition(
         type_: (*type_).to_owned(),
         status: status.to_owned(),
         reason: Some((*reason).to_owned()),
-        message: Some((*message).to_owned()),
+        message: Some(message),
         last_heartbeat_time: Some(now.clone()),
         last_transition_time: old.and_then(|old| old.last_transition_time.clone()).or(Some(now)),
     }

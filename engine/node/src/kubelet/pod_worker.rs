@@ -21,6 +21,7 @@ use super::deadline::Failure;
 use super::event_sink::ContainerRef;
 use super::eviction_policy::Eviction;
 use super::plan::{is_sidecar, plan};
+use super::plugins;
 use super::pod_status::{Facts, Health, Waiting, pod_status};
 use super::probe::{ProbeOutcome, ProbeWorker};
 use super::resize::Resize;
@@ -254,6 +255,7 @@ impl PodWorker {
                 None => self.check_node().await,
                 refusal => refusal,
             };
+            let failure = if failure.is_some() { failure } else { self.allocate_devices().await };
             if let Some(failure) = failure {
                 self.reject(failure);
                 return None;
@@ -279,6 +281,9 @@ impl PodWorker {
                 self.end_at_deadline().await;
                 return None;
             }
+            if self.waits_for_plugins() {
+                return Some(Instant::now() + plugins::PERIOD);
+            }
             if !has_volumes {
                 if let Err(retry_at) = self.set_up_volumes().await {
                     return earliest(Some(retry_at), self.deadline_wake());
@@ -294,8 +299,14 @@ impl PodWorker {
                     let message = "Pod sandbox changed, it will be killed and re-created.".to_owned();
                     self.kubelet.events.pod(&self.pod, EventType::Normal, "SandboxChanged", message);
                 }
-                machine.run_pod_sandbox(&self.id, HostPort::of_pod(&self.pod)).await;
+                if let Err(why) = machine.run_pod_sandbox(&self.id, HostPort::of_pod(&self.pod)).await {
+                    self.warn_once("FailedCreatePodSandBox", format!("Failed to create pod sandbox: {why}"));
+                    return Some(Instant::now() + plugins::PERIOD);
+                }
                 continue;
+            }
+            if machine.runtime_error().is_some() {
+                return Some(Instant::now() + plugins::PERIOD);
             }
             if !plan.stop.is_empty() {
                 self.stop(plan.stop).await;

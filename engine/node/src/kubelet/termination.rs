@@ -8,6 +8,7 @@ use labkit_sim::current_cause;
 use tokio::time::Instant;
 
 use super::hooks::{GRACE_MIN, Stop};
+use super::plugins::unmount_volumes;
 use super::pod_status::is_sidecar_name;
 use super::pod_worker::{Inbox, PodWorker};
 use crate::machine::{ContainerState, ContainerView};
@@ -19,12 +20,14 @@ impl PodWorker {
     pub(super) async fn finish(&mut self) {
         self.stop_probing();
         self.sources.release();
+        self.wait_for_runtime().await;
         let sidecars = self.running_containers(true);
         self.record_killing_events(&sidecars);
         let stops: Vec<Stop> = sidecars.iter().map(|id| self.stopping(id)).collect();
         stop_sidecars(&stops, self.grace_end()).await;
-        self.kubelet.machine.stop_pod_sandbox(&self.id.uid);
+        self.stop_sandbox().await;
         self.report(&self.kubelet.machine.pod(&self.id.uid), true);
+        unmount_volumes(&self.kubelet.machine, &self.id).await;
     }
 
     pub(super) async fn stop(&mut self, containers: Vec<(String, String)>) {
@@ -50,6 +53,7 @@ impl PodWorker {
     pub(super) async fn terminate(mut self, mut inbox: Inbox) {
         self.stop_probing();
         self.unhealthy.clear();
+        self.wait_for_runtime().await;
         let machine = self.kubelet.machine.clone();
         let (running, sidecars) = (self.running_containers(false), self.running_containers(true));
         self.record_killing_events(&running);
@@ -70,7 +74,8 @@ impl PodWorker {
                 Some((event, cause)) = inbox.recv() => drop(self.apply_event(event, cause)),
             }
         }
-        machine.stop_pod_sandbox(&self.id.uid);
+        self.stop_sandbox().await;
+        unmount_volumes(&machine, &self.id).await;
         self.waiting.clear();
         if !self.is_gone {
             self.report(&machine.pod(&self.id.uid), true);

@@ -7,7 +7,8 @@ use serde_json::Value;
 
 use super::attachment::csi_drivers;
 use super::pod_worker::PodWorker;
-use crate::machine::VolumeContent;
+use crate::machine::{CallError, CsiVolume, VolumeContent, digest};
+use crate::plugin::{CSI_DRIVER, Plugin};
 
 /// Sources that the kubelet mounts itself, from a server or with a program of the node.
 const IN_TREE: [&str; 4] = ["fc", "flexVolume", "iscsi", "nfs"];
@@ -58,6 +59,8 @@ pub(super) enum MountError {
     /// The name of the operation that failed, and its error.
     Failed(&'static str, String),
     NoPlugin,
+    /// The claim with this key has no volume yet.
+    Unbound(String),
     /// The error of the persistent volume with this name.
     Persistent(String, Box<MountError>),
 }
@@ -71,15 +74,23 @@ impl From<String> for MountError {
 impl MountError {
     /// Returns the message of the event `FailedMount`.
     pub fn message(&self, volume: &str) -> String {
+        let unprocessed = |why: &str| {
+            format!(
+                "Unable to attach or mount volumes: unmounted volumes=[{volume}], unattached volumes=[], failed to process \
+                 volumes=[{volume}]: {why}"
+            )
+        };
         match self {
             MountError::Failed(operation, why) => {
                 format!("MountVolume.{operation} failed for volume \"{volume}\" : {why}")
             }
             MountError::Persistent(name, error) => error.message(name),
-            MountError::NoPlugin => format!(
-                "Unable to attach or mount volumes: unmounted volumes=[{volume}], unattached volumes=[], failed to process \
-                 volumes=[{volume}]: failed to get Plugin from volumeSpec for volume \"{volume}\" err=no volume plugin matched"
-            ),
+            MountError::Unbound(claim) => {
+                unprocessed(&format!("error processing PVC {claim}: PVC is not bound"))
+            }
+            MountError::NoPlugin => unprocessed(&format!(
+                "failed to get Plugin from volumeSpec for volume \"{volume}\" err=no volume plugin matched"
+            )),
         }
     }
 }
@@ -142,11 +153,15 @@ impl PodWorker {
             return Err(MountError::NoPlugin);
         }
         let migrated = MIGRATED.into_iter().find(|(field, _)| has(field)).map(|(_, driver)| driver);
+        let handle = source["csi"]["volumeHandle"].as_str();
         let driver = match source["csi"]["driver"].as_str().or(migrated) {
+            Some(CSI_DRIVER) if self.kubelet.machine.has_plugin(Plugin::Csi) => {
+                return self.publish(volume, handle).await;
+            }
             Some(driver) => {
                 // The object shows that somebody has installed the driver, whose program labkit cannot run.
                 if self.kubelet.client.get(&csi_drivers(), "", driver).await.is_err() {
-                    return Err(unregistered(driver, source["csi"]["volumeHandle"].is_string()));
+                    return Err(csi_error(driver, handle.is_some(), CallError::Refused));
                 }
                 Some(driver)
             }
@@ -160,15 +175,25 @@ impl PodWorker {
         }
         Ok(placeholder)
     }
+
+    /// Asks the CSI plugin to mount a volume. An inline volume has no handle.
+    async fn publish(&self, name: &str, handle: Option<&str>) -> Result<VolumeContent, MountError> {
+        let inline = || format!("csi-{}", digest(&format!("{}{name}", self.id.uid)));
+        let volume =
+            CsiVolume { handle: handle.map_or_else(inline, str::to_owned), is_inline: handle.is_none() };
+        let published = self.kubelet.machine.publish_volume(&self.id, name, &volume).await;
+        published.map_err(|error| csi_error(CSI_DRIVER, handle.is_some(), error))?;
+        Ok(if volume.is_inline { VolumeContent::Empty } else { VolumeContent::Host(volume.directory()) })
+    }
 }
 
-fn unregistered(driver: &str, is_persistent: bool) -> MountError {
+fn csi_error(driver: &str, is_persistent: bool, error: CallError) -> MountError {
     let (operation, step) = match is_persistent {
         true => ("MountDevice", "attacher.MountDevice failed to create newCsiDriverClient"),
         false => ("SetUp", "mounter.SetUpAt failed to get CSI client"),
     };
     let why = format!("driver name {driver} not found in the list of registered CSI drivers");
-    MountError::Failed(operation, format!("kubernetes.io/csi: {step}: {why}"))
+    MountError::Failed(operation, error.message(&format!("kubernetes.io/csi: {step}: {why}")))
 }
 
 /// A node with containerd has no files of Docker.

@@ -54,6 +54,9 @@ impl PodWorker {
                 Err(why) => {
                     is_ready &= is_set_up;
                     self.record_volume_error(&volume.name, &why);
+                    if matches!(why, MountError::Unbound(_)) {
+                        return Err(Instant::now() + attachment::RETRY);
+                    }
                 }
             }
         }
@@ -97,11 +100,11 @@ impl PodWorker {
             return self.host_path(host_path).map(Some);
         }
         if let Some(claim) = &volume.persistent_volume_claim {
-            return self.claimed_directory(&claim.claim_name, false).await.map(Some);
+            return self.claimed_directory(&volume.name, &claim.claim_name, false).await.map(Some);
         }
         if volume.ephemeral.is_some() {
             let claim = format!("{}-{}", self.id.key.name, volume.name);
-            return self.claimed_directory(&claim, true).await.map(Some);
+            return self.claimed_directory(&volume.name, &claim, true).await.map(Some);
         }
         if volume.empty_dir.as_ref().and_then(|own| own.medium.as_deref()) == Some("Memory") {
             let limit = size_limit(volume).and_then(|limit| usize::try_from(limit.value()).ok());
@@ -117,6 +120,7 @@ impl PodWorker {
     /// as the claim's object. The claim of an ephemeral volume must belong to the pod.
     async fn claimed_directory(
         &mut self,
+        name_in_pod: &str,
         claim: &str,
         is_ephemeral: bool,
     ) -> Result<VolumeContent, MountError> {
@@ -129,20 +133,17 @@ impl PodWorker {
                 format!("PVC {namespace}/{claim} was not created for pod {pod} (pod is not owner)").into()
             );
         }
-        let name = spec.and_then(|spec| spec.volume_name);
-        let volume = match &name {
-            Some(name) => {
-                client.api::<PersistentVolume>().get("", name).await.map_err(|error| error.to_string())?.spec
-            }
-            None => None,
-        };
-        let (name, volume) = (name.unwrap_or_default(), volume.unwrap_or_default());
+        let name = spec.and_then(|spec| spec.volume_name).filter(|name| !name.is_empty());
+        let name = name.ok_or_else(|| MountError::Unbound(format!("{namespace}/{claim}")))?;
+        let volume =
+            client.api::<PersistentVolume>().get("", &name).await.map_err(|error| error.to_string())?;
+        let volume = volume.spec.unwrap_or_default();
         let mounted = match (&volume.host_path, &volume.local) {
             (Some(host_path), _) => self.host_path(host_path),
             (None, Some(local)) => self.local_path(&local.path),
             (None, None) => {
                 let directory = VolumeContent::Host(format!("{CLAIMS}/{}", metadata.uid.unwrap_or_default()));
-                self.mount_with_driver(&name, &json!(volume), directory).await
+                self.mount_with_driver(name_in_pod, &json!(volume), directory).await
             }
         };
         mounted.map_err(|error| MountError::Persistent(name, Box::new(error)))

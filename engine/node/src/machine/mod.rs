@@ -9,6 +9,7 @@
 //! - `session`: `exec` and `attach`. `ports`: `port-forward`. `kubelet_port`: calls to the machine's kubelet.
 //! - `log`: container logs. `log_files`: the same as files of the machine.
 //! - `volumes`: the volumes of pods. `usage`: current resource usage.
+//! - `plugins`: calls to the network, volume and device plugins.
 //! - `preview`: copies of containers and of the machine, in which checks run commands.
 //! - `host`: the machine itself: its files, its journal, and commands on it.
 
@@ -23,6 +24,7 @@ mod log;
 mod log_files;
 mod namespaces;
 mod payload;
+mod plugins;
 mod ports;
 mod preview;
 mod process;
@@ -54,6 +56,7 @@ use labkit_shell::{History, Processes, Volume};
 pub use listeners::streaming_reply;
 pub use log::{LogError, LogOptions};
 pub(crate) use namespaces::ProcessNamespace;
+pub(crate) use plugins::{CallError, CsiVolume, NETWORK_MISSING};
 pub use preview::{PodContainer, PreviewSockets};
 pub(crate) use runtime::{ContainerState, ContainerView, PodId, PodView, Settings, StoredImage};
 pub use session::{SessionError, SessionOptions};
@@ -92,6 +95,7 @@ struct State {
     addresses: addresses::AddressPool,
     images: BTreeMap<String, StoredImage>,
     pods: BTreeMap<String, runtime::Pod>,
+    grants: plugins::Grants,
     /// Process id of the newest container on the machine.
     last_host_id: u32,
     /// The statuses that the kubelet last reported, by pod uid. Error messages of log requests use them.
@@ -131,6 +135,7 @@ impl Machine {
             addresses: addresses::AddressPool::new(&config.pod_cidr),
             images: BTreeMap::new(),
             pods: BTreeMap::new(),
+            grants: plugins::Grants::default(),
             last_host_id: 1000,
             reported: BTreeMap::new(),
             pod_objects: None,
@@ -199,6 +204,7 @@ impl Machine {
             let mut state = self.locked();
             state.subscribers.clear();
             state.reported.clear();
+            state.lose_plugin_mounts();
             let State { pods, addresses, .. } = &mut *state;
             for pod in pods.values_mut() {
                 pod.lose_power(now, addresses);

@@ -219,9 +219,10 @@ impl Machine {
         self.locked().images.insert(name.to_string(), StoredImage { name, size_bytes });
     }
 
-    /// Creates the pod's sandbox, allocates its address and opens its host ports.
-    pub(crate) async fn run_pod_sandbox(&self, pod: &PodId, ports: BTreeSet<HostPort>) {
+    /// Creates the pod's sandbox, allocates its address and opens its host ports. The error is containerd's.
+    pub(crate) async fn run_pod_sandbox(&self, pod: &PodId, ports: BTreeSet<HostPort>) -> Result<(), String> {
         let record = self.record("RunPodSandbox", &pod.key.to_string(), "", "");
+        caused_by(Some(record), self.add_network(pod)).await?;
         tokio::time::sleep(self.inner.config.sandbox_start).await;
         let mut state = self.locked();
         let State { pods, addresses, component, .. } = &mut *state;
@@ -235,11 +236,13 @@ impl Machine {
         }
         if let Some(address) = address.filter(|_| !pod.host_network) {
             self.kernel().open_host_ports(&id, address, ports);
+            self.record_address(pod, address);
         }
         let attempt = known.sandbox.as_ref().map_or(0, |before| before.attempt + 1);
         let created = self.world().clock().now();
         known.sandbox = Some(Sandbox { id, address, ready: true, created, attempt, processes: None });
         state.notify(&pod.uid, Some(record));
+        Ok(())
     }
 
     /// Pulls an image. Returns its size, or containerd's error message.
@@ -404,7 +407,7 @@ impl Machine {
         };
         self.log_runtime_call(&request);
         let config = &self.inner.config;
-        self.world().trace().record(&config.kubelet_component(), &config.machine_component(), request)
+        self.world().trace().record(&config.kubelet_component(), &config.runtime_component(), request)
     }
 }
 

@@ -161,7 +161,7 @@ fn a_container_waits_for_an_image_volume_that_cannot_be_mounted() {
 }
 
 #[test]
-fn an_ephemeral_volume_mounts_only_the_claim_of_its_pod() {
+fn an_ephemeral_volume_mounts_only_the_bound_claim_of_its_pod() {
     test_cluster::run(1, 1, |cluster| async move {
         let claim = json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}});
         let volume = json!({"name": "v", "ephemeral": {"volumeClaimTemplate": {"spec": claim}}});
@@ -180,6 +180,12 @@ fn an_ephemeral_volume_mounts_only_the_claim_of_its_pod() {
                 .await
                 .unwrap();
         }
+        cluster.until_event("owner", "FailedMount: Unable to attach or mount volumes").await;
+        let volume = json!({"metadata": {"name": "disk"}, "spec": {"accessModes": ["ReadWriteOnce"],
+            "capacity": {"storage": "1Gi"}, "nfs": {"server": "files", "path": "/"}}});
+        let volumes = cluster.client.api::<k8s_openapi::api::core::v1::PersistentVolume>();
+        volumes.create(&serde_json::from_value(volume).unwrap()).await.unwrap();
+        claims.patch("default", "owner-v", None, json!({"spec": {"volumeName": "disk"}})).await.unwrap();
         cluster.until_ready("owner").await;
         cluster.exec("owner", &["sh", "-c", "echo kept > /v/file"]).await;
         let uid = claims.get("default", "owner-v").await.unwrap().metadata.uid.unwrap();

@@ -72,7 +72,7 @@ impl Credentials {
                 for_api_servers: Some(of_file(machine, KUBELET_CONF)?),
                 ..none
             },
-            Target::KubeProxy(_) | Target::Node(_) => none,
+            Target::KubeProxy(_) | Target::Plugin(..) | Target::Node(_) => none,
         })
     }
 
