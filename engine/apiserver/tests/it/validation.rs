@@ -32,7 +32,7 @@ fn collection(seed: &Value) -> String {
     let group = version.split_once('/').map_or("", |(group, _)| group);
     let kind = KINDS.iter().find(|kind| kind.group == group && seed["kind"] == kind.kind).unwrap();
     let root = if group.is_empty() { "api" } else { "apis" };
-    let namespace = if kind.namespaced { "/namespaces/default" } else { "" };
+    let namespace = if kind.is_namespaced() { "/namespaces/default" } else { "" };
     format!("/{root}/{version}{namespace}/{}", kind.plural)
 }
 

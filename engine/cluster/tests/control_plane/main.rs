@@ -2,6 +2,7 @@
 
 mod access;
 mod certificates;
+mod fidelity;
 mod host_programs;
 mod kubectl;
 mod metrics;

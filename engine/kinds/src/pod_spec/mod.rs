@@ -6,6 +6,7 @@ mod claims;
 mod containers;
 pub mod defaults;
 mod disabled_fields;
+pub mod effects;
 mod environment;
 pub(crate) mod ephemeral;
 pub(crate) mod label_keys;

@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1;
 use labkit_api::Object;
 use labkit_api::validation::{is_dns1123_label, is_valid_label_value};
 
-use super::{annotations, containers};
+use super::{annotations, containers, effects};
 use crate::validation::cursor::{Field, Place, at};
 use crate::validation::volume_claims::{self, warn_of_fraction};
 use crate::validation::volume_drivers::REMOVED;
@@ -114,6 +114,7 @@ pub(crate) fn of_spec(
         let selectors = terms.into_iter().map(|term| at!(term.label_selector));
         selectors.filter(|selector| !selector.is_set()).for_each(|selector| selector.warn(NO_SELECTOR));
     }
+    effects::warn(&spec);
 }
 
 fn of_placement(spec: Field<v1::PodSpec>) {

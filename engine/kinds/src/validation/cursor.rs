@@ -265,7 +265,11 @@ impl<'a> Place<'a> {
     }
 
     pub fn warn(&self, detail: &str) {
-        self.report.warnings.borrow_mut().push(format!("{}: {detail}", self.path()));
+        self.warn_verbatim(format!("{}: {detail}", self.path()));
+    }
+
+    pub fn warn_verbatim(&self, warning: String) {
+        self.report.warnings.borrow_mut().push(warning);
     }
 
     pub fn required(&self, detail: &str) {

@@ -1,0 +1,38 @@
+//! Generates the tables of pod fields and flags on the book's page on fidelity.
+
+use labkit_cluster::upstream_flags;
+use labkit_kinds::pod_spec::effects::EFFECTS;
+
+const START: &str = "<!-- Generated from effects.yaml and upstream_flags.txt by `just bless`. -->\n";
+const END: &str = "<!-- End of the generated tables. -->";
+
+fn code<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    names.map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
+}
+
+fn tables(is_korean: bool) -> String {
+    let text = |en, ko| if is_korean { ko } else { en };
+    let mut page = format!("\n{}\n|---|---|---|\n", text("| Field | Difference | Warning |", "| 필드 | 차이 | 경고 |"));
+    for (differences, warning) in [(&EFFECTS.warned, text("yes", "있음")), (&EFFECTS.partial, text("no", "없음"))] {
+        for own in differences {
+            let fields = code(own.fields.iter().map(String::as_str));
+            page += &format!("| {fields} | {} | {warning} |\n", text(&own.en, &own.ko));
+        }
+    }
+    page += &format!("\n{}\n|---|---|\n", text("| Component | Flags with an effect |", "| 컴포넌트 | 효과가 있는 플래그 |"));
+    for program in ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"] {
+        let flags = upstream_flags::of(program).filter(|flag| !upstream_flags::is_ignored(program, flag));
+        page += &format!("| {program} | {} |\n", code(flags));
+    }
+    page
+}
+
+#[test]
+fn the_page_on_fidelity_has_the_current_tables() {
+    for language in ["en", "ko"] {
+        let path = format!("{}/../../book/src/{language}/contributing/fidelity.md", env!("CARGO_MANIFEST_DIR"));
+        let page = std::fs::read_to_string(&path).unwrap();
+        let (before, after) = (page.split_once(START).unwrap().0, page.split_once(END).unwrap().1);
+        labkit_sim::testing::check_golden(path, &format!("{before}{START}{}\n{END}{after}", tables(language == "ko")));
+    }
+}

@@ -1,0 +1,110 @@
+//! The fields of a pod that the simulation ignores, completely or in part. `effects.yaml` lists them.
+
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::validation::cursor::Place;
+
+pub static EFFECTS: LazyLock<Effects> =
+    LazyLock::new(|| serde_yaml::from_str(include_str!("effects.yaml")).expect("a test reads the file"));
+
+#[derive(Debug, Deserialize)]
+pub struct Effects {
+    pub complete: String,
+    pub warned: Vec<Difference>,
+    pub partial: Vec<Difference>,
+    pub gone: String,
+}
+
+#[derive(Debug, Deserialize)]
+pub struct Difference {
+    pub fields: Vec<String>,
+    pub en: String,
+    pub ko: String,
+}
+
+/// Warns once about each listed field that the spec has.
+pub(super) fn warn(spec: &Place<'_>) {
+    for Difference { fields, en, .. } in &EFFECTS.warned {
+        for field in fields {
+            let (steps, wanted) = field.split_once('=').map_or((&field[..], None), |(steps, own)| (steps, Some(own)));
+            let steps: Vec<&str> = steps.split('.').collect();
+            let in_containers = || find(spec.value, &[&["containers"], &steps[..]].concat(), wanted);
+            let found = find(spec.value, &steps, wanted);
+            if let Some(path) = found.or_else(|| (steps[0] == "securityContext").then(in_containers)?) {
+                spec.warn_verbatim(format!("labkit: {}{path} does not have its full effect. {en}", spec.path()));
+            }
+        }
+    }
+}
+
+/// Returns the path of the first field that matches.
+fn find(value: &Value, steps: &[&str], wanted: Option<&str>) -> Option<String> {
+    match (value, steps) {
+        (Value::Null, _) => None,
+        (Value::String(text), []) => wanted.is_none_or(|wanted| wanted == text).then(String::new),
+        (_, []) => wanted.is_none_or(|wanted| value.as_bool() == wanted.parse().ok()).then(String::new),
+        (Value::Array(items), _) => {
+            items.iter().enumerate().find_map(|(index, item)| Some(format!("[{index}]{}", find(item, steps, wanted)?)))
+        }
+        (_, [step, rest @ ..]) => {
+            let mut fields = value.as_object()?.iter().filter(|(name, _)| is_named(name, step));
+            fields.find_map(|(name, field)| Some(format!(".{name}{}", find(field, rest, wanted)?)))
+        }
+    }
+}
+
+fn is_named(name: &str, step: &str) -> bool {
+    name == step
+        || (step == "containers" && name.ends_with("Containers"))
+        || step.strip_prefix('*').is_some_and(|end| name.ends_with(end))
+}
+
+#[cfg(test)]
+mod tests {
+    use k8s_openapi::api::core::v1;
+    use labkit_api::Object;
+    use serde_json::json;
+
+    use super::*;
+    use crate::validation::cursor::{Field, at, warnings_of};
+
+    #[test]
+    fn the_list_has_every_field() {
+        let differences = EFFECTS.warned.iter().chain(&EFFECTS.partial).flat_map(|own| &own.fields);
+        let words = EFFECTS.complete.split(' ').chain(EFFECTS.gone.split(' '));
+        let listed: Vec<Vec<&str>> =
+            words.chain(differences.map(String::as_str)).map(|field| field.split(['.', '=']).collect()).collect();
+        let mut missing = Vec::new();
+        for (parent, schema) in [
+            (&[][..], schemars::schema_for!(v1::PodSpec)),
+            (&["containers"], schemars::schema_for!(v1::EphemeralContainer)),
+            (&["securityContext"], schemars::schema_for!(v1::PodSecurityContext)),
+            (&["securityContext"], schemars::schema_for!(v1::SecurityContext)),
+            (&["volumes"], schemars::schema_for!(v1::Volume)),
+        ] {
+            let is_listed = |name: &str| {
+                listed.iter().filter_map(|steps| steps.strip_prefix(parent)?.first()).any(|step| is_named(name, step))
+            };
+            let fields = schema.as_value()["properties"].as_object().unwrap().keys();
+            missing.extend(fields.filter(|name| !is_listed(name)).map(|name| format!("{parent:?} {name}")));
+        }
+        assert_eq!(missing, [""; 0]);
+    }
+
+    #[test]
+    fn a_field_without_effect_causes_a_warning() {
+        let profile = |kind: &str| json!({"securityContext": {"seccompProfile": {"type": kind}}});
+        let containers = [profile("RuntimeDefault"), profile("Localhost")];
+        let spec = json!({"hostPID": false, "hostUsers": false, "initContainers": containers});
+        let pod = Object::from_value(json!({"spec": spec})).unwrap();
+        let warnings = warnings_of(&pod, |pod: Field<v1::Pod>| warn(&at!(pod.spec)));
+        let fields: Vec<_> = warnings.iter().map(|warning| warning.split(" does not").next().unwrap()).collect();
+        assert_eq!(
+            fields,
+            ["labkit: spec.hostUsers", "labkit: spec.initContainers[1].securityContext.seccompProfile.type"]
+        );
+    }
+}
