@@ -16,7 +16,7 @@ use labkit_scheduler::Decisions;
 use labkit_sim::{Pace, World};
 
 use crate::balancer::Balancer;
-use crate::cluster::{BOOT_MAX, BootError, Cluster, Inner, admin_kubeconfig};
+use crate::cluster::{BOOT_MAX, BootError, Cluster, EXTERNAL_ETCD_MAX, Inner, admin_kubeconfig};
 use crate::control_plane::{self, Caller, ControlPlane, EtcdPeers, kubeadm};
 use crate::layout::node_configs;
 use crate::pod_network::PodNetwork;
@@ -92,6 +92,10 @@ impl Cluster {
                 // target.
                 if matches!(target, Target::Etcd(_) | Target::Node(_)) {
                     cluster.log_state(target);
+                } else if external.is_some() {
+                    // Only this wait is etcd's fault. The leases of an earlier cluster can delay the later ones.
+                    let started = tokio::time::timeout(EXTERNAL_ETCD_MAX, process::start(&cluster, target));
+                    started.await.map_err(|_| BootError::ExternalEtcd)??;
                 } else {
                     process::start(&cluster, target).await?;
                 }

@@ -26,6 +26,9 @@ use crate::target::Target;
 /// Maximum duration of the start, in simulated time.
 pub(crate) const BOOT_MAX: Duration = Duration::from_secs(60);
 
+/// Maximum duration of an API server's start on an external etcd.
+pub(crate) const EXTERNAL_ETCD_MAX: Duration = Duration::from_secs(10);
+
 /// A node port on 127.0.0.1.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LocalNodePort {
@@ -49,6 +52,11 @@ pub enum BootError {
     /// A component cannot read its certificates. The text is its last message.
     #[error("{0}")]
     Certificates(String),
+    /// A component or a machine cannot start in the current state of the cluster.
+    #[error("{0}")]
+    Refused(String),
+    #[error("it was not ready after {} s", EXTERNAL_ETCD_MAX.as_secs())]
+    ExternalEtcd,
     #[error("not ready within {BOOT_MAX:?}: {0}")]
     NotReady(String),
     #[error("listen on port {port}: {error}")]

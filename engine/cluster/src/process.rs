@@ -38,6 +38,7 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
     }
     match target {
         Target::Etcd(member) => {
+            cluster.check_data_directory(member).map_err(BootError::Refused)?;
             cluster.etcd().start(member).await.expect("targets are members");
             #[cfg(feature = "edge")]
             cluster.open_added_member(member).await?;
@@ -82,7 +83,7 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             let machine = machine(cluster, node);
             let client = cluster.client_of(target, user).with_user_agent("kubelet");
             let client = client.with_address(machine.config().internal_ip.into());
-            component.spawn(labkit_node::run_kubelet(client, machine.clone()));
+            component.spawn(machine.run_kubelet_service(client));
             Ok(())
         }
         Target::KubeProxy(node) => {

@@ -6,6 +6,9 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Taint;
 
+/// Directory of the manifests, as kubeadm configures it.
+pub(crate) const STATIC_POD_PATH: &str = "/etc/kubernetes/manifests";
+
 /// Size, addresses and periods of a node. The default is a machine with 4 CPUs and 8 GiB of memory, and the defaults of
 /// kubelet 1.36.
 #[derive(Debug, Clone, PartialEq)]
@@ -24,6 +27,8 @@ pub struct NodeConfig {
     pub labels: BTreeMap<String, String>,
     /// Taints of the node at its registration (`--register-with-taints`).
     pub taints: Vec<Taint>,
+    /// Directory of the static pods' manifests. Empty for none.
+    pub static_pod_path: String,
     /// Time to pull an image that is not on the node yet.
     pub image_pull: Duration,
     /// Time to create a pod's sandbox and its network.
@@ -50,6 +55,7 @@ impl Default for NodeConfig {
             pod_cidr: "10.244.1.0/24".to_owned(),
             labels: BTreeMap::new(),
             taints: Vec::new(),
+            static_pod_path: STATIC_POD_PATH.to_owned(),
             image_pull: Duration::from_secs(1),
             sandbox_start: Duration::from_millis(200),
             container_start: Duration::from_millis(100),

@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
-use std::time::Duration;
 
 use labkit_cluster::spec::{
     ApiServerSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, MetricsServerSpec, NetworkSpec,
     NodesSpec, SchedulerSpec,
 };
 use labkit_cluster::{
-    Cluster, ClusterSpec, ServeError, ServeOptions, ServedEndpoints, StaticTokens, names_a_file,
+    BootError, Cluster, ClusterSpec, ServeError, ServeOptions, ServedEndpoints, StaticTokens, names_a_file,
     with_referenced_files,
 };
 use labkit_lab::kubeadm::{self, Kubeadm};
@@ -28,9 +27,6 @@ use crate::files::cannot_read;
 use crate::open_files;
 use crate::progress_bar::Progress;
 use crate::state::{LabState, State};
-
-/// Timeout for starting a control plane on an external etcd.
-const EXTERNAL_BOOT_MAX: Duration = Duration::from_secs(10);
 
 pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
     let kubeadm = arguments.config.as_deref().map(|file| kubeadm(screen, file)).transpose()?;
@@ -180,24 +176,17 @@ async fn live(
     progress.set_message(text!("booting a cluster", "클러스터 시작하는 중"));
     let booted = async {
         let external = spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref());
-        let cluster = match external {
-            None => Cluster::boot(&world, &spec)
-                .await
-                .map_err(|error| Failure::bug(format!("the control plane did not start: {error}")))?,
-            Some(external) => {
-                let booted = tokio::time::timeout(EXTERNAL_BOOT_MAX, Cluster::boot(&world, &spec)).await;
-                let why = || format!("it was not ready after {} s", EXTERNAL_BOOT_MAX.as_secs());
-                let booted =
-                    booted.map_err(|_| why()).and_then(|booted| booted.map_err(|error| error.to_string()));
-                booted.map_err(|why| {
-                    let endpoints = external.endpoints.join(",");
-                    Failure::failed(format!(
-                        "the control plane did not start on the etcd at {endpoints}: {why}"
-                    ))
-                    .next(format!("etcdctl --endpoints {endpoints} endpoint health"))
-                })?
+        let cluster = Cluster::boot(&world, &spec).await.map_err(|error| match (external, &error) {
+            (Some(external), BootError::ExternalEtcd | BootError::ApiServer(_)) => {
+                let endpoints = external.endpoints.join(",");
+                Failure::failed(format!(
+                    "the control plane did not start on the etcd at {endpoints}: {error}"
+                ))
+                .next(format!("etcdctl --endpoints {endpoints} endpoint health"))
             }
-        };
+            (Some(_), _) => Failure::failed(format!("the control plane did not start: {error}")),
+            (None, _) => Failure::bug(format!("the control plane did not start: {error}")),
+        })?;
         if storage {
             let installed = cluster.install_storage_class().await;
             installed.map_err(|error| Failure::failed(format!("--storage: {error}")))?;

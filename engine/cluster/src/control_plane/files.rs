@@ -1,6 +1,7 @@
 //! The files of control-plane nodes: manifests, certificates and units.
 
 use super::certificates;
+use super::data_directories::{DATABASE, DEFAULT, note};
 use super::flag_files::FLAG_FILES;
 use super::manifests::{command, exists, image, manifest};
 use crate::cluster::Inner;
@@ -32,7 +33,9 @@ pub(crate) fn write(inner: &Inner) {
             let name = program.name();
             let text = serde_yaml::to_string(&manifest(&inner.spec, node, program)).expect("JSON is YAML");
             put(format!("{MANIFESTS}/{name}.yaml"), &text);
-            if program != SystemComponent::Etcd {
+            if program == SystemComponent::Etcd {
+                put(format!("{DEFAULT}/{DATABASE}"), &note(0));
+            } else {
                 put(format!("{UNITS}/{name}.service"), &unit(name, &command(&inner.spec, node, program)));
             }
         }

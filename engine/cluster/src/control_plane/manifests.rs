@@ -4,6 +4,7 @@ use labkit_apiserver::AuthorizationMode;
 use serde_json::{Value, json};
 
 use super::certificates::list::{KUBERNETES, PKI};
+use super::data_directories;
 use super::flag_files::FLAG_FILES;
 use crate::layout::{
     SystemComponent, address, control_plane_nodes, has_authorization_mode, pod_range, target_of,
@@ -51,7 +52,6 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemComponent) ->
                 ("advertise-client-urls", format!("https://{address}:2379")),
                 ("cert-file", file("etcd/server.crt")),
                 ("client-cert-auth", "true".to_owned()),
-                ("data-dir", "/var/lib/etcd".to_owned()),
                 ("key-file", file("etcd/server.key")),
                 ("listen-client-urls", format!("https://127.0.0.1:2379,https://{address}:2379")),
                 ("listen-peer-urls", format!("https://{address}:2380")),
@@ -62,7 +62,8 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemComponent) ->
                 ("peer-trusted-ca-file", file("etcd/ca.crt")),
                 ("trusted-ca-file", file("etcd/ca.crt")),
             ];
-            ComponentFlags { fixed: set(fixed), own: Flags::new() }
+            let own = set(vec![("data-dir", data_directories::DEFAULT.to_owned())]);
+            ComponentFlags { fixed: set(fixed), own }
         }
         SystemComponent::ApiServer => {
             let mut fixed = vec![
@@ -144,7 +145,10 @@ pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemComponent)
     let certificates = directory("k8s-certs", PKI);
     let mut host_paths = match program {
         SystemComponent::Etcd => {
-            vec![directory("etcd-certs", "/etc/kubernetes/pki/etcd"), directory("etcd-data", "/var/lib/etcd")]
+            vec![
+                directory("etcd-certs", "/etc/kubernetes/pki/etcd"),
+                directory("etcd-data", data_directories::DEFAULT),
+            ]
         }
         SystemComponent::ControllerManager => {
             vec![certificates, ("kubeconfig", "/etc/kubernetes/controller-manager.conf", "FileOrCreate")]

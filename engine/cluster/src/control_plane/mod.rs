@@ -2,7 +2,7 @@
 //!
 //! - `manifests`: the manifests of the static pods, with the flags of the running components.
 //! - `files`: the files of the nodes: manifests, certificates, units. `certificates`: who checks which certificate.
-//! - `kubeadm`: the program of this name.
+//! - `kubeadm`: the program of this name. `data_directories`: the data that etcd's members start from.
 //! - `processes`: runs components as the processes of containers. `logs`: their logs. `ports`: their health and metrics.
 //! - `flag_files`: files that flags name. `audit`: the files of the audit log.
 //! - `kube_proxy`: the DaemonSet of kube-proxy. `locations`: the addresses of components.
@@ -11,6 +11,7 @@
 
 mod audit;
 mod certificates;
+pub(crate) mod data_directories;
 mod files;
 pub(crate) mod flag_files;
 mod kube_proxy;
@@ -58,6 +59,7 @@ pub(crate) struct ControlPlane {
     /// The clients of the components that have a port for their metrics.
     clients: Mutex<BTreeMap<Target, Client>>,
     pub certificates: Certificates,
+    data_directories: data_directories::DataDirectories,
 }
 
 /// Settings from the command of a component's container.
@@ -84,6 +86,7 @@ impl ControlPlane {
             logs,
             clients: Mutex::default(),
             certificates: Certificates::default(),
+            data_directories: Default::default(),
         }
     }
 

@@ -27,6 +27,15 @@ const KILLED: i32 = 137;
 pub(crate) const CONTROLLER_MANAGER_PORT: u16 = 10257;
 pub(crate) const SCHEDULER_PORT: u16 = 10259;
 
+/// The flags of etcd that can change. A member with data ignores all but the first.
+const ETCD_FLAGS: [&str; 5] = [
+    "data-dir",
+    "initial-advertise-peer-urls",
+    "initial-cluster",
+    "initial-cluster-state",
+    "initial-cluster-token",
+];
+
 /// The process of a container that runs a component.
 struct ComponentProgram {
     cluster: Weak<Inner>,
@@ -71,6 +80,9 @@ impl Program for ComponentProgram {
             let Some(cluster) = self.cluster.upgrade().map(|inner| Cluster { inner }) else { return };
             let target = target_of(&cluster.inner.spec, &self.node, self.component);
             if let Some(target) = target.filter(|target| cluster.is_up(target)) {
+                if let Target::Etcd(member) = &target {
+                    cluster.close_data_directory(member);
+                }
                 process::end(&cluster, &target).await;
             }
         })
@@ -89,7 +101,7 @@ async fn run(inner: Arc<Inner>, node: &str, program: SystemComponent, call: &Cal
     let target = target_of(&inner.spec, node, program);
     let own_log = target.and_then(|target| inner.control_plane.logs.get(&target));
     let attachment = own_log.map(|own| own.attach(log.clone()));
-    let component = match start(&inner, (node, program), call.words, files).await {
+    let component = match start(&inner, (node, program), call, files).await {
         Ok(target) => inner.world.find(&target.component()),
         Err(why) => {
             log(now, format!("Error: {why}"));
@@ -160,19 +172,23 @@ pub(crate) fn listener(inner: &Inner, node: &str, address: Ipv4Addr, port: u16) 
 async fn start(
     inner: &Arc<Inner>,
     (node, program): (&str, SystemComponent),
-    command: &[String],
+    call: &Call<'_>,
     files: SystemFiles,
 ) -> Result<Target, String> {
     let target = target_of(&inner.spec, node, program)
         .ok_or_else(|| format!("this cluster has no {} on {node}", program.name()))?;
     let at_start = manifests::flags(&inner.spec, node, program);
-    let (mut settings, missing) = parse(command, &at_start.fixed)?;
+    let (mut settings, missing) = parse(call.words, &at_start.fixed)?;
     flag_files::read(&mut settings.flags, &files)?;
     check(&target, &settings.flags)?;
     if let Some((name, value)) = missing.first_key_value() {
         return Err(format!("labkit cannot run without --{name}={value}"));
     }
     let cluster = Cluster { inner: inner.clone() };
+    if let Target::Etcd(member) = &target {
+        let directory = settings.flags.get("data-dir").cloned().unwrap_or_else(|| format!("{member}.etcd"));
+        cluster.open_data_directory(member, &directory, call).await?;
+    }
     let first = Settings { flags: at_start.own, verbosity: manifests::VERBOSITY };
     let before = inner.control_plane.settings().insert(target.clone(), settings.clone()).unwrap_or(first);
     let is_up = cluster.is_up(&target);
@@ -221,7 +237,10 @@ fn check(target: &Target, flags: &Flags) -> Result<(), String> {
         Target::ControllerManager(_) => ControllerManagerConfig::from_flags(flags).map(drop),
         Target::Scheduler(_) => SchedulerConfig::from_flags(flags).map(drop),
         Target::KubeProxy(_) => labkit_network::ProxyMode::from_flags(flags).map(drop),
-        _ => flags.keys().next().map_or(Ok(()), |name| Err(format!("labkit does not support --{name} here"))),
+        _ => {
+            let unknown = flags.keys().find(|name| !ETCD_FLAGS.contains(&name.as_str()));
+            unknown.map_or(Ok(()), |name| Err(format!("labkit does not support --{name} here")))
+        }
     }
 }
 

@@ -12,7 +12,7 @@ use labkit_shell::{Call, CommandResult, Program, StreamError, flag_value, progra
 use labkit_sim::{Clock, Disk};
 use tokio::sync::mpsc;
 
-use super::etcd_lock;
+use super::{etcd_lock, etcdutl};
 use crate::layout::{SystemComponent, address, control_plane_nodes, target_of};
 use crate::spec::ClusterSpec;
 use crate::target::Target;
@@ -94,6 +94,12 @@ async fn run(etcdctl: &Etcdctl, call: &Call<'_>) -> CommandResult {
     let operands: Vec<&str> = words.iter().copied().filter(|word| !word.starts_with('-')).collect();
     if call.context.variable("ETCDCTL_API").is_some_and(|version| !matches!(version, "" | "3")) {
         return print(failure("unsupported API version: labkit's etcdctl has only version 3\n"), call).await;
+    }
+    // On the workstation, `snapshot restore` replaces the data of all members instead.
+    if !etcdctl.is_external
+        && let Some(command) = etcdutl::run_offline(call)
+    {
+        return etcdutl::finish(command, call).await;
     }
     if let Some(output) = ctl::run_unconnected(&words) {
         return print(output, call).await;
@@ -181,7 +187,7 @@ fn failure(stderr: impl Into<String>) -> CtlOutput {
     CtlOutput { stdout: String::new(), stderr: stderr.into(), code: 1 }
 }
 
-async fn print(output: CtlOutput, call: &Call<'_>) -> CommandResult {
+pub(super) async fn print(output: CtlOutput, call: &Call<'_>) -> CommandResult {
     call.print(output.stdout).await?;
     call.io.stderr.write(output.stderr).await?;
     Ok(output.code)

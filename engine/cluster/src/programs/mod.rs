@@ -1,7 +1,7 @@
 //! The programs that need the cluster: clients of its API, and its own components. An image names them in the catalogue.
 //!
 //! - `core_dns`, `metrics_server`: the add-ons. `etcdctl`, `kubectl`: the clients of the control plane.
-//!   `etcd_lock`: the locks of `etcdctl`.
+//!   `etcd_lock`: the locks of `etcdctl`. `etcdutl`: snapshots and data directories.
 //! - `etcd`: an etcd with one member, for the other containers of its pod. `sample_api_server`: an extension API server
 //!   that keeps its objects there. `flags`: the command lines of both.
 //! - `pod_program`: what the programs in ordinary pods have in common.
@@ -10,6 +10,7 @@ mod core_dns;
 mod etcd;
 mod etcd_lock;
 pub(crate) mod etcdctl;
+mod etcdutl;
 mod flags;
 mod kubectl;
 mod metrics_server;
@@ -49,6 +50,7 @@ pub(crate) fn create(name: &str, placement: Placement) -> Option<Arc<dyn Program
         "etcd" if has_host_network => component(placement, SystemComponent::Etcd),
         "etcd" => in_pod(name, placement, |pod| etcd::program(pod, stores)),
         "etcdctl" => Some(etcdctl::program(&inner.spec, inner.etcd.clone(), &placement.node)),
+        "etcdutl" => Some(etcdutl::program()),
         "kube-apiserver" => component(placement, SystemComponent::ApiServer),
         "kube-controller-manager" => component(placement, SystemComponent::ControllerManager),
         "kube-proxy" => component(placement, SystemComponent::KubeProxy),

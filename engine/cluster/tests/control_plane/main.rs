@@ -5,6 +5,7 @@ mod certificates;
 mod host_programs;
 mod kubectl;
 mod metrics;
+mod operating;
 
 use std::time::Duration;
 

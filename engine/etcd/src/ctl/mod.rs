@@ -5,6 +5,7 @@
 //! - [`contend`]: `lock` and `elect`, which run until they are stopped. So does [`watch`](mod@watch).
 //! - `connection`: the two kinds of clients. `remote`: endpoints and certificates for gRPC.
 //! - `process`: etcdctl as a process of the computer (feature `grpc`).
+//! - `offline`: snapshots and data directories in the files of a simulated node.
 //! - [`output`]: a command's output, or the reason of its failure.
 //! - [`print`]: output formats that several commands use.
 //! - [`usage`]: the version, the usage, and errors in flags, which need no connection.
@@ -16,6 +17,7 @@ mod contend;
 mod kv;
 mod lease;
 mod members;
+mod offline;
 mod output;
 mod print;
 #[cfg(feature = "grpc")]
@@ -38,6 +40,7 @@ use connection::Connection;
 use output::Failure;
 
 pub use contend::{Contender, is_lock_or_elect};
+pub use offline::{Offline, database_of, load_database, run_offline};
 pub use output::CtlOutput;
 #[cfg(feature = "grpc")]
 pub use process::run_process;

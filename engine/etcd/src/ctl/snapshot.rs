@@ -2,20 +2,17 @@
 //! one member, on that member's machine. Here, one command restores all members, because a partly restored cluster
 //! would have two different histories.
 
-use std::collections::BTreeMap;
-
 use labkit_sim::Disk;
 use serde_json::json;
 
 use super::args::{Args, Flag, Format};
 use super::connection::Connection;
+use super::offline::replace_disk;
 use super::output::Failure;
 use super::print;
 use crate::client::Client;
 use crate::config::lease_ttl_min;
-use crate::entry::Node;
-use crate::restore::{self, backup};
-use crate::wal::{self, Identity};
+use crate::restore::backup;
 
 /// All flags but the first describe a data directory, which only etcdctl as a process creates.
 pub(super) const RESTORE_FLAGS: &[Flag] = &[
@@ -93,19 +90,8 @@ pub(super) async fn restore(client: &Client, args: &Args, files: &Disk) -> Resul
     }
     let (ttl_min, skip) = (lease_ttl_min(&cluster.config), args.is_set("skip-hash-check"));
     let dump = backup::read(&content, ttl_min, skip).map_err(Failure::new)?;
-    let members: BTreeMap<u64, Node> = peers
-        .iter()
-        .map(|peer| {
-            let peer_urls = vec![format!("https://{}:2380", peer.name)];
-            (peer.id, Node { name: peer.name.to_string(), peer_urls })
-        })
-        .collect();
     for peer in &peers {
-        let disk = cluster.world.disk(&peer.name);
-        disk.files("").iter().for_each(|file| disk.remove(file));
-        let identity = Identity { member_id: peer.id, cluster_id: cluster.id };
-        let created = restore::create_member(wal::Disk::Simulated(disk), identity, &members, &dump).await;
-        created.map_err(|error| Failure::new(error.to_string()))?;
+        replace_disk(cluster, peer, &dump).await.map_err(Failure::new)?;
     }
     Ok(String::new())
 }

@@ -132,7 +132,7 @@ registry.k8s.io/metrics-server/metrics-server:
 
 registry.k8s.io/etcd:
   image: {sizeBytes: 28000000, uses: {cpu: 20m, memory: 60Mi}}
-  contents: {entrypoint: etcd, programs: [etcd], tools: [etcdctl]}
+  contents: {entrypoint: etcd, programs: [etcd], tools: [etcdctl, etcdutl]}
 
 registry.k8s.io/kube-apiserver:
   image: {sizeBytes: 28000000, uses: {cpu: 50m, memory: 250Mi}}

@@ -41,7 +41,7 @@ use labkit_api::ObjectKey;
 use labkit_client::Store;
 use labkit_network::Kernel;
 use labkit_sim::watch;
-use labkit_sim::{Component, ComponentState, RecordId, World};
+use labkit_sim::{Component, RecordId, World};
 use rand::Rng as _;
 use tokio::sync::mpsc;
 
@@ -61,6 +61,8 @@ pub(crate) use volumes::{MountRequest, VolumeContent};
 #[derive(Debug, Clone)]
 pub struct Machine {
     inner: Arc<Inner>,
+    /// In the handles of a kubelet: the configuration with the settings that it read at its start.
+    kubelet_config: Option<Arc<NodeConfig>>,
 }
 
 #[derive(Debug)]
@@ -71,6 +73,7 @@ struct Inner {
     kernel: Kernel,
     state: Mutex<State>,
     journal: host::Journal,
+    kubelet_unit: Mutex<host::KubeletUnit>,
     usual_files: Once,
     /// Processes of sessions on the machine.
     host_processes: Processes,
@@ -150,6 +153,7 @@ impl Machine {
             kernel,
             state: Mutex::new(state),
             journal: host::Journal::default(),
+            kubelet_unit: Mutex::default(),
             usual_files: Once::new(),
             host_processes: Processes::default(),
             history: History::default(),
@@ -157,7 +161,7 @@ impl Machine {
             usage_changed: watch::Sender::new(()),
             cluster_access: OnceLock::new(),
         };
-        Machine { inner: Arc::new(inner) }
+        Machine { inner: Arc::new(inner), kubelet_config: None }
     }
 
     /// Gives programs in the machine's containers access to the cluster. Only the first call has an effect.
@@ -166,7 +170,7 @@ impl Machine {
     }
 
     pub fn config(&self) -> &NodeConfig {
-        &self.inner.config
+        self.kubelet_config.as_deref().unwrap_or(&self.inner.config)
     }
 
     /// Returns the state of the machine's kernel.
@@ -176,11 +180,6 @@ impl Machine {
 
     fn cluster(&self) -> Option<&Arc<dyn ClusterAccess>> {
         self.inner.cluster_access.get()
-    }
-
-    fn has_kubelet(&self) -> bool {
-        let kubelet = self.world().find(&self.config().kubelet_component());
-        kubelet.is_some_and(|kubelet| kubelet.state() != ComponentState::Killed)
     }
 
     pub(crate) fn world(&self) -> &World {

@@ -4,22 +4,12 @@ use jiff::Timestamp;
 use labkit_sim::watch;
 
 use super::super::Machine;
+use super::{kubelet_config, kubelet_unit};
+use crate::config::STATIC_POD_PATH;
 use crate::system_files::SystemFiles;
 use labkit_shell::{FileError, Files, Volume, absolute, parent};
 
 const BASH: &str = "/bin/bash";
-
-const KUBELET_UNIT: &str = "\
-[Unit]
-Description=kubelet: The Kubernetes Node Agent
-
-[Service]
-ExecStart=/usr/bin/kubelet
-Restart=always
-
-[Install]
-WantedBy=multi-user.target
-";
 
 impl Machine {
     /// Returns the machine's own files.
@@ -68,8 +58,13 @@ impl Machine {
         let usual = [
             ("/etc/hostname", format!("{name}\n")),
             ("/etc/hosts", format!("127.0.0.1\tlocalhost\n{address}\t{name}\n")),
-            ("/etc/systemd/system/kubelet.service", KUBELET_UNIT.to_owned()),
+            (kubelet_unit::PATH, kubelet_unit::DEFAULT.to_owned()),
+            (kubelet_config::PATH, kubelet_config::DEFAULT.to_owned()),
         ];
+        for directory in [STATIC_POD_PATH, "/opt"] {
+            // The disk may be full.
+            let _ = files.make_directories(directory, now);
+        }
         for (path, content) in usual {
             // The disk may be full.
             let _ = files
@@ -106,8 +101,14 @@ impl Machine {
         String::from_utf8_lossy(&content).into_owned()
     }
 
-    /// Returns the files in a directory of the machine by their path, without hidden ones.
+    /// Returns the files in a directory of the machine by their path, without hidden ones. The kubelet's
+    /// `staticPodPath` replaces the usual directory of manifests.
     pub(crate) fn files_in(&self, directory: &str) -> Vec<(String, Vec<u8>)> {
+        let directory = match self.config().static_pod_path.as_str() {
+            _ if directory != STATIC_POD_PATH => directory,
+            "" => return Vec::new(),
+            configured => configured,
+        };
         let files = self.locked().host_files.clone();
         let names =
             files.list(directory).unwrap_or_default().into_iter().filter(|name| !name.starts_with('.'));

@@ -43,7 +43,12 @@ impl Journal {
     pub fn read(&self, from: usize, unit: Option<&str>, tail: Option<usize>) -> (String, usize) {
         let (text, next) = self.locked().log.read(from, None, false);
         // The program follows the month, the day, the time and the node.
-        let has_unit = |line: &&str| unit.is_none() || line.split([' ', '[']).nth(4) == unit;
+        let has_unit = |line: &&str| {
+            let mut words = line.split([' ', '[']).skip(4);
+            let program = words.next();
+            let about = words.nth(1).and_then(|word| word.strip_suffix(".service:"));
+            unit.is_none() || program == unit || (program == Some("systemd") && about == unit)
+        };
         let lines: Vec<&str> = text.split_inclusive('\n').filter(has_unit).collect();
         (lines[tail.map_or(0, |tail| lines.len().saturating_sub(tail))..].concat(), next)
     }
@@ -98,6 +103,16 @@ impl Machine {
             }
         }
         self.inner.journal.locked().log.push(at, line);
+    }
+
+    /// Writes a line of systemd about the kubelet's unit.
+    pub(super) fn log_kubelet_unit(&self, message: &str) {
+        let (at, node) = (self.world().clock().now(), &self.config().name);
+        let line = format!("{} {node} systemd[1]: kubelet.service: {message}", at.strftime("%b %d %H:%M:%S"));
+        let mut state = self.inner.journal.locked();
+        if state.is_kept {
+            state.log.push(at, line);
+        }
     }
 
     /// Counts the starts of the kubelet, because each process has another id.

@@ -1,14 +1,18 @@
 //! The machine itself, outside of its containers: what an administrator sees who logs in to a node.
 //!
 //! - `files`: the machine's files. `journal`: the logs of its kubelet and its container runtime.
+//! - `kubelet_unit`: the service that starts the kubelet. `kubelet_config`: its configuration file.
 //! - `session`: commands on the machine, with the shell of the containers. `programs`: the programs that only machines
 //!   have, one module each.
 //! - `workstation`: the student's simulated computer, which has the same shell.
 
 mod files;
 mod journal;
+mod kubelet_config;
+mod kubelet_unit;
 mod programs;
 mod session;
 pub(crate) mod workstation;
 
 pub(super) use journal::Journal;
+pub(super) use kubelet_unit::KubeletUnit;

@@ -70,6 +70,12 @@ impl Runtime for HostRuntime {
         for pod in machine.locked().pods.values().filter(|pod| pod.id.host_network) {
             names.extend(pod.running().flat_map(|(container, _)| container.entrypoint.tools()));
         }
+        // A restore needs them while etcd's container is stopped.
+        if machine.config().labels.contains_key("node-role.kubernetes.io/control-plane") {
+            names.extend(["etcdctl", "etcdutl"]);
+        }
+        names.sort_unstable();
+        names.dedup();
         let of_cluster = names.into_iter().filter_map(|name| match container {
             Some(container) => Some((name, container.cluster_program(name)?)),
             None => Some((name, machine.cluster()?.program(name, &machine.config().name, None)?)),

@@ -59,6 +59,7 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
 /// Returns the processes of the node and of its containers, by their id.
 pub(super) fn host_processes(machine: &Machine) -> Vec<HostProcess> {
     let kubelet = machine.has_kubelet().then(|| machine.inner.journal.kubelet_id());
+    let kubelet_command = machine.kubelet_command().join(" ");
     let state = machine.locked();
     let own = |id, command: &str, cpu_milli, memory_mib: i128| HostProcess {
         id,
@@ -68,7 +69,7 @@ pub(super) fn host_processes(machine: &Machine) -> Vec<HostProcess> {
         memory_bytes: memory_mib << 20,
     };
     let mut processes = vec![own(INIT, "/sbin/init", 0, 12), own(CONTAINERD, "/usr/bin/containerd", 20, 60)];
-    processes.extend(kubelet.map(|id| own(id, "/usr/bin/kubelet", 30, 90)));
+    processes.extend(kubelet.map(|id| own(id, &kubelet_command, 30, 90)));
     for pod in state.pods.values() {
         processes.extend(pod.running().map(|(container, started)| HostProcess {
             id: container.host_id,

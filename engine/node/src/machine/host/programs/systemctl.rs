@@ -12,6 +12,8 @@ use labkit_shell::Call;
 const UNITS: &str = "/etc/systemd/system";
 /// The directory of units that packages install.
 const PACKAGE_UNITS: &str = "/lib/systemd/system";
+const CHANGED: &str = "Warning: The unit file, source configuration file or drop-ins of kubelet.service changed on disk. \
+                       Run 'systemctl daemon-reload' to reload units.\n";
 /// Number of log lines in `systemctl status`.
 const LOG_LINES: usize = 10;
 
@@ -20,18 +22,40 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     let (arguments, io) = (call.arguments(), &call.io);
     let mut words = arguments.iter().filter(|word| !word.starts_with("--"));
     let (verb, unit) = (words.next().map(String::as_str), words.next().map(String::as_str));
+    if verb == Some("daemon-reload") {
+        machine.reload_units();
+        return Ok(0);
+    }
     let (Some(verb), Some(unit)) = (verb, unit) else {
-        return failure(1, "Usage: systemctl status|is-active|start|stop|restart UNIT");
+        return failure(
+            1,
+            "Usage: systemctl status|is-active|cat|start|stop|restart UNIT, or systemctl daemon-reload",
+        );
     };
     let name = unit.trim_end_matches(".service");
     let unit = format!("{name}.service");
     let is_runtime = name == "containerd";
     let exists = is_runtime || call.files().list(UNITS).is_ok_and(|units| units.contains(&unit));
     let is_active = is_runtime || (name == "kubelet" && machine.has_kubelet());
+    let is_failing = name == "kubelet" && !is_active && machine.wants_kubelet();
+    if name == "kubelet" && verb != "is-active" && machine.needs_reload() {
+        io.stderr.write(CHANGED).await?;
+    }
     match verb {
+        "cat" => {
+            let Ok(text) = machine.read_file(&format!("{UNITS}/{unit}")) else {
+                return failure(1, format!("No files found for {unit}."));
+            };
+            io.stdout.write(format!("# {UNITS}/{unit}\n{text}")).await?;
+            Ok(0)
+        }
+        "is-active" if is_failing => {
+            io.stdout.write("activating\n").await?;
+            Ok(3)
+        }
         "status" if !exists => failure(4, format!("Unit {unit} could not be found.")),
         "status" => {
-            io.stdout.write(status(machine, name, is_active)).await?;
+            io.stdout.write(status(machine, name, is_active, is_failing)).await?;
             Ok(if is_active { 0 } else { 3 })
         }
         "is-active" => {
@@ -48,7 +72,7 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         "start" | "stop" | "restart" => {
             let Some(cluster) = machine.cluster() else { return Ok(1) };
             let node = &machine.config().name;
-            if is_active && verb != "start" {
+            if is_failing || (is_active && verb != "start") {
                 cluster.stop_kubelet(node).await;
             }
             if verb != "stop" && !(is_active && verb == "start") {
@@ -60,17 +84,21 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     }
 }
 
-fn status(machine: &Machine, name: &str, is_active: bool) -> String {
+fn status(machine: &Machine, name: &str, is_active: bool, is_failing: bool) -> String {
     let (is_runtime, unit) = (name == "containerd", format!("{name}.service"));
     let is_enabled = is_runtime || name == "kubelet";
     let directory = if is_runtime { PACKAGE_UNITS } else { UNITS };
     let (mark, enabled) =
         (if is_active { '●' } else { '○' }, if is_enabled { "enabled" } else { "disabled" });
     let mut text = format!("{mark} {unit}\n     Loaded: loaded ({directory}/{unit}; {enabled})\n");
+    let journal = &machine.inner.journal;
+    let log = journal.read(0, Some(name), Some(LOG_LINES)).0;
+    if is_failing {
+        return text + "     Active: activating (auto-restart) (Result: exit-code)\n\n" + &log;
+    }
     if !is_active {
         return text + "     Active: inactive (dead)\n";
     }
-    let journal = &machine.inner.journal;
     let (since, id) = if is_runtime {
         (machine.locked().booted, CONTAINERD)
     } else {
@@ -82,5 +110,5 @@ fn status(machine: &Machine, name: &str, is_active: bool) -> String {
         "     Active: active (running) since {}; {age} ago\n   Main PID: {id} ({name})\n\n",
         since.strftime("%a %F %T UTC")
     ));
-    text + &journal.read(0, Some(name), Some(LOG_LINES)).0
+    text + &log
 }

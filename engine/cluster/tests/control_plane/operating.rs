@@ -1,0 +1,113 @@
+//! What operators do on a node: etcd's backup and restore, and the kubelet's configuration.
+
+use std::time::Duration;
+
+use labkit_cluster::Cluster;
+
+use super::{MANIFESTS, TLS, log, on_node, run};
+
+async fn wait(seconds: u64) {
+    tokio::time::sleep(Duration::from_secs(seconds)).await;
+}
+
+async fn deployments(cluster: &Cluster, node: &str) -> String {
+    on_node(cluster, node, "kubectl get deployments --no-headers | awk '{print $1, $2}'").await
+}
+
+/// Saves a snapshot with the Deployment `old`, and then replaces that with `new`.
+async fn save_and_change(cluster: &Cluster, node: &str) {
+    on_node(cluster, node, "kubectl create deployment old --image=nginx").await;
+    wait(5).await;
+    let save = format!("etcdctl {TLS} snapshot save /opt/backup.db");
+    assert_eq!(on_node(cluster, node, &save).await, "Snapshot saved at /opt/backup.db\n");
+    on_node(cluster, node, "kubectl delete deployment old; kubectl create deployment new --image=nginx")
+        .await;
+    wait(5).await;
+}
+
+#[test]
+fn etcd_runs_with_the_data_directory_of_its_manifest() {
+    run(1, |cluster| async move {
+        let master = async |command: &str| on_node(&cluster, "master", command).await;
+        save_and_change(&cluster, "master").await;
+        assert!(
+            master("etcdutl --write-out=table snapshot status /opt/backup.db").await.contains("TOTAL KEYS")
+        );
+        assert!(master("etcdctl snapshot status /var/lib/etcd/member/snap/db").await.contains("labkit: "));
+        let restore = "etcdutl --data-dir /var/lib/restored snapshot restore /opt/backup.db";
+        assert!(master(restore).await.contains("restored snapshot"));
+        assert!(master(restore).await.contains("not empty"));
+        let switch = async |from: &str, to: &str| {
+            master(&format!("sed -i 's#{from}$#{to}#' {MANIFESTS}/etcd.yaml")).await;
+            wait(60).await;
+            deployments(&cluster, "master").await
+        };
+        assert_eq!(switch("path: /var/lib/etcd", "path: /var/lib/restored").await, "old 1/1\n");
+        assert!(log(&cluster, "etcd").contains("labkit: /var/lib/etcd has other data"));
+        assert_eq!(on_node(&cluster, "worker1", "crictl pods | grep -o 'old-\\|new-'").await, "old-\n");
+        assert_eq!(switch("path: /var/lib/restored", "path: /var/lib/etcd").await, "new 1/1\n");
+        // The usual mistake: the flag names a directory that the container does not have.
+        assert!(!switch("dir=/var/lib/etcd", "dir=/var/lib/restored").await.contains("1/1"));
+        assert!(log(&cluster, "etcd").contains("the store is empty"));
+        assert_eq!(switch("dir=/var/lib/restored", "dir=/var/lib/etcd").await, "new 1/1\n");
+    });
+}
+
+#[test]
+fn several_members_are_restored_only_together() {
+    run(3, |cluster| async move {
+        save_and_change(&cluster, "master1").await;
+        let files = |node: &str| cluster.machine(node).unwrap().clone();
+        let encoded = on_node(&cluster, "master1", "base64 /opt/backup.db").await;
+        let stop = format!("mv {MANIFESTS}/etcd.yaml /root");
+        let start = format!("mv /root/etcd.yaml {MANIFESTS}");
+        let restore = "base64 -d /opt/text > /opt/db; rm -r /var/lib/etcd; etcdctl snapshot restore /opt/db --data-dir /var/lib/etcd";
+        for (node, restarts) in [("master1", true), ("master2", false), ("master3", false)] {
+            files(node).write_file("/opt/text", &encoded).unwrap();
+            on_node(&cluster, node, &stop).await;
+            wait(3).await;
+            assert!(on_node(&cluster, node, restore).await.contains("restored snapshot"));
+            if restarts {
+                on_node(&cluster, node, &start).await;
+                wait(3).await;
+                let said = on_node(&cluster, node, "cat /var/log/containers/etcd-*").await;
+                assert!(said.contains("labkit: etcd2 runs with other data"), "{said}");
+            }
+        }
+        for node in ["master2", "master3"] {
+            on_node(&cluster, node, &start).await;
+        }
+        wait(60).await;
+        assert_eq!(deployments(&cluster, "master1").await, "old 1/1\n");
+        assert!(cluster.etcd().members().iter().all(|member| member.revision > 1_000_000_000));
+    });
+}
+
+#[test]
+fn the_kubelet_reads_its_unit_and_its_configuration_when_it_starts() {
+    run(1, |cluster| async move {
+        let worker = async |command: &str| on_node(&cluster, "worker1", command).await;
+        let restart = async |change: &str| {
+            let said =
+                worker(&format!("{change}; systemctl restart kubelet; systemctl is-active kubelet")).await;
+            wait(1).await;
+            said + &worker("journalctl -u kubelet | tail -n 20").await
+        };
+        let file = "/var/lib/kubelet/config.yaml";
+        let said = restart(&format!("echo 'maxPods: few' >> {file}")).await;
+        assert!(
+            said.starts_with("activating\n") && said.contains("failed to load kubelet config file"),
+            "{said}"
+        );
+        let pod =
+            "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: c, image: nginx}]}}";
+        worker(&format!("echo '{pod}' > /opt/a.yaml; sed -i 's/few/7/; s#{MANIFESTS}#/opt#' {file}")).await;
+        wait(15).await;
+        let get = "kubectl get node worker1 -o jsonpath='{.status.capacity.pods} '; kubectl get pods -o name";
+        assert_eq!(on_node(&cluster, "master", get).await, "7 pod/a-worker1\n");
+        let said = restart("sed -i s#/usr/bin#/usr/local/bin# /etc/systemd/system/kubelet.service").await;
+        assert!(said.contains("to reload units.\nactive\n"), "{said}");
+        let said = restart("systemctl daemon-reload").await;
+        assert!(said.starts_with("activating\n") && said.contains("status=203/EXEC"), "{said}");
+    });
+}

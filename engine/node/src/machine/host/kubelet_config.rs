@@ -1,0 +1,187 @@
+//! The kubelet's configuration file. Pure. Counterparts: `pkg/kubelet/kubeletconfig`, `pkg/kubelet/apis/config`.
+
+use std::time::Duration;
+
+use labkit_api::duration::parse_duration;
+use labkit_shell::absolute;
+use serde_json::{Map, Value};
+
+use crate::config::NodeConfig;
+
+pub(super) const PATH: &str = "/var/lib/kubelet/config.yaml";
+/// The file of a new node. Its values are those with which labkit's kubelet runs.
+pub(super) const DEFAULT: &str = "\
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+authentication:
+  anonymous:
+    enabled: false
+  webhook:
+    enabled: true
+  x509:
+    clientCAFile: /etc/kubernetes/pki/ca.crt
+authorization:
+  mode: Webhook
+cgroupDriver: systemd
+clusterDNS:
+- 10.96.0.10
+clusterDomain: cluster.local
+staticPodPath: /etc/kubernetes/manifests
+";
+const VERSION: &str = "kubelet.config.k8s.io/v1beta1";
+const KIND: &str = "KubeletConfiguration";
+/// All fields of `KubeletConfiguration`. Each line starts with their type.
+const FIELDS: &str = include_str!("kubelet_fields.txt");
+
+/// Applies the file at `path` to a node's configuration. Returns warnings for the log, or the kubelet's last message.
+pub(super) fn load(
+    path: &str,
+    text: Result<String, String>,
+    node: &NodeConfig,
+) -> Result<(NodeConfig, Vec<String>), String> {
+    let fields = match text {
+        Err(why) => Err(format!("failed to read kubelet config file {path:?}, error: {why}")),
+        Ok(text) if text.is_empty() => Err(format!("kubelet config file {path:?} was empty")),
+        Ok(text) => decode(&text).map_err(|why| format!("failed to decode: {why}")),
+    };
+    let fields = fields.map_err(|why| {
+        format!(
+            "failed to load kubelet config file, path: {path}, error: failed to load Kubelet config file {path}, error {why}"
+        )
+    })?;
+    let usual = decode(DEFAULT).expect("the default is valid");
+    let (mut config, mut warnings) =
+        (NodeConfig { static_pod_path: String::new(), ..node.clone() }, Vec::new());
+    let invalid = |why: &str| {
+        Err(format!("failed to validate kubelet configuration, error: invalid configuration: {why}"))
+    };
+    for (name, value) in &fields {
+        // Zero stands for the default.
+        let (number, text) = (value.as_i64().unwrap_or_default(), value.as_str().unwrap_or_default());
+        let period =
+            |usual: Duration| parse_duration(text).ok().filter(|own| !own.is_zero()).unwrap_or(usual);
+        match name.as_str() {
+            "maxPods" if number < 0 => {
+                return invalid(&format!("maxPods (--max-pods) {number} must not be a negative number"));
+            }
+            "nodeLeaseDurationSeconds" if number < 0 => {
+                return invalid("nodeLeaseDurationSeconds must be greater than 0");
+            }
+            "maxPods" | "nodeLeaseDurationSeconds" if number == 0 => {}
+            "maxPods" => config.pods = number,
+            "nodeLeaseDurationSeconds" => {
+                config.node_lease_duration = Duration::from_secs(number.unsigned_abs())
+            }
+            "nodeStatusUpdateFrequency" | "nodeStatusReportFrequency"
+                if !PERIODS.contains(&period(*PERIODS.start())) =>
+            {
+                warnings.push(format!("labkit: {name} has no effect unless it is from 1s to 24h"));
+            }
+            "nodeStatusUpdateFrequency" => {
+                config.node_status_update_frequency = period(node.node_status_update_frequency)
+            }
+            "nodeStatusReportFrequency" => {
+                config.node_status_report_frequency = period(node.node_status_report_frequency)
+            }
+            "staticPodPath" if text.is_empty() => {}
+            "staticPodPath" => config.static_pod_path = absolute("/", text),
+            _ if type_of(name).is_none() => warnings.push(format!(
+                "\"Using lenient decoding as strict decoding failed\" err={:?}",
+                format!("strict decoding error: unknown field {name:?}")
+            )),
+            _ if usual.get(name) == Some(value) => {}
+            _ => warnings.push(format!("labkit: the field {name} of {path} has no effect")),
+        }
+    }
+    let removed = usual.keys().filter(|name| !fields.contains_key(*name) && *name != "staticPodPath");
+    warnings
+        .extend(removed.map(|name| format!("labkit: removing the field {name} from {path} has no effect")));
+    Ok((config, warnings))
+}
+
+/// The periods of status updates that the simulation accepts.
+const PERIODS: std::ops::RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(24 * 3600);
+
+/// Returns the fields that are set, after a check of their types.
+fn decode(text: &str) -> Result<Map<String, Value>, String> {
+    let value: Value = serde_yaml::from_str(text).map_err(|error| format!("yaml: {error}"))?;
+    let mut fields = value.as_object().cloned().unwrap_or_default();
+    let [kind, version] = ["kind", "apiVersion"].map(|name| {
+        let found = fields.remove(name).and_then(|value| value.as_str().map(str::to_owned));
+        found.ok_or_else(|| format!("Object '{}' is missing in '{text}'", name.replace("kind", "Kind")))
+    });
+    let (kind, version) = (kind?, version?);
+    if kind != KIND || version != VERSION {
+        return Err(format!("no kind {kind:?} is registered for version {version:?} in scheme"));
+    }
+    fields.retain(|_, value| !value.is_null());
+    for (name, value) in &fields {
+        let Some(wanted) = type_of(name) else { continue };
+        let (found, fits) = match value {
+            Value::Bool(_) => ("bool", wanted == "bool"),
+            Value::Number(number) => (
+                "number",
+                match wanted {
+                    "int32" => number.as_i64().is_some_and(|number| i32::try_from(number).is_ok()),
+                    "int64" => number.is_i64(),
+                    other => other == "float64",
+                },
+            ),
+            Value::String(text) if wanted == "duration" => ("string", parse_duration(text).map(|_| true)?),
+            Value::String(_) => ("string", wanted == "string"),
+            Value::Array(_) => ("array", wanted == "list"),
+            _ => ("object", wanted == "object"),
+        };
+        if !fits {
+            return Err(format!(
+                "json: cannot unmarshal {found} into Go struct field {KIND}.{name} of type {wanted}"
+            ));
+        }
+    }
+    Ok(fields)
+}
+
+fn type_of(field: &str) -> Option<&'static str> {
+    let mut lines = FIELDS.lines().filter_map(|line| line.split_once(' '));
+    lines.find(|(_, names)| names.split(' ').any(|name| name == field)).map(|(kind, _)| kind)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Checks the end of the error or of the warnings.
+    #[track_caller]
+    fn check(text: &str, expected: Result<&str, &str>) {
+        let loaded =
+            load("/c", Ok(text.to_owned()), &NodeConfig::default()).map(|(_, warnings)| warnings.join("\n"));
+        match (&loaded, expected) {
+            (Ok(said), Ok(end)) | (Err(said), Err(end)) if said.ends_with(end) => {}
+            _ => panic!("{loaded:?}"),
+        }
+    }
+
+    #[test]
+    fn the_default_file_changes_nothing() {
+        let node = NodeConfig::default();
+        assert_eq!(load(PATH, Ok(DEFAULT.to_owned()), &node), Ok((node, Vec::new())));
+    }
+
+    #[test]
+    fn mistakes_stop_the_kubelet_and_ignored_fields_are_named() {
+        let with = |line: &str| format!("{DEFAULT}{line}\n");
+        check("", Err("kubelet config file \"/c\" was empty"));
+        check("a: 1", Err("Object 'Kind' is missing in 'a: 1'"));
+        check(&DEFAULT.replace("v1beta1", "v1"), Err("for version \"kubelet.config.k8s.io/v1\" in scheme"));
+        check(
+            &with("maxPods: many"),
+            Err("string into Go struct field KubeletConfiguration.maxPods of type int32"),
+        );
+        check(&with("maxPods: -1"), Err("maxPods (--max-pods) -1 must not be a negative number"));
+        check(&with("syncFrequency: soon"), Err("invalid duration \"soon\""));
+        check(&with("maxPod: 3"), Ok("unknown field \\\"maxPod\\\"\""));
+        check(&with("failSwapOn: false"), Ok("labkit: the field failSwapOn of /c has no effect"));
+        check(&with("nodeStatusUpdateFrequency: 1ns"), Ok("has no effect unless it is from 1s to 24h"));
+        check(&DEFAULT.replace("10.96.0.10", "1.1.1.1"), Ok("the field clusterDNS of /c has no effect"));
+    }
+}
