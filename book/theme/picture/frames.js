@@ -35,7 +35,8 @@
  * @property {string[]} etcdClients
  */
 
-const KINDS = ["apiServer", "controllerManager", "scheduler", "node", "kubelet", "kubeProxy", "pod", "fault", "more"];
+const PROGRAMS = ["apiServer", "controllerManager", "scheduler", "cloudControllerManager", "cloud"];
+const KINDS = [...PROGRAMS, "node", "kubelet", "kubeProxy", "pod", "fault", "more"];
 
 /** Further clients appear only in the captions. */
 const CLIENTS_MAX = 3;
@@ -115,7 +116,7 @@ export function rosterOf(picture) {
   }
   for (const node of Object.keys(pods)) if (node) all.add(`node/${node}`);
   const sorted = [...all].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
-  const drawn = ["client", "etcd", "apiServer", "controllerManager", "scheduler", "node", "kubelet", "kubeProxy"];
+  const drawn = ["client", "etcd", ...PROGRAMS, "node", "kubelet", "kubeProxy"];
   const ids = Object.fromEntries(drawn.map((kind) => [kind, sorted.filter((id) => kindOf(id) === kind)]));
   ids.client = ids.client.length > 0 ? ids.client.slice(0, CLIENTS_MAX) : [ids.apiServer[0] ? "kubectl" : "etcdctl"];
   return { ids, pods, etcdClients: [...etcdClients] };

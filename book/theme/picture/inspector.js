@@ -25,6 +25,11 @@ const DESCRIPTIONS = {
     "컨트롤러를 실행합니다. 각 컨트롤러는 원하는 상태와 실제 상태를 비교해 차이를 바로잡습니다.",
   ),
   scheduler: word("Chooses a node for each Pod that has none.", "노드가 없는 Pod마다 노드를 고릅니다."),
+  cloudControllerManager: word(
+    "The cloud controller manager. It initializes nodes, and creates routes and load balancers in the cloud.",
+    "클라우드 컨트롤러 매니저입니다. 노드를 초기화하고, 클라우드에 라우트와 로드 밸런서를 만듭니다.",
+  ),
+  cloud: word("The API of the cloud in which the nodes run.", "노드가 실행되는 클라우드의 API입니다."),
   node: word(
     "A machine that runs Pods. Its status is the one that the API reports.",
     "Pod를 실행하는 머신입니다. 표시된 상태는 API가 알려 주는 값입니다.",

@@ -85,8 +85,8 @@ function placeRing(layout) {
  */
 function placeWidePlane(layout) {
   const { width, boxes, roster } = layout;
-  const { client, etcd, apiServer, controllerManager, scheduler } = roster.ids;
-  const programs = [...controllerManager, ...scheduler];
+  const { client, etcd, apiServer, controllerManager, scheduler, cloudControllerManager, cloud } = roster.ids;
+  const programs = [...cloudControllerManager, ...controllerManager, ...scheduler];
   const [programHeight, programPitch] = programs.length > 3 ? [44, 50] : [54, 70];
   const height = Math.max(programs.length * programPitch + 36, Math.max(etcd.length, apiServer.length) * 64 + 50);
   const [top, side] = [92, Math.max(182, width * 0.225)];
@@ -106,6 +106,7 @@ function placeWidePlane(layout) {
     box,
     [136, 0],
   );
+  placeLine(layout, cloud, { ...box, x: 2 * MARGIN + 50, width: 100 }, [0, 0]);
   placeLine(layout, ofEtcd, { ...box, x }, [0, 0]);
   return top + height;
 }
@@ -116,7 +117,7 @@ function placeWidePlane(layout) {
  */
 function placeNarrowPlane(layout) {
   const { boxes, roster } = layout;
-  const { client, etcd, apiServer, controllerManager, scheduler } = roster.ids;
+  const { client, etcd, apiServer, controllerManager, scheduler, cloudControllerManager, cloud } = roster.ids;
   placeLine(layout, client, { x: client.length > 1 ? NARROW / 2 : 104, y: 28, width: 108, height: 40 }, [116, 0]);
   const [top, upper] = [74, Math.max(etcd.length, apiServer.length) * 56];
   const y = top + 30 + upper / 2;
@@ -126,9 +127,11 @@ function placeNarrowPlane(layout) {
   const program = { y: y + upper / 2 + 20 + lower / 2, width: 152, height: 48 };
   placeLine(layout, controllerManager, { ...program, x: 88 }, [0, 54]);
   placeLine(layout, scheduler, { ...program, x: NARROW - 88 }, [0, 54]);
-  const height = 38 + upper + (lower > 0 ? 20 + lower : 0);
+  const height = 38 + upper + (lower > 0 ? 20 + lower : 0) + cloud.length * 54;
   boxes.set("plane", { x: NARROW / 2, y: top + height / 2, width: NARROW - 8, height });
-  return top + height;
+  placeLine(layout, cloudControllerManager, { ...program, x: 88, y: top + height - 35 }, [0, 0]);
+  placeLine(layout, cloud, { ...program, x: 88, y: top + height + 40, height: 40 }, [0, 0]);
+  return top + height + cloud.length * 60;
 }
 
 /**
@@ -203,8 +206,9 @@ export function linksOf({ roster: { ids, etcdClients }, shape }) {
   const peers = ids.etcd.flatMap((member, index) => ids.etcd.slice(index + 1).map((other) => [member, other]));
   if (shape === "ring") return peers;
   const clients = ids.client.map((id) => [id, etcdClients.includes(id) ? "etcd" : "apiServer"]);
-  const others = [...ids.controllerManager, ...ids.scheduler, ...ids.etcd, ...ids.node];
-  return [...peers, ...clients, ...others.map((id) => [id, "apiServer"])];
+  const others = [...ids.controllerManager, ...ids.scheduler, ...ids.cloudControllerManager, ...ids.etcd, ...ids.node];
+  const clouds = ids.cloud.flatMap((cloud) => ids.cloudControllerManager.map((id) => [id, cloud]));
+  return [...peers, ...clients, ...clouds, ...others.map((id) => [id, "apiServer"])];
 }
 
 /**
@@ -264,6 +268,8 @@ function port({ boxes, shape }, id, other) {
  * @returns {Point}
  */
 function side(kind, other, inward) {
+  if (kind === "cloud") return [0, inward ? -1 : 1];
+  if (other === "cloud") return [0, inward ? 1 : -1];
   if (kind === "client") return [0, 1];
   if (other === "client") return [0, -1];
   if (kind === "etcd") return [other === "etcd" ? 1 : -1, 0];

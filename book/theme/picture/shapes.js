@@ -7,6 +7,8 @@ import { instanceOf, kindOf } from "./frames.js";
 /** @typedef {import("./frames.js").Part} Part */
 /** @typedef {{width: number, height: number}} Size */
 
+const CLOUD = "M7 19a4.5 4.5 0 01-.5-9 6 6 0 0111.5 1 4 4 0 010 8z";
+
 /** @type {Record<string, string>} Paths on a grid of 24 by 24. */
 const ICONS = {
   client: "M3 5h18v14H3zM7 10l3 2-3 2M12.5 15H17",
@@ -14,6 +16,8 @@ const ICONS = {
   etcd: "M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0",
   controllerManager: "M20 11a8 8 0 00-14.5-3.5M5 3v5h5M4 13a8 8 0 0014.5 3.5M19 21v-5h-5",
   scheduler: "M3 12h6c4 0 3-6 7-6h5M9 12c4 0 3 6 7 6h5M18 3l3 3-3 3M18 15l3 3-3 3",
+  cloudControllerManager: CLOUD,
+  cloud: CLOUD,
   pod: "M12 2.5l8.5 4.7v9.6L12 21.5l-8.5-4.7V7.2zM3.5 7.2L12 12l8.5-4.8M12 12v9.5",
   leader: "M4 18L3 7l5.5 4L12 5l3.5 6L21 7l-1 11z",
   fault: "M13 3L5 14h6l-1 7 8-11h-6z",

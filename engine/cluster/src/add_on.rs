@@ -1,7 +1,8 @@
 //! Creates the objects of add-ons after the cluster has started, as `kubectl apply -f` does.
 
+use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_api::{Object, Resource, Scope};
-use labkit_client::{Client, Error};
+use labkit_client::{Client, Error, Informer, ListParams};
 use serde_json::{Value, json};
 
 /// Returns the default storage class, whose volumes the controller manager creates.
@@ -29,4 +30,20 @@ pub(crate) async fn create(client: &Client, manifests: Vec<Value>) -> Result<(),
         }
     }
     Ok(())
+}
+
+/// Waits until a service has a ready endpoint.
+pub(crate) async fn wait_for_endpoint(client: &Client, namespace: &str, service: &str) {
+    let slices = Informer::<EndpointSlice>::start(client, ListParams::default());
+    let mut changes = slices.subscribe();
+    while !slices.store().list_in(namespace).iter().any(|slice| is_ready(slice, service)) {
+        changes.recv().await.expect("the informer lives as long as its handle");
+    }
+}
+
+fn is_ready(slice: &EndpointSlice, service: &str) -> bool {
+    let labels = slice.metadata.labels.iter().flatten();
+    let is_own = labels.into_iter().any(|(name, value)| name.ends_with("/service-name") && value == service);
+    let mut conditions = slice.endpoints.iter().flatten().filter_map(|endpoint| endpoint.conditions.as_ref());
+    is_own && conditions.any(|conditions| conditions.ready == Some(true))
 }

@@ -10,6 +10,7 @@ use labkit_apiserver::RequestReports;
 use labkit_client::{Client, Informer, ListParams};
 use labkit_etcd::{Etcd, EtcdConfig};
 use labkit_images::Catalogue;
+use labkit_network::cloud::UNINITIALIZED;
 use labkit_node::{Machine, NodeConfig};
 use labkit_pki::Authority;
 use labkit_scheduler::Decisions;
@@ -23,7 +24,7 @@ use crate::pod_network::PodNetwork;
 use crate::pod_stores::PodStores;
 use crate::spec::{ClusterSpec, SpecProblem};
 use crate::target::Target;
-use crate::{add_on, dns, metrics_server, policy_agent, process};
+use crate::{add_on, cloud, dns, ingress, metrics_server, policy_agent, process};
 
 impl Cluster {
     /// Starts the components of `spec` and waits until etcd has a leader, the API servers serve and the nodes are
@@ -65,6 +66,7 @@ impl Cluster {
                 requests: RequestReports::default(),
                 control_plane,
                 pod_stores: PodStores::default(),
+                cloud: cloud::create(spec),
                 booted,
                 state_changes: Mutex::default(),
                 #[cfg(feature = "edge")]
@@ -131,8 +133,13 @@ impl Cluster {
             if spec.network.as_ref().is_some_and(|network| network.dns) {
                 cluster.install("the DNS server", async |client| dns::install(client).await).await?;
             }
-            if spec.network.as_ref().is_some_and(|network| network.load_balancers) {
+            if spec.cloud.is_none() && spec.network.as_ref().is_some_and(|network| network.load_balancers) {
                 cluster.start_load_balancers();
+            }
+            if spec.ingress_controller.is_some() {
+                cluster
+                    .install("the ingress controller", async |client| ingress::install(client, spec).await)
+                    .await?;
             }
             if spec.metrics_server.is_some() {
                 cluster
@@ -199,7 +206,10 @@ impl Cluster {
         let taints = node.spec.as_ref().and_then(|spec| spec.taints.as_ref());
         let tainted = taints
             .is_some_and(|taints| taints.iter().any(|taint| taint.key == "node.kubernetes.io/not-ready"));
-        ready && (!tainted || self.inner.spec.controller_manager.is_none())
+        let is_initialized = self.inner.cloud.is_none()
+            || (conditions.into_iter().flatten().any(|condition| condition.type_ == "NetworkUnavailable")
+                && taints.into_iter().flatten().all(|taint| taint.key != UNINITIALIZED));
+        ready && is_initialized && (!tainted || self.inner.spec.controller_manager.is_none())
     }
 }
 
@@ -238,10 +248,11 @@ fn targets(spec: &ClusterSpec, etcd: Option<&Etcd>) -> Vec<Target> {
     let managers =
         (0..spec.controller_manager.as_ref().map_or(0, |spec| spec.replicas)).map(Target::ControllerManager);
     let schedulers = (0..spec.scheduler.as_ref().map_or(0, |spec| spec.replicas)).map(Target::Scheduler);
+    let cloud = spec.cloud.iter().flat_map(|_| [Target::Cloud, Target::CloudControllerManager]);
     let has_proxy = spec.network.is_some();
     let nodes = spec.node_names().into_iter().flat_map(|node| {
         let proxy = has_proxy.then(|| Target::KubeProxy(node.clone()));
         [Target::Node(node.clone()), Target::Kubelet(node)].into_iter().chain(proxy)
     });
-    members.chain(servers).chain(managers).chain(schedulers).chain(nodes).collect()
+    members.chain(servers).chain(managers).chain(schedulers).chain(cloud).chain(nodes).collect()
 }

@@ -93,6 +93,7 @@ pub(crate) struct Inner {
     pub requests: RequestReports,
     pub control_plane: ControlPlane,
     pub pod_stores: PodStores,
+    pub cloud: Option<labkit_network::cloud::Cloud>,
     /// The kubeconfig of `kubectl` on this computer, if there are certificates to check.
     pub kubectl: Option<Caller>,
     /// The kubeconfig of the built-in kubectl, which is issued when it is first needed.

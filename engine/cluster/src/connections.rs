@@ -93,6 +93,10 @@ impl Topology for Inner {
         let is_on = component.state() != ComponentState::Killed;
         is_on.then(|| self.machines.get(node).map(|machine| machine.kernel().clone()))?
     }
+
+    fn has_route(&self, node: &str) -> bool {
+        self.cloud.as_ref().is_none_or(|cloud| cloud.state().routes.contains_key(node))
+    }
 }
 
 impl Inner {

@@ -1,7 +1,6 @@
 //! `network: {}`: creates the objects of CoreDNS, and waits until it answers. Counterpart: kubeadm's add-on `coredns`.
 
-use k8s_openapi::api::discovery::v1::EndpointSlice;
-use labkit_client::{Client, Error, Informer, ListParams};
+use labkit_client::{Client, Error};
 use labkit_network::dns::{COREDNS_VERSION, KUBEADM_COREFILE};
 use serde_json::{Value, json};
 
@@ -15,19 +14,8 @@ const RBAC: &str = "rbac.authorization.k8s.io/v1";
 
 pub(crate) async fn install(client: &Client) -> Result<(), Error> {
     add_on::create(client, manifests()).await?;
-    let slices = Informer::<EndpointSlice>::start(client, ListParams::default());
-    let mut changes = slices.subscribe();
-    while !slices.store().list_in(NAMESPACE).iter().any(|slice| is_ready(slice)) {
-        changes.recv().await.expect("the informer lives as long as its handle");
-    }
+    add_on::wait_for_endpoint(client, NAMESPACE, SERVICE).await;
     Ok(())
-}
-
-fn is_ready(slice: &EndpointSlice) -> bool {
-    let labels = slice.metadata.labels.iter().flatten();
-    let is_own = labels.into_iter().any(|(name, value)| name.ends_with("/service-name") && value == SERVICE);
-    let mut conditions = slice.endpoints.iter().flatten().filter_map(|endpoint| endpoint.conditions.as_ref());
-    is_own && conditions.any(|conditions| conditions.ready == Some(true))
 }
 
 fn manifests() -> Vec<Value> {

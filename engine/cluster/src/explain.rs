@@ -68,6 +68,10 @@ impl Topology for Preview<'_> {
     fn kernel(&self, node: &str) -> Option<Kernel> {
         self.0.kernel(node).map(|kernel| kernel.copy())
     }
+
+    fn has_route(&self, node: &str) -> bool {
+        self.0.has_route(node)
+    }
 }
 
 impl Cluster {

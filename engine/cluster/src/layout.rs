@@ -158,7 +158,13 @@ pub(crate) fn node_configs(spec: &ClusterSpec) -> impl Iterator<Item = NodeConfi
     let masters = (0..).zip(control_plane_nodes(spec)).map(|(index, name)| master_config(&name, index));
     let workers =
         spec.nodes.iter().flat_map(|nodes| (1..=nodes.count).map(|number| worker_config(nodes, number)));
-    masters.chain(workers)
+    masters.chain(workers).map(|mut config| {
+        if spec.cloud.is_some() {
+            let (key, value) = (labkit_network::cloud::UNINITIALIZED.to_owned(), Some("true".to_owned()));
+            config.taints.push(Taint { key, value, effect: "NoSchedule".to_owned(), ..Taint::default() });
+        }
+        config
+    })
 }
 
 fn worker_config(nodes: &NodesSpec, number: u16) -> NodeConfig {
@@ -188,6 +194,7 @@ pub(crate) fn node_of(spec: &ClusterSpec, target: &Target) -> Option<String> {
             usize::from(*index)
         }
         Target::Kubelet(node) | Target::KubeProxy(node) | Target::Node(node) => return Some(node.clone()),
+        Target::CloudControllerManager | Target::Cloud => return None,
     };
     control_plane_nodes(spec).into_iter().nth(index)
 }

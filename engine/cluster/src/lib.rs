@@ -12,6 +12,7 @@
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
 //! - `dns`: creates the objects of CoreDNS for `network: {}`. `add_on`: creates the objects of a manifest.
+//! - `cloud`: starts the cloud controller manager for `cloud: {}`. `ingress`: creates the objects of the ingress controller.
 //! - `control_plane`: nodes whose kubelets run the control plane as static pods.
 //! - [`balancer`]: the load balancer in front of the API servers.
 //! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault.
@@ -29,12 +30,14 @@ mod add_on;
 mod api_connection;
 pub mod balancer;
 mod boot;
+mod cloud;
 pub mod cluster;
 mod connections;
 mod control_plane;
 mod dns;
 mod explain;
 pub mod faults;
+mod ingress;
 mod kubeconfig;
 mod kubelet_ports;
 mod layout;

@@ -6,7 +6,6 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_api::UserInfo;
 use labkit_apiserver::Backends;
 use labkit_client::{Request, Response};
 use labkit_network::{ConnectError, Message, Reply, Sender};
@@ -30,17 +29,6 @@ const DIAL_MAX: Duration = Duration::from_secs(30);
 pub(crate) struct PodNetwork {
     /// A weak reference, because the cluster owns the components that own this value.
     pub cluster: Weak<Inner>,
-}
-
-impl Cluster {
-    /// Starts the controller that gives addresses to load balancers. It stands for a cloud, so faults cannot affect it.
-    pub(crate) fn start_load_balancers(&self) {
-        let component = self.inner.world.component("cloudControllerManager");
-        let groups = ["system:serviceaccounts", "system:serviceaccounts:kube-system"];
-        let user = UserInfo::new("system:serviceaccount:kube-system:service-controller", &groups);
-        let client = self.client_as(component.name(), user).with_user_agent("cloud-controller-manager");
-        component.spawn(labkit_network::run_service_controller(client));
-    }
 }
 
 impl PodNetwork {

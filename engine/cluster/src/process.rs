@@ -77,6 +77,14 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             component.spawn(labkit_scheduler::run(client, config, cluster.inner.decisions.clone()));
             Ok(())
         }
+        Target::CloudControllerManager => {
+            cluster.start_cloud_controllers(&new_component(&cluster.inner.world, target));
+            Ok(())
+        }
+        Target::Cloud => {
+            new_component(&cluster.inner.world, target);
+            Ok(())
+        }
         Target::Kubelet(node) => {
             let component = new_component(&cluster.inner.world, target);
             let user = UserInfo::new(&format!("system:node:{node}"), &["system:nodes"]);
@@ -102,6 +110,7 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             Ok(())
         }
         Target::Node(node) => {
+            cluster.set_instance_running(node, true)?;
             machine(cluster, node).power_on();
             Box::pin(start(cluster, &Target::Kubelet(node.clone()))).await?;
             let Some(network) = &cluster.inner.spec.network else { return Ok(()) };
@@ -127,13 +136,20 @@ pub(crate) async fn end(cluster: &Cluster, target: &Target) {
                 Box::pin(end(cluster, &target)).await;
             }
             machine(cluster, node).power_off().await;
+            // The instance may have been deleted.
+            let _ = cluster.set_instance_running(node, false);
             cluster.log_state(target);
         }
         Target::ApiServer(index) => {
             cluster.inner.balancer.leave(*index);
             end_component(cluster, target).await;
         }
-        Target::ControllerManager(_) | Target::Scheduler(_) | Target::Kubelet(_) | Target::KubeProxy(_) => {
+        Target::ControllerManager(_)
+        | Target::Scheduler(_)
+        | Target::CloudControllerManager
+        | Target::Cloud
+        | Target::Kubelet(_)
+        | Target::KubeProxy(_) => {
             end_component(cluster, target).await;
         }
     }

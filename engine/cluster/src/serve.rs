@@ -157,6 +157,8 @@ impl Cluster {
                     }
                     Target::ControllerManager(_)
                     | Target::Scheduler(_)
+                    | Target::CloudControllerManager
+                    | Target::Cloud
                     | Target::Kubelet(_)
                     | Target::KubeProxy(_)
                     | Target::Node(_) => {}

@@ -47,6 +47,13 @@ pub struct ClusterSpec {
     /// only by their addresses.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub network: Option<NetworkSpec>,
+    /// A simulated cloud with a cloud controller manager, which initializes the nodes and creates routes and load
+    /// balancers. It needs `network`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cloud: Option<CloudSpec>,
+    /// An ingress controller like ingress-nginx: a Deployment, and the default IngressClass `nginx`. It needs `network`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ingress_controller: Option<IngressControllerSpec>,
     /// The metrics server, for `kubectl top`: a Deployment in kube-system, and the APIService that registers its API.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metrics_server: Option<MetricsServerSpec>,
@@ -182,6 +189,16 @@ pub struct NetworkSpec {
     pub load_balancers: bool,
 }
 
+/// `cloud: {}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CloudSpec {}
+
+/// `ingressController: {}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct IngressControllerSpec {}
+
 /// `metricsServer: {}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
@@ -254,16 +271,12 @@ impl ClusterSpec {
     /// Returns the spec of a small cluster with all components, for `labkit tour`, benchmarks and tests.
     pub fn whole(etcd_members: u8, nodes: u16) -> ClusterSpec {
         ClusterSpec {
-            kubeadm: None,
             etcd: Some(EtcdSpec { members: etcd_members, ..Default::default() }),
             api_server: Some(ApiServerSpec::default()),
             controller_manager: Some(ControllerManagerSpec::default()),
             scheduler: Some(SchedulerSpec::default()),
             nodes: Some(NodesSpec { count: nodes, ..Default::default() }),
-            control_plane: None,
-            network: None,
-            metrics_server: None,
-            images: BTreeMap::new(),
+            ..ClusterSpec::default()
         }
     }
 
@@ -400,6 +413,14 @@ impl ClusterSpec {
                 "kube-proxy runs on nodes: add `nodes: {}`",
                 "kube-proxy는 노드에서 실행됩니다: `nodes: {}`를 추가하세요",
             );
+        }
+        if self.cloud.is_some() && self.network.is_none() {
+            report("/cloud", "a cloud needs `network: {}`", "클라우드에는 `network: {}`가 필요합니다");
+        }
+        let lacking = missing.into_iter().chain([(self.network.is_none(), "network")]);
+        for (_, name) in lacking.filter(|(is_missing, _)| *is_missing && self.ingress_controller.is_some()) {
+            let korean = format!("인그레스 컨트롤러에는 `{name}: {{}}`가 필요합니다");
+            report("/ingressController", &format!("the ingress controller needs `{name}: {{}}`"), &korean);
         }
         if self.network.is_some() && self.is_large() {
             report(

@@ -11,6 +11,9 @@ pub enum Target {
     ApiServer(u8),
     ControllerManager(u8),
     Scheduler(u8),
+    CloudControllerManager,
+    /// The API of the cloud. Its instances, routes and load balancers keep working when it stops.
+    Cloud,
     /// The kubelet's process. Its containers keep running when it stops.
     Kubelet(String),
     /// The kube-proxy of a node. Its rules stay when it stops.
@@ -26,6 +29,8 @@ impl fmt::Display for Target {
             Target::ApiServer(index) => write!(f, "apiServer/{index}"),
             Target::ControllerManager(index) => write!(f, "controllerManager/{index}"),
             Target::Scheduler(index) => write!(f, "scheduler/{index}"),
+            Target::CloudControllerManager => f.write_str("cloudControllerManager/0"),
+            Target::Cloud => f.write_str(labkit_network::cloud::CLOUD),
             Target::Kubelet(node) => write!(f, "kubelet/{node}"),
             Target::KubeProxy(node) => write!(f, "kubeProxy/{node}"),
             Target::Node(node) => write!(f, "node/{node}"),

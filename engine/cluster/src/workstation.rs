@@ -60,7 +60,7 @@ impl Cluster {
     }
 }
 
-/// Reaches the API servers at 127.0.0.1, and the ports of nodes at their addresses.
+/// Reaches the API servers at 127.0.0.1, and nodes and load balancers at their addresses.
 struct WorkstationSockets(Cluster);
 
 impl Sockets for WorkstationSockets {
@@ -73,7 +73,8 @@ impl Sockets for WorkstationSockets {
         let inner = self.0.inner.clone();
         Box::pin(async move {
             let node = inner.machines.iter().find(|(_, node)| node.config().internal_ip == address);
-            match (node.map(|(name, _)| name.clone()), message) {
+            let balanced = || inner.cloud.as_ref()?.backend(address, &*inner);
+            match (node.map(|(name, _)| name.clone()).or_else(balanced), message) {
                 (Some(node), message) => {
                     let sender = Sender { node, address: OUTSIDE_ADDRESS, has_host_network: false };
                     inner.carry(sender, address, port, message).await

@@ -7,20 +7,23 @@
 //! - [`kernel`]: [`Kernel`], the state of a node that outlives its processes. `host_ports`: its rules for host ports.
 //! - [`route`]: the route of a packet from node to node.
 //! - [`kube_proxy`]: [`run_kube_proxy`], which writes the rules for services. `health_check`: its answer to load
-//!   balancers. `load_balancers`: [`run_service_controller`], which gives addresses to services.
+//!   balancers.
+//! - [`cloud`]: a simulated cloud, and the controllers for its instances, routes and load balancers.
+//! - [`ingress`]: the ingress controller, without its web server.
 //! - [`policy`]: [`run_policy_agent`], which enforces network policies.
 //! - [`dns`]: [`DnsServer`], the names of services and pods.
 //!
 //! Invariant: kube-proxy, the DNS server and the policies learn everything from the API. Not implemented: IPv6.
 
+pub mod cloud;
 pub mod dns;
 mod health_check;
 mod host_ports;
+pub mod ingress;
 pub mod iptables;
 pub mod ipvs;
 pub mod kernel;
 pub mod kube_proxy;
-mod load_balancers;
 pub mod message;
 pub mod nftables;
 pub mod packet;
@@ -32,7 +35,6 @@ pub use dns::DnsServer;
 pub use health_check::HealthCheck;
 pub use kernel::Kernel;
 pub use kube_proxy::{ProxyMode, run_kube_proxy};
-pub use load_balancers::run_service_controller;
 pub use message::{ConnectError, Message, Reply};
 pub use packet::{Packet, Protocol, parse_range};
 pub use passage::{Origin, Outcome, RuleStep, Walk};

@@ -20,6 +20,9 @@ pub trait Topology {
 
     /// Returns the kernel of a running node.
     fn kernel(&self, node: &str) -> Option<Kernel>;
+
+    /// Whether the network between the nodes knows the way to the pods of this node.
+    fn has_route(&self, node: &str) -> bool;
 }
 
 /// What an address belongs to.
@@ -109,6 +112,7 @@ pub fn route(topology: &dyn Topology, from: &Sender, packet: Packet, now: Timest
             (Outcome::Refused, _) => End::Refused,
             (Outcome::Dropped, _) => End::Dropped,
             (Outcome::Passed, _) if is_denied => End::Dropped,
+            (Outcome::Passed, Place::Pod(next)) if next != node && !topology.has_route(&next) => End::Lost,
             (Outcome::Passed, Place::Pod(next) | Place::Node(next)) if next != node => {
                 (node, origin) = (next, Origin::Interface);
                 continue;

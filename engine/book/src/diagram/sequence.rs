@@ -196,8 +196,16 @@ fn column(name: &str) -> String {
 
 /// Returns the ends of all messages, in the order clients, API servers, etcd, controllers, schedulers, nodes.
 fn participants(picture: &Picture, words: Words) -> Vec<(String, Vec<String>)> {
-    const ORDER: [&str; 6] =
-        ["apiServer/", "etcd", "controllerManager/", "scheduler/", "kubelet/", "kubeProxy/"];
+    const ORDER: [&str; 8] = [
+        "apiServer/",
+        "etcd",
+        "controllerManager/",
+        "scheduler/",
+        "cloudControllerManager/",
+        "cloud/",
+        "kubelet/",
+        "kubeProxy/",
+    ];
     let messages = picture.frames.iter().filter(|frame| frame.kind.is_message());
     let names: BTreeSet<String> =
         messages.flat_map(|frame| [column(&frame.from), column(&frame.to)]).collect();

@@ -2,9 +2,10 @@
 
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{ArgGroup, Args};
 
 #[derive(Debug, Args)]
+#[command(group(ArgGroup::new("networked").multiple(true)))]
 pub struct UpArguments {
     /// Path to a kubeadm configuration file with a ClusterConfiguration (v1beta3 or v1beta4), which may specify an
     /// external etcd. Flags take precedence over the file.
@@ -61,14 +62,21 @@ pub struct UpArguments {
     #[arg(long)]
     pub control_plane: bool,
     /// Start kube-proxy and CoreDNS so that services are reachable, and enforce network policies.
-    #[arg(long)]
+    #[arg(long, group = "networked")]
     pub network: bool,
     /// Which kube-proxy mode to use: iptables, ipvs or nftables.
-    #[arg(long, value_name = "MODE", default_value = "iptables", requires = "network")]
+    #[arg(long, value_name = "MODE", default_value = "iptables", requires = "networked")]
     pub proxy_mode: String,
     /// Assign an external IP to each service of type LoadBalancer.
-    #[arg(long, requires = "network")]
+    #[arg(long, requires = "networked")]
     pub load_balancers: bool,
+    /// Run the nodes in a simulated cloud, with a cloud controller manager for nodes, routes and load balancers.
+    /// Implies --network.
+    #[arg(long, group = "networked")]
+    pub cloud: bool,
+    /// Install an ingress controller with the default IngressClass nginx. Implies --network.
+    #[arg(long, group = "networked")]
+    pub ingress: bool,
     /// Install a default storage class, so that each claim gets a volume.
     #[arg(long)]
     pub storage: bool,

@@ -6,8 +6,8 @@ use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
 
 use labkit_cluster::spec::{
-    ApiServerSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, MetricsServerSpec, NetworkSpec,
-    NodesSpec, SchedulerSpec,
+    ApiServerSpec, CloudSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, IngressControllerSpec,
+    MetricsServerSpec, NetworkSpec, NodesSpec, SchedulerSpec,
 };
 use labkit_cluster::{
     BootError, Cluster, ClusterSpec, ServeError, ServeOptions, ServedEndpoints, StaticTokens, names_a_file,
@@ -131,11 +131,13 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
         scheduler: Some(SchedulerSpec { flags: kubeadm.scheduler, ..SchedulerSpec::default() }),
         nodes,
         control_plane: arguments.control_plane.then(ControlPlaneSpec::default),
-        network: arguments.network.then(|| NetworkSpec {
+        network: (arguments.network || arguments.cloud || arguments.ingress).then(|| NetworkSpec {
             proxy_mode: arguments.proxy_mode.clone(),
             load_balancers: arguments.load_balancers,
             ..NetworkSpec::default()
         }),
+        cloud: arguments.cloud.then(CloudSpec::default),
+        ingress_controller: arguments.ingress.then(IngressControllerSpec::default),
         metrics_server: arguments.metrics_server.then(MetricsServerSpec::default),
         images: BTreeMap::new(),
     };

@@ -238,6 +238,11 @@ pub(super) const ARGUMENTS: &[(&str, &str)] = &[
     ("network", "Service를 쓸 수 있게 kube-proxy, CoreDNS, 네트워크 정책을 시작."),
     ("proxy_mode", "kube-proxy의 모드: iptables, ipvs 또는 nftables."),
     ("storage", "클레임마다 볼륨을 만들도록 기본 StorageClass를 설치."),
+    (
+        "cloud",
+        "노드를 시뮬레이션 클라우드에서 실행. 클라우드 컨트롤러 매니저가 노드, 라우트, 로드 밸런서를 관리함. --network를 포함.",
+    ),
+    ("ingress", "인그레스 컨트롤러와 기본 IngressClass nginx를 설치. --network를 포함."),
     ("load_balancers", "LoadBalancer 타입의 Service마다 외부 IP를 할당."),
     ("all", "실행 중인 실습을 모두 끝내기."),
     ("labs", "실습: 이름, 2.4 같은 번호, 또는 폴더 경로."),

@@ -51,6 +51,10 @@ impl Topology for Kernels<'_> {
     fn kernel(&self, node: &str) -> Option<Kernel> {
         self.0.kernel(node).map(|kernel| kernel.copy_selecting(self.1))
     }
+
+    fn has_route(&self, node: &str) -> bool {
+        self.0.has_route(node)
+    }
 }
 
 impl PreviewNetwork {

@@ -4,14 +4,17 @@
 //!   `etcd_lock`: the locks of `etcdctl`. `etcdutl`: snapshots and data directories.
 //! - `etcd`: an etcd with one member, for the other containers of its pod. `sample_api_server`: an extension API server
 //!   that keeps its objects there. `flags`: the command lines of both.
+//! - `cloud`: the client of the simulated cloud. `ingress_controller`: the proxy for Ingresses.
 //! - `pod_program`: what the programs in ordinary pods have in common.
 
+mod cloud;
 mod core_dns;
 mod etcd;
 mod etcd_lock;
 pub(crate) mod etcdctl;
 mod etcdutl;
 mod flags;
+mod ingress_controller;
 mod kubectl;
 mod metrics_server;
 mod pod_program;
@@ -46,11 +49,13 @@ pub(crate) fn create(name: &str, placement: Placement) -> Option<Arc<dyn Program
     let has_host_network = placement.container.as_ref().is_some_and(|container| container.has_host_network);
     let (inner, stores) = (placement.inner.clone(), placement.inner.pod_stores.clone());
     match name {
+        "cloud" => cloud::program(placement),
         "coredns" => in_pod(name, placement, core_dns::program),
         "etcd" if has_host_network => component(placement, SystemComponent::Etcd),
         "etcd" => in_pod(name, placement, |pod| etcd::program(pod, stores)),
         "etcdctl" => Some(etcdctl::program(&inner.spec, inner.etcd.clone(), &placement.node)),
         "etcdutl" => Some(etcdutl::program()),
+        "ingress-controller" => in_pod(name, placement, ingress_controller::program),
         "kube-apiserver" => component(placement, SystemComponent::ApiServer),
         "kube-controller-manager" => component(placement, SystemComponent::ControllerManager),
         "kube-proxy" => component(placement, SystemComponent::KubeProxy),

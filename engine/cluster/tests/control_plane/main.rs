@@ -2,6 +2,7 @@
 
 mod access;
 mod certificates;
+mod cloud;
 mod host_programs;
 mod kubectl;
 mod metrics;

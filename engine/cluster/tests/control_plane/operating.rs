@@ -6,7 +6,7 @@ use labkit_cluster::Cluster;
 
 use super::{MANIFESTS, TLS, log, on_node, run};
 
-async fn wait(seconds: u64) {
+pub(super) async fn wait(seconds: u64) {
     tokio::time::sleep(Duration::from_secs(seconds)).await;
 }
 

@@ -130,6 +130,10 @@ registry.k8s.io/metrics-server/metrics-server:
   image: {sizeBytes: 19500000, uses: {cpu: 4m, memory: 18Mi}, runs: metricsServer}
   contents: {user: 65534, programs: [metrics-server]}
 
+labkit/ingress-controller:
+  image: {sizeBytes: 105000000, uses: {cpu: 2m, memory: 90Mi}}
+  contents: {user: 101, entrypoint: ingress-controller, programs: [ingress-controller]}
+
 registry.k8s.io/etcd:
   image: {sizeBytes: 28000000, uses: {cpu: 20m, memory: 60Mi}}
   contents: {entrypoint: etcd, programs: [etcd], tools: [etcdctl, etcdutl]}

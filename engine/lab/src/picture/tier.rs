@@ -107,8 +107,16 @@ fn of_response(message: &TimelineEntry, kind: FrameKind) -> u8 {
 
 /// Whether the name belongs to a client: kubectl, etcdctl or a load generator.
 pub(super) fn is_client(name: &str) -> bool {
-    const COMPONENTS: [&str; 6] =
-        ["apiServer/", "controllerManager/", "scheduler/", "kubelet/", "kubeProxy/", "node/"];
+    const COMPONENTS: [&str; 8] = [
+        "apiServer/",
+        "cloud/",
+        "cloudControllerManager/",
+        "controllerManager/",
+        "scheduler/",
+        "kubelet/",
+        "kubeProxy/",
+        "node/",
+    ];
     !(is_etcd(name)
         || name == "cluster"
         || name == "lab"

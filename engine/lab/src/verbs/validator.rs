@@ -199,7 +199,8 @@ fn writers(cluster: &ClusterSpec) -> Vec<String> {
     let kubelets = cluster.node_names().into_iter().map(|node| format!("kubelet/{node}"));
     let managers = (0..managers).map(|index| format!("controllerManager/{index}"));
     let schedulers = (0..schedulers).map(|index| format!("scheduler/{index}"));
-    managers.chain(schedulers).chain(kubelets).collect()
+    let cloud = cluster.cloud.iter().map(|_| "cloudControllerManager/0".to_owned());
+    managers.chain(schedulers).chain(cloud).chain(kubelets).collect()
 }
 
 /// Message for two fields that cannot be used together.

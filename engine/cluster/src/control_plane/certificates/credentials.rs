@@ -70,7 +70,7 @@ impl Credentials {
                 for_api_servers: Some(of_file(machine, KUBELET_CONF)?),
                 ..none
             },
-            Target::KubeProxy(_) | Target::Node(_) => none,
+            Target::CloudControllerManager | Target::Cloud | Target::KubeProxy(_) | Target::Node(_) => none,
         })
     }
 }
