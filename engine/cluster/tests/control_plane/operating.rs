@@ -14,22 +14,24 @@ async fn deployments(cluster: &Cluster, node: &str) -> String {
     on_node(cluster, node, "kubectl get deployments --no-headers | awk '{print $1, $2}'").await
 }
 
-/// Saves a snapshot with the Deployment `old`, and then replaces that with `new`.
-async fn save_and_change(cluster: &Cluster, node: &str) {
+/// Saves a snapshot with the Deployment `old`, and then replaces that with `new`. Returns the old pods.
+async fn save_and_change(cluster: &Cluster, node: &str) -> String {
     on_node(cluster, node, "kubectl create deployment old --image=nginx").await;
     wait(5).await;
+    let pods = on_node(cluster, node, "kubectl get pods -o name").await;
     let save = format!("etcdctl {TLS} snapshot save /opt/backup.db");
     assert_eq!(on_node(cluster, node, &save).await, "Snapshot saved at /opt/backup.db\n");
     on_node(cluster, node, "kubectl delete deployment old; kubectl create deployment new --image=nginx")
         .await;
     wait(5).await;
+    pods
 }
 
 #[test]
 fn etcd_runs_with_the_data_directory_of_its_manifest() {
     run(1, |cluster| async move {
         let master = async |command: &str| on_node(&cluster, "master", command).await;
-        save_and_change(&cluster, "master").await;
+        let pods = save_and_change(&cluster, "master").await;
         assert!(
             master("etcdutl --write-out=table snapshot status /opt/backup.db").await.contains("TOTAL KEYS")
         );
@@ -43,6 +45,7 @@ fn etcd_runs_with_the_data_directory_of_its_manifest() {
             deployments(&cluster, "master").await
         };
         assert_eq!(switch("path: /var/lib/etcd", "path: /var/lib/restored").await, "old 1/1\n");
+        assert_eq!(master("kubectl get pods -o name").await, pods);
         assert!(log(&cluster, "etcd").contains("labkit: /var/lib/etcd has other data"));
         assert_eq!(on_node(&cluster, "worker1", "crictl pods | grep -o 'old-\\|new-'").await, "old-\n");
         assert_eq!(switch("path: /var/lib/restored", "path: /var/lib/etcd").await, "new 1/1\n");
@@ -57,13 +60,12 @@ fn etcd_runs_with_the_data_directory_of_its_manifest() {
 fn several_members_are_restored_only_together() {
     run(3, |cluster| async move {
         save_and_change(&cluster, "master1").await;
-        let files = |node: &str| cluster.machine(node).unwrap().clone();
         let encoded = on_node(&cluster, "master1", "base64 /opt/backup.db").await;
         let stop = format!("mv {MANIFESTS}/etcd.yaml /root");
         let start = format!("mv /root/etcd.yaml {MANIFESTS}");
         let restore = "base64 -d /opt/text > /opt/db; rm -r /var/lib/etcd; etcdctl snapshot restore /opt/db --data-dir /var/lib/etcd";
         for (node, restarts) in [("master1", true), ("master2", false), ("master3", false)] {
-            files(node).write_file("/opt/text", &encoded).unwrap();
+            cluster.machine(node).unwrap().write_file("/opt/text", &encoded).unwrap();
             on_node(&cluster, node, &stop).await;
             wait(3).await;
             assert!(on_node(&cluster, node, restore).await.contains("restored snapshot"));

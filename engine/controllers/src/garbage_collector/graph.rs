@@ -78,6 +78,13 @@ impl Graph {
         self.absent.push_back(uid.to_owned());
     }
 
+    /// Notes that an object exists. If it was absent, etcd was restored from a backup, and so may all absent owners be.
+    pub fn note_present(&mut self, uid: &str) {
+        if self.is_absent(uid) {
+            self.absent.clear();
+        }
+    }
+
     /// Returns the dependents that block the foreground deletion of `uid`.
     pub fn blocking_dependents(&self, uid: &str) -> Vec<&Node> {
         let blocks = |dependent: &&Node| {
@@ -96,6 +103,7 @@ impl Graph {
     pub fn upsert(&mut self, item: ObjectInfo) -> Vec<Task> {
         let mut tasks = Vec::new();
         let uid = item.uid.clone();
+        self.note_present(&uid);
         let known = self.nodes.entry(uid.clone()).or_default();
         let before = std::mem::replace(&mut known.item, item.clone());
         known.is_virtual = false;

@@ -176,6 +176,7 @@ impl Collector {
         references: &[OwnerReference],
     ) -> Result<Owners, ReconcileError> {
         let mut owners = Owners::default();
+        self.graph().note_present(&item.uid);
         for reference in references {
             if self.graph().is_absent(&reference.uid) {
                 owners.dangling.push(reference.uid.clone());
