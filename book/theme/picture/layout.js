@@ -106,7 +106,7 @@ function placeWidePlane(layout) {
     box,
     [136, 0],
   );
-  placeLine(layout, cloud, { ...box, x: 2 * MARGIN + 50, width: 100 }, [0, 0]);
+  placeLine(layout, cloud, { ...box, x: 2 * MARGIN + box.width / 2 }, [0, 0]);
   placeLine(layout, ofEtcd, { ...box, x }, [0, 0]);
   return top + height;
 }

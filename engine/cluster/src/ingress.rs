@@ -58,7 +58,9 @@ fn manifests(service_type: &str) -> Vec<Value> {
             "apiVersion": "apps/v1", "kind": "Deployment", "metadata": own,
             "spec": {
                 "selector": {"matchLabels": labels}, "strategy": {"type": "Recreate"},
-                "template": {"metadata": {"labels": labels}, "spec": {"containers": [container], "serviceAccountName": NAME}},
+                "template": {
+                    "metadata": {"labels": labels}, "spec": {"containers": [container], "serviceAccountName": NAME},
+                },
             },
         }),
     ]

@@ -12,7 +12,8 @@
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
 //! - `dns`: creates the objects of CoreDNS for `network: {}`. `add_on`: creates the objects of a manifest.
-//! - `cloud`: starts the cloud controller manager for `cloud: {}`. `ingress`: creates the objects of the ingress controller.
+//! - `cloud`: starts the cloud controller manager for `cloud: {}`.
+//! - `ingress`: creates the objects of the ingress controller.
 //! - `control_plane`: nodes whose kubelets run the control plane as static pods.
 //! - [`balancer`]: the load balancer in front of the API servers.
 //! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault.

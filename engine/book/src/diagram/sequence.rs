@@ -210,7 +210,9 @@ fn participants(picture: &Picture, words: Words) -> Vec<(String, Vec<String>)> {
     let names: BTreeSet<String> =
         messages.flat_map(|frame| [column(&frame.from), column(&frame.to)]).collect();
     let heading = |name: &String| match name.split_once('/') {
-        Some((kind, "0")) if !names.iter().any(|other| other != name && other.starts_with(kind)) => {
+        Some((kind, "0"))
+            if !names.iter().any(|other| other != name && other.starts_with(&format!("{kind}/"))) =>
+        {
             vec![words.get(kind).to_owned()]
         }
         Some((kind, instance)) => vec![words.get(kind).to_owned(), instance.to_owned()],

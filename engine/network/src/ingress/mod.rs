@@ -68,7 +68,7 @@ impl IngressController {
         }
     }
 
-    /// Follows the Ingresses. Their address is that of the controller's load balancer, or else `node_address`. Never returns.
+    /// Follows the Ingresses. Their address is that of its load balancer, or else `node_address`. Never returns.
     pub fn run<'a>(&'a self, node_address: &'a str) -> BoxFuture<'a, ()> {
         Box::pin(async move {
             let events = EventRecorder::new(&self.client, "nginx-ingress-controller", None);

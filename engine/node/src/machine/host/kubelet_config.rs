@@ -1,5 +1,6 @@
 //! The kubelet's configuration file. Pure. Counterparts: `pkg/kubelet/kubeletconfig`, `pkg/kubelet/apis/config`.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use labkit_api::duration::parse_duration;
@@ -32,6 +33,8 @@ const VERSION: &str = "kubelet.config.k8s.io/v1beta1";
 const KIND: &str = "KubeletConfiguration";
 /// All fields of `KubeletConfiguration`. Each line starts with their type.
 const FIELDS: &str = include_str!("kubelet_fields.txt");
+/// The periods of status updates that the simulation accepts.
+const PERIODS: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(24 * 3600);
 
 /// Applies the file at `path` to a node's configuration. Returns warnings for the log, or the kubelet's last message.
 pub(super) fn load(
@@ -98,9 +101,6 @@ pub(super) fn load(
         .extend(removed.map(|name| format!("labkit: removing the field {name} from {path} has no effect")));
     Ok((config, warnings))
 }
-
-/// The periods of status updates that the simulation accepts.
-const PERIODS: std::ops::RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(24 * 3600);
 
 /// Returns the fields that are set, after a check of their types.
 fn decode(text: &str) -> Result<Map<String, Value>, String> {

@@ -1,4 +1,4 @@
-//! `systemctl`: shows the kubelet and containerd, and starts and stops the kubelet.
+//! `systemctl`: shows the kubelet and containerd, and starts and stops the kubelet, and reloads its unit.
 
 use std::time::Duration;
 
