@@ -109,7 +109,7 @@ fn the_kubelet_reads_its_unit_and_its_configuration_when_it_starts() {
         assert_eq!(on_node(&cluster, "master", get).await, "7 pod/a-worker1\n");
         let said = restart("sed -i s#/usr/bin#/usr/local/bin# /etc/systemd/system/kubelet.service").await;
         assert!(said.contains("to reload units.\nactive\n"), "{said}");
-        let said = restart("systemctl daemon-reload").await;
+        let said = restart("systemctl daemon-reload; systemctl enable kubelet").await;
         assert!(said.starts_with("activating\n") && said.contains("status=203/EXEC"), "{said}");
     });
 }

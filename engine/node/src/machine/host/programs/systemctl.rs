@@ -14,6 +14,8 @@ const UNITS: &str = "/etc/systemd/system";
 const PACKAGE_UNITS: &str = "/lib/systemd/system";
 const CHANGED: &str = "Warning: The unit file, source configuration file or drop-ins of kubelet.service changed on disk. \
                        Run 'systemctl daemon-reload' to reload units.\n";
+const USAGE: &str =
+    "Usage: systemctl status|is-active|cat|start|stop|restart UNIT, or systemctl daemon-reload";
 /// Number of log lines in `systemctl status`.
 const LOG_LINES: usize = 10;
 
@@ -27,10 +29,7 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         return Ok(0);
     }
     let (Some(verb), Some(unit)) = (verb, unit) else {
-        return failure(
-            1,
-            "Usage: systemctl status|is-active|cat|start|stop|restart UNIT, or systemctl daemon-reload",
-        );
+        return failure(1, USAGE);
     };
     let name = unit.trim_end_matches(".service");
     let unit = format!("{name}.service");
@@ -80,7 +79,11 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
             }
             Ok(0)
         }
-        _ => failure(1, format!("Unknown command verb '{verb}'.")),
+        // These units are always enabled.
+        "enable" if (is_runtime || name == "kubelet") && !arguments.iter().any(|word| word == "--now") => {
+            Ok(0)
+        }
+        _ => failure(1, format!("labkit: `systemctl {}` is not supported.\n{USAGE}", arguments.join(" "))),
     }
 }
 
