@@ -42,7 +42,8 @@ export const AGENT_ROWS = [
 ];
 export const AGENTS = AGENT_ROWS.flat();
 
-const KINDS = ["apiServer", "controllerManager", "scheduler", "node", ...AGENTS, "pod", "fault", "more"];
+const PROGRAMS = ["apiServer", "controllerManager", "scheduler", "cloudControllerManager", "cloud"];
+const KINDS = [...PROGRAMS, "node", ...AGENTS, "pod", "fault", "more"];
 
 /** Further clients appear only in the captions. */
 const CLIENTS_MAX = 3;
@@ -122,7 +123,7 @@ export function rosterOf(picture) {
   }
   for (const node of Object.keys(pods)) if (node) all.add(`node/${node}`);
   const sorted = [...all].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
-  const drawn = ["client", "etcd", "apiServer", "controllerManager", "scheduler", "node", ...AGENTS];
+  const drawn = ["client", "etcd", ...PROGRAMS, "node", ...AGENTS];
   const ids = Object.fromEntries(drawn.map((kind) => [kind, sorted.filter((id) => kindOf(id) === kind)]));
   ids.client = ids.client.length > 0 ? ids.client.slice(0, CLIENTS_MAX) : [ids.apiServer[0] ? "kubectl" : "etcdctl"];
   return { ids, pods, etcdClients: [...etcdClients] };

@@ -39,6 +39,7 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
     }
     match target {
         Target::Etcd(member) => {
+            cluster.check_data_directory(member).map_err(BootError::Refused)?;
             cluster.etcd().start(member).await.expect("targets are members");
             #[cfg(feature = "edge")]
             cluster.open_added_member(member).await?;
@@ -77,13 +78,21 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             component.spawn(labkit_scheduler::run(client, config, cluster.inner.decisions.clone()));
             Ok(())
         }
+        Target::CloudControllerManager => {
+            cluster.start_cloud_controllers(&new_component(&cluster.inner.world, target));
+            Ok(())
+        }
+        Target::Cloud => {
+            new_component(&cluster.inner.world, target);
+            Ok(())
+        }
         Target::Kubelet(node) => {
             let component = new_component(&cluster.inner.world, target);
             let user = UserInfo::new(&format!("system:node:{node}"), &["system:nodes"]);
             let machine = machine(cluster, node);
             let client = cluster.client_of(target, user).with_user_agent("kubelet");
             let client = client.with_address(machine.config().internal_ip.into());
-            component.spawn(labkit_node::run_kubelet(client, machine.clone()));
+            component.spawn(machine.run_kubelet_service(client));
             Ok(())
         }
         Target::KubeProxy(node) => {
@@ -106,6 +115,7 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             Ok(())
         }
         Target::Node(node) => {
+            cluster.set_instance_running(node, true)?;
             machine(cluster, node).power_on();
             for plugin in node_plugins::targets(&cluster.inner.spec, node) {
                 Box::pin(start(cluster, &plugin)).await?;
@@ -137,6 +147,8 @@ pub(crate) async fn end(cluster: &Cluster, target: &Target) {
                 Box::pin(end(cluster, &target)).await;
             }
             machine(cluster, node).power_off().await;
+            // The instance may have been deleted.
+            let _ = cluster.set_instance_running(node, false);
             cluster.log_state(target);
         }
         Target::ApiServer(index) => {
@@ -145,6 +157,8 @@ pub(crate) async fn end(cluster: &Cluster, target: &Target) {
         }
         Target::ControllerManager(_)
         | Target::Scheduler(_)
+        | Target::CloudControllerManager
+        | Target::Cloud
         | Target::Kubelet(_)
         | Target::KubeProxy(_)
         | Target::Plugin(..) => {

@@ -8,6 +8,9 @@ use k8s_openapi::api::core::v1::Taint;
 
 use crate::plugin::Plugin;
 
+/// Directory of the manifests, as kubeadm configures it.
+pub(crate) const STATIC_POD_PATH: &str = "/etc/kubernetes/manifests";
+
 /// Size, addresses and periods of a node. The default is a machine with 4 CPUs and 8 GiB of memory, and the defaults of
 /// kubelet 1.36.
 #[derive(Debug, Clone, PartialEq)]
@@ -28,6 +31,8 @@ pub struct NodeConfig {
     pub taints: Vec<Taint>,
     /// The plugins that run as components of their own.
     pub plugins: BTreeSet<Plugin>,
+    /// Directory of the static pods' manifests. Empty for none.
+    pub static_pod_path: String,
     /// Time to pull an image that is not on the node yet.
     pub image_pull: Duration,
     /// Time to create a pod's sandbox and its network.
@@ -55,6 +60,7 @@ impl Default for NodeConfig {
             labels: BTreeMap::new(),
             taints: Vec::new(),
             plugins: BTreeSet::new(),
+            static_pod_path: STATIC_POD_PATH.to_owned(),
             image_pull: Duration::from_secs(1),
             sandbox_start: Duration::from_millis(200),
             container_start: Duration::from_millis(100),

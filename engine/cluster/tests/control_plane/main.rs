@@ -2,10 +2,12 @@
 
 mod access;
 mod certificates;
+mod cloud;
 mod fidelity;
 mod host_programs;
 mod kubectl;
 mod metrics;
+mod operating;
 
 use std::time::Duration;
 

@@ -29,12 +29,16 @@ pub struct Difference {
 pub(super) fn warn(spec: &Place<'_>) {
     for Difference { fields, en, .. } in &EFFECTS.warned {
         for field in fields {
-            let (steps, wanted) = field.split_once('=').map_or((&field[..], None), |(steps, own)| (steps, Some(own)));
+            let (steps, wanted) =
+                field.split_once('=').map_or((&field[..], None), |(steps, own)| (steps, Some(own)));
             let steps: Vec<&str> = steps.split('.').collect();
             let in_containers = || find(spec.value, &[&["containers"], &steps[..]].concat(), wanted);
             let found = find(spec.value, &steps, wanted);
             if let Some(path) = found.or_else(|| (steps[0] == "securityContext").then(in_containers)?) {
-                spec.warn_verbatim(format!("labkit: {}{path} does not have its full effect. {en}", spec.path()));
+                spec.warn_verbatim(format!(
+                    "labkit: {}{path} does not have its full effect. {en}",
+                    spec.path()
+                ));
             }
         }
     }
@@ -46,9 +50,10 @@ fn find(value: &Value, steps: &[&str], wanted: Option<&str>) -> Option<String> {
         (Value::Null, _) => None,
         (Value::String(text), []) => wanted.is_none_or(|wanted| wanted == text).then(String::new),
         (_, []) => wanted.is_none_or(|wanted| value.as_bool() == wanted.parse().ok()).then(String::new),
-        (Value::Array(items), _) => {
-            items.iter().enumerate().find_map(|(index, item)| Some(format!("[{index}]{}", find(item, steps, wanted)?)))
-        }
+        (Value::Array(items), _) => items
+            .iter()
+            .enumerate()
+            .find_map(|(index, item)| Some(format!("[{index}]{}", find(item, steps, wanted)?))),
         (_, [step, rest @ ..]) => {
             let mut fields = value.as_object()?.iter().filter(|(name, _)| is_named(name, step));
             fields.find_map(|(name, field)| Some(format!(".{name}{}", find(field, rest, wanted)?)))
@@ -75,8 +80,10 @@ mod tests {
     fn the_list_has_every_field() {
         let differences = EFFECTS.warned.iter().chain(&EFFECTS.partial).flat_map(|own| &own.fields);
         let words = EFFECTS.complete.split(' ').chain(EFFECTS.gone.split(' '));
-        let listed: Vec<Vec<&str>> =
-            words.chain(differences.map(String::as_str)).map(|field| field.split(['.', '=']).collect()).collect();
+        let listed: Vec<Vec<&str>> = words
+            .chain(differences.map(String::as_str))
+            .map(|field| field.split(['.', '=']).collect())
+            .collect();
         let mut missing = Vec::new();
         for (parent, schema) in [
             (&[][..], schemars::schema_for!(v1::PodSpec)),
@@ -86,7 +93,10 @@ mod tests {
             (&["volumes"], schemars::schema_for!(v1::Volume)),
         ] {
             let is_listed = |name: &str| {
-                listed.iter().filter_map(|steps| steps.strip_prefix(parent)?.first()).any(|step| is_named(name, step))
+                listed
+                    .iter()
+                    .filter_map(|steps| steps.strip_prefix(parent)?.first())
+                    .any(|step| is_named(name, step))
             };
             let fields = schema.as_value()["properties"].as_object().unwrap().keys();
             missing.extend(fields.filter(|name| !is_listed(name)).map(|name| format!("{parent:?} {name}")));
@@ -101,7 +111,8 @@ mod tests {
         let spec = json!({"hostPID": false, "hostUsers": false, "initContainers": containers});
         let pod = Object::from_value(json!({"spec": spec})).unwrap();
         let warnings = warnings_of(&pod, |pod: Field<v1::Pod>| warn(&at!(pod.spec)));
-        let fields: Vec<_> = warnings.iter().map(|warning| warning.split(" does not").next().unwrap()).collect();
+        let fields: Vec<_> =
+            warnings.iter().map(|warning| warning.split(" does not").next().unwrap()).collect();
         assert_eq!(
             fields,
             ["labkit: spec.hostUsers", "labkit: spec.initContainers[1].securityContext.seccompProfile.type"]
