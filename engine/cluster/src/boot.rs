@@ -220,9 +220,7 @@ fn etcd_config(spec: &ClusterSpec) -> EtcdConfig {
 }
 
 fn machines(world: &World, spec: &ClusterSpec) -> BTreeMap<String, Machine> {
-    let mut catalogue = Catalogue::builtin();
-    catalogue.0.extend(spec.images.clone());
-    let catalogue = Arc::new(catalogue);
+    let catalogue = Arc::new(Catalogue::builtin_with(&spec.images));
     let machine = |config: NodeConfig| (config.name.clone(), Machine::new(world, config, catalogue.clone()));
     node_configs(spec).map(machine).collect()
 }

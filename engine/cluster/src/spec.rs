@@ -469,6 +469,9 @@ impl ClusterSpec {
                 }
             }
         }
+        for (pointer, message, korean) in labkit_images::Catalogue(self.images.clone()).problems() {
+            report(&format!("/images{pointer}"), &message, &korean);
+        }
         problems
     }
 }

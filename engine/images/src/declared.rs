@@ -2,40 +2,93 @@
 
 use std::time::Duration;
 
-use futures::future::{BoxFuture, ready};
-use labkit_shell::{Call, CommandResult, Connection, Message, Port, Program, ServeResult, page};
+use futures::future::BoxFuture;
+use labkit_shell::{
+    Call, CommandResult, ConnectError, Connection, Io, Message, Port, ProcessContext, Program, Reply,
+    ServeResult, Sink, Stdin, page,
+};
 
-use crate::catalogue::{Exits, HttpService, Image};
+use crate::catalogue::{Exits, HttpService, Image, Protocol};
+use crate::entrypoint::Launch;
 use crate::file_server::{Directories, serve_file};
-use crate::web_server::{answer_http, not_found};
+use crate::web_server::{answer_http, not_found, text};
+
+/// The key of the response to all paths that are not listed.
+const ANY_PATH: &str = "*";
 
 #[derive(Default)]
 pub(crate) struct Declared {
     pub logs: Vec<String>,
     pub serves: Vec<HttpService>,
     pub exits: Option<Exits>,
-    /// Whether every path returns 200, as with an image that nobody declares.
-    pub serves_every_path: bool,
-    /// The directory whose files it serves instead of the declared paths.
-    pub document_root: Option<&'static str>,
+    /// The parameters of the scripts that write responses.
+    pub arguments: Vec<String>,
 }
 
 impl Declared {
-    /// `named_ports` are those that the pod names.
-    pub fn new(image: &Image, named_ports: &[u16]) -> Declared {
-        let named = named_ports.iter().map(|port| HttpService { port: *port, ..HttpService::default() });
-        Declared {
-            logs: image.logs.clone(),
-            serves: if image.serves_named_ports { named.collect() } else { image.serves.clone() },
-            exits: image.exits.clone(),
-            serves_every_path: image.serves_named_ports,
-            document_root: image.contents.and_then(|contents| Some(contents.site.as_ref()?.root.as_str())),
+    pub fn new(image: &Image, launch: &Launch) -> Declared {
+        let arguments = [&launch.command[..], &launch.arguments[..]].concat();
+        let with_port = |service: &HttpService| {
+            let chosen = service.port_from.as_deref().and_then(|from| chosen_port(from, &arguments, launch));
+            HttpService { port: chosen.unwrap_or(service.port), ..service.clone() }
+        };
+        let (mut logs, mut serves) = (image.logs.clone(), Vec::from_iter(image.serves.iter().map(with_port)));
+        if let Some(directory) = image.replaced_configuration(launch) {
+            logs.push(format!(
+                "labkit: the configuration in {directory} has no effect. The server keeps its defaults, and also \
+                 listens on the ports that the container names."
+            ));
+            let others = launch.ports.iter().filter(|port| serves.iter().all(|own| own.port != **port));
+            let others =
+                others.filter_map(|port| Some(HttpService { port: *port, ..serves.first()?.clone() }));
+            serves.extend(others.collect::<Vec<_>>());
+            serves.iter_mut().for_each(|service| service.if_taken = None);
         }
+        Declared { logs, serves, exits: image.exits.clone(), arguments }
     }
 
     fn open(&self, age: Duration) -> impl Iterator<Item = &HttpService> {
         self.serves.iter().filter(move |service| service.opens_after.0 <= age)
     }
+
+    async fn respond(&self, service: &HttpService, path: &str, connection: Connection<'_>) -> Reply {
+        let Some(answer) = service.paths.get(path).or_else(|| service.paths.get(ANY_PATH)) else {
+            let from_files = |root| serve_file(&connection.context.files, root, path, Directories::Forbidden);
+            return service.root.as_deref().map_or_else(not_found, from_files);
+        };
+        let later = answer.then.as_ref().filter(|then| connection.age >= then.after.0);
+        let code = later.map_or(answer.code, |then| then.code);
+        let Some(script) = &answer.script else { return page(code, &answer.body) };
+        let (succeeds, output) = self.run_script(script, path, connection.context).await;
+        page(if succeeds { code } else { 500 }, answer.body.clone() + &output)
+    }
+
+    async fn run_script(&self, script: &str, path: &str, context: &ProcessContext) -> (bool, String) {
+        let words =
+            ["/bin/sh", "-c", script, path].map(str::to_owned).into_iter().chain(self.arguments.clone());
+        let (stdout, captured) = Sink::captured();
+        let io = Io { stdin: Stdin::from_bytes(b""), stderr: stdout.clone(), stdout };
+        match labkit_shell::spawn(words.collect(), context.clone(), io).await {
+            Ok(code) => (code == 0, text(&captured.lock().expect("no panic happens under this lock"))),
+            Err(why) => (false, why),
+        }
+    }
+}
+
+/// Returns the port in a variable or in the value of a flag: `8080` or `:8080`.
+fn chosen_port(from: &str, arguments: &[String], launch: &Launch) -> Option<u16> {
+    let value = if from.starts_with('-') { flag(arguments, from)? } else { launch.environment.get(from)? };
+    value.rsplit(':').next()?.parse().ok()
+}
+
+/// Returns the value of `-name VALUE` or `-name=VALUE`, with one hyphen or two.
+pub(crate) fn flag<'a>(words: &'a [String], name: &str) -> Option<&'a str> {
+    words.iter().enumerate().find_map(|(index, word)| {
+        match word.strip_prefix('-')?.trim_start_matches('-').strip_prefix(name.trim_start_matches('-'))? {
+            "" => words.get(index + 1).map(String::as_str),
+            rest => rest.strip_prefix('='),
+        }
+    })
 }
 
 impl Program for Declared {
@@ -56,24 +109,20 @@ impl Program for Declared {
     }
 
     fn serve<'a>(&'a self, message: Message, connection: Connection<'a>) -> BoxFuture<'a, ServeResult> {
-        let Connection { port, age, context, .. } = connection;
-        Box::pin(ready(answer_http(message, |request| {
-            let path = request.uri().path();
-            if let Some(root) = self.document_root {
-                return serve_file(&context.files, root, path, Directories::Forbidden);
-            }
-            match self
-                .open(age)
-                .find(|service| service.port == port)
-                .and_then(|service| service.paths.get(path))
-            {
-                Some(answer) => {
-                    let later = answer.then.as_ref().filter(|then| age >= then.after.0);
-                    page(later.map_or(answer.code, |then| then.code), &answer.body)
+        Box::pin(async move {
+            let service = self.open(connection.age).find(|service| service.port == connection.port);
+            match (service.ok_or(ConnectError::Refused)?, message) {
+                (service, _) if service.protocol == Protocol::Other => {
+                    connection
+                        .context
+                        .log("labkit: closed a connection, because the protocol is not simulated");
+                    Err(ConnectError::Reset)
                 }
-                None if self.serves_every_path => page(200, "ok\n"),
-                None => not_found(),
+                (service, Message::Http { request, .. }) => {
+                    Ok(self.respond(service, request.uri().path(), connection).await)
+                }
+                (_, message) => answer_http(message, |_| not_found()),
             }
-        })))
+        })
     }
 }

@@ -6,16 +6,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use labkit_shell::{Files, Program, program_fn};
+use labkit_shell::{Files, Program, parent, program_fn};
 
-use crate::catalogue::{AddOn, Contents, Exits, Image, OnSigterm};
+use crate::catalogue::{AddOn, Exits, Image, OnSigterm, Shell};
 use crate::declared::Declared;
-use crate::programs::{self, kubectl};
+use crate::guess::{self, Guess};
 use crate::uses::Uses;
-
-/// Usual programs that the shell does not have: those that end, and those that run until they are stopped.
-const TOOLS: &[&str] = &["apk", "apt", "apt-get", "free", "gzip", "md5sum", "netstat", "sync", "unzip", "vi"];
-const SERVERS: &[&str] = &["crond", "httpd", "ncat", "telnetd", "top"];
+use crate::{programs, stress};
 
 /// What a pod says about a container's first process.
 #[derive(Debug, Default)]
@@ -28,6 +25,13 @@ pub struct Launch {
     pub address: Option<Ipv4Addr>,
     /// Ports that the container or its probes name.
     pub ports: Vec<u16>,
+    /// Whether the container belongs to a job or is an init container, and is not a sidecar.
+    pub is_expected_to_end: bool,
+    pub user: i64,
+    pub has_read_only_root: bool,
+    /// The path of each volume, and whether it is read-only.
+    pub mounts: Vec<(String, bool)>,
+    pub cpu_limit_milli: Option<i64>,
 }
 
 /// The first process of one container.
@@ -40,42 +44,79 @@ pub struct Entrypoint {
     /// The image's own program.
     pub program: Arc<dyn Program>,
     /// The name of a program of the crate `cluster` that runs instead. The ports of `program` are open, too.
-    pub cluster_program: Option<&'static str>,
+    pub cluster_program: Option<String>,
     /// Whether the image's own program exits on SIGTERM.
     pub handles_sigterm: bool,
     pub uses: Uses,
     /// Path, content and mode of the files that the program needs.
     pub(crate) files: &'static [(&'static str, &'static str, u32)],
-    contents: Option<&'static Contents>,
+    /// Whether `program` answers on every TCP port, because labkit knows neither the image nor the pod's ports.
+    pub guesses_ports: bool,
+    cpu_limit_milli: Option<i64>,
+    start_error: Option<String>,
+    /// The ports that must be free, each with the error if it is not.
+    exclusive_ports: Vec<(u16, String)>,
+    in_probe: Arc<dyn Program>,
+    image: Arc<Image>,
 }
 
 /// A program of an image that the shell does not have.
 pub enum ImageProgram {
     /// The image's own program.
     Own,
-    /// A program that only says that it is not simulated.
+    /// A program that only prints why it does no work.
     Tool(Arc<dyn Program>),
+}
+
+/// What starts a program in a container.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Caller {
+    /// The first process or one of its children. Only they can start the image's own program.
+    Command,
+    /// A probe or a hook.
+    Probe,
+    /// A user, with `exec`.
+    Session,
 }
 
 impl Entrypoint {
     /// With an open stdin, a shell image's shell reads commands from it.
     pub fn new(image: &Image, launch: &Launch) -> Entrypoint {
-        let mut command = [&launch.command[..], &launch.arguments[..]].concat();
+        let program = if launch.command.is_empty() { &image.entrypoint } else { &launch.command };
+        let mut command = [&program[..], &launch.arguments[..]].concat();
         let is_shell = image.exits == Some(Exits::default());
         if command.is_empty() && is_shell && launch.stdin {
             command.push("sh".to_owned());
         }
-        let name = image.contents.and_then(|contents| contents.entrypoint.as_deref());
+        let name = image.built_in.code.as_deref();
         let start = name.and_then(programs::find);
+        let declared = Declared::new(image, launch);
+        let exclusive = declared.serves.iter().filter_map(|own| Some((own.port, own.if_taken.clone()?)));
+        // A shell image has no program of its own, so a command that is not simulated is unknown.
+        let has_program = start.is_some() || !image.logs.is_empty() || !image.serves.is_empty();
+        let is_guess = image.is_unknown || (is_shell && !command.is_empty() && !has_program);
         let mut entrypoint = Entrypoint {
-            replaces_entrypoint: !launch.command.is_empty() || is_shell,
-            program: Arc::new(Declared::new(image, &launch.ports)),
-            cluster_program: image.runs.map(AddOn::name).or(name.filter(|_| start.is_none())),
+            replaces_entrypoint: !program.is_empty() || is_shell,
+            exclusive_ports: exclusive.collect(),
+            program: if is_guess {
+                Arc::new(Guess { ends: launch.is_expected_to_end, ports: launch.ports.clone() })
+            } else {
+                Arc::new(declared)
+            },
+            cluster_program: image
+                .runs
+                .map(AddOn::name)
+                .or(name.filter(|_| start.is_none()))
+                .map(str::to_owned),
             handles_sigterm: image.on_sigterm == OnSigterm::Exits,
-            uses: stress_usage(&command).unwrap_or(image.uses),
+            uses: stress::usage(&command, launch.cpu_limit_milli).unwrap_or(image.uses),
             command,
             files: &[],
-            contents: image.contents,
+            guesses_ports: is_guess && launch.ports.is_empty() && !launch.is_expected_to_end,
+            cpu_limit_milli: launch.cpu_limit_milli,
+            start_error: image.start_error(launch),
+            in_probe: guess::in_probe(),
+            image: Arc::new(image.clone()),
         };
         if let Some(start) = start {
             start(&mut entrypoint, launch);
@@ -84,70 +125,72 @@ impl Entrypoint {
     }
 
     /// Finds a program that the shell does not have. Returns `None` if the image does not contain it either.
-    pub fn find(&self, word: &str) -> Option<ImageProgram> {
-        let name = word.rsplit('/').next().unwrap_or_default();
-        match self.contents {
-            Some(contents) if contents.programs.iter().any(|own| own == name) => Some(ImageProgram::Own),
-            _ if TOOLS.contains(&name) || SERVERS.contains(&name) => {
-                Some(ImageProgram::Tool(not_simulated(SERVERS.contains(&name))))
-            }
-            Some(_) => None,
-            None if name == kubectl::NAME => Some(ImageProgram::Tool(kubectl::in_unknown_image())),
-            None => (!name.is_empty()).then_some(ImageProgram::Own),
-        }
+    pub fn find(&self, word: &str, caller: Caller) -> Option<ImageProgram> {
+        let name = word.rsplit('/').next().filter(|name| !name.is_empty())?;
+        let is_own = match &self.image.programs {
+            Some(programs) if programs.iter().any(|own| own == name) => true,
+            _ if self.has_shell() && guess::is_usual(name) => false,
+            Some(_) => return None,
+            None if name == "kubectl" => return Some(ImageProgram::Tool(guess::kubectl())),
+            None => true,
+        };
+        Some(match caller {
+            Caller::Command if is_own => ImageProgram::Own,
+            Caller::Command => ImageProgram::Tool(guess::in_command()),
+            Caller::Probe => ImageProgram::Tool(self.in_probe.clone()),
+            Caller::Session => ImageProgram::Tool(guess::in_session()),
+        })
+    }
+
+    /// Returns a program that fails as the image's own does, if that cannot start.
+    pub fn failure(&self, is_taken: impl Fn(u16) -> bool) -> Option<Arc<dyn Program>> {
+        let taken = || self.exclusive_ports.iter().find(|(port, _)| is_taken(*port)).map(|(_, error)| error);
+        let logs = self.start_error.as_ref().or_else(taken)?.lines().map(str::to_owned).collect();
+        Some(program_fn(logs, |logs: &Vec<String>, call| {
+            logs.iter().for_each(|line| call.context.log(line));
+            Box::pin(async { Ok(1) })
+        }))
+    }
+
+    /// Sets the usage of the image's program, which a shell has started with these words.
+    pub fn start_with(&mut self, words: &[String]) {
+        self.uses = stress::usage(words, self.cpu_limit_milli).unwrap_or(self.uses);
+    }
+
+    /// Returns how long the response to a request takes.
+    pub fn request_duration(&self) -> Duration {
+        let milli =
+            self.cpu_limit_milli.and_then(|limit| u32::try_from(limit).ok()).filter(|limit| *limit > 0);
+        self.uses.cpu_per_request.0.saturating_mul(1000) / milli.unwrap_or(1000).min(1000)
+    }
+
+    /// Whether no catalogue lists the image, so that its containers lack its files.
+    pub fn is_unknown(&self) -> bool {
+        self.image.is_unknown
+    }
+
+    pub fn has_shell(&self) -> bool {
+        self.image.shell != Shell::None
     }
 
     /// Returns the names of the programs of the crate `cluster` that the image has in `/bin`.
     pub fn tools(&self) -> impl Iterator<Item = &'static str> + use<> {
-        self.contents.into_iter().flat_map(|contents| &contents.tools).map(String::as_str)
+        self.image.built_in.static_tools().iter().map(String::as_str)
     }
 
     /// Adds the image's files to a new file system.
     pub fn add_files(&self, files: &Files, now: Timestamp) {
-        let has_bash = self.contents.is_none_or(|contents| contents.programs.iter().any(|own| own == "bash"));
-        let bash = has_bash.then_some(("/bin/bash", "exec sh \"$@\"\n", 0o755));
-        for (path, content, mode) in bash.iter().chain(self.files) {
-            files.seed(path, content.as_bytes(), now);
-            files.set_mode(path, *mode).expect("the file is there");
-        }
-        if let Some(site) = self.contents.and_then(|contents| contents.site.as_ref()) {
-            files.make_directories(&site.root, now).expect("an empty file system has space");
-            files.seed(&format!("{}/index.html", site.root), site.index.as_bytes(), now);
+        let bash = (self.image.shell == Shell::Bash).then_some(("/bin/bash", "exec sh \"$@\"\n", 0o755));
+        let mode = |text: &str| if text.starts_with("#!") { 0o755 } else { 0o644 };
+        let declared = self.image.files.iter().map(|(path, text)| (path.as_str(), text.as_str(), mode(text)));
+        for (path, content, mode) in bash.into_iter().chain(self.files.iter().copied()).chain(declared) {
+            // This fails only where the runtime has created something, which also hides the files of a real image.
+            let _ = files
+                .make_directories(parent(path), now)
+                .and_then(|()| files.write(path, content.as_bytes(), false, now))
+                .and_then(|()| files.set_mode(path, mode));
         }
     }
-}
-
-fn not_simulated(is_server: bool) -> Arc<dyn Program> {
-    program_fn(is_server, |is_server, call| {
-        Box::pin(async move {
-            call.context.log(format!("{}: labkit does not simulate this program", call.words[0]));
-            if *is_server {
-                return std::future::pending().await;
-            }
-            tokio::time::sleep(Duration::ZERO).await;
-            Ok(0)
-        })
-    })
-}
-
-/// Returns the resources that the program `stress` uses: `--cpu 2`, `--vm 1 --vm-bytes 250M`.
-fn stress_usage(words: &[String]) -> Option<Uses> {
-    let is_stress = |word: &String| matches!(word.rsplit('/').next(), Some("stress" | "stress-ng"));
-    let start = words.iter().position(is_stress)?;
-    let value = |long: &str, short: &str| {
-        let at = words[start..].iter().position(|word| word == long || word == short)?;
-        words.get(start + at + 1).map(String::as_str)
-    };
-    let number = |text: &str| text.parse::<i64>().ok();
-    let bytes = |text: &str| {
-        let unit = text.trim_start_matches(|letter: char| letter.is_ascii_digit());
-        let shift = ["", "K", "M", "G"].iter().position(|known| known.eq_ignore_ascii_case(unit))?;
-        number(&text[..text.len() - unit.len()])?.checked_mul(1 << (10 * shift))
-    };
-    let cpus = value("--cpu", "-c").and_then(number).unwrap_or_default();
-    let workers = value("--vm", "-m").and_then(number).unwrap_or_default();
-    let per_worker = value("--vm-bytes", "").and_then(bytes).unwrap_or(256 << 20);
-    Some(Uses::new((cpus + workers).max(0).saturating_mul(1000), workers.max(0).saturating_mul(per_worker)))
 }
 
 #[cfg(test)]
@@ -195,15 +238,8 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn stress_uses_what_its_arguments_say() {
-        let uses = |arguments: &[&str]| of("polinux/stress", &["stress"], arguments, false).uses;
-        assert_eq!(uses(&["--vm", "1", "--vm-bytes", "250M", "--vm-hang", "1"]), Uses::new(1000, 250 << 20));
-        assert_eq!(uses(&["-c", "2"]), Uses::new(2000, 0));
-    }
-
-    #[test]
     fn only_known_images_lack_programs() {
-        let find = |image: &str, name: &str| of(image, &[], &[], false).find(name);
+        let find = |image: &str, name: &str| of(image, &[], &[], false).find(name, Caller::Command);
         assert!(matches!(find("nginx", "/usr/sbin/nginx"), Some(ImageProgram::Own)));
         assert!(find("nginx", "slep").is_none());
         assert!(matches!(find("busybox", "crond"), Some(ImageProgram::Tool(_))));

@@ -1,9 +1,10 @@
 //! Container images. No real container runs: the catalogue declares how each image is pulled and what its containers do.
 //!
-//! - `catalogue`: [`Catalogue`] and [`Image`], as labs declare them. `catalogue/builtin.yaml`: the built-in images.
+//! - `catalogue`: [`Catalogue`] and [`Image`], as labs declare them. `catalogue/*.yaml`: the built-in images.
 //! - `image_name`: normalizes names, `nginx` to `docker.io/library/nginx:latest`. `uses`: resource usage.
 //! - `entrypoint`: [`Entrypoint`], the first process of a container.
-//! - `programs`: the list of the programs that need code. `declared`: the program of all other images.
+//! - `programs`: the list of the programs that need code. `declared`: the program of all other listed images.
+//! - `guess`: the stand-ins for unknown programs. `stress`: the usage of that program.
 //! - `file_server`, `web_server`: parts of servers.
 //! - `upstream_tests`: the images of Kubernetes' own test suite, such as agnhost.
 //!
@@ -14,13 +15,15 @@ mod catalogue;
 mod declared;
 mod entrypoint;
 mod file_server;
+mod guess;
 mod image_name;
 mod programs;
+mod stress;
 mod upstream_tests;
 mod uses;
 mod web_server;
 
 pub use catalogue::{Catalogue, GRPC_HEALTH_PATH, Image};
-pub use entrypoint::{Entrypoint, ImageProgram, Launch};
+pub use entrypoint::{Caller, Entrypoint, ImageProgram, Launch};
 pub use image_name::ImageName;
 pub use uses::Uses;

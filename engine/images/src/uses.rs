@@ -6,6 +6,8 @@ use labkit_api::Quantity;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::catalogue::TextDuration;
+
 /// `{cpu: 250m, memory: 64Mi}`: the usage of a running container.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
@@ -18,6 +20,9 @@ pub struct Uses {
     /// needs such a load to converge. Replicas are the running containers with the same name in a namespace.
     #[serde(skip_serializing_if = "Amount::is_zero")]
     pub shared_cpu: Amount,
+    /// CPU time that each HTTP request takes, except for probes. The response waits for it, and longer if the CPU limit is less than one.
+    #[serde(skip_serializing_if = "TextDuration::is_zero")]
+    pub cpu_per_request: TextDuration,
 }
 
 /// A Kubernetes quantity that is not negative.
@@ -31,6 +36,7 @@ impl Uses {
             cpu: Amount(Quantity::from_milli(cpu_milli)),
             memory: Amount(Quantity::new(memory_bytes)),
             shared_cpu: Amount(Quantity::default()),
+            cpu_per_request: TextDuration::default(),
         }
     }
 

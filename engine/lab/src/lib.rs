@@ -82,7 +82,7 @@ pub use load::{
     LabFolder, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab, load_lab_by_name,
     load_lab_names, load_pages, load_submission,
 };
-pub use load::{add_lab_to_course, parse_answer, parse_lab};
+pub use load::{add_lab_to_course, load_images, parse_answer, parse_lab};
 pub use probes::Finding;
 pub use query::{ObjectOrKey, Query};
 pub use record::{Recorded, record};

@@ -33,6 +33,10 @@ pub(crate) fn course() -> Value {
     of::<Course>("course")
 }
 
+pub(crate) fn images() -> Value {
+    of::<labkit_cluster::node::Catalogue>("images")
+}
+
 pub(crate) fn lab() -> Value {
     of::<Lab>("lab")
 }

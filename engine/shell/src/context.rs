@@ -8,6 +8,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_sim::{Component, watch};
+use rand::Rng;
 
 use crate::files::{Files, absolute};
 use crate::processes::Processes;
@@ -60,6 +61,21 @@ pub trait Runtime: Send + Sync {
     /// Returns the program that runs for a command that is not on the `PATH`.
     fn fallback(&self, _name: &str) -> Option<Arc<dyn Program>> {
         None
+    }
+
+    /// Whether `/bin` has the shell and its tools.
+    fn has_tools(&self) -> bool {
+        true
+    }
+
+    /// Whether the files of the image are unknown, so that `cp` and `.` skip a missing file.
+    fn lacks_files(&self) -> bool {
+        false
+    }
+
+    /// Whether the process may set kernel parameters.
+    fn is_privileged(&self) -> bool {
+        false
     }
 
     /// Returns the name for the prompt, if this is a machine.
@@ -136,6 +152,11 @@ impl ProcessContext {
     /// Lets time pass. A preview only lets other tasks run.
     pub(crate) async fn sleep(&self, duration: Duration) {
         if self.is_preview { tokio::task::yield_now().await } else { tokio::time::sleep(duration).await }
+    }
+
+    /// Returns a random number. A preview must not change the machine's random stream, so it always gets 0.
+    pub(crate) fn random_below(&self, end: u64) -> u64 {
+        if self.is_preview { 0 } else { self.component.random(|rng| rng.gen_range(0..end)) }
     }
 
     /// Returns the absolute path of a file.

@@ -69,7 +69,8 @@ pub fn find_program(words: &[String], at: &ProcessContext) -> Result<(), String>
 
 /// Runs a command in a new process and returns its exit code, or the runtime's error message if it cannot start.
 pub async fn run(words: &[String], at: ProcessContext, io: Io) -> Result<i32, String> {
-    find_program(words, &at).map_err(|why| start_failed(&why))?;
+    let has_fallback = || words.first().is_some_and(|name| at.runtime.fallback(name).is_some());
+    find_program(words, &at).or_else(|why| if has_fallback() { Ok(()) } else { Err(start_failed(&why)) })?;
     let process = at.processes.start(words.join(" "), at.ids.0, at.now());
     let process = process.ok_or_else(|| start_failed("resource temporarily unavailable"))?;
     Ok(run_in(process, words, at, io).await)

@@ -69,6 +69,9 @@ pub struct UpArguments {
     /// Assign an external IP to each service of type LoadBalancer.
     #[arg(long, requires = "network")]
     pub load_balancers: bool,
+    /// File that declares more container images, in the format of `cluster.images` in a lab file.
+    #[arg(long, value_name = "FILE")]
+    pub images: Option<PathBuf>,
     /// Install a default storage class, so that each claim gets a volume.
     #[arg(long)]
     pub storage: bool,

@@ -6,6 +6,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
 use std::time::Duration;
 
+use labkit_cluster::node::Catalogue;
 use labkit_cluster::spec::{
     ApiServerSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, MetricsServerSpec, NetworkSpec,
     NodesSpec, SchedulerSpec,
@@ -15,7 +16,7 @@ use labkit_cluster::{
     with_referenced_files,
 };
 use labkit_lab::kubeadm::{self, Kubeadm};
-use labkit_lab::text;
+use labkit_lab::{MemoryFiles, text};
 use labkit_live::commands::status::{print_env, public_variables};
 use labkit_live::layout::millis;
 use labkit_live::{Exit, Failure, LiveLab, Outcome, Screen, Style};
@@ -141,7 +142,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
             ..NetworkSpec::default()
         }),
         metrics_server: arguments.metrics_server.then(MetricsServerSpec::default),
-        images: BTreeMap::new(),
+        images: arguments.images.as_deref().map(images).transpose()?.unwrap_or_default().0,
     };
     match spec.problems().as_slice() {
         [] => Ok(spec),
@@ -153,6 +154,12 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
             Err(Failure::usage(messages.join("; ")).next("labkit up --help"))
         }
     }
+}
+
+fn images(file: &Path) -> Result<Catalogue, Failure> {
+    let name = file.to_string_lossy();
+    let files = MemoryFiles([(name.to_string(), read(file)?.into_bytes())].into());
+    labkit_lab::load_images(&files, &name).map_err(Failure::diagnostics)
 }
 
 /// Reads the file that a flag of the API server names, with the files that it refers to.

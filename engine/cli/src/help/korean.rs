@@ -234,6 +234,7 @@ pub(super) const ARGUMENTS: &[(&str, &str)] = &[
     ),
     ("control_plane", "컨트롤 플레인을 master 노드의 스태틱 Pod로 보여 주기."),
     ("metrics_server", "`kubectl top`에 필요한 메트릭 서버를 설치."),
+    ("images", "컨테이너 이미지를 더 선언한 파일. 형식은 실습 파일의 `cluster.images`와 같습니다."),
     ("controllers", "실행할 컨트롤러. *는 전부, -NAME은 그것만 빼고 전부 [기본값: *]."),
     ("network", "Service를 쓸 수 있게 kube-proxy, CoreDNS, 네트워크 정책을 시작."),
     ("proxy_mode", "kube-proxy의 모드: iptables, ipvs 또는 nftables."),

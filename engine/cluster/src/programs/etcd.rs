@@ -1,23 +1,55 @@
 //! The image of etcd in an ordinary pod: a store with one member, whose data ends with its container.
 //!
-//! Not implemented: its ports. Only servers of the same pod reach it.
+//! Not implemented: its API on the network. Only servers of the same pod reach the store, and the port answers only
+//! health checks.
 
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
 use labkit_etcd::{Etcd, EtcdConfig};
-use labkit_shell::{Call, CommandResult, program_fn};
+use labkit_images::GRPC_HEALTH_PATH;
+use labkit_shell::{
+    Call, CommandResult, ConnectError, Connection, Message, Port, Program, ServeResult, flag_value, page,
+};
 use tokio::sync::oneshot;
 
-use super::flags;
 use super::pod_program::{Created, InPod, fail, process_name};
 use crate::pod_stores::{PodPort, PodStores};
 
-const LISTEN: &str = "listen-client-urls";
+const NOTICE: &str = "labkit: on the network, this etcd answers only health checks. It joins no cluster, keeps no files, \
+                      and ignores all flags but the port of --listen-client-urls.";
+
+struct InPodEtcd((PodStores, String, PodPort));
 
 pub(super) fn program(InPod { container, .. }: InPod, stores: PodStores) -> Created {
-    // No client asks for the advertised URLs.
-    let flags = flags::parse(&container.command, &[LISTEN, "advertise-client-urls"])?;
-    let port = flags::local_port(flags.value(LISTEN).unwrap_or("http://localhost:2379"))?;
-    let state = (stores, process_name(&container), (container.pod_uid, port));
-    Ok(program_fn(state, |state, call| Box::pin(run(state.clone(), call))))
+    let urls = flag_value(&container.command, "listen-client-urls").unwrap_or("http://localhost:2379");
+    let port = urls.rsplit(':').next().and_then(|port| port.parse().ok());
+    let port = port.ok_or_else(|| format!("URL address does not have the form \"host:port\": {urls}"))?;
+    Ok(Arc::new(InPodEtcd((stores, process_name(&container), (container.pod_uid, port)))))
+}
+
+impl Program for InPodEtcd {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        call.context.log(NOTICE);
+        Box::pin(run(self.0.clone(), call))
+    }
+
+    fn ports(&self, _: Duration) -> Vec<Port> {
+        let (_, _, (_, port)) = &self.0;
+        vec![Port::tcp(*port)]
+    }
+
+    fn serve<'a>(&'a self, message: Message, _: Connection<'a>) -> BoxFuture<'a, ServeResult> {
+        Box::pin(async move {
+            let Message::Http { request, .. } = message else { return Err(ConnectError::Reset) };
+            Ok(match request.uri().path() {
+                GRPC_HEALTH_PATH | "/livez" | "/readyz" => page(200, "ok\n"),
+                "/health" => page(200, r#"{"health":"true","reason":""}"#),
+                _ => page(501, format!("{NOTICE}\n")),
+            })
+        })
+    }
 }
 
 async fn run((stores, name, place): (PodStores, String, PodPort), call: &Call<'_>) -> CommandResult {

@@ -3,7 +3,7 @@
 //! - `core_dns`, `metrics_server`: the add-ons. `etcdctl`, `kubectl`: the clients of the control plane.
 //!   `etcd_lock`: the locks of `etcdctl`.
 //! - `etcd`: an etcd with one member, for the other containers of its pod. `sample_api_server`: an extension API server
-//!   that keeps its objects there. `flags`: the command lines of both.
+//!   that keeps its objects there. `flags`: its command line.
 //! - `pod_program`: what the programs in ordinary pods have in common.
 
 mod core_dns;

@@ -1,7 +1,9 @@
 //! The image catalogue: declares how the containers of each image behave.
 
-mod contents;
+mod builtin;
 mod names;
+mod needs;
+mod problems;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -13,26 +15,26 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::image_name::ImageName;
-use crate::programs::kubectl;
 use crate::uses::Uses;
-pub(crate) use contents::Contents;
+use builtin::BuiltIn;
+use needs::{Needs, Writes};
 
 /// Path of the health check in the gRPC protocol. An image declares its answer like that of any other path.
 pub const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
 
+/// The built-in image that stands for all images whose name ends with `kubectl`.
+const KUBECTL: &str = "registry.k8s.io/kubectl";
+
 /// Images by name. A name without a tag matches every tag that is not listed separately. Copies of Docker's official
 /// images in other registries are the same image: `busybox` and `registry.k8s.io/e2e-test-images/busybox`.
 ///
-/// Other images can be pulled, too. Their containers run forever, answer each HTTP request to a port that the pod
-/// names, and exit on SIGTERM. The pull fails in these cases:
+/// Other images can be pulled, too. Their containers run a stand-in, which says so in the log. The pull fails in these
+/// cases:
 ///
 /// - The name differs in one letter from a built-in image: `ngnix`. A lab can declare such an image.
 /// - The tag cannot exist. labkit knows this only for built-in images: `nginx:latst`, `nginx:1.277`.
 /// - The name or the tag contains `missing`, `nonexistent` or `doesnotexist`, with or without hyphens, or the tag is
 ///   `404`.
-///
-/// A container's command runs in the simulated shell, which has the usual commands on files and text. An unknown command
-/// runs the image's program. Only the built-in images lack programs: there, a misspelt command cannot start.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct Catalogue(pub BTreeMap<String, Image>);
@@ -60,12 +62,63 @@ pub struct Image {
     /// Lines that the container prints when it starts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub logs: Vec<String>,
-    /// Contents of a built-in image. A lab cannot declare them.
+    /// Id of the user that the containers run as. By default it is root, unless the pod sets `runAsNonRoot`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user: Option<i64>,
+    /// Variables that the image sets.
+    #[serde(skip_serializing_if = "is_default")]
+    pub environment: BTreeMap<String, String>,
+    /// Texts of files by their absolute path. A text that begins with `#!` is an executable shell script.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) files: BTreeMap<String, String>,
+    /// The command of a container that has none. The container's arguments follow it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) entrypoint: Vec<String>,
+    /// Commands that start the image's program. If omitted, every command that the shell does not have starts it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) programs: Option<Vec<String>>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) shell: Shell,
+    /// Variables that the program needs to start. They are not checked if the container has a `command`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) needs: Vec<Needs>,
+    /// Paths that the program must write to. Without a volume there, it fails on a read-only root or as another user.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) writes: Vec<Writes>,
+    /// The directory of the program's configuration. With a volume in it, `writes` and `ifTaken` do not apply, and the log says that labkit ignores the configuration.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) configuration: Option<String>,
+    #[serde(skip_serializing)]
+    #[schemars(skip)]
+    pub(crate) built_in: BuiltIn,
+    /// Whether no catalogue lists the image.
     #[serde(skip)]
-    pub contents: Option<&'static Contents>,
-    /// Whether the containers serve the ports that their pod names, as those of undeclared images do.
-    #[serde(skip)]
-    pub(crate) serves_named_ports: bool,
+    pub(crate) is_unknown: bool,
+}
+
+/// The shell of an image.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Shell {
+    /// `bash`, `sh` and the usual tools.
+    #[default]
+    Bash,
+    /// `sh` and the usual tools.
+    Sh,
+    /// No shell and no tools, as in a distroless image.
+    None,
+}
+
+/// The protocol of a port.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(rename = "PortProtocol")]
+pub enum Protocol {
+    /// The port answers HTTP requests.
+    #[default]
+    Http,
+    /// The port accepts TCP connections, and closes them when the client sends data.
+    Other,
 }
 
 /// How an image is pulled.
@@ -130,9 +183,20 @@ pub struct HttpService {
     /// The delay between the container's start and the opening of the port.
     #[serde(default, skip_serializing_if = "TextDuration::is_zero")]
     pub opens_after: TextDuration,
-    /// Responses by path. Any other path returns 404.
+    /// Responses by path. `*` stands for all other paths, which otherwise return 404.
     #[serde(default)]
     pub paths: BTreeMap<String, HttpAnswer>,
+    /// A directory whose files are served for the paths that have no response.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub root: Option<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub protocol: Protocol,
+    /// A variable or a flag that can choose another port: `PORT`, `--port`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub port_from: Option<String>,
+    /// If set, the program prints this text and exits with code 1 when another container listens on the port.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub if_taken: Option<String>,
 }
 
 /// `{code: 200, body: "ok", then: {after: 10s, code: 500}}`
@@ -143,6 +207,9 @@ pub struct HttpAnswer {
     pub code: u16,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub body: String,
+    /// A shell script whose output follows the body. `$0` is the path, and `$@` has the container's arguments. If it fails, the status code is 500.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub script: Option<String>,
     /// A change of the status code at a set time after the container starts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub then: Option<LaterAnswer>,
@@ -174,19 +241,25 @@ impl Default for Image {
             uses: Uses::default(),
             runs: None,
             logs: Vec::new(),
-            contents: None,
-            serves_named_ports: false,
+            user: None,
+            environment: BTreeMap::new(),
+            files: BTreeMap::new(),
+            entrypoint: Vec::new(),
+            programs: None,
+            shell: Shell::Bash,
+            needs: Vec::new(),
+            writes: Vec::new(),
+            configuration: None,
+            built_in: BuiltIn::default(),
+            is_unknown: false,
         }
     }
 }
 
 impl Image {
-    /// Returns the paths and texts of the image's own files, with the page of its web server.
+    /// Returns the paths and texts of the image's own files.
     pub fn files(&self) -> Vec<(String, &str)> {
-        let Some(contents) = self.contents else { return Vec::new() };
-        let page =
-            contents.site.as_ref().map(|site| (format!("{}/index.html", site.root), site.index.as_str()));
-        contents.files.iter().map(|(path, text)| (path.clone(), text.as_str())).chain(page).collect()
+        self.files.iter().map(|(path, text)| (path.clone(), text.as_str())).collect()
     }
 }
 
@@ -200,25 +273,37 @@ impl AddOn {
     }
 }
 
-fn is_default(uses: &Uses) -> bool {
-    *uses == Uses::default()
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 impl Default for HttpAnswer {
     fn default() -> HttpAnswer {
-        HttpAnswer { code: 200, body: String::new(), then: None }
+        HttpAnswer { code: 200, body: String::new(), script: None, then: None }
     }
 }
 
 impl Catalogue {
     /// Returns the images that every node knows.
     pub fn builtin() -> Catalogue {
-        contents::builtin()
+        builtin::CATALOGUE.clone()
+    }
+
+    /// Returns the built-in images with these. A name without a tag replaces every tag, however its registry is written.
+    pub fn builtin_with(images: &BTreeMap<String, Image>) -> Catalogue {
+        let repository = |key: &str| ImageName::parse(key).ok().map(|name| name.repository);
+        let mut catalogue = Catalogue::builtin();
+        let replaced: Vec<String> =
+            images.keys().filter(|key| !with_tag(key)).filter_map(|key| repository(key)).collect();
+        if !replaced.is_empty() {
+            catalogue.0.retain(|key, _| repository(key).is_none_or(|own| !replaced.contains(&own)));
+        }
+        catalogue.0.extend(images.clone());
+        catalogue
     }
 
     /// Returns the declaration of an image. See [`Catalogue`] for images that are not listed.
     pub fn find(&self, name: &ImageName) -> Cow<'_, Image> {
-        let with_tag = |key: &str| key.rsplit('/').next().is_some_and(|last| last.contains([':', '@']));
         let parsed = |key: &str| ImageName::parse(key).ok();
         // Most keys are not parsed, because they lack the last part of the repository.
         let last_part = name.repository.rsplit('/').next().unwrap_or_default();
@@ -231,12 +316,14 @@ impl Catalogue {
         let same_repository =
             |key: &str| parsed(key).is_some_and(|known| names::original(&known.repository) == repository);
         let declared = similar.filter(|(key, _)| same_repository(key));
+        let same_tag = |key: &str| with_tag(key) && parsed(key).is_some_and(|own| own.tag() == name.tag());
+        if let Some((_, image)) = declared.clone().find(|(key, _)| name.tag().is_some() && same_tag(key)) {
+            return Cow::Borrowed(image);
+        }
         let of_any_tag = declared.clone().find(|(key, _)| !with_tag(key)).map(|(_, image)| image);
         let of_any_tag =
-            of_any_tag.or_else(|| self.0.get(kubectl::IMAGE).filter(|_| last_part.ends_with(kubectl::NAME)));
-        let has_tag = |image: &Image| {
-            image.contents.is_none_or(|contents| name.tag().is_none_or(|tag| contents.has_tag(tag)))
-        };
+            of_any_tag.or_else(|| self.0.get(KUBECTL).filter(|_| last_part.ends_with("kubectl")));
+        let has_tag = |image: &Image| name.tag().is_none_or(|tag| image.built_in.has_tag(tag));
         let fails = if names::name_implies_missing(&name.to_string()) || !of_any_tag.is_none_or(has_tag) {
             Some(PullFailure::NotFound)
         } else if declared.count() == 0 && names::is_misspelled(&repository) {
@@ -247,7 +334,7 @@ impl Catalogue {
         match of_any_tag {
             Some(image) if fails.is_none() => Cow::Borrowed(image),
             image => {
-                let unknown = || Image { serves_named_ports: true, ..Image::default() };
+                let unknown = || Image { is_unknown: true, ..Image::default() };
                 Cow::Owned(Image {
                     pull: Pull { takes: None, fails },
                     ..image.cloned().unwrap_or_else(unknown)
@@ -255,6 +342,10 @@ impl Catalogue {
             }
         }
     }
+}
+
+fn with_tag(key: &str) -> bool {
+    key.rsplit('/').next().is_some_and(|last| last.contains([':', '@']))
 }
 
 impl PullFailure {
@@ -277,7 +368,7 @@ impl PullFailure {
 }
 
 impl TextDuration {
-    fn is_zero(&self) -> bool {
+    pub(crate) fn is_zero(&self) -> bool {
         self.0.is_zero()
     }
 }
@@ -361,6 +452,16 @@ mod tests {
         for name in ["docker.io/library/busybox:1.37", "registry.k8s.io/e2e-test-images/busybox:1.37.0-1"] {
             assert_eq!(find(&catalogue, name), find(&catalogue, "busybox"), "{name}");
         }
+        let copy = find(&catalogue, "us-docker.pkg.dev/google-samples/containers/gke/hello-app:2.0");
+        assert_eq!(copy, catalogue.0["gcr.io/google-samples/hello-app:2.0"]);
+    }
+
+    #[test]
+    fn a_declared_image_replaces_the_built_in_one() {
+        let declared =
+            ["docker.io/library/bash", "alicek106/rr-test"].map(|name| (name.to_owned(), Image::default()));
+        let catalogue = Catalogue::builtin_with(&declared.into());
+        assert_eq!(["bash", "alicek106/rr-test:curl"].map(|name| find(&catalogue, name).exits), [None, None]);
     }
 
     #[test]

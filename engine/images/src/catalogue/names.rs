@@ -6,8 +6,16 @@ use std::borrow::Cow;
 const OFFICIAL: &str = "docker.io/library/";
 
 /// Registries with copies of official images.
-const COPIES: [&str; 3] =
-    ["mirror.gcr.io/library/", "public.ecr.aws/docker/library/", "registry.k8s.io/e2e-test-images/"];
+const COPIES: [&str; 4] = [
+    "ecr-public.aws.com/docker/library/",
+    "mirror.gcr.io/library/",
+    "public.ecr.aws/docker/library/",
+    "registry.k8s.io/e2e-test-images/",
+];
+
+/// Other places of the samples that the documentation uses.
+const SAMPLE_COPIES: [&str; 2] =
+    ["gcr.io/google_samples/", "us-docker.pkg.dev/google-samples/containers/gke/"];
 
 /// Former name of `registry.k8s.io`.
 const OLD_KUBERNETES_REGISTRY: &str = "k8s.gcr.io/";
@@ -23,6 +31,9 @@ const MISSING_WORDS: [&str; 3] = ["missing", "nonexistent", "doesnotexist"];
 pub(super) fn original(repository: &str) -> Cow<'_, str> {
     if let Some(path) = repository.strip_prefix(OLD_KUBERNETES_REGISTRY) {
         return original(&format!("registry.k8s.io/{path}")).into_owned().into();
+    }
+    if let Some(name) = SAMPLE_COPIES.iter().find_map(|registry| repository.strip_prefix(registry)) {
+        return format!("gcr.io/google-samples/{name}").into();
     }
     let copied = COPIES.iter().find_map(|registry| repository.strip_prefix(registry));
     match copied.filter(|name| is_official(name)) {

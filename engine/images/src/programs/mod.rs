@@ -1,9 +1,7 @@
-//! The programs of images that need code, by the name that `entrypoint` has in the catalogue.
+//! The programs of images that need code, by the name that `builtIn.code` has in the catalogue.
 
-mod database;
 mod echoserver;
 mod httpd;
-pub(crate) mod kubectl;
 pub(crate) mod serve_hostname;
 
 use crate::entrypoint::{Entrypoint, Launch};
@@ -16,10 +14,6 @@ const PROGRAMS: &[(&str, Start)] = &[
     ("agnhost", agnhost::start),
     ("busybox", httpd::start),
     ("echoserver", echoserver::start),
-    ("kubectl", kubectl::start),
-    ("mysql", database::mysql),
-    ("postgres", database::postgres),
-    ("redis", database::redis),
     ("serve_hostname", serve_hostname::start),
 ];
 

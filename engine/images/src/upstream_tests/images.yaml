@@ -1,27 +1,32 @@
-# The images of Kubernetes' own test suite, in the format of `../catalogue/builtin.yaml`.
+# The images of Kubernetes' own test suite. This file continues `../catalogue/builtin.yaml`.
 
 registry.k8s.io/e2e-test-images/agnhost:
-  image: {sizeBytes: 57000000, uses: {cpu: "0", memory: 6Mi}}
-  contents: {entrypoint: agnhost, programs: [agnhost, bash]}
+  sizeBytes: 57000000
+  uses: {cpu: "0", memory: 6Mi}
+  user: 0
+  programs: [agnhost]
+  builtIn: {code: agnhost}
 
 registry.k8s.io/e2e-test-images/sample-apiserver:
-  image: {sizeBytes: 26000000, uses: {cpu: 5m, memory: 30Mi}}
-  contents: {entrypoint: sample-apiserver, programs: [sample-apiserver]}
+  sizeBytes: 26000000
+  uses: {cpu: 5m, memory: 30Mi}
+  user: 0
+  shell: sh
+  programs: [sample-apiserver]
+  builtIn: {code: sample-apiserver}
 
 # The two versions in the tests of rolling updates.
 
-registry.k8s.io/e2e-test-images/kitten:
-  image:
-    sizeBytes: 57000000
-    uses: {cpu: "0", memory: 6Mi}
-    serves: [{port: 80, paths: {/data.json: {body: &kitten "{\n  \"image\": \"kitten.jpg\"\n}\n"}}}]
-  contents:
-    files: {/data.json: *kitten, /etc/os-release: "NAME=\"Alpine Linux\"\nID=alpine\n"}
+registry.k8s.io/e2e-test-images/kitten: &kitten-image
+  sizeBytes: 57000000
+  uses: {cpu: "0", memory: 6Mi}
+  user: 0
+  shell: sh
+  programs: []
+  serves: [{port: 80, paths: {/data.json: {body: &kitten "{\n  \"image\": \"kitten.jpg\"\n}\n"}}}]
+  files: {/data.json: *kitten, /etc/os-release: "NAME=\"Alpine Linux\"\nID=alpine\n"}
 
 registry.k8s.io/e2e-test-images/nautilus:
-  image:
-    sizeBytes: 57000000
-    uses: {cpu: "0", memory: 6Mi}
-    serves: [{port: 80, paths: {/data.json: {body: &nautilus "{\n  \"image\": \"nautilus.jpg\"\n}\n"}}}]
-  contents:
-    files: {/data.json: *nautilus, /etc/os-release: "NAME=\"Alpine Linux\"\nID=alpine\n"}
+  <<: *kitten-image
+  serves: [{port: 80, paths: {/data.json: {body: &nautilus "{\n  \"image\": \"nautilus.jpg\"\n}\n"}}}]
+  files: {/data.json: *nautilus, /etc/os-release: "NAME=\"Alpine Linux\"\nID=alpine\n"}

@@ -2,6 +2,7 @@
 
 mod course_file;
 mod handout;
+mod images;
 mod inline;
 mod names;
 mod pages;
@@ -30,6 +31,7 @@ use crate::text::{Language, Text, text};
 use crate::variants::{self, Secrets, Variant};
 
 pub use course_file::add_lab_to_course;
+pub use images::load_images;
 pub use pages::{Page, load_pages};
 pub use policy::PolicyFile;
 use reader::{FileKind, LoadedFile};

@@ -18,6 +18,7 @@ use crate::template::{self, Pass};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum FileKind {
     Course,
+    Images,
     Lab,
     Policy,
     Submission,
@@ -77,6 +78,7 @@ fn read_text<T: DeserializeOwned>(
         // A browser gets only labs that the book's build has validated, and compiling a schema would delay their start.
         FileKind::Course | FileKind::Lab if cfg!(target_family = "wasm") => Vec::new(),
         FileKind::Course => COURSE.check(&document, &drawn),
+        FileKind::Images => SchemaValidator::new(schema::images()).check(&document, &drawn),
         FileKind::Lab => LAB.check(&document, &drawn),
         FileKind::Policy => POLICY.check(&document, &drawn),
         FileKind::Submission => SUBMISSION.check(&document, &drawn),

@@ -80,6 +80,7 @@ impl PodWorker {
             environment: Arc::new(environment),
             working_directory: container.working_dir.clone().unwrap_or_else(|| "/".to_owned()),
             ids: (user, group.unwrap_or_default()),
+            is_privileged: own.and_then(|own| own.privileged) == Some(true),
             tty: container.tty == Some(true),
             stdin: container.stdin == Some(true),
             stdin_once: container.stdin_once == Some(true),
@@ -91,10 +92,17 @@ impl PodWorker {
             falls_back_to_log: container.termination_message_policy.as_deref()
                 == Some("FallbackToLogsOnError"),
         };
-        let (stdin, ports) = (settings.stdin, named_ports(container));
-        let launch =
-            Launch { command, arguments, environment: settings.environment.clone(), stdin, address, ports };
+        let (ports, is_expected_to_end) = (named_ports(container), self.is_expected_to_end(container));
+        let launch = Launch { command, arguments, address, ports, is_expected_to_end, ..settings.launch() };
         Ok(ContainerConfig { settings, launch })
+    }
+
+    /// Whether the container belongs to a job or is an init container, and is not a sidecar.
+    fn is_expected_to_end(&self, container: &Container) -> bool {
+        let mut init = self.pod.spec.iter().flat_map(|spec| spec.init_containers.iter().flatten());
+        let mut owners = self.pod.metadata.owner_references.iter().flatten();
+        (init.any(|own| own.name == container.name) || owners.any(|owner| owner.kind == "Job"))
+            && container.restart_policy.as_deref() != Some("Always")
     }
 
     /// Refuses a container that would run as root although it must not.
@@ -141,8 +149,7 @@ impl PodWorker {
     fn runtime_environment(&self, image: &Image, user: i64) -> BTreeMap<String, String> {
         let home = if user == 0 { "/root" } else { "/" };
         let host = self.host_name();
-        let of_image = image.contents.iter().flat_map(|contents| &contents.environment);
-        let of_image = of_image.map(|(name, value)| (name.as_str(), value.as_str()));
+        let of_image = image.environment.iter().map(|(name, value)| (name.as_str(), value.as_str()));
         let all = of_image.chain([("PATH", PATH_DEFAULT), ("HOSTNAME", host.as_str()), ("HOME", home)]);
         all.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
@@ -199,8 +206,8 @@ fn must_be_non_root(container: &Container, of_pod: Option<&PodSecurityContext>) 
 
 /// Returns the user that the image declares. An image that labkit does not know has the user that the pod expects.
 fn image_user(container: &Container, of_pod: Option<&PodSecurityContext>, image: &Image) -> i64 {
-    match image.contents {
-        Some(contents) => contents.user,
+    match image.user {
+        Some(user) => user,
         None if must_be_non_root(container, of_pod) => NON_ROOT,
         None => 0,
     }

@@ -5,13 +5,15 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use jiff::Timestamp;
-use labkit_images::ImageProgram;
+use labkit_images::{Caller, ImageProgram};
 use labkit_shell::{
     Call, CommandResult, Files, Mount, ProcessContext, Program, Runtime, Sink, Volume, absolute, lazy_files,
     parent,
 };
 use labkit_sim::watch;
 
+use super::listeners::Server;
+use super::process::ALLOCATION;
 use super::runtime::Container;
 use super::sockets::MachineSockets;
 use super::{Machine, cgroup};
@@ -83,7 +85,7 @@ impl ContainerHandle {
                 for_log.with(|container| container.log.push(at, line));
             }),
             sockets: Arc::new(self.sockets()),
-            runtime: Arc::new(ContainerRuntime { container: self.clone(), is_first_process: false }),
+            runtime: Arc::new(ContainerRuntime { container: self.clone(), caller: Caller::Session }),
         })
     }
 
@@ -99,6 +101,14 @@ impl ContainerHandle {
         }
         LazyLock::force(&context.files);
         Some(context)
+    }
+
+    /// Returns the program that replaces the image's own, if that cannot start now.
+    pub fn failure(&self) -> Option<Arc<dyn Program>> {
+        let entrypoint = self.with(|container| container.entrypoint.clone())?;
+        let address = self.machine.locked().pods.get(&*self.uid)?.address();
+        let is_taken = |port| Server::on_tcp(&self.machine, address?, port).filter(|server| !server.is_guess);
+        entrypoint.failure(|port| is_taken(port).is_some())
     }
 
     /// Creates a program of the cluster for this container.
@@ -119,8 +129,7 @@ impl ContainerHandle {
 /// The programs of a container.
 pub(super) struct ContainerRuntime {
     pub container: ContainerHandle,
-    /// Only the first process and its children can start the image's own program.
-    pub is_first_process: bool,
+    pub caller: Caller,
 }
 
 impl Runtime for ContainerRuntime {
@@ -131,11 +140,22 @@ impl Runtime for ContainerRuntime {
     }
 
     fn fallback(&self, name: &str) -> Option<Arc<dyn Program>> {
-        let found = self.container.with(|container| container.entrypoint.find(name))?;
-        match found.filter(|_| self.is_first_process)? {
+        match self.container.with(|container| container.entrypoint.find(name, self.caller))?? {
             ImageProgram::Tool(tool) => Some(tool),
             ImageProgram::Own => Some(Arc::new(StartedByShell(self.container.clone()))),
         }
+    }
+
+    fn has_tools(&self) -> bool {
+        self.container.with(|container| container.entrypoint.has_shell()) != Some(false)
+    }
+
+    fn lacks_files(&self) -> bool {
+        self.caller == Caller::Command && self.container.with(|own| own.entrypoint.is_unknown()) == Some(true)
+    }
+
+    fn is_privileged(&self) -> bool {
+        self.container.with(|container| container.settings.is_privileged) == Some(true)
     }
 
     fn exec<'a>(
@@ -154,13 +174,29 @@ struct StartedByShell(ContainerHandle);
 impl Program for StartedByShell {
     fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
         Box::pin(async move {
+            if let Some(failure) = self.0.failure() {
+                return failure.run(call).await;
+            }
             let now = call.now();
-            let program = self.0.with(|container| {
+            let started = self.0.with(|container| {
                 container.serves_since.get_or_insert(now);
-                container.entrypoint.program.clone()
+                container.entrypoint.start_with(call.words);
+                (container.entrypoint.program.clone(), container.exceeds_memory_limit())
             });
-            let Some(program) = program else { return Ok(1) };
-            program.run(call).await
+            let Some((program, exceeds_limit)) = started else { return Ok(1) };
+            let out_of_memory = async {
+                tokio::time::sleep(ALLOCATION).await;
+                self.0.with(|container| {
+                    container.is_out_of_memory = true;
+                    container.killed.send_replace(true);
+                });
+                std::future::pending().await
+            };
+            tokio::select! {
+                biased;
+                code = program.run(call) => code,
+                code = out_of_memory, if exceeds_limit => code,
+            }
         })
     }
 

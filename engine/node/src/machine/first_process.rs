@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
-use labkit_images::ImageProgram;
+use labkit_api::Quantity;
+use labkit_images::{Caller, ImageProgram, Launch};
 use labkit_shell::{Io, ProcessContext, Stdin};
 
 use super::container::{ContainerHandle, ContainerRuntime};
+use super::runtime::Settings;
 
 pub(super) struct FirstProcess {
     /// The program of the image that it runs, or `None` for a command that the shell has.
@@ -31,29 +33,52 @@ impl FirstProcess {
         let (entrypoint, tty, stdin, interrupts) = found.ok_or_else(gone)?;
         let stdin = stdin.unwrap_or_else(|| Stdin::from_bytes(b""));
         let io = Io { stdin, stdout: handle.output(), stderr: handle.output() };
+        let own = || handle.failure().map_or(ImageProgram::Own, ImageProgram::Tool);
         let mut words = entrypoint.command.clone();
         let Some(name) = entrypoint.command.first() else {
             let context = handle.context().ok_or_else(gone)?;
-            return Ok(FirstProcess { program: Some(ImageProgram::Own), words, context, io });
+            return Ok(FirstProcess { program: Some(own()), words, context, io });
         };
         let mut context = handle.command_context(tty, interrupts).ok_or_else(gone)?;
-        context.runtime = Arc::new(ContainerRuntime { container: handle.clone(), is_first_process: true });
-        let program = match (labkit_shell::find_program(&words, &context), entrypoint.find(name)) {
-            (Ok(()), _) => None,
-            (_, Some(program)) => Some(program),
-            (Err(why), None) if entrypoint.replaces_entrypoint => return Err(start_failed(&why)),
-            _ if name.starts_with('-') => Some(ImageProgram::Own),
-            // The entrypoint of a server's image is a script that runs its arguments as a command.
-            _ => {
-                words.splice(..0, ["sh", "-c", "exec \"$@\"", "/docker-entrypoint.sh"].map(str::to_owned));
-                None
-            }
-        };
+        context.runtime = Arc::new(ContainerRuntime { container: handle.clone(), caller: Caller::Command });
+        let program =
+            match (labkit_shell::find_program(&words, &context), entrypoint.find(name, Caller::Command)) {
+                (Ok(()), _) => None,
+                (_, Some(ImageProgram::Own)) => Some(own()),
+                (_, Some(program)) => Some(program),
+                (Err(why), None) if entrypoint.replaces_entrypoint => return Err(start_failed(&why)),
+                _ if name.starts_with('-') || !entrypoint.has_shell() => Some(own()),
+                // The entrypoint of a server's image is a script that runs its arguments as a command.
+                _ => {
+                    words
+                        .splice(..0, ["sh", "-c", "exec \"$@\"", "/docker-entrypoint.sh"].map(str::to_owned));
+                    None
+                }
+            };
         Ok(FirstProcess { program, words, context, io })
     }
 
     pub fn runs_own_program(&self) -> bool {
         matches!(self.program, Some(ImageProgram::Own))
+    }
+}
+
+impl Settings {
+    /// Returns the settings that decide whether and how an image's program starts.
+    pub(crate) fn launch(&self) -> Launch {
+        let limit =
+            self.resources.limits.as_ref().and_then(|limits| Quantity::parse(&limits.get("cpu")?.0).ok());
+        Launch {
+            environment: self.environment.clone(),
+            stdin: self.stdin,
+            user: self.ids.0,
+            has_read_only_root: self.has_read_only_root,
+            mounts: self.mounts.iter().map(|mount| (mount.path.clone(), mount.is_read_only)).collect(),
+            cpu_limit_milli: limit
+                .and_then(|limit| i64::try_from(limit.milli()).ok())
+                .filter(|limit| *limit > 0),
+            ..Launch::default()
+        }
     }
 }
 

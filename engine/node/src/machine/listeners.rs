@@ -71,6 +71,8 @@ impl Container {
 pub(super) struct Server {
     container: ContainerHandle,
     listener: Listener,
+    /// Whether the port is open only because labkit does not know the ports of the pod.
+    pub is_guess: bool,
     /// Set if the program answers in a copy of its container.
     preview: Option<PreviewSockets>,
 }
@@ -85,14 +87,21 @@ impl Server {
         };
         let (now, state) = (machine.world().clock().now(), machine.locked());
         state.pods.values().filter(|pod| pod.address() == Some(address)).find_map(|pod| {
-            pod.running().find_map(|(container, _)| {
-                let listener = container.listeners(now).find(accepts)?;
-                Some(Server {
-                    container: ContainerHandle::new(machine, &pod.id.uid, &container.id),
-                    listener,
-                    preview: None,
-                })
-            })
+            let server = |container: &Container, listener, is_guess| {
+                let container = ContainerHandle::new(machine, &pod.id.uid, &container.id);
+                Server { container, listener, is_guess, preview: None }
+            };
+            let running = || pod.running().map(|(container, _)| container);
+            running().find_map(|own| Some(server(own, own.listeners(now).find(accepts)?, false))).or_else(
+                || {
+                    let own =
+                        running().find(|own| own.entrypoint.guesses_ports && own.serves_since.is_some())?;
+                    let has_server = running().any(|own| own.listeners(now).next().is_some());
+                    let program = own.entrypoint.program.clone();
+                    let listener = Listener { port: Port::tcp(port), program, age: Duration::ZERO };
+                    (!is_udp && !has_server && !pod.id.host_network).then(|| server(own, listener, true))
+                },
+            )
         })
     }
 
@@ -111,7 +120,20 @@ impl Server {
             None => self.container.context(),
         };
         let context = context.ok_or(ConnectError::Refused)?;
+        if client.is_some() && self.preview.is_none() && matches!(message, Message::Http { .. }) {
+            self.compute().await;
+        }
         program.serve(message, Connection { client, port: port.number, age: *age, context: &context }).await
+    }
+
+    /// Uses the CPU time that the image declares for a request.
+    async fn compute(&self) {
+        let takes =
+            self.container.with(|container| container.entrypoint.request_duration()).unwrap_or_default();
+        if !takes.is_zero() {
+            tokio::time::sleep(takes).await;
+            self.container.with(|own| own.request_cpu += own.entrypoint.uses.cpu_per_request.0);
+        }
     }
 
     /// Sends a request, with TLS if the port has it. Returns `None` if the program does not speak HTTP.

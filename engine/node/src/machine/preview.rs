@@ -142,6 +142,10 @@ impl Runtime for ReadOnlyRuntime {
         };
         self.0.installed().into_iter().map(guarded).collect()
     }
+
+    fn has_tools(&self) -> bool {
+        self.0.has_tools()
+    }
 }
 
 async fn run_if_read_only((name, program): &Installed, call: &Call<'_>) -> CommandResult {

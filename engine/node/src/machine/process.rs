@@ -20,18 +20,19 @@ pub(super) const KILLED: i32 = 137;
 /// Exit code of a container whose process could not start.
 const START_FAILED: i32 = 128;
 /// Time in which a program allocates the memory that it uses.
-const ALLOCATION: Duration = Duration::from_secs(1);
+pub(super) const ALLOCATION: Duration = Duration::from_secs(1);
 /// Maximum length of a termination message, and of one that comes from the log.
 const MESSAGE_MAX: usize = 4096;
 const LOG_MESSAGE_MAX: usize = 2048;
 const LOG_MESSAGE_LINES_MAX: usize = 80;
+const UNKNOWN_IMAGE: &str = "labkit: this image is not in the catalogue, so its files and programs are missing. That may have caused the failure.";
 
 /// The first process of a running container.
 pub(super) struct MainProcess {
     first: FirstProcess,
     entrypoint: Entrypoint,
     process: Arc<Process>,
-    memory_limit: Option<i128>,
+    exceeds_limit: bool,
     killed: watch::Receiver<bool>,
 }
 
@@ -49,15 +50,14 @@ impl MainProcess {
         if first.runs_own_program() && entrypoint.handles_sigterm {
             process.set_disposition(Signal::TERMINATE, Disposition::Handle);
         }
-        let (memory_limit, killed) = (container.memory_limit(), container.killed.subscribe());
-        MainProcess { first, entrypoint, process, memory_limit, killed }
+        let (exceeds_limit, killed) = (container.exceeds_memory_limit(), container.killed.subscribe());
+        MainProcess { first, entrypoint, process, exceeds_limit, killed }
     }
 
     /// Runs the process to its end. The caller spawns it in the machine's component.
     pub async fn run(self, handle: ContainerHandle) {
-        let MainProcess { first, entrypoint, process, memory_limit, mut killed } = self;
+        let MainProcess { first, entrypoint, process, exceeds_limit, mut killed } = self;
         let FirstProcess { program, words, context, io } = first;
-        let exceeds_limit = memory_limit.is_some_and(|limit| entrypoint.uses.memory_bytes() > limit);
         let out_of_memory = async {
             if exceeds_limit { tokio::time::sleep(ALLOCATION).await } else { std::future::pending().await }
         };
@@ -67,7 +67,8 @@ impl MainProcess {
                 None => return labkit_shell::run_in(process, &words, context, io).await,
                 Some(ImageProgram::Tool(tool)) => tool,
                 Some(ImageProgram::Own) => {
-                    let of_cluster = entrypoint.cluster_program.and_then(|name| handle.cluster_program(name));
+                    let of_cluster =
+                        entrypoint.cluster_program.as_ref().and_then(|name| handle.cluster_program(name));
                     handle.with(|container| container.cluster_program.clone_from(&of_cluster));
                     of_cluster.unwrap_or_else(|| entrypoint.program.clone())
                 }
@@ -98,6 +99,10 @@ fn report_exit(handle: &ContainerHandle, code: i32, reason: &'static str) {
     let mut state = machine.locked();
     let Some(pod) = state.pods.get(&**uid).map(|pod| pod.id.key.to_string()) else { return };
     let Some(container) = state.container(uid, id) else { return };
+    if code != 0 && code < START_FAILED && container.entrypoint.is_unknown() {
+        container.log.push(now, UNKNOWN_IMAGE.to_owned());
+    }
+    let reason = if container.is_out_of_memory { "OOMKilled" } else { reason };
     let used = container.end(code, reason, now);
     let died = ContainerDied { pod, container: container.name.clone(), exit_code: code };
     state.ended_cpu_nanoseconds += used;
@@ -114,6 +119,15 @@ impl super::State {
 }
 
 impl Container {
+    pub(super) fn exceeds_memory_limit(&self) -> bool {
+        self.memory_limit().is_some_and(|limit| self.entrypoint.uses.memory_bytes() > limit)
+    }
+
+    pub(super) fn usage(&self, started: Timestamp, now: Timestamp) -> Usage {
+        let idle = Usage::of(&self.entrypoint.uses, started, now);
+        Usage { cpu_nanoseconds: idle.cpu_nanoseconds + self.request_cpu.as_nanos().cast_signed(), ..idle }
+    }
+
     /// Marks the container as exited because its process could not start. The kubelet learns of this from the failed
     /// request.
     pub(super) fn fail_to_start(&mut self, why: &str, finished: Timestamp) {
@@ -129,7 +143,7 @@ impl Container {
         let mut used = 0;
         if let ContainerState::Running { started } = self.state {
             self.state = ContainerState::Exited { started, finished: now, code, reason };
-            used = Usage::of(&self.entrypoint.uses, started, now).cpu_nanoseconds;
+            used = self.usage(started, now).cpu_nanoseconds;
         }
         self.cluster_program = None;
         self.processes.end();

@@ -88,6 +88,10 @@ pub(super) struct Container {
     pub cluster_program: Option<Arc<dyn Program>>,
     /// When the image's program opened its ports.
     pub serves_since: Option<Timestamp>,
+    /// CPU time that requests have taken.
+    pub request_cpu: Duration,
+    /// Whether the kernel has killed the container because of its memory limit.
+    pub is_out_of_memory: bool,
     pub console: Console,
     /// Volumes in the file system.
     pub mounts: Vec<Mount>,
@@ -102,6 +106,7 @@ pub(crate) struct Settings {
     pub working_directory: String,
     /// User id and group id.
     pub ids: (i64, i64),
+    pub is_privileged: bool,
     pub tty: bool,
     /// Whether the first process has an open stdin.
     pub stdin: bool,
@@ -294,6 +299,8 @@ impl Machine {
             entrypoint,
             settings,
             serves_since: None,
+            request_cpu: Duration::ZERO,
+            is_out_of_memory: false,
             cluster_program: None,
             mounts,
             files: OnceLock::new(),

@@ -6,11 +6,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use labkit_client::{Input, Output, ServerSession, Session};
+use labkit_images::Caller;
 use labkit_shell::{Editor, History, Io, ProcessContext, Sink, Stdin, StdinClient, TypedInput};
 use labkit_sim::{Component, watch};
 use tokio::sync::mpsc;
 
-use super::container::ContainerHandle;
+use super::container::{ContainerHandle, ContainerRuntime};
 use super::process::KILLED;
 use super::runtime::{Container, ContainerState};
 use super::{Machine, hex_id};
@@ -83,7 +84,8 @@ impl Machine {
         let mut ended = container.with(|container| container.ended.subscribe()).ok_or_else(not_running)?;
         let (output, captured) = Sink::captured();
         let io = Io { stdin: Stdin::from_bytes(b""), stdout: output.clone(), stderr: output };
-        let at = container.command_context(false, watch::channel(()).1).ok_or_else(not_running)?;
+        let mut at = container.command_context(false, watch::channel(()).1).ok_or_else(not_running)?;
+        at.runtime = Arc::new(ContainerRuntime { container, caller: Caller::Probe });
         let command = command.to_vec();
         let exec_id = hex_id(&component);
         let running = component.spawn(async move {

@@ -46,7 +46,7 @@ impl Machine {
                 namespace: pod.id.key.namespace.clone(),
                 pod: pod.id.key.name.clone(),
                 container: container.name.clone(),
-                usage: Usage::of(&container.entrypoint.uses, started, now),
+                usage: container.usage(started, now),
             }));
         }
         (state.booted, state.ended_cpu_nanoseconds, running)

@@ -34,7 +34,7 @@ fn a_script_runs_to_its_end() {
 
         cluster.pod("tool", once(json!({"command": ["sh", "-c", "netstat && echo done"]}))).await;
         cluster.until_phase("tool", "Succeeded").await;
-        assert_eq!(cluster.log("tool"), "netstat: labkit does not simulate this program\ndone\n");
+        assert_eq!(cluster.log("tool"), "labkit: netstat is not simulated and has no effect\ndone\n");
     });
 }
 

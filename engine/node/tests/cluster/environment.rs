@@ -68,7 +68,7 @@ fn a_container_that_must_not_be_root_is_not_created_as_root() {
             json!({"containers": [container], "securityContext": {"runAsNonRoot": true, "runAsUser": user}})
         };
         cluster.pod("root", careful("nginx:1.27", None)).await;
-        cluster.pod("user", careful("nginx:1.27", Some(101))).await;
+        cluster.pod("user", careful("redis", Some(101))).await;
         cluster.pod("own", careful("registry.example/shop:1", None)).await;
         let why = cluster.until_waiting("root", "CreateContainerConfigError").await;
         let uid = cluster.get("root").await["metadata"]["uid"].as_str().unwrap().to_owned();

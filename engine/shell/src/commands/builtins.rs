@@ -13,7 +13,7 @@ pub(super) async fn run(name: &str, call: &mut Invocation<'_>) -> Flow {
     match name {
         ":" => Flow::Next(0),
         "ulimit" | "umask" => {
-            let message = format!("sh: {name}: labkit does not simulate this command\n");
+            let message = format!("labkit: {name} is not simulated and has no effect\n");
             let _ = call.io.stderr.write(message).await;
             Flow::Next(0)
         }
@@ -180,6 +180,10 @@ async fn source(call: &mut Invocation<'_>, file: Option<&str>) -> Flow {
                 Flow::Return(code) => Flow::Next(code),
                 flow => flow,
             }
+        }
+        Err(FileError::NotFound) if call.shell.context.runtime.lacks_files() => {
+            call.shell.context.log(super::file_system::skipped(call.name(), &path));
+            Flow::Next(0)
         }
         Err(error) => {
             let message = format!("sh: .: can't open '{}': {error}\n", file.unwrap_or_default());

@@ -200,7 +200,11 @@ async fn copy_or_move(call: &Call<'_>, moves: bool) -> CommandResult {
         let (source, target) = (call.path(name), call.path(to));
         let into = call.files().is_directory(&target) == Some(true);
         let target = if into { absolute(&target, base(&source)) } else { target };
-        if moves && call.has("n") && call.files().node_itself(&target).is_some() {
+        if call.files().node_itself(&source).is_none() && call.context.runtime.lacks_files() {
+            call.context.log(skipped(call.name(), name));
+            continue;
+        }
+        if call.has("n") && call.files().node_itself(&target).is_some() {
             continue;
         }
         let done = match call.files().is_directory(&source) {
@@ -233,6 +237,12 @@ async fn copy_or_move(call: &Call<'_>, moves: bool) -> CommandResult {
         }
     }
     Ok(code)
+}
+
+pub(super) fn skipped(command: &str, file: &str) -> String {
+    format!(
+        "labkit: `{command}` skips {file}, because this image is not in the catalogue and its files are missing"
+    )
 }
 
 fn copy_tree(call: &Call<'_>, source: &str, target: &str, moves: bool) -> Result<(), FileError> {

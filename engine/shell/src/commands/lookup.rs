@@ -51,7 +51,9 @@ pub(super) fn program(context: &ProcessContext, path: &str) -> Option<Lookup> {
     }
     match context.runtime.installed().into_iter().find(|(known, _)| *known == name) {
         Some((name, program)) => Some(Lookup::Installed(name, program)),
-        None => command(name).filter(|command| has_tools && command.is_in_bin).map(Lookup::Command),
+        None => command(name)
+            .filter(|command| has_tools && command.is_in_bin && context.runtime.has_tools())
+            .map(Lookup::Command),
     }
 }
 

@@ -22,6 +22,7 @@ mod network;
 mod printf;
 mod process;
 mod regular_expression;
+mod reorder;
 mod screen;
 mod sed;
 mod sysctl;
@@ -61,7 +62,7 @@ static COMMANDS: &[Command] = &[
     builtin(".", CONTROL),
     builtin(":", CONTROL),
     both("[", tool!(test::run)),
-    both("[[", tool!(test::run)),
+    both("[[", CONDITION),
     builtin("alias", CONTROL),
     in_bin("ash", SHELL),
     in_bin("awk", tool!(awk::run)).options("+F:f:v:", "[PROGRAM] [FILE]..."),
@@ -74,7 +75,7 @@ static COMMANDS: &[Command] = &[
     in_bin("clear", tool!(screen::clear)).options("", ""),
     builtin("command", CONTROL),
     builtin("continue", CONTROL),
-    in_bin("cp", tool!(file_system::copy)).options("afprRv", "SOURCE... DEST"),
+    in_bin("cp", tool!(file_system::copy)).options("afnprRv", "SOURCE... DEST"),
     in_bin("curl", tool!(network::curl::run)),
     in_bin("cut", tool!(lines::cut)).options("c:d:f:s", "[FILE]..."),
     in_bin("date", SYSTEM).options("d:uI", "[+FMT]"),
@@ -122,6 +123,7 @@ static COMMANDS: &[Command] = &[
     builtin("read", VARIABLES).options("p:rst:", "[NAME]..."),
     in_bin("readlink", tool!(file_system::read_link)).options("f", "FILE"),
     builtin("return", CONTROL),
+    in_bin("rev", tool!(reorder::reverse)).options("", "[FILE]..."),
     in_bin("rm", tool!(file_system::remove_files)).options("Rfr", "FILE..."),
     in_bin("rmdir", tool!(file_system::remove_directories)).options("", "DIRECTORY..."),
     in_bin("sed", tool!(sed::run)).options("Ee:inr", "SCRIPT/-e SCRIPT... [FILE]..."),
@@ -129,11 +131,12 @@ static COMMANDS: &[Command] = &[
     builtin("set", VARIABLES),
     in_bin("sh", SHELL),
     builtin("shift", VARIABLES),
+    in_bin("shuf", tool!(reorder::shuffle)).options("ei:n:", "[FILE | -e ARG...]"),
     in_bin("sleep", PROCESS).options("", "[N]..."),
     in_bin("sort", tool!(lines::sort)).options("bfk:nrt:u", "[FILE]..."),
     builtin("source", CONTROL),
     in_bin("stat", tool!(listing::print_status)).options("Lc:f", "FILE..."),
-    in_bin("sysctl", tool!(sysctl::run)).options("aenw", "[KEY[=VALUE]]..."),
+    in_bin("sysctl", tool!(sysctl::run)).options("aenqw", "[KEY[=VALUE]]..."),
     in_bin("tail", tool!(lines::tail)).options("Fc:fn:", "[FILE]..."),
     in_bin("tar", tool!(archive::run)),
     in_bin("tee", tool!(text::tee)).options("ai", "[FILE]..."),
@@ -161,6 +164,7 @@ static COMMANDS: &[Command] = &[
     in_bin("yes", tool!(text::yes)),
 ];
 
+const CONDITION: Run = Run::InShell(|_, call| test::run_extended(call).map_ok(Flow::Next).boxed());
 const CONTROL: Run = Run::InShell(|name, call| builtins::run(name, call).map(Ok).boxed());
 const FIND: Run = Run::InShell(|_, call| find::run(call).map_ok(Flow::Next).boxed());
 const PROCESS: Run = Run::InShell(|name, call| process::run(name, call).map_ok(Flow::Next).boxed());

@@ -1,6 +1,7 @@
-//! `sysctl`: reads kernel parameters from `/proc/sys`.
+//! `sysctl`: reads and writes the kernel parameters in `/proc/sys`. They have no effect.
 
 use crate::call::{Call, CommandResult};
+use crate::files::{FileError, absolute, parent};
 
 const ROOT: &str = "/proc/sys";
 
@@ -16,8 +17,8 @@ pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     }
     let mut code = 0;
     for name in names {
-        if let Some((name, _)) = name.split_once('=') {
-            code = call.print_error(format!("error setting key '{name}': Read-only file system")).await?;
+        if let Some((name, value)) = name.split_once('=') {
+            code = code.max(set(call, name, value).await?);
             continue;
         }
         let path = format!("{ROOT}/{}", name.replace('.', "/"));
@@ -32,4 +33,21 @@ pub(super) async fn run(call: &Call<'_>) -> CommandResult {
         }
     }
     Ok(code)
+}
+
+async fn set(call: &Call<'_>, name: &str, value: &str) -> CommandResult {
+    let (root, path) = (call.files().root(), absolute(ROOT, &name.replace('.', "/")));
+    let written = if call.context.runtime.is_privileged() {
+        let write = |()| root.write(&path, format!("{value}\n").as_bytes(), false, call.now());
+        root.make_directories(parent(&path), call.now()).and_then(write)
+    } else {
+        Err(FileError::ReadOnly)
+    };
+    if let Err(error) = written {
+        return call.print_error(format!("error setting key '{name}': {error}")).await;
+    }
+    if !call.has("q") {
+        call.print(format!("{name} = {value}\n")).await?;
+    }
+    call.fail(0, format!("labkit: no kernel is simulated, so {name} has no effect\n")).await
 }

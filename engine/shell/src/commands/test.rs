@@ -1,11 +1,32 @@
-//! `test` and `[`.
+//! `test`, `[` and `[[`.
 
 use super::lookup::program;
+use super::{Invocation, regular_expression};
 use crate::call::{Call, CommandResult};
 use crate::files::Content;
+use crate::shell::array;
+use crate::syntax::{MATCHES, MATCHES_NOT};
+use crate::words::matches;
 
 /// Maximum length of an expression, which is evaluated recursively.
 const WORDS_MAX: usize = 200;
+
+/// Runs `[[`, which keeps the groups of the last regular expression in `BASH_REMATCH`.
+pub(super) async fn run_extended(call: &mut Invocation<'_>) -> CommandResult {
+    if let Some([text, _, pattern]) = call.words.windows(3).rfind(|words| words[1] == "=~") {
+        let found =
+            regular_expression::compile(pattern, true, false).and_then(|own| own.captures(text.as_bytes()));
+        let groups = found
+            .iter()
+            .flat_map(|found| found.iter())
+            .map(|group| group.map_or(&[][..], |own| own.as_bytes()));
+        let groups = array(groups.map(|group| String::from_utf8_lossy(group).into_owned()));
+        if let Err(message) = call.shell.assign("BASH_REMATCH", groups) {
+            return call.print_error(message).await;
+        }
+    }
+    run(&Call::new(call.words, call.io.clone(), &call.shell.context)).await
+}
 
 pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let mut words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
@@ -60,6 +81,7 @@ fn unary(call: &Call<'_>, operator: &str, word: &str) -> Result<bool, String> {
     Ok(match operator {
         "-z" => word.is_empty(),
         "-n" => !word.is_empty(),
+        "-e" | "-r" | "-w" | "-d" | "-s" | "-x" if word.is_empty() => false,
         "-e" | "-r" | "-w" => node().is_some() || is_program(),
         "-f" => call.files().is_directory(&path) == Some(false) || is_program(),
         "-d" => call.files().is_directory(&path) == Some(true),
@@ -77,6 +99,14 @@ fn binary(left: &str, operator: &str, right: &str) -> Result<bool, String> {
     match operator {
         "=" | "==" => Ok(left == right),
         "!=" => Ok(left != right),
+        MATCHES => Ok(matches(right, left)),
+        MATCHES_NOT => Ok(!matches(right, left)),
+        "=~" => match regular_expression::compile(right, true, false) {
+            Some(pattern) => Ok(pattern.is_match(left.as_bytes())),
+            None => Err(format!("{right}: bad regular expression")),
+        },
+        "<" => Ok(left < right),
+        ">" => Ok(left > right),
         "-eq" => compare(|left, right| left == right),
         "-ne" => compare(|left, right| left != right),
         "-lt" => compare(|left, right| left < right),

@@ -25,6 +25,7 @@ impl Usage {
             {
                 Word::Letters(format!("n{number}"))
             }
+            ("cp", Word::Long(name)) if name == "update=none" => Word::Letters("n".to_owned()),
             // `chmod -x` takes away a permission.
             ("chmod", Word::Letters(mode)) if mode.chars().all(|letter| "rwx".contains(letter)) => {
                 Word::Operand

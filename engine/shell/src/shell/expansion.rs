@@ -4,6 +4,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 
 use super::Shell;
+use super::variables::{RANDOM, array};
 use crate::arithmetic;
 use crate::streams::{Io, Sink};
 use crate::syntax::{List, Operation, Part, Word};
@@ -19,6 +20,10 @@ impl Shell {
         for word in words {
             if is_all_parameters(word) {
                 fields.extend(self.positional.iter().skip(1).cloned());
+                continue;
+            }
+            if let Some(name) = whole_array(word) {
+                fields.extend(self.elements(name));
                 continue;
             }
             let pieces = self.pieces(word, io).await?;
@@ -57,6 +62,7 @@ impl Shell {
                     Part::CommandSubstitution { body, quoted } => {
                         Piece::expanded(self.command_output(body, io).await, *quoted)
                     }
+                    Part::Array(words) => Piece::expanded(array(self.fields(words, io).await?), true),
                     Part::Arithmetic(word) => {
                         let text = self.text(word, io).await?;
                         Piece::expanded(self.arithmetic(&text)?.to_string(), true)
@@ -125,12 +131,30 @@ impl Shell {
                 Ok(words::without_suffix(&self.checked_value(name)?, &pattern, longest).to_owned())
             }
             Operation::Length => Ok(self.checked_value(name)?.chars().count().to_string()),
+            Operation::Element => {
+                let (index, elements) = (self.text(word, io).await?, self.elements(name));
+                if matches!(index.as_str(), "@" | "*") {
+                    return Ok(elements.join(" "));
+                }
+                let index = self.arithmetic(&index)?;
+                let distance = usize::try_from(index.unsigned_abs()).unwrap_or(usize::MAX);
+                let index = if index < 0 { elements.len().checked_sub(distance) } else { Some(distance) };
+                Ok(index.and_then(|index| elements.get(index).cloned()).unwrap_or_default())
+            }
+            Operation::Count => Ok(self.elements(name).len().to_string()),
+            Operation::Whole => Ok(self.stored(name).cloned().unwrap_or_default()),
+            Operation::Indirect => self.checked_value(&self.checked_value(name)?),
+            Operation::Case { is_upper: true } => Ok(self.checked_value(name)?.to_uppercase()),
+            Operation::Case { is_upper: false } => Ok(self.checked_value(name)?.to_lowercase()),
         }
     }
 
     /// Evaluates an expression and assigns the variables that it changes.
     pub fn arithmetic(&mut self, text: &str) -> Result<i64, String> {
-        let before = self.all_variables();
+        let mut before = self.all_variables();
+        if text.contains(RANDOM) {
+            before.extend(self.value(RANDOM).map(|value| (RANDOM.to_owned(), value)));
+        }
         let mut variables = before.clone();
         let value = arithmetic::evaluate(text, &mut variables)?;
         for (name, value) in variables {
@@ -154,15 +178,26 @@ impl Shell {
         let io = Io { stdout, ..io.clone() };
         self.last = self.in_subshell(super::jobs::Part::List(body.clone()), io).await;
         let captured = captured.lock().expect("no panic happens under this lock");
-        String::from_utf8_lossy(&captured).trim_end_matches('\n').to_owned()
+        String::from_utf8_lossy(&captured).trim_end_matches('\n').replace('\0', "")
     }
 }
 
 /// Whether the word is `"$@"`, which becomes one field per positional parameter.
 fn is_all_parameters(word: &Word) -> bool {
-    let is_empty = |part: &&Part| matches!(part, Part::Text { text, .. } if text.is_empty());
-    let mut parts = word.iter().filter(|part| !is_empty(part));
-    let is_it =
-        matches!(parts.next(), Some(Part::Variable { name, quoted: true, operation: None }) if name == "@");
-    is_it && parts.next().is_none()
+    matches!(only_part(word), Some(Part::Variable { name, quoted: true, operation: None }) if name == "@")
+}
+
+/// Returns the name in `"${name[@]}"`, which becomes one field per element.
+fn whole_array(word: &Word) -> Option<&str> {
+    match only_part(word)? {
+        Part::Variable { name, quoted: true, operation: Some((Operation::Element, index)) } => {
+            matches!(only_part(index)?, Part::Text { text, .. } if text == "@").then_some(name)
+        }
+        _ => None,
+    }
+}
+
+fn only_part(word: &Word) -> Option<&Part> {
+    let mut parts = word.iter().filter(|part| !matches!(part, Part::Text { text, .. } if text.is_empty()));
+    parts.next().filter(|_| parts.next().is_none())
 }

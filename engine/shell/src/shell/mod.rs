@@ -24,6 +24,7 @@ pub(crate) use self::jobs::Task;
 use self::jobs::{Job, Part};
 use self::pace::Pace;
 use self::variables::Scope;
+pub(crate) use self::variables::array;
 use crate::commands;
 use crate::context::ProcessContext;
 use crate::processes::Process;
@@ -387,7 +388,9 @@ impl Shell {
     }
 
     async fn print_error(&self, message: &str, io: &Io) {
-        let _ = io.stderr.write(format!("{}: {message}\n", self.name())).await;
+        let prefix =
+            if message.starts_with("labkit:") { String::new() } else { format!("{}: ", self.name()) };
+        let _ = io.stderr.write(format!("{prefix}{message}\n")).await;
     }
 
     /// Reports an error that ends a shell, unless a person types its commands.

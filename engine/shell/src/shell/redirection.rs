@@ -21,6 +21,10 @@ impl Shell {
                 Target::Stream(2) => io.stderr.clone(),
                 Target::Stream(_) => io.stdout.clone(),
                 Target::Write(word) => self.output(word, false, &io).await?,
+                Target::Both(word) => {
+                    io.stderr = self.output(word, false, &io).await?;
+                    io.stderr.clone()
+                }
                 Target::Append(word) => self.output(word, true, &io).await?,
             };
             *(if redirect.stream == 2 { &mut io.stderr } else { &mut io.stdout }) = sink;

@@ -7,6 +7,16 @@ use super::Shell;
 /// Maximum total length of a shell's variables.
 const VARIABLES_MAX: usize = 4 << 20;
 
+pub(super) const RANDOM: &str = "RANDOM";
+
+/// Ends each element of an array, which is stored like any other variable. No other value has this character.
+const ELEMENT_END: char = '\0';
+
+/// Returns the value of a variable that is an array.
+pub(crate) fn array(elements: impl IntoIterator<Item = String>) -> String {
+    elements.into_iter().map(|element| format!("{element}{ELEMENT_END}")).collect()
+}
+
 /// The values that the local variables of a function hide. `None` marks a variable that was not set.
 pub(super) type Scope = BTreeMap<String, Option<String>>;
 
@@ -28,7 +38,7 @@ impl Shell {
 
     /// Assigns a variable that has its old value again at the end of the function.
     pub fn assign_local(&mut self, name: &str, value: String) -> Result<(), String> {
-        let before = self.value(name);
+        let before = self.stored(name).cloned();
         if let Some(scope) = self.scopes.last_mut() {
             scope.entry(name.to_owned()).or_insert(before);
         }
@@ -76,11 +86,24 @@ impl Shell {
             "#" => Some((self.positional.len() - 1).to_string()),
             "-" => Some(self.options.letters()),
             "@" | "*" => Some(self.positional[1..].join(" ")),
+            RANDOM => Some(self.context.random_below(1 << 15).to_string()),
             _ => match name.parse::<usize>() {
                 Ok(number) => self.positional.get(number).cloned(),
-                Err(_) => self.variables.get(name).or(self.context.environment.get(name)).cloned(),
+                Err(_) => self.stored(name)?.split(ELEMENT_END).next().map(str::to_owned),
             },
         }
+    }
+
+    pub(super) fn stored(&self, name: &str) -> Option<&String> {
+        self.variables.get(name).or(self.context.environment.get(name))
+    }
+
+    pub(super) fn elements(&self, name: &str) -> Vec<String> {
+        self.stored(name)
+            .into_iter()
+            .flat_map(|value| value.split_terminator(ELEMENT_END))
+            .map(str::to_owned)
+            .collect()
     }
 
     /// Characters that separate fields: the value of `IFS`.

@@ -2,8 +2,10 @@
 
 use std::sync::Arc;
 
+use super::bash::literal;
 use super::{
-    Command, Condition, Kind, List, Parser, Pipeline, Redirect, Statement, SyntaxError, Target, Word,
+    Command, Condition, Kind, List, Operation, Parser, Part, Pipeline, Redirect, Statement, SyntaxError,
+    Target, Word,
 };
 
 /// Maximum nesting depth of commands.
@@ -88,13 +90,13 @@ impl Parser {
     }
 
     /// Whether this reserved word or operator is next.
-    fn at_word(&self, word: &str) -> bool {
+    pub(super) fn at_word(&self, word: &str) -> bool {
         let after = self.chars.get(self.at + word.chars().count());
         let is_alone = after.is_none_or(|letter| letter.is_whitespace() || OPERATORS.contains(*letter));
         self.starts(word) && (is_alone || matches!(word, ")" | ";;"))
     }
 
-    fn eat_word(&mut self, word: &str) -> bool {
+    pub(super) fn eat_word(&mut self, word: &str) -> bool {
         self.at_word(word) && self.eat(word)
     }
 
@@ -170,7 +172,11 @@ impl Parser {
     }
 
     fn command(&mut self) -> Result<Command, SyntaxError> {
-        let kind = if self.eat("(") {
+        let kind = if self.eat_word("[[") {
+            self.condition()?
+        } else if let Some(kind) = self.arithmetic_command()? {
+            kind
+        } else if self.eat("(") {
             let body = self.nested(|parser| parser.list(&[")"]))?;
             self.expect_word(")")?;
             Kind::Group { body, subshell: true }
@@ -228,6 +234,9 @@ impl Parser {
 
     fn for_each(&mut self) -> Result<Kind, SyntaxError> {
         self.skip_blanks();
+        if self.starts("((") {
+            return Err(SyntaxError::NotSimulated("for ((...))"));
+        }
         let name = self.name();
         if name.is_empty() {
             return Err(self.unexpected());
@@ -303,9 +312,10 @@ impl Parser {
                 continue;
             }
             if words.is_empty()
-                && let Some(name) = self.assignment_name()
+                && let Some((name, mut value)) = self.assignment_name()
             {
-                assignments.push((name, self.word()?.unwrap_or_default()));
+                value.extend(self.word()?.unwrap_or_default());
+                assignments.push((name, value));
                 continue;
             }
             match self.word()? {
@@ -318,27 +328,39 @@ impl Parser {
         }
     }
 
-    /// Parses `NAME=` and returns the name, if an assignment is next.
-    fn assignment_name(&mut self) -> Option<String> {
+    /// Parses `NAME=` or `NAME+=`, if an assignment is next. Returns the name and the start of the value.
+    fn assignment_name(&mut self) -> Option<(String, Word)> {
         let start = self.at;
         let name = self.name();
+        let appends = self.eat("+");
         if name.is_empty() || !self.eat("=") {
             self.at = start;
             return None;
         }
-        Some(name)
+        let operation = Some((Operation::Whole, Word::new()));
+        let before = appends.then(|| Part::Variable { name: name.clone(), operation, quoted: true });
+        Some((name, before.into_iter().collect()))
     }
 
     fn redirect(&mut self) -> Result<Option<Redirect>, SyntaxError> {
         let digit =
             |letter: Option<char>| letter.and_then(|letter| letter.to_digit(3)).map(|digit| digit as u8);
+        if self.starts("&>") && !self.starts("&>>") {
+            self.at += 2;
+            return Ok(Some(Redirect { stream: 1, to: Target::Both(self.target()?) }));
+        }
+        if self.starts("<(") || self.starts(">(") {
+            return Err(SyntaxError::NotSimulated("process substitution"));
+        }
         let number = digit(self.peek()).filter(|_| matches!(self.chars.get(self.at + 1), Some('<' | '>')));
         if number.is_none() && !matches!(self.peek(), Some('<' | '>')) {
             return Ok(None);
         }
         self.at += usize::from(number.is_some());
         let is_input = self.starts("<");
-        let to = if self.eat("<<") {
+        let to = if self.eat("<<<") {
+            Target::Text(self.target()?.into_iter().chain(literal("\n")).collect())
+        } else if self.eat("<<") {
             let strips_tabs = self.eat("-");
             self.skip_blanks();
             Target::Text(self.here_document(strips_tabs)?)
@@ -357,7 +379,7 @@ impl Parser {
         Ok(Some(Redirect { stream: number.unwrap_or(u8::from(!is_input)), to }))
     }
 
-    fn target(&mut self) -> Result<Word, SyntaxError> {
+    pub(super) fn target(&mut self) -> Result<Word, SyntaxError> {
         self.skip_blanks();
         self.word()?.ok_or_else(|| self.unexpected())
     }

@@ -1,11 +1,15 @@
 //! The grammar of the shell: POSIX commands, as busybox ash accepts them. Pure.
 //!
 //! `commands` parses lists, pipelines and compound commands. `words` parses words, expansions and here-documents.
+//! `bash` parses the extensions of bash that charts use.
 
+mod bash;
 mod commands;
 mod words;
 
 use std::sync::Arc;
+
+pub(crate) use bash::{MATCHES, MATCHES_NOT};
 
 /// Statements that run one after the other. They are in an `Arc`, because background jobs and functions keep them.
 pub(super) type List = Vec<Arc<Statement>>;
@@ -75,6 +79,8 @@ pub(super) enum Target {
     Write(Word),
     Append(Word),
     Stream(u8),
+    /// `&>FILE`: both stdout and stderr.
+    Both(Word),
     /// The text of a here-document.
     Text(Word),
 }
@@ -98,6 +104,8 @@ pub(super) enum Part {
     },
     /// An arithmetic expansion, `$((...))`.
     Arithmetic(Word),
+    /// `(a b)`, the value in the assignment of an array.
+    Array(Vec<Word>),
 }
 
 /// What `${name...}` does with the value of a variable.
@@ -117,6 +125,16 @@ pub(super) enum Operation {
     RemoveSuffix { longest: bool },
     /// `${#name}`
     Length,
+    /// `${name[index]}`, and `${name[@]}` for all elements.
+    Element,
+    /// `${#name[@]}`
+    Count,
+    /// The old value in `name+=word`, with all elements of an array.
+    Whole,
+    /// `${!name}`
+    Indirect,
+    /// `${name^^}` and `${name,,}`
+    Case { is_upper: bool },
 }
 
 /// The reason why a text cannot be parsed.
@@ -128,12 +146,14 @@ pub(super) enum SyntaxError {
     EndOfFile,
     #[error("syntax error: unexpected {0}")]
     Unexpected(String),
+    #[error("labkit: {0} is not simulated")]
+    NotSimulated(&'static str),
 }
 
 impl SyntaxError {
     /// Whether more lines can complete the text.
     pub fn is_unfinished(&self) -> bool {
-        !matches!(self, SyntaxError::Unexpected(_))
+        !matches!(self, SyntaxError::Unexpected(_) | SyntaxError::NotSimulated(_))
     }
 }
 

@@ -4,7 +4,9 @@ use super::commands::OPERATORS;
 use super::{List, Operation, Parser, Part, SyntaxError, Word, parse};
 
 /// The operators of `${name...}`. An operator is listed before its prefixes: `##` before `#`.
-const OPERATIONS: [(&str, Operation); 12] = [
+const OPERATIONS: [(&str, Operation); 14] = [
+    ("^^", Operation::Case { is_upper: true }),
+    (",,", Operation::Case { is_upper: false }),
     (":-", Operation::Default { empty_is_unset: true }),
     ("-", Operation::Default { empty_is_unset: false }),
     (":=", Operation::Assign { empty_is_unset: true }),
@@ -23,12 +25,15 @@ impl Parser {
     /// Parses the next word, if there is one.
     pub(super) fn word(&mut self) -> Result<Option<Word>, SyntaxError> {
         let start = self.at;
-        let word = self.word_until(|letter| letter.is_whitespace() || OPERATORS.contains(letter))?;
+        let mut word = self.word_until(|letter| letter.is_whitespace() || OPERATORS.contains(letter))?;
+        if self.chars[..self.at].ends_with(&['=']) && self.eat("(") {
+            word.push(self.nested(Parser::array)?);
+        }
         Ok((self.at > start).then_some(word))
     }
 
     /// Parses unquoted and quoted text up to a character that ends it.
-    fn word_until(&mut self, ends: impl Fn(char) -> bool) -> Result<Word, SyntaxError> {
+    pub(super) fn word_until(&mut self, ends: impl Fn(char) -> bool) -> Result<Word, SyntaxError> {
         let mut word = Word::new();
         while let Some(letter) = self.peek().filter(|letter| !ends(*letter)) {
             match letter {
@@ -117,7 +122,11 @@ impl Parser {
         if self.eat("(") {
             let body = self.nested(|parser| {
                 parser.skip_newlines();
-                if parser.starts(")") { Ok(List::new()) } else { parser.list(&[")"]) }
+                match parser.peek() {
+                    Some(')') => Ok(List::new()),
+                    Some('<') => parser.file_content(),
+                    _ => parser.list(&[")"]),
+                }
             })?;
             self.expect_word(")")?;
             return Ok(Part::CommandSubstitution { body, quoted });
@@ -131,7 +140,7 @@ impl Parser {
         }
     }
 
-    fn arithmetic(&mut self) -> Result<Part, SyntaxError> {
+    pub(super) fn arithmetic(&mut self) -> Result<Part, SyntaxError> {
         let (start, mut open) = (self.at, 0);
         while open > 0 || !self.starts("))") {
             let letter = self.peek().ok_or(SyntaxError::EndOfFile)?;
@@ -152,11 +161,19 @@ impl Parser {
 
     /// Parses `${...}` after the brace.
     fn braces(&mut self, quoted: bool) -> Result<Part, SyntaxError> {
-        let is_length = self.starts("#") && self.chars.get(self.at + 1).is_some_and(|next| *next != '}');
-        self.at += usize::from(is_length);
+        let has_name = self.chars.get(self.at + 1).is_some_and(|next| *next != '}');
+        let is_length = has_name && self.eat("#");
+        let is_indirect = has_name && !is_length && self.eat("!");
         let name = self.parameter();
         let operation = match OPERATIONS.iter().find(|(operator, _)| self.starts(operator)) {
+            _ if is_length && (self.eat("[@]") || self.eat("[*]")) => Some((Operation::Count, Word::new())),
             _ if is_length => Some((Operation::Length, Word::new())),
+            _ if is_indirect => Some((Operation::Indirect, Word::new())),
+            _ if self.eat("[") => {
+                let index = self.word_until(|letter| letter == ']')?;
+                self.eat("]");
+                Some((Operation::Element, index))
+            }
             Some((operator, operation)) if !name.is_empty() => {
                 self.eat(operator);
                 let mut word = self.word_until(|letter| letter == '}')?;
@@ -169,6 +186,11 @@ impl Parser {
             }
             _ => None,
         };
+        if !name.is_empty()
+            && matches!(self.peek(), Some('/' | ':' | '[' | '^' | ',' | '@' | '-' | '#' | '%'))
+        {
+            return Err(SyntaxError::NotSimulated("this form of ${...}"));
+        }
         if name.is_empty() || !self.eat("}") {
             return Err(self.unexpected());
         }
@@ -251,11 +273,11 @@ impl Parser {
     }
 }
 
-fn quote(part: &mut Part) {
+pub(super) fn quote(part: &mut Part) {
     match part {
         Part::Text { quoted, .. }
         | Part::Variable { quoted, .. }
         | Part::CommandSubstitution { quoted, .. } => *quoted = true,
-        Part::Arithmetic(_) => {}
+        Part::Arithmetic(_) | Part::Array(_) => {}
     }
 }

@@ -62,6 +62,42 @@ fn words_are_expanded_and_split() {
 }
 
 #[test]
+fn the_extensions_of_bash_run_or_name_labkit() {
+    check(
+        "a=(x 'y z'); a+=(\n w\n); printf '<%s>' \"${a[@]}\" $a ${a[1+1]} ${a[-1]} ${#a[@]}",
+        0,
+        "<x><y z><w><x><w><w><3>",
+    );
+    check(
+        "a=(1); f() { local a=(2 3); echo ${a[*]}; }; f; e=(); echo ${a[@]} \"${e[@]}\" ${#e[@]}",
+        0,
+        "2 3\n1 0\n",
+    );
+    check(
+        "s=a; s+=b; n=s; echo ${s^^} ${!n}; echo hi >/tmp/f; echo $(< /tmp/f); cat <<< $NAME",
+        0,
+        "AB ab\nhi\na b\n",
+    );
+    check("[[ db-12 =~ -([0-9]+)$ ]] && echo ${BASH_REMATCH[1]}", 0, "12\n");
+    check("[[ -d $none || $NAME == a* && $NAME != 'a*' ]] &> /dev/null", 0, "");
+    check("n=0; while ((n < 2)); do ((n += 1)); done; ((echo $n); echo b)", 0, "2\nb\n");
+    check("ls /none &> /dev/null", 1, "");
+    check("echo ${NAME/a/b}", 2, "labkit: this form of ${...} is not simulated\n");
+    check("a=(x); while :; do a+=(\"${a[@]}\"); done", 2, "sh: out of memory\n");
+}
+
+#[test]
+fn scripts_draw_random_numbers_and_reorder_text() {
+    check("[ $RANDOM != $RANDOM ] && [ $((RANDOM % 6)) -lt 6 ] && [ $((RANDOM + RANDOM)) -gt 0 ]", 0, "");
+    check(
+        "echo drawer | rev; shuf -i 1-3 | sort; shuf -i 7-7 -n 1; shuf -e a; shuf | wc -l",
+        0,
+        "reward\n1\n2\n3\n7\na\n2\n",
+    );
+    check("shuf -i 0-99999999999 -n 2 | wc -l; shuf -i 2-1", 1, "2\nshuf: bad range '2-1'\n");
+}
+
+#[test]
 fn xargs_runs_a_program_with_the_words_of_its_input() {
     check("xargs", 0, "from stdin\n");
     check("echo \"a 'b c' d\" | xargs -n 2 printf '<%s>%s\\n'", 0, "<a>b c\n<d>\n");

@@ -1,54 +1,33 @@
-//! The built-in images, and what labkit knows about their contents.
+//! The built-in images, and the properties that only they have.
 
-use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use super::{Catalogue, Image};
+use super::Catalogue;
 use crate::upstream_tests;
 
-static BUILTIN: LazyLock<BTreeMap<String, Builtin>> = LazyLock::new(|| {
-    serde_yaml::from_str(&[include_str!("builtin.yaml"), upstream_tests::IMAGES].concat())
-        .expect("the built-in images are valid")
+pub(super) static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
+    let parse = || {
+        let text =
+            [include_str!("builtin.yaml"), include_str!("tutorials.yaml"), upstream_tests::IMAGES].concat();
+        let mut images: serde_yaml::Value = serde_yaml::from_str(&text)?;
+        images.apply_merge()?;
+        serde_yaml::from_value(images)
+    };
+    parse().expect("the built-in images are valid")
 });
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Builtin {
-    image: Image,
-    contents: Contents,
-}
-
-/// Contents of a built-in image. Images that a lab declares, and images that nobody declares, have none: they may
-/// contain every program.
-#[derive(Debug, Default, PartialEq, Eq, Deserialize)]
+/// The properties that a lab cannot declare.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct Contents {
-    /// Variables that the image sets.
-    pub environment: BTreeMap<String, String>,
-    /// Id of the user that the image's containers run as.
-    pub user: i64,
+pub(crate) struct BuiltIn {
     /// The code that its containers run: a name in the list of this crate, or else in that of the crate `cluster`.
-    pub(crate) entrypoint: Option<String>,
-    /// Commands that start the image's own program. With `bash`, the image also has this shell.
-    pub(crate) programs: Vec<String>,
+    pub code: Option<String>,
     /// Programs of the crate `cluster` that the image has in `/bin`.
-    pub(crate) tools: Vec<String>,
-    /// Paths and texts of the files in a volume of this image. Its containers do not have them.
-    pub(super) files: BTreeMap<String, String>,
-    pub(crate) site: Option<Site>,
+    tools: Vec<String>,
     /// Major and minor number of the newest version, if the tags are versions.
     newest: Option<(u32, u32)>,
-}
-
-/// The files that an image's web server delivers on its ports.
-#[derive(Debug, PartialEq, Eq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct Site {
-    pub root: String,
-    /// Content of `index.html`.
-    pub index: String,
 }
 
 /// Words that a tag of an official image can begin with, if it does not begin with a version.
@@ -59,7 +38,17 @@ const TAG_WORDS: [&str; 17] = [
 /// Number of versions after the newest known one that are accepted, because new versions keep being released.
 const LATER_VERSIONS: u32 = 5;
 
-impl Contents {
+impl BuiltIn {
+    /// Returns the built-in catalogue's copy of `tools`, because a shell needs names that are never freed.
+    pub fn static_tools(&self) -> &'static [String] {
+        CATALOGUE
+            .0
+            .values()
+            .map(|image| &image.built_in.tools[..])
+            .find(|own| *own == self.tools)
+            .unwrap_or_default()
+    }
+
     /// Whether the image can have this tag. It finds typing errors such as `1.277`, `v1.27` and `lastest`.
     pub(super) fn has_tag(&self, tag: &str) -> bool {
         let Some((major, minor)) = self.newest else { return true };
@@ -79,19 +68,18 @@ impl Contents {
     }
 }
 
-pub(super) fn builtin() -> Catalogue {
-    let image =
-        |builtin: &'static Builtin| Image { contents: Some(&builtin.contents), ..builtin.image.clone() };
-    Catalogue(BUILTIN.iter().map(|(name, builtin)| (name.clone(), image(builtin))).collect())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
+    fn the_built_in_images_follow_the_rules_for_labs() {
+        assert_eq!(CATALOGUE.problems(), []);
+    }
+
+    #[test]
     fn mistyped_tags_do_not_exist() {
-        let nginx = &BUILTIN["nginx"].contents;
+        let nginx = &CATALOGUE.0["nginx"].built_in;
         for tag in
             ["latest", "1", "1.27", "1.27.3", "1.27-alpine", "stable-alpine", "1.30", "2", "alpine3.20"]
         {

@@ -1,0 +1,118 @@
+//! Stand-ins for programs that labkit does not have. Each one says so, in a line that begins with `labkit:`.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use futures::future::{BoxFuture, pending, ready};
+use labkit_shell::{Call, CommandResult, Connection, Message, Port, Program, ServeResult, page, program_fn};
+
+use crate::web_server::answer_http;
+
+/// Programs and builtins of most images that the shell does not have: those that end, and those that run until they are stopped.
+const TOOLS: &str = "addgroup adduser apk apt apt-get arp bc bzip2 cal chgrp chown chroot cksum cmp comm dmesg dnf dpkg \
+    egrep envsubst fgrep flock fold free fuser groups gunzip gzip ifconfig install killall logger lsof md5sum mkfifo mknod \
+    mktemp modprobe netstat nice nl nohup nsenter od paste pgrep pidof pkill pstree realpath route setsid sha1sum sha256sum \
+    sha512sum split strings su sync tac telnet time traceroute tree truncate umount unzip uptime useradd usleep vi xxd xz \
+    yum zcat declare let mapfile readonly shopt typeset";
+const SERVERS: &str = "crond httpd ncat telnetd top";
+
+/// How long a program runs that is expected to end.
+const TASK: Duration = Duration::from_secs(1);
+/// A shell's exit code for a program that it cannot execute.
+const CANNOT_EXECUTE: i32 = 126;
+/// Maximum number of programs of probes and hooks that one container's log names.
+const ANNOUNCED_MAX: usize = 20;
+
+/// The main program of a container, if labkit does not know it.
+pub(crate) struct Guess {
+    /// Whether it ends, as in a job or an init container.
+    pub ends: bool,
+    /// The ports that the pod names.
+    pub ports: Vec<u16>,
+}
+
+impl Program for Guess {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        let name = call.words.first().filter(|word| !word.starts_with('-'));
+        let what = name.map_or("the program of this image".to_owned(), |name| format!("{name:?}"));
+        let instead = match self.ports.as_slice() {
+            _ if self.ends => "exits with code 0, because this is a job or an init container",
+            [] => "keeps running, and answers HTTP requests on any port unless the pod has another server",
+            _ => "keeps running, and answers HTTP requests on the ports that the container names",
+        };
+        call.context.log(format!("labkit: {what} is not simulated and does no work. A stand-in {instead}."));
+        Box::pin(async {
+            if self.ends {
+                tokio::time::sleep(TASK).await
+            } else {
+                pending().await
+            }
+            Ok(0)
+        })
+    }
+
+    fn ports(&self, _: Duration) -> Vec<Port> {
+        self.ports.iter().copied().map(Port::tcp).collect()
+    }
+
+    fn serve<'a>(&'a self, message: Message, connection: Connection<'a>) -> BoxFuture<'a, ServeResult> {
+        let Connection { port, context, .. } = connection;
+        let body = if self.ports.contains(&port) {
+            "ok\n".to_owned()
+        } else {
+            format!("labkit: a stand-in answers on port {port} of {}\n", context.host_name())
+        };
+        Box::pin(ready(answer_http(message, |_| page(200, body))))
+    }
+}
+
+pub(crate) fn is_usual(name: &str) -> bool {
+    TOOLS.split(' ').any(|tool| tool == name) || is_server(name)
+}
+
+fn is_server(name: &str) -> bool {
+    SERVERS.split(' ').any(|server| server == name)
+}
+
+/// Returns a usual program in a container's command. It lets the rest of the script run.
+pub(crate) fn in_command() -> Arc<dyn Program> {
+    program_fn((), |(), call| {
+        Box::pin(async move {
+            call.context.log(format!("labkit: {} is not simulated and has no effect", call.words[0]));
+            if is_server(call.name()) {
+                pending().await
+            } else {
+                tokio::time::sleep(Duration::ZERO).await
+            }
+            Ok(0)
+        })
+    })
+}
+
+/// Returns the program of one container's probes and hooks. It succeeds, and says so once for each name.
+pub(crate) fn in_probe() -> Arc<dyn Program> {
+    program_fn(Mutex::new(BTreeSet::new()), |announced, call| {
+        let line =
+            format!("labkit: {} is not simulated. In probes and hooks, it always succeeds.", call.words[0]);
+        let mut announced = announced.lock().expect("no panic happens under this lock");
+        if announced.len() < ANNOUNCED_MAX && announced.insert(call.name().to_owned()) {
+            call.context.log(&line);
+        }
+        Box::pin(call.fail(0, line + "\n"))
+    })
+}
+
+/// Returns a program that a user has started with `exec`.
+pub(crate) fn in_session() -> Arc<dyn Program> {
+    program_fn((), |(), call| {
+        Box::pin(call.fail(CANNOT_EXECUTE, format!("labkit: {} is not simulated\n", call.words[0])))
+    })
+}
+
+/// Returns `kubectl` of an image that may or may not have it.
+pub(crate) fn kubectl() -> Arc<dyn Program> {
+    const MESSAGE: &str =
+        "labkit: kubectl: not found: the programs of this image are unknown; use registry.k8s.io/kubectl\n";
+    program_fn((), |(), call| Box::pin(call.fail(127, MESSAGE)))
+}
