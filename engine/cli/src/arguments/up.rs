@@ -80,6 +80,9 @@ pub struct UpArguments {
     /// Install an ingress controller with the default IngressClass nginx. Implies --network.
     #[arg(long, group = "networked")]
     pub ingress: bool,
+    /// File that declares more container images, in the format of `cluster.images` in a lab file.
+    #[arg(long, value_name = "FILE")]
+    pub images: Option<PathBuf>,
     /// Install a default storage class, so that each claim gets a volume.
     #[arg(long)]
     pub storage: bool,

@@ -3,7 +3,7 @@
 //! - `core_dns`, `metrics_server`: the add-ons. `etcdctl`, `kubectl`: the clients of the control plane.
 //!   `etcd_lock`: the locks of `etcdctl`. `etcdutl`: snapshots and data directories.
 //! - `etcd`: an etcd with one member, for the other containers of its pod. `sample_api_server`: an extension API server
-//!   that keeps its objects there. `flags`: the command lines of both.
+//!   that keeps its objects there. `flags`: its command line.
 //! - `cloud`: the client of the simulated cloud. `ingress_controller`: the proxy for Ingresses.
 //! - `pod_program`: what the programs in ordinary pods have in common.
 

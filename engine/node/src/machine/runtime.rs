@@ -91,6 +91,10 @@ pub(super) struct Container {
     pub cluster_program: Option<Arc<dyn Program>>,
     /// When the image's program opened its ports.
     pub serves_since: Option<Timestamp>,
+    /// CPU time that requests have taken.
+    pub request_cpu: Duration,
+    /// Whether the kernel has killed the container because of its memory limit.
+    pub is_out_of_memory: bool,
     pub console: Console,
     /// Volumes in the file system.
     pub mounts: Vec<Mount>,
@@ -108,6 +112,7 @@ pub(crate) struct Settings {
     /// Supplemental groups.
     pub groups: BTreeSet<i64>,
     pub process_namespace: ProcessNamespace,
+    pub is_privileged: bool,
     pub tty: bool,
     /// Whether the first process has an open stdin.
     pub stdin: bool,
@@ -304,6 +309,8 @@ impl Machine {
             entrypoint,
             settings,
             serves_since: None,
+            request_cpu: Duration::ZERO,
+            is_out_of_memory: false,
             cluster_program: None,
             mounts,
             files: OnceLock::new(),
