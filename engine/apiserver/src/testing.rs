@@ -15,6 +15,7 @@ use tokio::sync::mpsc;
 
 pub use labkit_kinds::groups::{KINDS, group_versions};
 pub use labkit_kinds::kind::Kind;
+pub use labkit_kinds::pod_spec::effects::EFFECTS;
 
 use crate::admission::settings::PluginSettings;
 use crate::auth::authn::client_certificate::{ClientAuthorities, ClientCertificate};

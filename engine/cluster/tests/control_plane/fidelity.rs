@@ -1,7 +1,7 @@
 //! Generates the tables of pod fields and flags on the book's page on fidelity.
 
+use labkit_apiserver::testing::EFFECTS;
 use labkit_cluster::upstream_flags;
-use labkit_kinds::pod_spec::effects::EFFECTS;
 
 const START: &str = "<!-- Generated from effects.yaml and upstream_flags.txt by `just bless`. -->\n";
 const END: &str = "<!-- End of the generated tables. -->";

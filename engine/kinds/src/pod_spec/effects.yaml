@@ -81,8 +81,8 @@ partial:
       - securityContext.allowPrivilegeEscalation
       - securityContext.seLinuxChangePolicy
       - securityContext.windowsOptions
-    en: Admission checks them. There are no devices or setuid programs.
-    ko: 어드미션에서는 검사합니다. 디바이스와 setuid 프로그램은 없습니다.
+    en: Admission checks them, and `privileged` allows `sysctl -w`. There are no devices or setuid programs.
+    ko: 어드미션에서 검사하고, `privileged`는 `sysctl -w`를 허용합니다. 디바이스와 setuid 프로그램은 없습니다.
   - fields: [shareProcessNamespace, containers.targetContainerName]
     en: Containers see and signal each other's processes, but do not see their files in `/proc`.
     ko: 컨테이너끼리 프로세스를 보고 시그널을 보낼 수 있지만, `/proc`에서 서로의 파일을 볼 수는 없습니다.

@@ -90,7 +90,7 @@ impl Server {
 /// Returns the fields of `KubeletConfiguration` that have an effect here.
 fn configuration(config: &NodeConfig) -> Value {
     json!({"kubeletconfig": {
-        "staticPodPath": "/etc/kubernetes/manifests",
+        "staticPodPath": config.static_pod_path,
         "podLogsDir": "/var/log/pods",
         "port": KUBELET_PORT,
         "authentication": {"webhook": {"enabled": true}, "anonymous": {"enabled": false}},

@@ -3,11 +3,13 @@
 use std::time::Duration;
 
 use labkit_api::duration::human_duration;
+use labkit_shell::Call;
+use labkit_sim::ComponentState;
 
 use super::super::journal::CONTAINERD;
 use super::{ProgramResult, failure};
 use crate::machine::Machine;
-use labkit_shell::Call;
+use crate::plugin::Plugin;
 
 const UNITS: &str = "/etc/systemd/system";
 /// The directory of units that packages install.
@@ -35,7 +37,10 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     let unit = format!("{name}.service");
     let is_runtime = name == "containerd";
     let exists = is_runtime || call.files().list(UNITS).is_ok_and(|units| units.contains(&unit));
-    let is_active = is_runtime || (name == "kubelet" && machine.has_kubelet());
+    let is_active = match name {
+        "containerd" => machine.plugin_state(Plugin::Cri) != Some(ComponentState::Killed),
+        name => name == "kubelet" && machine.has_kubelet(),
+    };
     let is_failing = name == "kubelet" && !is_active && machine.wants_kubelet();
     if name == "kubelet" && verb != "is-active" && machine.needs_reload() {
         io.stderr.write(CHANGED).await?;

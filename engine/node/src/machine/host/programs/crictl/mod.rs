@@ -29,6 +29,9 @@ const NAME: OptionSpec = ("", "name", true);
 pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     let (arguments, context, io) = (call.arguments(), call.context, &call.io);
     let Some((verb, arguments)) = arguments.split_first() else { return failure(1, USAGE) };
+    if let Some(why) = machine.runtime_error() {
+        return failure(1, format!("FATA[0000] validate service connection: {why}"));
+    }
     let specs: &[OptionSpec] = match verb.as_str() {
         "ps" => &[ALL, QUIET, NAME, ("p", "pod", true)],
         "pods" => &[QUIET, NAME, ("", "namespace", true)],
