@@ -159,9 +159,10 @@ def main() -> None:
                 print(json.dumps({"verdict": verdict} | json.loads(line)), file=out)
             elif real.code == 422 and len(message := real.body["message"]) < 600 and not IDS.search(message):
                 causes = real.body["details"]["causes"]
-                # A rule that many fields share is recorded once for each name of a field.
+                # A rule that many fields share is recorded once for each name of a field. A diff is left out.
+                causes = [cause | {"message": cause["message"].split("\n")[0]} for cause in causes]
                 forms = {(re.sub(r"\[.*?]", "", c.get("field", "")).split(".")[-1], c["message"][-25:]) for c in causes}
-                entry = [seed, case.is_update, case.changes, message.split(" is invalid: ", 1)[-1]]
+                entry = [seed, case.is_update, case.changes, message.split(" is invalid: ", 1)[-1].split("\n")[0]]
                 if len(causes) <= 2 and not forms <= known:
                     known |= forms
                     recorded.append(json.dumps(entry, separators=(",", ":")))

@@ -54,13 +54,13 @@ fn an_address_of_another_owner_is_not_allocated() {
         let parent = json!({"group": "example.com", "resource": "gateways", "name": "edge"});
         let record = json!({"metadata": {"name": "10.100.0.6"}, "spec": {"parentRef": parent}});
         cluster.post(&format!("{GROUP}/ipaddresses"), record).await;
-        let shown = "spec.clusterIPs: Invalid value: []string";
+        let shown = "spec.clusterIPs: Invalid value: ";
         let message = format!(
-            "Service \"a\" is invalid: {shown}{{\"10.100.0.6\"}}: failed to allocate IP 10.100.0.6: provided IP is already allocated"
+            "Service \"a\" is invalid: {shown}[\"10.100.0.6\"]: failed to allocate IP 10.100.0.6: provided IP is already allocated"
         );
         cluster.refused("POST", SERVICES, service("a", "10.100.0.6"), 422, &message).await;
         let message = format!(
-            "Service \"a\" is invalid: {shown}{{\"10.0.0.1\"}}: failed to allocate IP 10.0.0.1: the provided network does not match the current range"
+            "Service \"a\" is invalid: {shown}[\"10.0.0.1\"]: failed to allocate IP 10.0.0.1: the provided network does not match the current range"
         );
         cluster.refused("POST", SERVICES, service("a", "10.0.0.1"), 422, &message).await;
         let wrong = json!({"metadata": {"name": "10.100.0.07"}, "spec": {}});

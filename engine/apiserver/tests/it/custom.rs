@@ -364,7 +364,7 @@ fn an_invalid_definition_reports_all_errors() {
         assert!(found[0].ends_with("must have exactly one version marked as storage version"), "{found:?}");
         assert_eq!(
             found[1],
-            "status.storedVersions: Invalid value: []string{}: must have at least one stored version"
+            "status.storedVersions: Invalid value: []: must have at least one stored version"
         );
     });
 }

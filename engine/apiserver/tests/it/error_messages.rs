@@ -146,14 +146,14 @@ fn missing_fields_are_reported_once() {
         let misfit = "`selector` does not match template `labels`";
         let deployment_needs = format!(
             "Deployment.apps \"z\" is invalid: [spec.selector: Required value, \
-             spec.template.metadata.labels: Invalid value: map[string]string(nil): {misfit}, \
+             spec.template.metadata.labels: Invalid value: null: {misfit}, \
              spec.template.spec.containers: Required value]"
         );
         let no_selector = "{\"metadata\": {\"name\": \"z\"}, \"spec\": {\"template\": {\"metadata\": {\"labels\": {\"a\": \"b\"}}, \
              \"spec\": {\"containers\": [{\"name\": \"c\", \"image\": \"i\"}]}}}}";
         let selector_needs = format!(
             "Deployment.apps \"z\" is invalid: [spec.selector: Required value, \
-             spec.template.metadata.labels: Invalid value: map[string]string{{\"a\":\"b\"}}: {misfit}]"
+             spec.template.metadata.labels: Invalid value: {{\"a\":\"b\"}}: {misfit}]"
         );
         let z = "{\"metadata\": {\"name\": \"z\"}}";
         check(

@@ -11,10 +11,10 @@ fn invalid_extensions_are_refused() {
         let webhook = json!({"metadata": {"name": "w"}, "webhooks": [{"name": "short", "sideEffects": "Some", "timeoutSeconds": 31, "clientConfig": {}}]});
         let message = "ValidatingWebhookConfiguration.admissionregistration.k8s.io \"w\" is invalid: [\
             webhooks[0].name: Invalid value: \"short\": should be a domain with at least three segments separated by dots, \
-            webhooks[0].admissionReviewVersions: Required value: must specify one of v1, v1beta1, \
             webhooks[0].sideEffects: Unsupported value: \"Some\": supported values: \"None\", \"NoneOnDryRun\", \
             webhooks[0].timeoutSeconds: Invalid value: 31: the timeout value must be between 1 and 30 seconds, \
-            webhooks[0].clientConfig: Required value: exactly one of url or service is required]";
+            webhooks[0].clientConfig: Required value: exactly one of url or service is required, \
+            webhooks[0].admissionReviewVersions: Required value: must specify one of v1, v1beta1]";
         cluster
             .refused("POST", &format!("{group}/validatingwebhookconfigurations"), webhook, 422, message)
             .await;
@@ -85,7 +85,8 @@ fn every_kind_is_created_read_and_deleted() {
                 cluster.get(&format!("{path}?labelSelector=a=b")).await["items"].as_array().unwrap().len(),
                 1
             );
-            assert_eq!(cluster.json("DELETE", &format!("{path}/x"), Value::Null).await.0, 200, "{plural}");
+            let options = json!({"propagationPolicy": "Background"});
+            assert_eq!(cluster.json("DELETE", &format!("{path}/x"), options).await.0, 200, "{plural}");
             assert_eq!(cluster.json("GET", &format!("{path}/x"), Value::Null).await.0, 404, "{plural}");
         }
     });
@@ -123,12 +124,12 @@ fn validation_errors_match_upstream() {
         let binding =
             |role: &str| json!({"metadata": {"name": "b"}, "roleRef": {"kind": "Role", "name": role}});
         cluster.post(bindings, binding("reader")).await;
-        let message = "RoleBinding.rbac.authorization.k8s.io \"b\" is invalid: roleRef: Invalid value: rbac.RoleRef{\
-                       APIGroup:\"rbac.authorization.k8s.io\", Kind:\"Role\", Name:\"writer\"}: cannot change roleRef";
+        let message = "RoleBinding.rbac.authorization.k8s.io \"b\" is invalid: roleRef: Invalid value: {\
+                       \"APIGroup\":\"rbac.authorization.k8s.io\",\"Kind\":\"Role\",\"Name\":\"writer\"}: cannot change roleRef";
         cluster.refused("PUT", &format!("{bindings}/b"), binding("writer"), 422, message).await;
         let classes = "/apis/storage.k8s.io/v1/storageclasses";
         cluster.post(classes, json!({"metadata": {"name": "fast"}, "provisioner": "a.example/disk"})).await;
-        let message = "StorageClass.storage.k8s.io \"fast\" is invalid: provisioner: Forbidden: updates to provisioner are forbidden.";
+        let message = "StorageClass.storage.k8s.io \"fast\" is invalid: provisioner: Invalid value: \"b\": field is immutable";
         cluster
             .refused(
                 "PUT",

@@ -33,7 +33,7 @@ fn workload_validation_errors_match_upstream() {
         let mut web = deployment("web");
         web["spec"]["template"]["metadata"]["labels"] = json!({"app": "other"});
         let message = "Deployment.apps \"web\" is invalid: spec.template.metadata.labels: Invalid value: \
-                       map[string]string{\"app\":\"other\"}: `selector` does not match template `labels`";
+                       {\"app\":\"other\"}: `selector` does not match template `labels`";
         cluster.refused("POST", DEPLOYMENTS, web, 422, message).await;
         let mut broken = pod("a");
         broken["spec"]["containers"] =
@@ -67,8 +67,8 @@ fn immutable_fields_cannot_change() {
             )
             .await;
         assert_eq!(code, 422);
-        let expected = "Deployment.apps \"web\" is invalid: spec.selector: Invalid value: v1.LabelSelector{MatchLabels:\
-                        map[string]string{\"app\":\"x\"}, MatchExpressions:[]v1.LabelSelectorRequirement(nil)}: field is immutable";
+        let expected = "Deployment.apps \"web\" is invalid: spec.selector: Invalid value: \
+                        {\"matchLabels\":{\"app\":\"x\"}}: field is immutable";
         assert_eq!(status["message"], expected);
         cluster.post(PODS, pod("a")).await;
         let image = json!({"spec": {"containers": [{"name": "c", "image": "nginx:1.28"}]}});
@@ -120,7 +120,7 @@ fn services_get_addresses_and_node_ports_of_their_own() {
         let node_port = second["spec"]["ports"][0]["nodePort"].as_i64().unwrap();
         assert!((30000..=32767).contains(&node_port));
         let message = format!(
-            "Service \"c\" is invalid: spec.clusterIPs: Invalid value: []string{{\"{ip}\"}}: failed to allocate IP {ip}: provided \
+            "Service \"c\" is invalid: spec.clusterIPs: Invalid value: [\"{ip}\"]: failed to allocate IP {ip}: provided \
              IP is already allocated"
         );
         cluster
@@ -136,7 +136,7 @@ fn services_get_addresses_and_node_ports_of_their_own() {
         let mut changed = cluster.get(&format!("{SERVICES}/b")).await;
         changed["spec"]["clusterIP"] = json!("10.96.0.77");
         changed["spec"]["clusterIPs"] = json!(["10.96.0.77"]);
-        let message = "Service \"b\" is invalid: spec.clusterIPs[0]: Invalid value: []string{\"10.96.0.77\"}: may not change once set";
+        let message = "Service \"b\" is invalid: spec.clusterIPs[0]: Invalid value: [\"10.96.0.77\"]: may not change once set";
         cluster.refused("PUT", &format!("{SERVICES}/b"), changed, 422, message).await;
     });
 }
@@ -275,6 +275,7 @@ fn a_mirror_pod_runs_without_a_service_account() {
     run_test(|cluster| async move {
         let mut mirror = pod("static");
         mirror["metadata"]["annotations"] = json!({"kubernetes.io/config.mirror": "1"});
+        mirror["spec"]["nodeName"] = json!("worker1");
         let made = cluster.post(PODS, mirror.clone()).await;
         assert_eq!(made["spec"].get("serviceAccountName"), None);
         mirror["metadata"]["name"] = json!("other");
@@ -361,7 +362,8 @@ fn an_autoscaler_is_one_object_in_two_versions() {
         assert_eq!(group["versions"].as_array().unwrap().len(), 2);
         let message = "HorizontalPodAutoscaler.autoscaling \"b\" is invalid: spec.maxReplicas: Invalid value: 1: must be \
                        greater than or equal to `minReplicas`";
-        let spec = json!({"scaleTargetRef": {"kind": "Deployment", "name": "web"}, "minReplicas": 2, "maxReplicas": 1});
+        let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"});
+        let spec = json!({"scaleTargetRef": target, "minReplicas": 2, "maxReplicas": 1});
         cluster.refused("POST", v2, json!({"metadata": {"name": "b"}, "spec": spec}), 422, message).await;
     });
 }

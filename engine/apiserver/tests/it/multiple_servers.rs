@@ -54,7 +54,7 @@ fn an_address_allocated_by_another_server_is_refused() {
         wanted["spec"]["clusterIP"] = json!("10.96.0.77");
         let port = labs[0].post(SERVICES, wanted.clone()).await["spec"]["ports"][0]["nodePort"].clone();
         wanted["metadata"]["name"] = json!("b");
-        let message = "Service \"b\" is invalid: spec.clusterIPs: Invalid value: []string{\"10.96.0.77\"}: failed to \
+        let message = "Service \"b\" is invalid: spec.clusterIPs: Invalid value: [\"10.96.0.77\"]: failed to \
                        allocate IP 10.96.0.77: provided IP is already allocated";
         labs[1].refused("POST", SERVICES, wanted, 422, message).await;
         let mut taken = service("c");

@@ -60,7 +60,7 @@ fn mistakes_get_the_messages_of_kube_apiserver() {
             changes.into_iter().for_each(|change| apply(&mut object, change));
             let (code, status) = cluster.json(method, &format!("{path}?dryRun=All"), object).await;
             let message = status["message"].as_str().unwrap_or_default();
-            if code != 422 || !message.ends_with(&expected) {
+            if code != 422 || !message.lines().next().unwrap().ends_with(&expected) {
                 differences.push(format!("{line}\n  {code} {message}"));
             }
         }

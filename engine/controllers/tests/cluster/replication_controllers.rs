@@ -58,7 +58,7 @@ fn a_replication_controller_replaces_a_deleted_pod() {
         let of_web = events.iter().find(|event| event.reason.as_deref() == Some("SuccessfulCreate")).unwrap();
         let source = of_web.source.as_ref().and_then(|source| source.component.as_deref());
         assert_eq!(source, Some("replication-controller"));
-        cluster.delete::<ReplicationController>("web", None).await;
+        cluster.delete::<ReplicationController>("web", Some("Background")).await;
         let is_clean = || async { cluster.pods().await.is_empty() };
         cluster.within(Duration::from_secs(30), "its pods are deleted, too", is_clean).await;
     });

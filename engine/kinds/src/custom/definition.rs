@@ -417,8 +417,7 @@ fn validate_names(names: &Value, errors: &mut Vec<StatusCause>) {
 fn stored_versions(definition: &Object, spec: &Value, errors: &mut Vec<StatusCause>) {
     let stored =
         crate::json::string_list(definition.rest.get("status").unwrap_or(&json!({})), "storedVersions");
-    let quoted: Vec<String> = stored.iter().map(|name| field::quoted(name)).collect();
-    let shown = || FormattedValue::literal(format!("[]string{{{}}}", quoted.join(", ")));
+    let shown = || FormattedValue::from(&json!(stored));
     let path = "status.storedVersions";
     if stored.is_empty() {
         errors.push(field::invalid(path, shown(), "must have at least one stored version"));

@@ -245,10 +245,7 @@ fn list_keys(schema: &Value, path: &str, errors: &mut Vec<StatusCause>) {
 
 fn map_keys(items: &Value, keys: &[String], path: &str, errors: &mut Vec<StatusCause>) {
     let required = crate::json::string_list(items, "required");
-    let shown = || {
-        let quoted: Vec<String> = keys.iter().map(|key| field::quoted(key)).collect();
-        field::FormattedValue::literal(format!("[]string{{{}}}", quoted.join(", ")))
-    };
+    let shown = || field::FormattedValue::from(&Value::from(keys));
     let keys_path = format!("{path}.x-kubernetes-list-map-keys");
     for (index, key) in keys.iter().enumerate() {
         let at = |name: &str| format!("{path}.items.properties[{key}].{name}");

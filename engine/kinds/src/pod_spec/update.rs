@@ -182,7 +182,7 @@ mod tests {
             spec
         };
         check(spec(json!({})), spec(json!({"nodeSelector": {"zone": "a"}})), &[]);
-        let refusal = "spec.nodeSelector: Invalid value: map[string]string{}: only additions to spec.nodeSelector are allowed \
+        let refusal = "spec.nodeSelector: Invalid value: {}: only additions to spec.nodeSelector are allowed \
                        (no mutations or deletions)";
         check(spec(json!({})), spec(json!({"nodeSelector": {"disk": null}})), &[refusal]);
         let affinity = |expressions: Value| {

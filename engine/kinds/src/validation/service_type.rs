@@ -212,9 +212,7 @@ mod tests {
         );
         check_families(
             json!({"type": "ClusterIP", "clusterIP": "fd00::1"}),
-            Err(
-                "spec.clusterIPs[0]: Invalid value: []string{\"fd00::1\"}: IPv6 is not configured on this cluster",
-            ),
+            Err("spec.clusterIPs[0]: Invalid value: [\"fd00::1\"]: IPv6 is not configured on this cluster"),
         );
     }
 

@@ -69,7 +69,7 @@ fn a_pre_stop_hook_shares_the_grace_period() {
             assert!(expected.contains(&took.as_secs()), "{name}: {took:?}");
         };
         check("naps", json!({"sleep": {"seconds": 4}}), 4..6).await;
-        check("sleeps", json!({"sleep": {"seconds": 60}}), 10..12).await;
+        check("sleeps", json!({"exec": {"command": ["sleep", "60"]}}), 10..12).await;
         check("asks", json!({"httpGet": {"path": "/", "port": 80}}), 0..2).await;
         check("fails", json!({"httpGet": {"path": "/", "port": 81}}), 0..2).await;
         let events = cluster.events("fails").await;
