@@ -92,7 +92,7 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             let machine = machine(cluster, node);
             let client = cluster.client_of(target, user).with_user_agent("kubelet");
             let client = client.with_address(machine.config().internal_ip.into());
-            component.spawn(machine.run_kubelet_service(client));
+            component.spawn(machine.run_kubelet_service(|machine| labkit_node::run_kubelet(client, machine)));
             Ok(())
         }
         Target::KubeProxy(node) => {

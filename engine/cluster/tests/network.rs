@@ -453,6 +453,7 @@ fn a_load_balancer_has_an_address_a_firewall_and_a_health_check() {
             assert_eq!(network.sh("client1", codes).await, "200 503 ", "{mode}");
             let health = "curl -s localhost:32000/healthz | grep localEndpoints";
             assert_eq!(network.on_node("worker1", health).await, "\t\"localEndpoints\": 1,\n");
+            assert_eq!(network.on_node("worker1", "curl -s localhost:10249/proxyMode").await, mode);
             let stopped = network.cluster.inject(&Fault::Kill("kubeProxy/worker1".to_owned())).await.unwrap();
             assert_eq!(network.on_node("worker1", "curl -s localhost:32000; echo $?").await, "7\n");
             stopped.heal().await.unwrap();

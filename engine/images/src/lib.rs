@@ -2,7 +2,7 @@
 //!
 //! - `catalogue`: [`Catalogue`] and [`Image`], as labs declare them. `catalogue/*.yaml`: the built-in images.
 //! - `image_name`: normalizes names, `nginx` to `docker.io/library/nginx:latest`. `uses`: resource usage.
-//! - `entrypoint`: [`Entrypoint`], the first process of a container.
+//! - `entrypoint`: [`Entrypoint`], the first process of a container. `start_errors`: why its program cannot start.
 //! - `programs`: the list of the programs that need code. `declared`: the program of all other listed images.
 //! - `guess`: the stand-ins for unknown programs. `stress`: the usage of that program.
 //! - `file_server`, `web_server`: parts of servers.
@@ -18,6 +18,7 @@ mod file_server;
 mod guess;
 mod image_name;
 mod programs;
+mod start_errors;
 mod stress;
 mod upstream_tests;
 mod uses;

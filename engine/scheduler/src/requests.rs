@@ -118,6 +118,11 @@ fn aggregate(pod: &Pod, of_container: &dyn Fn(&Container) -> Resources) -> Resou
         spec.containers.iter().map(of_container),
         init_containers.map(|container| (of_container(container), is_sidecar(container))),
     );
+    if let Some(own) = spec.resources.as_ref().and_then(|resources| resources.requests.as_ref()) {
+        let of_pod = Resources::of(own);
+        total.milli_cpu = if own.contains_key("cpu") { of_pod.milli_cpu } else { total.milli_cpu };
+        total.memory = if own.contains_key("memory") { of_pod.memory } else { total.memory };
+    }
     total.add(&spec.overhead.as_ref().map(Resources::of).unwrap_or_default());
     total
 }

@@ -2,11 +2,13 @@
 
 use std::fmt;
 use std::sync::{Arc, Mutex, Weak};
+use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
 use futures::future::BoxFuture;
 use jiff::Timestamp;
-use labkit_sim::watch;
+use labkit_sim::{current_component, watch};
+use rand::RngCore as _;
 use tokio::sync::mpsc;
 
 use crate::files::{FileError, Files};
@@ -47,6 +49,11 @@ struct Reader {
 enum Source {
     Pieces(mpsc::Receiver<Bytes>),
     Terminal(Terminal),
+    /// `/dev/zero` or `/dev/urandom`.
+    Device {
+        is_random: bool,
+        delivered: usize,
+    },
 }
 
 /// The end of a process's input to which clients write. The input ends when the last clone is dropped.
@@ -104,6 +111,17 @@ impl Reader {
         let piece = match &mut self.source {
             Source::Pieces(pieces) => pieces.recv().await?,
             Source::Terminal(terminal) => terminal.read().await,
+            Source::Device { is_random, delivered } => {
+                // After more bytes than any file holds, a chunk takes a second. So an endless reader costs little.
+                let millis = if *delivered < 128 << 20 { 1 } else { 1000 };
+                tokio::time::sleep(Duration::from_millis(millis)).await;
+                let mut chunk = vec![0; (*delivered).clamp(1 << 10, 256 << 10)];
+                if let Some(component) = current_component().filter(|_| *is_random) {
+                    component.random(|random| random.fill_bytes(&mut chunk));
+                }
+                *delivered = delivered.saturating_add(chunk.len());
+                chunk.into()
+            }
         };
         (!piece.is_empty()).then_some(piece)
     }
@@ -170,7 +188,7 @@ impl Stdin {
 
     fn of(source: Source, rest: &[u8]) -> Stdin {
         let terminal = match &source {
-            Source::Pieces(_) => None,
+            Source::Pieces(_) | Source::Device { .. } => None,
             Source::Terminal(terminal) => Some(terminal.clone()),
         };
         let reader = Arc::new(tokio::sync::Mutex::new(Reader { source, rest: rest.into() }));
@@ -192,6 +210,16 @@ impl Stdin {
     /// Creates an input with fixed content.
     pub fn from_bytes(bytes: &[u8]) -> Stdin {
         Stdin::of(Source::Pieces(mpsc::channel(1).1), bytes)
+    }
+
+    /// Opens `/dev/null`, `/dev/zero`, `/dev/random` or `/dev/urandom`.
+    pub(crate) fn device(path: &str) -> Option<Stdin> {
+        let is_random = matches!(path, "/dev/random" | "/dev/urandom");
+        match path {
+            "/dev/null" => Some(Stdin::from_bytes(b"")),
+            _ => (is_random || path == "/dev/zero")
+                .then(|| Stdin::of(Source::Device { is_random, delivered: 0 }, b"")),
+        }
     }
 
     /// Creates a pipe and returns its two ends.

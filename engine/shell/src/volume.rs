@@ -165,6 +165,25 @@ impl Volume {
         self.locked().changed.get_or_insert_with(|| watch::Sender::new(())).subscribe()
     }
 
+    /// Replaces all files as the kubelet does: they are in a directory that is named after the time, and are reached
+    /// through the link `..data`. Counterpart: `AtomicWriter`.
+    pub fn set_linked_files(&self, files: &VolumeFiles, now: Timestamp) {
+        let in_directory = |directory: &str| {
+            let fresh = Volume::new(now);
+            let moved = files.iter().map(|(path, file)| (format!("{directory}/{path}"), file.clone()));
+            fresh.set_files(&moved.collect(), now);
+            let names = files.keys().filter_map(|path| path.split('/').next());
+            // Several files can be in one directory, whose link then exists.
+            let _ = fresh.make_directories(&format!("/{directory}"), now);
+            let _ = fresh.make_link("/..data", directory, now);
+            names.for_each(|name| _ = fresh.make_link(&format!("/{name}"), &format!("..data/{name}"), now));
+            fresh
+        };
+        if self.link("/..data").is_none_or(|directory| self.differs_from(&in_directory(&directory))) {
+            self.take(&in_directory(&now.strftime("..%Y_%m_%d_%H_%M_%S.%9f").to_string()));
+        }
+    }
+
     /// Replaces all files. Nothing happens if they are the same as before.
     pub fn set_files(&self, files: &VolumeFiles, now: Timestamp) {
         let fresh = Volume::new(now);
@@ -178,18 +197,26 @@ impl Volume {
             // Invalid paths are skipped.
             let _ = written;
         }
+        if self.differs_from(&fresh) {
+            self.take(&fresh);
+        }
+    }
+
+    fn differs_from(&self, fresh: &Volume) -> bool {
         let is_same = |old: &Node, new: &Node| (&old.content, old.mode) == (&new.content, new.mode);
-        let (mut tree, mut fresh) = (self.locked(), fresh.locked());
-        let differs = tree.nodes.len() != fresh.nodes.len()
+        let (tree, fresh) = (self.locked(), fresh.locked());
+        tree.nodes.len() != fresh.nodes.len()
             || fresh
                 .nodes
                 .iter()
-                .any(|(path, new)| tree.nodes.get(path).is_none_or(|old| path != "/" && !is_same(old, new)));
-        if differs {
-            std::mem::swap(&mut tree.nodes, &mut fresh.nodes);
-            std::mem::swap(&mut tree.bytes, &mut fresh.bytes);
-            tree.signal_change();
-        }
+                .any(|(path, new)| tree.nodes.get(path).is_none_or(|old| path != "/" && !is_same(old, new)))
+    }
+
+    fn take(&self, fresh: &Volume) {
+        let (mut tree, mut fresh) = (self.locked(), fresh.locked());
+        std::mem::swap(&mut tree.nodes, &mut fresh.nodes);
+        std::mem::swap(&mut tree.bytes, &mut fresh.bytes);
+        tree.signal_change();
     }
 
     /// Returns a copy that later changes do not affect.

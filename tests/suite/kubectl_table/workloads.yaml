@@ -22,6 +22,8 @@ rows:
 - run: kubectl debug node/worker1 --image=busybox:1.36 --profile=general -- sleep 1d
   out: |
     Creating debugging pod node-debugger-worker1-<id> with container debugger on node worker1.
+  err: |
+    Warning: labkit: spec.hostPID does not have its full effect. `ps` shows the node's processes only after `chroot /host`.
 - run: kubectl delete pod copy --now
   out: |
     pod "copy" deleted

@@ -62,6 +62,11 @@ impl Plugin for ServiceAccount {
             spec.insert("serviceAccountName".to_owned(), json!(DEFAULT));
         }
         mirror_service_account(spec);
+        if let Some(secrets) =
+            account.as_ref().and_then(|account| account.object().rest.get("imagePullSecrets").cloned())
+        {
+            spec.entry("imagePullSecrets").or_insert(secrets);
+        }
         let is_mounted = |fields: Option<&Value>| fields.and_then(Value::as_bool);
         let of_account = |account: &Arc<Entry>| {
             is_mounted(account.object().rest.get("automountServiceAccountToken")) != Some(false)

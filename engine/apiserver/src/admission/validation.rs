@@ -1,6 +1,7 @@
 //! The second phase of admission. The registry runs it between its own validation and the write.
 
 use labkit_api::{Object, Status};
+use labkit_kinds::kind::Subresource;
 use tokio::sync::OwnedMutexGuard;
 
 use super::plugin::Operation;
@@ -66,10 +67,15 @@ where
 
     async fn validate(&mut self, object: &Object, present: &Object) -> Result<(), Status> {
         let request = self.validation.request;
-        if request.info.subresource.is_none() && request.reads_warnings() {
-            let warnings = request.info.kind.storage_kind().strategy.update_warnings(object, present);
-            warnings.iter().for_each(|warning| request.warnings.add(warning));
-        }
+        let strategy = request.info.kind.storage_kind().strategy;
+        let warnings = match request.info.subresource {
+            None if request.reads_warnings() => strategy.update_warnings(object, present),
+            Some(Subresource::Status) if request.reads_warnings() => {
+                strategy.status_warnings(object, present)
+            }
+            _ => Vec::new(),
+        };
+        warnings.iter().for_each(|warning| request.warnings.add(warning));
         self.validation.validate(Some(object), Some(present)).await
     }
 

@@ -69,6 +69,11 @@ static USERS: Metric = Metric::counter(
 );
 static HANDSHAKE_ERRORS: Metric =
     Metric::counter("apiserver_tls_handshake_errors_total", &[], "Connections whose TLS handshake failed.");
+static FEATURES: Metric = Metric::gauge(
+    "kubernetes_feature_enabled",
+    &["name", "stage"],
+    "labkit: every feature gate has its default value, and only AllAlpha is listed.",
+);
 static START_TIME: Metric =
     Metric::gauge("process_start_time_seconds", &[], "When the server started, in seconds since 1970.");
 
@@ -302,6 +307,7 @@ impl RequestMetrics {
 
     pub fn write(&self, metrics: &Metrics) {
         metrics.set(&START_TIME, &[], self.started.as_millisecond() as f64 / 1000.0);
+        metrics.set(&FEATURES, &["AllAlpha", "ALPHA"], 0.0);
         metrics.set(&HANDSHAKE_ERRORS, &[], value(&self.handshake_errors));
         for (kind, number) in ["readOnly", "mutating"].into_iter().zip(&self.in_flight) {
             metrics.set(&IN_FLIGHT, &[kind], number.load(Ordering::Relaxed) as f64);

@@ -3,15 +3,10 @@
 //! at its start, such as a restored one, takes its data from there.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard};
+use std::sync::Mutex;
 
-use labkit_etcd::ctl;
-use labkit_shell::{Call, Files, absolute, parent};
+use labkit_shell::{Files, parent};
 use labkit_sim::seed::fnv1a;
-
-use crate::cluster::Cluster;
-use crate::process;
-use crate::target::Target;
 
 pub(super) const DEFAULT: &str = "/var/lib/etcd";
 /// The file with the data, within a data directory.
@@ -20,32 +15,32 @@ const NOTE: &str = "labkit: this file has the data only after etcd's container h
                     To back up a running member, use `etcdctl snapshot save`";
 
 #[derive(Debug, Default)]
-pub(crate) struct DataDirectories(Mutex<State>);
+pub(crate) struct DataDirectories(pub(super) Mutex<State>);
 
 #[derive(Debug, Default)]
-struct State {
-    members: BTreeMap<String, Member>,
+pub(super) struct State {
+    pub members: BTreeMap<String, Member>,
     /// Each file that members have started from. Only members of one history can form a cluster.
-    histories: Vec<History>,
-    notes: u32,
+    pub histories: Vec<History>,
+    pub notes: u32,
 }
 
 #[derive(Debug, Default)]
-struct Member {
+pub(super) struct Member {
     /// Hash of the file that stands for the member's disk. `None` for the first note.
-    file: Option<u64>,
+    pub file: Option<u64>,
     /// Position in `histories`. `None` for the data with which the cluster began.
-    history: Option<usize>,
+    pub history: Option<usize>,
     /// The files of its container, and the path of its database there.
-    place: Option<(Files, String)>,
+    pub place: Option<(Files, String)>,
 }
 
 #[derive(Debug)]
-struct History {
-    file: Option<u64>,
+pub(super) struct History {
+    pub file: Option<u64>,
     /// The first revision of the history before this one, and of this one.
-    revisions: (i64, i64),
-    members: BTreeSet<String>,
+    pub revisions: (i64, i64),
+    pub members: BTreeSet<String>,
 }
 
 /// Returns the content of the database while a member runs. The number tells the runs apart.
@@ -59,12 +54,12 @@ pub(crate) fn refuse_note(content: &[u8]) -> Result<(), String> {
 }
 
 impl Member {
-    fn owns(&self, content: &[u8]) -> bool {
+    pub fn owns(&self, content: &[u8]) -> bool {
         fnv1a(content) == self.file.unwrap_or_else(|| fnv1a(note(0).as_bytes()))
     }
 
     /// Writes the database. If the disk is full, the old file keeps standing for the member's disk.
-    fn write(&mut self, content: &[u8], now: jiff::Timestamp) {
+    pub fn write(&mut self, content: &[u8], now: jiff::Timestamp) {
         let Some((files, path)) = &self.place else { return };
         if files
             .make_directories(parent(path), now)
@@ -72,103 +67,6 @@ impl Member {
             .is_ok()
         {
             self.file = Some(fnv1a(content));
-        }
-    }
-}
-
-impl Cluster {
-    fn data_directories(&self) -> MutexGuard<'_, State> {
-        self.inner.control_plane.data_directories.0.lock().expect("no panic happens under this lock")
-    }
-
-    /// Gives a member the data of a directory in its new container, unless it has them already.
-    pub(super) async fn open_data_directory(
-        &self,
-        name: &str,
-        directory: &str,
-        call: &Call<'_>,
-    ) -> Result<(), String> {
-        let path = absolute(&call.path(directory), DATABASE);
-        let content = call.files().read(&path).ok();
-        let is_own = {
-            let mut state = self.data_directories();
-            let member = state.members.entry(name.to_owned()).or_default();
-            content.as_ref().is_some_and(|content| member.owns(content))
-        };
-        if !is_own {
-            content.as_deref().map_or(Ok(()), refuse_note).map_err(|why| format!("{path}: {why}"))?;
-            let revision = self.load(name, content.as_deref()).await?;
-            let what =
-                if content.is_some() { "has other data" } else { "has no data, so the store is empty" };
-            call.context.log(format!(
-                "labkit: {directory} {what}. The revision is now {revision} and compacted, as with --bump-revision and \
-                 --mark-compacted, so that all components read the store again"
-            ));
-        }
-        let state = &mut *self.data_directories();
-        let member = state.members.entry(name.to_owned()).or_default();
-        member.place = Some((call.files().clone(), path));
-        if content.is_none_or(|content| refuse_note(&content).is_ok()) {
-            state.notes += 1;
-            member.write(note(state.notes).as_bytes(), call.now());
-        }
-        Ok(())
-    }
-
-    /// Replaces a member's disk. Returns the new revision.
-    async fn load(&self, name: &str, content: Option<&[u8]>) -> Result<i64, String> {
-        let file = content.map(fnv1a);
-        let (index, after) = match &self.data_directories().histories[..] {
-            [earlier @ .., last] if last.file == file && !last.members.contains(name) => {
-                (earlier.len(), last.revisions.0)
-            }
-            all => (all.len(), all.last().map_or(0, |last| last.revisions.1)),
-        };
-        self.check_history(name, Some(index))?;
-        process::end(self, &Target::Etcd(name.to_owned())).await;
-        let revision = ctl::load_database(self.etcd(), name, content, after).await?;
-        let mut state = self.data_directories();
-        if state.histories.len() == index {
-            state.histories.push(History { file, revisions: (after, revision), members: BTreeSet::new() });
-        }
-        state.histories[index].members.insert(name.to_owned());
-        state.members.entry(name.to_owned()).or_default().history = Some(index);
-        Ok(revision)
-    }
-
-    /// Writes the data of a member whose container stops, unless someone has moved or replaced its directory.
-    pub(super) fn close_data_directory(&self, name: &str) {
-        let mut state = self.data_directories();
-        let Some(member) = state.members.get_mut(name) else { return };
-        let content = member.place.as_ref().and_then(|(files, path)| files.read(path).ok());
-        if content.is_some_and(|content| member.owns(&content))
-            && let Some(database) = ctl::database_of(self.etcd(), name)
-        {
-            member.write(&database, self.world().clock().now());
-        }
-    }
-
-    /// Refuses to start a member next to members with other data.
-    pub(crate) fn check_data_directory(&self, name: &str) -> Result<(), String> {
-        self.check_history(name, self.history_of(name))
-    }
-
-    fn history_of(&self, name: &str) -> Option<usize> {
-        self.data_directories().members.get(name)?.history
-    }
-
-    fn check_history(&self, name: &str, history: Option<usize>) -> Result<(), String> {
-        // A member that was added later has no container, and gets its data from the others.
-        let known: Vec<String> = self.data_directories().members.keys().cloned().collect();
-        let differs = |other: &&String| {
-            *other != name && self.history_of(other) != history && self.is_up(&Target::Etcd((*other).clone()))
-        };
-        match known.iter().find(differs).filter(|_| known.iter().any(|member| member == name)) {
-            None => Ok(()),
-            Some(other) => Err(format!(
-                "labkit: {other} runs with other data. To restore a cluster, stop all members, restore the same \
-                 snapshot on each node, and then start them"
-            )),
         }
     }
 }

@@ -37,5 +37,10 @@ pub(crate) async fn install(client: &Client, network: &NetworkSpec) -> Result<()
         },
     });
     let account = json!({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": NAME, "namespace": NAMESPACE}});
-    add_on::create(client, vec![account, daemon_set]).await
+    let note = "# labkit: kube-proxy does not read this file. Its mode is a flag in its DaemonSet.\n";
+    let config = json!({
+        "apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": NAME, "namespace": NAMESPACE},
+        "data": {"config.conf": note},
+    });
+    add_on::create(client, vec![account, daemon_set, config]).await
 }

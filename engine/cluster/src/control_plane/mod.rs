@@ -3,6 +3,7 @@
 //! - `manifests`: the manifests of the static pods, with the flags of the running components.
 //! - `files`: the files of the nodes: manifests, certificates, units. `certificates`: who checks which certificate.
 //! - `kubeadm`: the program of this name. `data_directories`: the data that etcd's members start from.
+//!   `member_start`: loads it.
 //! - `processes`: runs components as the processes of containers. `logs`: their logs. `ports`: their health and metrics.
 //! - `flag_files`: files that flags name. `audit`: the files of the audit log.
 //! - `kube_proxy`: the DaemonSet of kube-proxy. `locations`: the addresses of components.
@@ -19,6 +20,7 @@ pub(crate) mod kubeadm;
 mod locations;
 mod logs;
 mod manifests;
+mod member_start;
 mod ports;
 pub(crate) mod processes;
 

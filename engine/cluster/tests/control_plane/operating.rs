@@ -86,6 +86,66 @@ fn several_members_are_restored_only_together() {
 }
 
 #[test]
+fn a_lost_member_is_replaced() {
+    run(3, |cluster| async move {
+        on_node(
+            &cluster,
+            "master3",
+            &format!("mv {MANIFESTS}/etcd.yaml /root; sleep 5; rm -r /var/lib/etcd"),
+        )
+        .await;
+        let replace = format!(
+            "sleep 10; etcdctl {TLS} member remove $(etcdctl {TLS} member list | grep etcd3 | cut -d, -f1); \
+             sleep 10; etcdctl {TLS} member add etcd3 --peer-urls=https://etcd3:2380"
+        );
+        assert!(on_node(&cluster, "master1", &replace).await.contains("added to cluster"));
+        let join = "/initial-cluster-state/d; s/^    - etcd$/&\\n    - --initial-cluster-state=existing/";
+        on_node(&cluster, "master3", &format!("sed '{join}' /root/etcd.yaml > {MANIFESTS}/etcd.yaml")).await;
+        wait(60).await;
+        let health = on_node(&cluster, "master3", &format!("etcdctl {TLS} endpoint health")).await;
+        assert!(health.contains("is healthy"), "{health}");
+        assert!(cluster.etcd().members().iter().all(|member| (1..1_000_000).contains(&member.revision)));
+    });
+}
+
+#[test]
+fn a_pod_gets_pull_secrets_linked_files_and_its_own_resources() {
+    run(1, |cluster| async move {
+        let script = r#"
+            kubectl patch sa default -p '{"imagePullSecrets": [{"name": "key"}]}'
+            kubectl run a --image=nginx --overrides '{"spec": {"resources": {"limits": {"cpu": 1, "memory": "1Gi"}}}}'
+            kubectl run b --image=nginx --overrides '{"spec": {"resources": {"requests": {"cpu": 99}}}}'
+            sleep 10
+            kubectl get pods -o jsonpath='{range .items[*]}{.spec.imagePullSecrets[0].name} {.status.qosClass} {.status.phase},{end}'
+            kubectl exec a -- cat /sys/fs/cgroup/memory.max
+            kubectl exec a -- ls -l /var/run/secrets/kubernetes.io/serviceaccount"#;
+        let said = on_node(&cluster, "master", script).await;
+        assert!(said.contains("key Guaranteed Running,key Burstable Pending,1073741824\n"), "{said}");
+        assert!(said.contains("token -> ..data/token"), "{said}");
+    });
+}
+
+#[test]
+fn an_extended_resource_in_the_capacity_becomes_allocatable() {
+    run(1, |cluster| async move {
+        let add = async |amount: &str| {
+            let patch = format!(r#"{{"status": {{"capacity": {{"example.com/dongle": "{amount}"}}}}}}"#);
+            on_node(
+                &cluster,
+                "master",
+                &format!("kubectl patch node worker1 --subresource status -p '{patch}'"),
+            )
+            .await
+        };
+        assert!(add("4.5").await.contains("must be an integer"));
+        assert!(add("4").await.contains("labkit: example.com/dongle becomes allocatable"));
+        wait(320).await;
+        let shown = "kubectl get node worker1 -o jsonpath={.status.allocatable}";
+        assert!(on_node(&cluster, "master", shown).await.contains(r#""example.com/dongle":"4""#));
+    });
+}
+
+#[test]
 fn the_kubelet_reads_its_unit_and_its_configuration_when_it_starts() {
     run(1, |cluster| async move {
         let worker = async |command: &str| on_node(&cluster, "worker1", command).await;

@@ -20,13 +20,19 @@ impl Catalogue {
     pub fn problems(&self) -> Vec<Problem> {
         let mut problems = Vec::from_iter(too_many("", self.0.len(), IMAGES_MAX, ("images", "이미지")));
         for (name, image) in &self.0 {
-            let invalid = ImageName::parse(name).err().map(|why| (String::new(), why.clone(), why));
-            let own = invalid.into_iter().chain(image.problems());
+            let own = image.problems().into_iter();
             problems.extend(
                 own.map(|(at, english, korean)| (format!("/{}{at}", escaped(name)), english, korean)),
             );
         }
         problems
+    }
+
+    /// Not for labs: there, a name can contain a variant.
+    pub fn invalid_names(&self) -> impl Iterator<Item = Problem> {
+        self.0.keys().filter_map(|name| {
+            ImageName::parse(name).err().map(|why| (format!("/{}", escaped(name)), why.clone(), why))
+        })
     }
 }
 
@@ -73,4 +79,15 @@ fn too_many(at: &str, count: usize, limit: usize, (english, korean): (&str, &str
 
 fn escaped(key: &str) -> String {
     key.replace('~', "~0").replace('/', "~1")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_can_contain_a_variant_of_a_lab() {
+        let catalogue = Catalogue([("nginx:9.${minor}".to_owned(), Image::default())].into());
+        assert_eq!((catalogue.problems().len(), catalogue.invalid_names().count()), (0, 1));
+    }
 }

@@ -142,6 +142,11 @@ pub trait Strategy: Sync {
         if object.rest == old.rest { Vec::new() } else { self.warnings(object) }
     }
 
+    /// Warnings for an update of the subresource `status`.
+    fn status_warnings(&self, _object: &Object, _old: &Object) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Field ownership for server-side apply, for kinds that are not built in.
     fn field_schema(&self) -> Option<FieldSchema> {
         None

@@ -17,9 +17,9 @@ complete: >-
 
 # The API server warns when a pod or a template has one of these fields.
 warned:
-  - fields: [hostIPC=true, hostUsers=false, securityContext.procMount=Unmasked]
-    en: There is no kernel, so containers have no namespaces for IPC, users or `/proc`.
-    ko: 커널이 없으므로 컨테이너에 IPC, 사용자, `/proc` 네임스페이스가 없습니다.
+  - fields: [hostUsers=false, securityContext.procMount=Unmasked]
+    en: There is no kernel, so user ids are not mapped and `/proc` has no masks.
+    ko: 커널이 없으므로 사용자 ID를 매핑하지 않고 `/proc`도 마스킹하지 않습니다.
   - fields: [hostPID=true]
     en: "`ps` shows the node's processes only after `chroot /host`."
     ko: "`ps`는 `chroot /host`를 실행한 뒤에만 노드의 프로세스를 보여 줍니다."
@@ -28,10 +28,13 @@ warned:
     ko: 호스트 이름은 짧은 이름으로 유지됩니다.
   - fields: [runtimeClassName]
     en: The class sets the overhead and the placement, but every pod has the same runtime.
-    ko: 클래스의 오버헤드와 배치 설정은 적용되지만, 모든 파드가 같은 런타임을 사용합니다.
-  - fields: [resources.requests, resources.limits]
-    en: The scheduler and the kubelet use only the resources of containers.
-    ko: 스케줄러와 kubelet은 컨테이너의 리소스만 사용합니다.
+    ko: 클래스의 오버헤드와 배치 설정은 적용되지만, 모든 Pod가 같은 런타임을 사용합니다.
+  - fields: [resources.limits]
+    en: The limit applies to each container, not to their sum.
+    ko: 제한은 컨테이너의 합계가 아니라 각 컨테이너에 적용됩니다.
+  - fields: [shareProcessNamespace=true]
+    en: Containers see and signal each other's processes, but a server has no workers, and `/proc/PID/root` is missing.
+    ko: 컨테이너끼리 프로세스를 보고 시그널을 보낼 수 있지만, 서버에 워커 프로세스가 없고 `/proc/PID/root`도 없습니다.
   - fields: [resourceClaims]
     en: No devices are allocated, and no claims are created from templates.
     ko: 디바이스를 할당하지 않으며, 템플릿에서 클레임을 만들지도 않습니다.
@@ -50,10 +53,10 @@ warned:
     ko: 종료된 컨테이너만 다시 시작합니다.
   - fields: [containers.*Probe.terminationGracePeriodSeconds]
     en: The pod's grace period applies.
-    ko: 파드의 유예 기간이 적용됩니다.
+    ko: Pod의 유예 기간이 적용됩니다.
   - fields: [containers.*Probe.tcpSocket.host]
     en: The probe connects to the pod's address.
-    ko: 프로브는 파드의 주소로 연결합니다.
+    ko: 프로브는 Pod의 주소로 연결합니다.
   - fields: [containers.lifecycle.postStart.tcpSocket, containers.lifecycle.preStop.tcpSocket]
     en: The hook succeeds. In Kubernetes, it fails.
     ko: 훅이 성공합니다. 쿠버네티스에서는 실패합니다.
@@ -72,7 +75,12 @@ warned:
 
 # These cause no warning: the difference does not mislead, or the kubelet reports it in an event.
 partial:
-  - fields: [securityContext.runAsUser, securityContext.runAsGroup, securityContext.fsGroup, securityContext.fsGroupChangePolicy, securityContext.supplementalGroupsPolicy]
+  - fields:
+      - securityContext.runAsUser
+      - securityContext.runAsGroup
+      - securityContext.fsGroup
+      - securityContext.fsGroupChangePolicy
+      - securityContext.supplementalGroupsPolicy
     en: Processes have the user and the groups, and an image can need root. Files have no owner.
     ko: 프로세스에는 사용자와 그룹이 적용되고, 이미지가 root를 요구할 수도 있습니다. 파일에는 소유자가 없습니다.
   - fields:
@@ -83,9 +91,12 @@ partial:
       - securityContext.windowsOptions
     en: Admission checks them, and `privileged` allows `sysctl -w`. There are no devices or setuid programs.
     ko: 어드미션에서 검사하고, `privileged`는 `sysctl -w`를 허용합니다. 디바이스와 setuid 프로그램은 없습니다.
-  - fields: [shareProcessNamespace, containers.targetContainerName]
-    en: Containers see and signal each other's processes, but do not see their files in `/proc`.
-    ko: 컨테이너끼리 프로세스를 보고 시그널을 보낼 수 있지만, `/proc`에서 서로의 파일을 볼 수는 없습니다.
+  - fields: [containers.targetContainerName]
+    en: The container sees and signals the target's processes, but `/proc/1/root` is missing.
+    ko: 대상 컨테이너의 프로세스를 보고 시그널을 보낼 수 있지만, `/proc/1/root`는 없습니다.
+  - fields: [hostIPC]
+    en: No program uses IPC.
+    ko: IPC를 사용하는 프로그램이 없습니다.
   - fields: [imagePullSecrets]
     en: A missing Secret is reported. No registry asks for credentials.
     ko: 시크릿이 없으면 알려 줍니다. 자격 증명을 요구하는 레지스트리는 없습니다.

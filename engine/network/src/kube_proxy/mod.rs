@@ -31,6 +31,7 @@ use tokio::time::Instant;
 pub use self::mode::ProxyMode;
 pub(crate) use self::service_port::SERVICE_NAME;
 use self::service_port::{ServicePort, health_checks, service_ports};
+use crate::health_check::HealthCheck;
 use crate::kernel::{Kernel, ProxyRules};
 use crate::packet::{Protocol, parse_range};
 
@@ -63,7 +64,9 @@ pub fn run_kube_proxy(
             let ports = service_ports(&services.store().list(), &slices.store().list(), &node);
             let ranges = ranges.as_ref().map(service_ranges).unwrap_or_default();
             kernel.restore(rules(mode, &ports, kernel.address(), ranges));
-            kernel.set_health_checks(health_checks(&ports));
+            kernel.set_health_checks(
+                health_checks(&ports).into_iter().chain(HealthCheck::of_kube_proxy(mode)).collect(),
+            );
             labkit_sim::log_info(2, || format!("\"SyncProxyRules complete\" numServices={}", ports.len()));
             drop(ports);
             let next = Instant::now() + SYNC_PERIOD_MIN;

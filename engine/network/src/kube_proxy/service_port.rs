@@ -107,7 +107,7 @@ pub(super) fn health_checks(ports: &[ServicePort]) -> BTreeMap<u16, HealthCheck>
         let local_endpoints = ready.map(|endpoint| endpoint.address).collect::<BTreeSet<_>>().len();
         let mut words = port.name.split(['/', ':']).map(str::to_owned);
         let (namespace, name) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
-        checks.insert(number, HealthCheck { namespace, name, local_endpoints });
+        checks.insert(number, HealthCheck { namespace, name, local_endpoints, own_pages: None });
     }
     checks
 }

@@ -11,8 +11,8 @@ use labkit_client::taints::tolerates;
 use labkit_client::{EventType, HostPort};
 use labkit_sim::current_cause;
 
-use super::deadline::Failure;
 use super::eviction_policy::{EVICTED, is_critical};
+use super::failure::Failure;
 use super::node_status::{self, NodeHealth};
 use super::plan::is_sidecar;
 use super::pod_worker::PodWorker;
@@ -43,6 +43,8 @@ impl Share {
         let init = spec.init_containers.iter().flatten();
         let init = init.map(|container| (requests(container), is_sidecar(container)));
         let mut requests = of_pod(spec.containers.iter().map(requests), init);
+        let own = spec.resources.iter().flat_map(|resources| resources.requests.iter().flatten());
+        requests.extend(own.map(|(name, amount)| (name.clone(), parse(&amount.0))));
         let overhead = spec.overhead.iter().flatten();
         requests.add(&overhead.map(|(name, amount)| (name.clone(), parse(&amount.0))).collect());
         requests.insert("pods".to_owned(), Quantity::new(1));

@@ -15,6 +15,7 @@ use super::hosts_file::{Host, hosts_file};
 use super::node_status::{ResourceList, allocatable};
 use super::pod_worker::PodWorker;
 use super::qos::oom_score_adjustment;
+use super::resize::with_pod_limits;
 use super::resolv_conf::resolv_conf;
 use super::{service_links, sysctls};
 use crate::machine::{MountRequest, ProcessNamespace, Settings};
@@ -76,7 +77,7 @@ impl PodWorker {
             sysctls: spec.map(sysctls::values).unwrap_or_default(),
             resolv_conf: spec.map(|spec| resolv_conf(spec, &self.id.key.namespace)).unwrap_or_default(),
             mounts,
-            resources: container.resources.clone().unwrap_or_default(),
+            resources: with_pod_limits(spec, container),
             oom_score_adjustment: oom_score_adjustment(&self.pod, container, &machine.config().memory),
             has_read_only_root: own.and_then(|own| own.read_only_root_filesystem) == Some(true),
             environment: Arc::new(environment),

@@ -9,10 +9,8 @@ use labkit_client::EventType::{Normal, Warning};
 use tokio::time::Instant;
 
 use super::eviction_policy::{EVICTED, Eviction};
+use super::failure::Failure;
 use super::pod_worker::PodWorker;
-
-/// Reason and message of a pod that its kubelet ended.
-pub(super) type Failure = (&'static str, String);
 
 const DEADLINE_EXCEEDED: (&str, &str) =
     ("DeadlineExceeded", "Pod was active on the node longer than the specified deadline");

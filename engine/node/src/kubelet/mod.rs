@@ -33,6 +33,7 @@ mod environment;
 mod event_sink;
 mod eviction;
 mod eviction_policy;
+mod failure;
 mod hooks;
 mod hosts_file;
 mod http_get;

@@ -177,6 +177,13 @@ fn merge_status(live: &Value, own: &NodeStatus) -> Value {
     let Value::Object(own) = own.to_value() else {
         return merged;
     };
+    // An extended resource that someone has added to the capacity is allocatable, until it is removed.
+    if let Some(allocatable) = merged.get_mut("allocatable").and_then(Value::as_object_mut) {
+        let capacity = live["capacity"].as_object().into_iter().flatten();
+        allocatable.retain(|name, _| !name.contains('/'));
+        allocatable
+            .extend(capacity.filter(|own| own.0.contains('/')).map(|own| (own.0.clone(), own.1.clone())));
+    }
     for (field, value) in own {
         match (field.as_str(), value) {
             ("capacity" | "allocatable", Value::Object(amounts)) => {
@@ -203,7 +210,7 @@ mod tests {
     #[test]
     fn conditions_and_resources_of_other_writers_stay() {
         let live = json!({
-            "capacity": {"cpu": "1", "example.com/fpga": "2"},
+            "capacity": {"cpu": "1", "example.com/fpga": "2"}, "allocatable": {"example.com/gone": "1"},
             "conditions": [{"type": "NetworkUnavailable", "status": "False"}, {"type": "Ready", "status": "Unknown"}],
         });
         let own: NodeStatus = serde_json::from_value(json!({
@@ -211,7 +218,7 @@ mod tests {
         }))
         .unwrap();
         let expected = json!({
-            "capacity": {"cpu": "4", "example.com/fpga": "2"},
+            "capacity": {"cpu": "4", "example.com/fpga": "2"}, "allocatable": {"example.com/fpga": "2"},
             "conditions": [{"type": "NetworkUnavailable", "status": "False"}, {"type": "Ready", "status": "True"}],
         });
         assert_eq!(merge_status(&live, &own), expected);

@@ -12,10 +12,10 @@ use k8s_openapi::apimachinery::pkg::api::resource::Quantity as ApiQuantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::{KUBERNETES_VERSION, Quantity};
 
-use super::plugins::PluginHealth;
 use super::times::whole_seconds;
 use crate::config::NodeConfig;
 use crate::kubelet_call::KUBELET_PORT;
+use crate::machine::NETWORK_MISSING;
 use crate::machine::StoredImage;
 use crate::plugin::DEVICE_RESOURCE;
 
@@ -77,6 +77,30 @@ pub(super) struct NodeHealth {
     pub pressure: [bool; 2],
     pub is_shutting_down: bool,
     pub plugins: PluginHealth,
+}
+
+/// What the kubelet knows about its plugins.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct PluginHealth {
+    pub is_runtime_down: bool,
+    pub is_network_down: bool,
+    /// Capacity and allocatable number, if the node has the device plugin.
+    pub devices: Option<[usize; 2]>,
+}
+
+impl PluginHealth {
+    /// Returns why the node is not ready.
+    pub fn errors(self) -> impl Iterator<Item = String> {
+        let runtime = self.is_runtime_down.then(|| "container runtime is down".to_owned());
+        runtime.into_iter().chain(self.is_network_down.then(network_not_ready))
+    }
+}
+
+pub(super) fn network_not_ready() -> String {
+    format!(
+        "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin \
+         returns error: {NETWORK_MISSING}"
+    )
 }
 
 impl NodeHealth {

@@ -7,11 +7,11 @@ use labkit_api::Quantity;
 use labkit_sim::{ComponentState, log_error, watch};
 use tokio::time::Instant;
 
-use super::deadline::Failure;
-use super::node_status::NodeHealth;
+use super::failure::Failure;
+use super::node_status::{NodeHealth, network_not_ready};
 use super::plan::is_sidecar;
 use super::pod_worker::PodWorker;
-use crate::machine::{Machine, NETWORK_MISSING, PodId};
+use crate::machine::{Machine, PodId};
 use crate::plugin::{DEVICE_RESOURCE, DEVICES, Plugin};
 
 /// Interval at which the kubelet looks at its plugins, and at which pods wait for them.
@@ -20,30 +20,6 @@ pub(super) const PERIOD: Duration = Duration::from_secs(5);
 const RUNTIME_GRACE: Duration = Duration::from_secs(30);
 /// Time for which the devices of a stopped plugin stay in the node's capacity.
 const DEVICES_GRACE: Duration = Duration::from_secs(300);
-
-/// What the kubelet knows about its plugins.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct PluginHealth {
-    is_runtime_down: bool,
-    is_network_down: bool,
-    /// Capacity and allocatable number, if the node has the device plugin.
-    pub devices: Option<[usize; 2]>,
-}
-
-impl PluginHealth {
-    /// Returns why the node is not ready.
-    pub fn errors(self) -> impl Iterator<Item = String> {
-        let runtime = self.is_runtime_down.then(|| "container runtime is down".to_owned());
-        runtime.into_iter().chain(self.is_network_down.then(network_not_ready))
-    }
-}
-
-fn network_not_ready() -> String {
-    format!(
-        "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin \
-         returns error: {NETWORK_MISSING}"
-    )
-}
 
 /// Updates `health` now, and from then on in a task. Does nothing on a node without plugins.
 pub(super) fn watch(machine: Machine, health: watch::Sender<NodeHealth>) {

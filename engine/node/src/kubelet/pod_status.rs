@@ -10,7 +10,7 @@ use k8s_openapi::api::core::v1::{
 };
 
 use super::conditions;
-use super::deadline::Failure;
+use super::failure::Failure;
 use super::plan::{as_container, is_sidecar, restarts};
 use super::qos::qos_class;
 use super::resize::Resize;

@@ -17,9 +17,9 @@ use tokio::time::Instant;
 
 use super::Kubelet;
 use super::backoff::Backoff;
-use super::deadline::Failure;
 use super::event_sink::ContainerRef;
 use super::eviction_policy::Eviction;
+use super::failure::Failure;
 use super::plan::{is_sidecar, plan};
 use super::plugins;
 use super::pod_status::{Facts, Health, Waiting, pod_status};

@@ -12,8 +12,8 @@ use tokio::task::JoinHandle;
 
 use super::Kubelet;
 use super::admission::{self, Share};
-use super::deadline::Failure;
 use super::eviction_policy::Eviction;
+use super::failure::Failure;
 use super::mirror_pods::{MirrorPods, is_mirror};
 use super::pod_worker::{PodWorker, WorkerEvent};
 use super::resize::{self, Allocation};

@@ -2,12 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::core::v1::{Container, Pod};
+use k8s_openapi::api::core::v1::{Container, Pod, ResourceRequirements};
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use labkit_api::pod_resources::{self, Requirements};
 
 /// Returns `Guaranteed`, `Burstable` or `BestEffort`.
 pub(crate) fn qos_class(pod: &Pod) -> &'static str {
+    let own = pod.spec.as_ref().and_then(|spec| spec.resources.as_ref());
+    if own.is_some_and(|own| own.requests.is_some() || own.limits.is_some()) {
+        return pod_resources::qos_class([of_resources(own)]);
+    }
     let spec = pod.spec.iter();
     let containers = spec.flat_map(|spec| spec.init_containers.iter().flatten().chain(&spec.containers));
     pod_resources::qos_class(containers.map(requirements))
@@ -29,7 +33,10 @@ pub(super) fn oom_score_adjustment(pod: &Pod, container: &Container, node_memory
 }
 
 fn requirements(container: &Container) -> Requirements {
-    let resources = container.resources.as_ref();
+    of_resources(container.resources.as_ref())
+}
+
+fn of_resources(resources: Option<&ResourceRequirements>) -> Requirements {
     Requirements {
         requests: amounts(resources.and_then(|resources| resources.requests.as_ref())),
         limits: amounts(resources.and_then(|resources| resources.limits.as_ref())),

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use k8s_openapi::api::core::v1::{Container, Pod, ResourceRequirements};
+use k8s_openapi::api::core::v1::{Container, Pod, PodSpec, ResourceRequirements};
 use labkit_client::EventType::{self, Normal, Warning};
 use serde_json::json;
 
-use super::deadline::Failure;
+use super::failure::Failure;
 use super::plan::long_running;
 use super::pod_worker::PodWorker;
 use crate::machine::{ContainerState, ContainerView, PodView};
@@ -94,13 +94,21 @@ fn requires_restart(container: &Container, old: &ResourceRequirements, new: &Res
     policies.any(|policy| policy.restart_policy == "RestartContainer" && changes(&policy.resource_name))
 }
 
+/// A container without a limit of its own gets that of its pod.
+pub(super) fn with_pod_limits(spec: Option<&PodSpec>, container: &Container) -> ResourceRequirements {
+    let mut resources = container.resources.clone().unwrap_or_default();
+    for (name, limit) in spec.and_then(|spec| spec.resources.as_ref()?.limits.clone()).unwrap_or_default() {
+        resources.limits.get_or_insert_default().entry(name).or_insert(limit);
+    }
+    resources
+}
+
 impl PodWorker {
     /// Applies the allocated resources to the running containers.
     pub(super) fn resize_containers(&mut self, view: &PodView) {
-        let none = ResourceRequirements::default();
         let change = |run: &ContainerView| {
             let container = long_running(self.pod.spec.as_ref()?).find(|own| own.name == run.name)?;
-            let resources = container.resources.as_ref().unwrap_or(&none);
+            let resources = &with_pod_limits(self.pod.spec.as_ref(), container);
             let change = || {
                 (run.id.clone(), resources.clone(), requires_restart(container, &run.resources, resources))
             };

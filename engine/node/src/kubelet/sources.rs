@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use k8s_openapi::api::core::v1::{ConfigMap, Secret};
+use k8s_openapi::api::core::v1::{ConfigMap, Secret, Volume};
 use labkit_api::{Object, ObjectKey};
 use labkit_client::{Client, Informer, Kind, ListParams};
 use labkit_sim::RecordId;
@@ -185,6 +185,19 @@ fn source_data(kind: SourceKind, object: &Object) -> SourceData {
 fn values(data: Option<&Value>, decode: impl Fn(&str) -> Vec<u8>) -> BTreeMap<String, Vec<u8>> {
     let entries = data.and_then(Value::as_object).into_iter().flatten();
     entries.filter_map(|(key, value)| Some((key.clone(), decode(value.as_str()?)))).collect()
+}
+
+/// Returns the config maps and secrets in a volume.
+pub(super) fn of_volume(volume: &Volume) -> Vec<SourceName> {
+    let config_map = volume.config_map.iter().map(|own| (SourceKind::ConfigMap, own.name.clone()));
+    let secret =
+        volume.secret.iter().map(|own| (SourceKind::Secret, own.secret_name.clone().unwrap_or_default()));
+    let projected = volume.projected.iter().flat_map(|own| own.sources.iter().flatten());
+    let projected = projected.filter_map(|one| {
+        let config_map = one.config_map.as_ref().map(|own| (SourceKind::ConfigMap, own.name.clone()));
+        config_map.or_else(|| Some((SourceKind::Secret, one.secret.as_ref()?.name.clone())))
+    });
+    config_map.chain(secret).chain(projected).collect()
 }
 
 #[cfg(test)]

@@ -14,9 +14,9 @@ use labkit_sim::{log_error, watch};
 use serde_json::Value;
 use tokio::time::Instant;
 
-use super::sources::SourceKind;
+use super::environment;
+use super::sources::{SourceKind, of_volume};
 use super::times::next_tick;
-use super::{environment, volumes};
 use crate::machine::{Machine, digest};
 
 /// Directory of the manifests, as kubeadm configures it (`staticPodPath`).
@@ -142,7 +142,7 @@ fn parse(content: &[u8], path: &str, node: &str) -> Result<Pod, String> {
 fn referenced_resource(spec: &PodSpec) -> Option<&'static str> {
     let volumes = || spec.volumes.iter().flatten();
     let containers = spec.init_containers.iter().flatten().chain(&spec.containers);
-    let sources = containers.flat_map(environment::sources).chain(volumes().flat_map(volumes::sources));
+    let sources = containers.flat_map(environment::sources).chain(volumes().flat_map(of_volume));
     let kinds: Vec<SourceKind> = sources.map(|(kind, _)| kind).collect();
     let mut projected = volumes().filter_map(|volume| volume.projected.as_ref()?.sources.as_ref()).flatten();
     let has_pull_secret = spec.image_pull_secrets.iter().flatten().any(|secret| !secret.name.is_empty());

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::PodSpec;
 
-use super::deadline::Failure;
+use super::failure::Failure;
 
 /// Parameters that every pod may set, with the kernel's defaults.
 const SAFE: [(&str, &str); 12] = [

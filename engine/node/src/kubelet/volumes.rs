@@ -17,7 +17,7 @@ use super::environment::find;
 use super::eviction_policy::size_limit;
 use super::node_status::allocatable;
 use super::pod_worker::PodWorker;
-use super::sources::{SourceKind, SourceName, SourceValues};
+use super::sources::{SourceKind, SourceName, SourceValues, of_volume};
 use super::tokens::{self, Tokens};
 use super::volume_sources::MountError;
 use crate::machine::{MountRequest, VolumeContent};
@@ -83,7 +83,7 @@ impl PodWorker {
     ) -> Result<Option<VolumeContent>, MountError> {
         if is_written_by_kubelet(volume) {
             self.refresh_tokens(volume).await?;
-            let values = self.sources.read(sources(volume)).await;
+            let values = self.sources.read(of_volume(volume)).await;
             let allocatable = allocatable(self.kubelet.machine.config());
             let facts = self.pod_facts(&allocatable);
             let mut files = files(&facts, volume, &values, &self.tokens)?;
@@ -168,7 +168,7 @@ pub(super) fn image_content(image: &Image) -> VolumeContent {
     let file = |(path, text): (String, &str)| {
         (path.trim_start_matches('/').to_owned(), (text.as_bytes().to_vec(), mode_bits(None)))
     };
-    VolumeContent::Files(image.files().into_iter().map(file).collect())
+    VolumeContent::Image(image.files().into_iter().map(file).collect())
 }
 
 /// Whether the kubelet writes and updates the volume's files.
@@ -177,19 +177,6 @@ pub(super) fn is_written_by_kubelet(volume: &Volume) -> bool {
         || volume.secret.is_some()
         || volume.downward_api.is_some()
         || volume.projected.is_some()
-}
-
-/// Returns the config maps and secrets in a volume.
-pub(super) fn sources(volume: &Volume) -> Vec<SourceName> {
-    let config_map = volume.config_map.iter().map(|own| (SourceKind::ConfigMap, own.name.clone()));
-    let secret =
-        volume.secret.iter().map(|own| (SourceKind::Secret, own.secret_name.clone().unwrap_or_default()));
-    let projected = volume.projected.iter().flat_map(|own| own.sources.iter().flatten());
-    let projected = projected.filter_map(|one| {
-        let config_map = one.config_map.as_ref().map(|own| (SourceKind::ConfigMap, own.name.clone()));
-        config_map.or_else(|| Some((SourceKind::Secret, one.secret.as_ref()?.name.clone())))
-    });
-    config_map.chain(secret).chain(projected).collect()
 }
 
 /// Returns the files of a volume that the kubelet writes. Pure.
@@ -315,7 +302,7 @@ mod tests {
         let pod: Pod = serde_json::from_value(pod).unwrap();
         let data = BTreeMap::from([("a".to_owned(), b"1".to_vec()), ("b".to_owned(), b"2".to_vec())]);
         let mut values = SourceValues::new();
-        for name in sources(&volume) {
+        for name in of_volume(&volume) {
             let value = match name.1.as_str() {
                 "gone" => Err(SourceError::NotFound { kind: name.0, name: name.1.clone() }),
                 _ => Ok(SourceData { data: data.clone(), ..SourceData::default() }),

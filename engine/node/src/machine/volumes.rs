@@ -23,6 +23,14 @@ pub(super) struct PodVolume {
 }
 
 impl PodVolume {
+    /// Returns the path in the volume that a container mounts.
+    fn source_of(&self, sub_path: &str) -> String {
+        match self.volume.link("/..data").filter(|_| self.is_written_by_kubelet && !sub_path.is_empty()) {
+            Some(directory) => absolute(&format!("/{directory}"), sub_path),
+            None => absolute(&self.source, sub_path),
+        }
+    }
+
     /// Returns the size of the files, if they count as ephemeral storage.
     pub fn disk_bytes(&self) -> Option<usize> {
         self.is_on_disk.then(|| self.volume.bytes())
@@ -38,6 +46,8 @@ pub(crate) enum VolumeContent {
     Memory { bytes_max: usize },
     /// Files that the kubelet writes and updates.
     Files(VolumeFiles),
+    /// The files of an image.
+    Image(VolumeFiles),
     /// A directory of the machine, which outlives the pod.
     Host(String),
 }
@@ -70,7 +80,7 @@ impl Machine {
                 let _ = host.make_directories(&source, now);
                 PodVolume { volume: host, source, is_written_by_kubelet: false, is_on_disk: false }
             }
-            VolumeContent::Files(_) => PodVolume {
+            VolumeContent::Files(_) | VolumeContent::Image(_) => PodVolume {
                 volume: Volume::new(now),
                 source: "/".to_owned(),
                 is_written_by_kubelet: true,
@@ -90,8 +100,10 @@ impl Machine {
                 }
             }
         });
-        if let VolumeContent::Files(files) = &content {
-            known.volume.set_files(files, now);
+        match &content {
+            VolumeContent::Files(files) => known.volume.set_linked_files(files, now),
+            VolumeContent::Image(files) => known.volume.set_files(files, now),
+            _ => {}
         }
     }
 
@@ -125,9 +137,7 @@ impl Machine {
     pub(crate) fn has_sub_path(&self, uid: &str, mount: &MountRequest) -> bool {
         let state = self.locked();
         let known = state.pods.get(uid).and_then(|pod| pod.volumes.get(&mount.volume));
-        known.is_some_and(|known| {
-            known.volume.is_directory(&absolute(&known.source, &mount.sub_path)).is_some()
-        })
+        known.is_some_and(|known| known.volume.is_directory(&known.source_of(&mount.sub_path)).is_some())
     }
 }
 
@@ -138,7 +148,7 @@ impl Pod {
         let mount = |request: &MountRequest| {
             let known = self.volumes.get(&request.volume)?;
             let is_part = !request.sub_path.is_empty();
-            let source = absolute(&known.source, &request.sub_path);
+            let source = known.source_of(&request.sub_path);
             let volume = if known.is_written_by_kubelet && is_part {
                 known.volume.snapshot()
             } else {

@@ -59,7 +59,7 @@ fn a_pod_without_its_secret_does_not_start() {
         cluster.put("Secret", "door-keys", json!({"front": "1234"})).await;
         cluster.until_ready("porter").await;
         assert_eq!(cluster.exec("porter", &["cat", "/keys/front"]).await, "1234");
-        assert!(cluster.exec("porter", &["ls", "-l", "/keys"]).await.contains("\n-r--------"));
+        assert!(cluster.exec("porter", &["ls", "-lL", "/keys"]).await.contains("\n-r--------"));
     });
 }
 

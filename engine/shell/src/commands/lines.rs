@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::time::Duration;
 
-use super::text::{content, read_inputs};
+use super::text::{content, content_stream, read_inputs};
 use crate::call::{Call, CommandResult};
 
 pub(super) async fn head(call: &Call<'_>) -> CommandResult {
@@ -38,6 +38,18 @@ async fn head_or_tail(call: &Call<'_>, is_head: bool) -> CommandResult {
         for _ in 0..count {
             let Some(line) = call.io.stdin.read_line().await else { break };
             call.print(line + "\n").await?;
+        }
+        return Ok(0);
+    }
+    if let ([name], true) = (&call.inputs()[..], is_head && is_bytes && !is_from_other_end)
+        && let Ok(input) = content_stream(call, name)
+    {
+        let mut left = count;
+        while left > 0
+            && let Some(chunk) = input.chunk_at_most(left).await
+        {
+            left -= chunk.len();
+            call.print(chunk).await?;
         }
         return Ok(0);
     }

@@ -16,7 +16,11 @@ pub(super) async fn list(call: &Call<'_>) -> CommandResult {
     let (mut code, mut files, mut directories) = (0, Vec::new(), Vec::new());
     for name in names {
         let path = call.path(name);
-        let node = if call.has("l") { call.files().node_itself(&path) } else { call.files().node(&path) };
+        let node = if call.has("l") && !call.has("L") {
+            call.files().node_itself(&path)
+        } else {
+            call.files().node(&path)
+        };
         match node {
             None => code = call.print_error(format!("{name}: {}", FileError::NotFound)).await?,
             Some(node) if node.is_directory() && !call.has("d") => directories.push((name.clone(), node)),
@@ -59,7 +63,12 @@ fn entries(call: &Call<'_>, path: &str) -> Vec<Entry> {
         || Node { content: Content::File(Vec::new()), mode: 0o755, modified: Timestamp::UNIX_EPOCH };
     let is_shown = |name: &String| call.has("a") || call.has("A") || !name.starts_with('.');
     let names = call.files().list(path).unwrap_or_default();
-    let entry = |name: String| Some((name.clone(), call.files().node_itself(&absolute(path, &name))?));
+    // `-R` follows no links, because they can form a loop.
+    let entry = |name: String| {
+        let path = absolute(path, &name);
+        let target = (call.has("L") && !call.has("R")).then(|| call.files().node(&path)).flatten();
+        Some((name, target.or_else(|| call.files().node_itself(&path))?))
+    };
     let mut entries: Vec<Entry> = names.into_iter().filter(is_shown).filter_map(entry).collect();
     if path == "/bin" {
         entries.extend(program_names(call.context).into_iter().map(|name| (name.to_owned(), program())));

@@ -106,7 +106,7 @@ static COMMANDS: &[Command] = &[
     in_bin("less", tool!(text::cat)).options("", "[FILE]..."),
     in_bin("ln", tool!(file_system::link)).options("fns", "TARGET... LINK|DIR"),
     builtin("local", VARIABLES),
-    in_bin("ls", tool!(listing::list)).options("1AFRSadhlrt", "[FILE]..."),
+    in_bin("ls", tool!(listing::list)).options("1AFLRSadhlrt", "[FILE]..."),
     in_bin("mkdir", tool!(file_system::make_directories)).options("m:p", "DIRECTORY..."),
     in_bin("more", tool!(text::cat)).options("", "[FILE]..."),
     in_bin("mount", SYSTEM).options("t:", ""),

@@ -35,7 +35,13 @@ impl Shell {
                 Ok(None) => return self.exit(self.last, io).await,
                 Ok(Some(line)) => {
                     text.extend([line.as_str(), "\n"]);
-                    syntax::parse(&text)
+                    let parsed = syntax::parse(&text);
+                    // A backslash at the end continues the line, unless it is escaped or in a comment.
+                    if line.ends_with('\\') && parsed.is_ok() && syntax::parse(&format!("{text}&& :")).is_ok()
+                    {
+                        continue;
+                    }
+                    parsed
                 }
                 Err(Interrupted) => {
                     text.clear();

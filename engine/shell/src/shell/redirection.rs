@@ -36,7 +36,7 @@ impl Shell {
         let name = self.text(word, io).await?;
         let content = match absolute(&self.context.working_directory, &name).as_str() {
             "/dev/stdin" => return Ok(io.stdin.clone()),
-            "/dev/null" => Ok(Vec::new()),
+            path if let Some(device) = Stdin::device(path) => return Ok(device),
             path => self.context.files.read(path),
         };
         match content {

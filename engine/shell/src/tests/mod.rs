@@ -257,6 +257,8 @@ fn dd_fills_and_copies_files() {
         "2+0 records in\n2+0 records out\n2097152\n",
     );
     check("echo hello | dd bs=2 count=2 status=none", 0, "hell");
+    check("head -c 32 /dev/urandom | base64 | wc -c; head -c 5000 </dev/zero | wc -c", 0, "45\n5000\n");
+    check("tr -dc a-z </dev/urandom | head -c 9 | grep -c '^[a-z]\\{9\\}$'", 0, "1\n");
     check("dd if=/dev/urandom bs=1k count=3 status=none | wc -c", 0, "3072\n");
     check(
         "dd if=/dev/zero of=/tmp/a status=none",

@@ -158,3 +158,14 @@ fn watch_repeats_a_command_and_crops_its_output() {
         "8\r\n9\r\n\x1b[H\x1b[2J1\r\n",
     );
 }
+
+#[test]
+fn a_backslash_continues_a_line() {
+    labkit_sim::run(Pace::Virtual, 1, |world| async move {
+        let mut screen = Screen::open(&world);
+        assert!(screen.types("echo a \\\r").await.ends_with("> "));
+        assert!(screen.types("  b\r").await.contains("\na b\r\n"));
+        assert!(screen.types("echo c\\\\\r").await.contains("\nc\\\r\n"));
+        assert!(screen.types("echo d # \\\r").await.contains("\nd\r\n"));
+    });
+}

@@ -84,6 +84,27 @@ impl Strategy for Nodes {
         validate_object(object, validate)
     }
 
+    fn validate_status_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
+        let is_same = |name: &str| object.at(&["status", name]) == old.at(&["status", name]);
+        if is_same("capacity") && is_same("allocatable") { Vec::new() } else { self.new_errors(object, old) }
+    }
+
+    fn status_warnings(&self, object: &Object, old: &Object) -> Vec<String> {
+        let capacity = object.at(&["status", "capacity"]).and_then(Value::as_object).into_iter().flatten();
+        let is_due = |name: &str, amount: &Value| {
+            old.at(&["status", "capacity", name]) != Some(amount)
+                && object.at(&["status", "allocatable", name]) != Some(amount)
+        };
+        let due = capacity.filter(|(name, amount)| resources::is_extended(name) && is_due(name, amount));
+        due.map(|(name, _)| {
+            format!(
+                "labkit: {name} becomes allocatable with the kubelet's next report, in up to five minutes. \
+                 To avoid the wait, also set it in status.allocatable."
+            )
+        })
+        .collect()
+    }
+
     fn validate_update(&self, object: &Object, old: &Object) -> Vec<StatusCause> {
         validate_change::<Node>(object, old, |new, old| {
             let (new, old) = (at!(new.spec), at!(old.spec));

@@ -5,14 +5,12 @@ use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_client::Client;
 use labkit_shell::flag_value;
 use labkit_sim::{ComponentState, log_error, log_warning};
 
 use super::super::Machine;
 use super::kubelet_config;
 use crate::config::NodeConfig;
-use crate::kubelet::run_kubelet;
 
 pub(super) const PATH: &str = "/etc/systemd/system/kubelet.service";
 pub(super) const DEFAULT: &str = "\
@@ -48,7 +46,10 @@ enum StartError {
 
 impl Machine {
     /// Runs the kubelet in the caller's component, as soon as its unit and its configuration are valid. Never returns.
-    pub fn run_kubelet_service(&self, client: Client) -> BoxFuture<'static, ()> {
+    pub fn run_kubelet_service<F: Future<Output = ()> + Send>(
+        &self,
+        kubelet: impl FnOnce(Machine) -> F + Send + 'static,
+    ) -> BoxFuture<'static, ()> {
         let (machine, boot_id) = (self.clone(), self.boot_id());
         if self.kubelet_unit().boot_id != boot_id {
             self.reload_units();
@@ -78,7 +79,7 @@ impl Machine {
                 machine.log_kubelet_unit(&format!("Main process exited, code=exited, status={status}"));
                 tokio::time::sleep(RESTART).await;
             };
-            run_kubelet(client, Machine { kubelet_config: Some(Arc::new(config)), ..machine }).await;
+            kubelet(Machine { kubelet_config: Some(Arc::new(config)), ..machine }).await;
         })
     }
 
