@@ -67,7 +67,9 @@ fn try_apply(live: &Object, config: &Value, force: bool, writer: Writer<'_>) -> 
     let mut value = merge(shape, &present.to_value(), config);
     if let Some(previous) = &previous {
         let appliers = entries.iter().filter(|entry| entry.operation == Operation::Apply);
-        let kept = appliers.fold((*own.fields).clone(), |all, entry| all.union(&entry.fields));
+        // The metadata stays, even if the manager no longer has a field in it.
+        let name = fields_in(shape, &serde_json::json!({"metadata": {"name": live.metadata.name}}));
+        let kept = appliers.fold(own.fields.union(&name), |all, entry| all.union(&entry.fields));
         let kept = with_parent_fields(shape, &kept);
         remove(shape, &mut value, &with_parent_fields(shape, &previous.fields).difference(&kept));
     }

@@ -81,6 +81,12 @@ impl HandlerChain {
         self.metrics.record_user(&user.name);
         let user = impersonate(access_control, request.headers_mut(), user, audit).await?;
         let mut query = Query::parse(request.uri().query());
+        let timeout = query.get("timeout");
+        if !timeout.is_empty() {
+            let invalid =
+                |why| Status::bad_request(format!("invalid timeout specified in the request URL - {why}"));
+            labkit_api::duration::parse_duration(timeout).map_err(invalid)?;
+        }
         let served = extensions.served_kinds(request.uri().path()).await;
         self.on_demand.before_routing(&request, extensions);
         let route = Route::find(&request, &mut query, &served)?;
@@ -141,12 +147,6 @@ impl HandlerChain {
         if verb == Verb::Create && request.served.is_terminating(kind) {
             let why = "create not allowed while custom resource definition is terminating";
             return Err(Status::failure(405, "MethodNotAllowed", why));
-        }
-        let timeout = request.query.get("timeout");
-        if !timeout.is_empty() {
-            let invalid =
-                |why| Status::bad_request(format!("invalid timeout specified in the request URL - {why}"));
-            labkit_api::duration::parse_duration(timeout).map_err(invalid)?;
         }
         self.on_demand.before_handler(&request).await?;
         let (audit, encoding) = (request.audit.clone(), request.encoding());

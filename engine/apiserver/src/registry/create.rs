@@ -28,13 +28,6 @@ impl Registry {
         dry_run: bool,
         validator: &mut dyn Validator,
     ) -> Result<Arc<Entry>, Status> {
-        if object.metadata.resource_version.parse::<u64>().is_ok_and(|version| version != 0) {
-            return Err(Status::failure(
-                500,
-                "",
-                "resourceVersion should not be set on objects to be created",
-            ));
-        }
         object.metadata.generation = 0;
         self.start_cache(kind);
         self.fill_metadata(&mut object);
@@ -119,6 +112,13 @@ impl Registry {
                 }
                 invalid_if_any(kind, &object.metadata.name, errors)?;
                 validator.validate(Some(&object), None).await?;
+                if object.metadata.resource_version.parse::<u64>().is_ok_and(|version| version != 0) {
+                    return Err(Status::failure(
+                        500,
+                        "",
+                        "resourceVersion should not be set on objects to be created",
+                    ));
+                }
                 let exists = |present: Option<&Entry>| {
                     let mut status = Status::already_exists(&kind.resource(), &name);
                     if present.is_some_and(|present| present.object().metadata.is_being_deleted()) {

@@ -111,3 +111,22 @@ fn a_definition_has_one_storage_version() {
         }
     });
 }
+
+#[test]
+fn an_apply_can_drop_its_last_field_of_the_metadata() {
+    run_test(|cluster| async move {
+        defined(&cluster, cron_tabs()).await;
+        let (target, apply) = (format!("{}/a?fieldManager=m", of("v1")), "application/apply-patch+yaml");
+        let mut first = cron_tab("a");
+        first["metadata"]["finalizers"] = json!(["example.com/hold"]);
+        assert_eq!(patched(&cluster, &target, apply, &first).await.0, 201);
+        patched(&cluster, &format!("{}/a", of("v1")), MERGE, &json!({"metadata": {"labels": {"a": "b"}}}))
+            .await;
+        let (code, object) = patched(&cluster, &target, apply, &cron_tab("a")).await;
+        let metadata = &object["metadata"];
+        assert_eq!(
+            (code, &metadata["finalizers"], &metadata["labels"]),
+            (200, &Value::Null, &json!({"a": "b"}))
+        );
+    });
+}

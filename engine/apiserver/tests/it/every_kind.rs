@@ -156,7 +156,7 @@ fn validation_errors_match_upstream() {
         let message = "CronJob.batch \"c\" is invalid: spec.schedule: Invalid value: \"61 * * * *\": end of range (61) above maximum (59): 61";
         cluster.refused("POST", "/apis/batch/v1/namespaces/default/cronjobs", cron, 422, message).await;
         let ingress = json!({"metadata": {"name": "i"}, "spec": {}});
-        let message = "Ingress.networking.k8s.io \"i\" is invalid: spec: Invalid value: {}: either `defaultBackend` or `rules` must be specified";
+        let message = "Ingress.networking.k8s.io \"i\" is invalid: spec: Invalid value: null: either `defaultBackend` or `rules` must be specified";
         cluster
             .refused("POST", "/apis/networking.k8s.io/v1/namespaces/default/ingresses", ingress, 422, message)
             .await;

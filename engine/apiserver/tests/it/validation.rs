@@ -87,3 +87,13 @@ fn a_stored_object_that_is_invalid_can_be_read_changed_in_other_fields_and_delet
         assert_eq!(cluster.json("DELETE", &path, Value::Null).await.0, 200);
     });
 }
+
+#[test]
+fn an_invalid_timeout_is_refused_on_every_path() {
+    run_test(|cluster| async move {
+        for path in ["/version", PODS] {
+            let (code, status) = cluster.json("GET", &format!("{path}?timeout=soon"), Value::Null).await;
+            assert_eq!(code, 400, "{status}");
+        }
+    });
+}
