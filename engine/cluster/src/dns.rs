@@ -20,6 +20,10 @@ pub(crate) async fn install(client: &Client) -> Result<(), Error> {
 
 fn manifests() -> Vec<Value> {
     let own = |name: &str| json!({"name": name, "namespace": NAMESPACE, "labels": {"k8s-app": SERVICE}});
+    // `kubectl cluster-info` lists the Services that have these labels.
+    let mut service = own(SERVICE);
+    service["labels"]["kubernetes.io/cluster-service"] = json!("true");
+    service["labels"]["kubernetes.io/name"] = json!("CoreDNS");
     let system = format!("system:{NAME}");
     let read = ["list", "watch"];
     let port = |name: &str, protocol: &str, port: u16| json!({"name": name, "port": port, "protocol": protocol, "targetPort": port});
@@ -38,7 +42,7 @@ fn manifests() -> Vec<Value> {
             "subjects": [{"kind": "ServiceAccount", "name": NAME, "namespace": NAMESPACE}],
         }),
         json!({
-            "apiVersion": "v1", "kind": "Service", "metadata": own(SERVICE),
+            "apiVersion": "v1", "kind": "Service", "metadata": service,
             "spec": {
                 "clusterIP": "10.96.0.10", "selector": {"k8s-app": SERVICE},
                 "ports": [port("dns", "UDP", 53), port("dns-tcp", "TCP", 53)],

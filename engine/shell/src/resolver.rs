@@ -132,6 +132,13 @@ fn entries_of(hosts: &str, host: &str) -> Vec<(Ipv4Addr, String)> {
     lines.filter_map(entry).collect()
 }
 
+/// Returns a line to follow the error for a public name. A mistyped name of a Service gets none.
+pub(crate) fn note_on_internet(host: &str) -> &'static str {
+    const DOMAINS: [&str; 9] = [".com", ".org", ".net", ".io", ".dev", ".edu", ".ch", ".kr", ".sh"];
+    let is_public = DOMAINS.iter().any(|domain| host.ends_with(domain));
+    if is_public { "\nlabkit: the cluster has no internet access" } else { "" }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

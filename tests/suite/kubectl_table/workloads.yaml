@@ -15,6 +15,8 @@ rows:
   out: |
     pod/dry
 - run: kubectl debug once --copy-to=copy --image=busybox:1.36 --container=helper --profile=general -- sleep 1d
+  err: |
+    Warning: labkit: spec.shareProcessNamespace does not have its full effect. Containers see and signal each other's processes, but a server has no workers, and `/proc/PID/root` is missing.
 - before: kubectl wait --for=condition=Ready pod/copy --timeout=60s
   run: kubectl get pod copy -o jsonpath='{.spec.containers[*].name}{"\n"}'
   out: |

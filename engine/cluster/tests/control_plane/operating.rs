@@ -122,6 +122,23 @@ fn a_pod_gets_pull_secrets_linked_files_and_its_own_resources() {
         let said = on_node(&cluster, "master", script).await;
         assert!(said.contains("key Guaranteed Running,key Burstable Pending,1073741824\n"), "{said}");
         assert!(said.contains("token -> ..data/token"), "{said}");
+        let script = r#"
+            kubectl patch pod a --subresource resize -p '{"spec": {"resources": {"limits": {"cpu": 2}, "requests": {"cpu": 2}}}}'
+            sleep 5; kubectl exec a -- cat /sys/fs/cgroup/cpu.max"#;
+        assert_eq!(on_node(&cluster, "master", script).await.lines().last(), Some("200000 100000"));
+    });
+}
+
+#[test]
+fn a_node_says_what_it_lacks() {
+    run(1, |cluster| async move {
+        for command in
+            ["sysctl -a", "crictl pull nginx", "wget http://example.org", "curl https://example.com/a"]
+        {
+            let said = on_node(&cluster, "worker1", command).await;
+            assert!(said.contains("labkit: "), "{command}: {said}");
+        }
+        assert!(!on_node(&cluster, "worker1", "wget http://web.defualt").await.contains("labkit"));
     });
 }
 
@@ -138,7 +155,7 @@ fn an_extended_resource_in_the_capacity_becomes_allocatable() {
             .await
         };
         assert!(add("4.5").await.contains("must be an integer"));
-        assert!(add("4").await.contains("labkit: example.com/dongle becomes allocatable"));
+        assert!(add("4").await.contains("labkit: the allocatable amount of example.com/dongle"));
         wait(320).await;
         let shown = "kubectl get node worker1 -o jsonpath={.status.allocatable}";
         assert!(on_node(&cluster, "master", shown).await.contains(r#""example.com/dongle":"4""#));

@@ -50,10 +50,7 @@ fn provisioner(class: &StorageClass, has_host_path: bool) -> Result<Provisioner<
         return Ok(Provisioner::External(driver));
     }
     match name {
-        // Tutorials name the provisioners of minikube and kind.
-        HOST_PATH | "k8s.io/minikube-hostpath" | "rancher.io/local-path" if has_host_path => {
-            Ok(Provisioner::HostPath)
-        }
+        HOST_PATH if has_host_path => Ok(Provisioner::HostPath),
         _ if name.starts_with("kubernetes.io/") => Err(format!("no volume plugin matched name: {name}")),
         _ => Ok(Provisioner::External(name)),
     }

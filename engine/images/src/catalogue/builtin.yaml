@@ -17,6 +17,9 @@ nginx: &nginx
   programs: [nginx, nginx-debug, docker-entrypoint.sh]
   files:
     /usr/share/nginx/html/index.html: "<h1>Welcome to nginx!</h1>\n"
+    /usr/local/bin/killall: |
+      #!/bin/sh
+      echo "sh: killall: not found" >&2; exit 127
     /usr/local/sbin/nginx: |
       #!/bin/sh
       case $1 in
@@ -243,6 +246,7 @@ registry.k8s.io/coredns/coredns:
   serves:
     - {port: 8080, paths: {/health: {body: OK}}}
     - {port: 8181, paths: {/ready: {body: OK}}}
+    - {port: 9153, paths: {/metrics: {body: "# labkit: CoreDNS has no metrics\n"}}}
 
 registry.k8s.io/metrics-server/metrics-server:
   sizeBytes: 19500000

@@ -3,6 +3,7 @@
 # Other names and builds of official images.
 
 registry.k8s.io/busybox: {<<: *busybox, builtIn: {code: busybox}}
+gcr.io/google-containers/busybox: {<<: *busybox, builtIn: {code: busybox}}
 kubernetes/pause: *pause
 registry.k8s.io/nginx-slim: {<<: *nginx, builtIn: {}}
 nginxinc/nginx-unprivileged:

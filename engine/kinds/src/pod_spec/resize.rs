@@ -16,6 +16,9 @@ const RESIZABLE: [&str; 2] = ["cpu", "memory"];
 /// Returns the old spec with the resources and resize policies of the new one.
 pub(crate) fn resized_spec(new: &Value, old: &Value) -> Value {
     let mut spec = old.clone();
+    if let Some(own) = new.get("resources") {
+        spec["resources"] = own.clone();
+    }
     for containers in ["containers", "initContainers"] {
         for container in items_mut(spec.get_mut(containers)) {
             let name = text(container, "name").to_owned();
@@ -39,6 +42,7 @@ pub(crate) fn validate(new: &Value, old: &Value) -> Vec<StatusCause> {
         let why = "Pod QOS Class may not change as a result of resizing";
         errors.push(field::invalid("spec", qos_class(old), why));
     }
+    errors.extend(validate_removal(&new["resources"], &old["resources"], "spec.resources"));
     for containers in ["initContainers", "containers"] {
         for (index, (after, before)) in list(new, containers).iter().zip(list(old, containers)).enumerate() {
             let path = format!("spec.{containers}[{index}].resources");

@@ -5,6 +5,7 @@ use std::convert::Infallible;
 use std::net::Ipv4Addr;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::{Namespace, Service};
@@ -13,7 +14,7 @@ use labkit_client::{Client, Informer, ListParams};
 use sha2::{Digest, Sha512};
 
 use super::corefile::{Corefile, KUBEADM_COREFILE};
-use super::message::{Answer, Question, RecordType};
+use super::message::{Answer, Question, RecordType, ResponseCode};
 use super::plugins::{DnsContainer, Plugins, Query};
 use super::records::Objects;
 
@@ -68,7 +69,16 @@ impl DnsServer {
         container: &'a dyn DnsContainer,
     ) -> BoxFuture<'a, Answer> {
         Box::pin(async move {
-            futures::join!(self.services.synced(), self.slices.synced(), self.namespaces.synced());
+            let synced = async {
+                futures::join!(self.services.synced(), self.slices.synced(), self.namespaces.synced())
+            };
+            if tokio::time::timeout(Duration::from_secs(1), synced).await.is_err() {
+                container.print(
+                    "[ERROR] labkit: cannot list Services, EndpointSlices or namespaces; check the API server and \
+                     the ClusterRole system:coredns",
+                );
+                return Answer::error(ResponseCode::ServFail);
+            }
             if question.name.starts_with(PROBE) {
                 self.probes.fetch_add(1, Ordering::Relaxed);
             }

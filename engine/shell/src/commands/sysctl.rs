@@ -12,6 +12,9 @@ pub(super) async fn run(call: &Call<'_>) -> CommandResult {
         let files = all.into_iter().filter(|(_, node)| !node.is_directory());
         names = files.map(|(path, _)| path[ROOT.len() + 1..].replace('/', ".")).collect();
     }
+    if call.files().node(ROOT).is_none() {
+        return call.print_error("labkit: nodes have no kernel parameters; only pods have some").await;
+    }
     if names.is_empty() {
         return call.print_error("no variables specified").await;
     }

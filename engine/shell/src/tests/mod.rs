@@ -401,7 +401,11 @@ fn options_are_obeyed_or_refused() {
     check("mkdir -p /a/b; touch /a/b/f; ls -R /a", 0, "/a:\nb\n\n/a/b:\nf\n");
     check("printf 'b 2\\na 10\\nc 1\\n' | sort -k2 -n", 0, "c 1\nb 2\na 10\n");
     check("printf 'a\\na\\nb\\n' | uniq -c | grep -E '^ +2 a$'", 0, "      2 a\n");
-    check("ls --nonsense", 1, "ls: unrecognized option '--nonsense'\n\nUsage: ls [-1AFRSadhlrt] [FILE]...\n");
+    check(
+        "ls --nonsense",
+        1,
+        "ls: unrecognized option '--nonsense'\n\nUsage: ls [-1AFLRSadhlrt] [FILE]...\n",
+    );
     check("wc -q", 1, "wc: invalid option -- 'q'\n\nUsage: wc [-clw] [FILE]...\n");
     check("grep -rl x /tmp /nope", 2, "grep: /nope: No such file or directory\n");
     check("find /tmp -size 3", 1, "find: unrecognized: -size\n");

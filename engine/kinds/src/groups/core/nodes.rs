@@ -90,16 +90,18 @@ impl Strategy for Nodes {
     }
 
     fn status_warnings(&self, object: &Object, old: &Object) -> Vec<String> {
-        let capacity = object.at(&["status", "capacity"]).and_then(Value::as_object).into_iter().flatten();
-        let is_due = |name: &str, amount: &Value| {
-            old.at(&["status", "capacity", name]) != Some(amount)
-                && object.at(&["status", "allocatable", name]) != Some(amount)
+        let lists = [object, old].map(|node| node.at(&["status", "capacity"]).and_then(Value::as_object));
+        let names: BTreeSet<&String> = lists.into_iter().flatten().flat_map(|list| list.keys()).collect();
+        let is_due = |name: &str| {
+            let amount = object.at(&["status", "capacity", name]);
+            old.at(&["status", "capacity", name]) != amount
+                && object.at(&["status", "allocatable", name]) != amount
         };
-        let due = capacity.filter(|(name, amount)| resources::is_extended(name) && is_due(name, amount));
-        due.map(|(name, _)| {
+        let due = names.into_iter().filter(|name| resources::is_extended(name) && is_due(name));
+        due.map(|name| {
             format!(
-                "labkit: {name} becomes allocatable with the kubelet's next report, in up to five minutes. \
-                 To avoid the wait, also set it in status.allocatable."
+                "labkit: the allocatable amount of {name} follows with the kubelet's next report, in up to five \
+                 minutes. To avoid the wait, also change status.allocatable."
             )
         })
         .collect()

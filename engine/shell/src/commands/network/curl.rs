@@ -9,6 +9,7 @@ use super::curl_options::{self, CurlError};
 use super::exchange::{HttpRequest, Url, UrlError, head};
 use crate::call::{Call, CommandResult};
 use crate::options::Options;
+use crate::resolver::note_on_internet;
 use crate::sockets::{ConnectError, HttpsError};
 
 pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
@@ -83,7 +84,9 @@ async fn request(
         |what: &str| CurlError(28, format!("{what} timed out after {} milliseconds", millis(began)));
     let resolved = tokio::time::timeout(limit, context.addresses_of(&host)).await;
     let resolved = resolved.map_err(|_| timed_out("Resolving"))?;
-    let address = *resolved.first().ok_or_else(|| CurlError(6, format!("Could not resolve host: {host}")))?;
+    let address = *resolved
+        .first()
+        .ok_or_else(|| CurlError(6, format!("Could not resolve host: {host}{}", note_on_internet(&host))))?;
     let prints_only_body = !["I", "f", "i", "o"].iter().any(|option| options.has(option));
     let method = options.value("X").or(options.has("I").then_some("HEAD"));
     let request = HttpRequest {

@@ -71,6 +71,8 @@ impl Query {
                 query.record_type = record_type;
             } else if query.name.is_empty() {
                 query.name.clone_from(word);
+            } else if let Some(record_type) = RecordType::parse(&query.name) {
+                (query.name, query.record_type) = (word.clone(), record_type);
             } else {
                 return Err(format!("dig: labkit asks for one name at a time, not also for {word}"));
             }

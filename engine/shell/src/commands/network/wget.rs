@@ -7,6 +7,7 @@ use bytes::Bytes;
 use super::exchange::{HttpRequest, Url, UrlError, head, status_line};
 use crate::call::{Call, CommandResult};
 use crate::options::{OptionSpec, Options};
+use crate::resolver::note_on_internet;
 use crate::sockets::ClientTls;
 
 const OPTIONS: &[OptionSpec] = &[
@@ -50,7 +51,7 @@ async fn fetch(call: &Call<'_>, options: &Options, text: &str) -> CommandResult 
     let is_quiet = options.has("q");
     let context = call.context;
     let Some(address) = context.addresses_of(&url.host).await.first().copied() else {
-        return call.print_error(format!("bad address '{}'", url.host)).await;
+        return call.print_error(format!("bad address '{}'{}", url.host, note_on_internet(&url.host))).await;
     };
     if !is_quiet {
         let line = format!("Connecting to {} ({address}:{})\n", url.host, url.port);

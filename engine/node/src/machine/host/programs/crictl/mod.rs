@@ -41,7 +41,7 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         "exec" => &[("i", "interactive", false), ("t", "tty", false)],
         "stop" => &[("t", "timeout", true)],
         "rm" => &[ALL, ("f", "force", false)],
-        _ => return failure(1, USAGE),
+        _ => return failure(1, format!("labkit: `crictl {verb}` is not supported.\n{USAGE}")),
     };
     // The words after the id of `exec` belong to its command.
     let id = arguments.iter().position(|word| !word.starts_with('-')).filter(|_| verb == "exec");
