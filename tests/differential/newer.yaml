@@ -3,7 +3,7 @@
 - {pattern: 'must not have (leading 0s|bits set)', reason: StrictIPCIDRValidation is on.}
 - {pattern: 'DNS-1035 label.*RFC 1123 label', reason: RelaxedServiceNameValidation is on.}
 - {pattern: 'restartPolicyRules|"(c|initC)ontainers", 0, "restartPolicy"', reason: ContainerRestartRules is on.}
-- {pattern: '"volumes", \d+, "image"', reason: ImageVolume is on.}
+- {pattern: '"volumes", \d+, "image"|Pod/image-volume', reason: ImageVolume is on.}
 - {pattern: fileKeyRef, reason: EnvFiles is on.}
 - {pattern: '"hostnameOverride"', reason: HostnameOverride is on.}
 - {pattern: '"tolerance"', reason: HPAConfigurableTolerance is on.}

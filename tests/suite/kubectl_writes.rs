@@ -33,7 +33,9 @@ fn kubectl_patches_edits_and_replaces() {
     if !has("kubectl") {
         return;
     }
-    with_cluster(ClusterSpec::whole(1, 1), |live| async move {
+    // `kubectl replace` reads the version first, so a controller's write in between would be a conflict.
+    let spec = ClusterSpec { controller_manager: None, ..ClusterSpec::whole(1, 1) };
+    with_cluster(spec, |live| async move {
         let file = live.file("web.yaml", &deployment("  replicas: 1\n", "nginx:1.26"));
         live.kubectl_ok(&format!("create -f {file}")).await;
         let patched = "deployment.apps/web patched\n";
