@@ -17,7 +17,8 @@
 //! - `query`: a filter for the timeline. `store_history`: the content of etcd at a revision. [`picture`]: a run as frames.
 //!   `request_stages`: the decisions of the API server about a request, in words.
 //! - `load`: the loader, which reports every problem in every file at once, with its position.
-//! - `play`: runs steps and evaluates checks over time. `work`: summarizes a submission for the instructor.
+//! - `play`: runs steps and evaluates checks over time. `verdicts`: turns their results into points. `work`:
+//!   summarizes a submission for the instructor.
 //! - [`grade`]: replays a submission in virtual time. `export`: records a live lab as a submission. [`session`]: a live
 //!   lab, in real time.
 //! - `lint`: tests a lab with its own submissions, with `mutants` of its solution, and with `probes`. [`executor`]:
@@ -72,6 +73,7 @@ mod template;
 pub mod text;
 mod variants;
 mod verbs;
+mod verdicts;
 mod work;
 
 pub use course::{Course, CourseSession};

@@ -14,11 +14,12 @@ use super::{AcceptedAnswer, Session, Window};
 use crate::checks::{AnswerCheck, Check, Timing};
 use crate::document::list_of;
 use crate::faults::schedule::schedule_faults;
-use crate::grade::{complete_report, empty, judge_at_end, judge_now, judge_once, verdicts, watch_throughout};
+use crate::grade::{complete_report, empty};
 use crate::lab::Task;
 use crate::play::{LIVE_READ_INTERVAL, follow_trace, watch};
 use crate::report::{CheckReport, Report, Verdict};
 use crate::text::{Text, text};
+use crate::verdicts::{judge_at_end, judge_now, judge_once, verdicts, watch_throughout};
 
 /// Minimum and maximum time between two evaluations.
 const PAUSE: Duration = Duration::from_millis(20);
