@@ -64,6 +64,21 @@ impl Snapshot {
         found.0
     }
 
+    /// Returns the pods that keep a StatefulSet in foreground deletion forever, as they do upstream: the set waits for
+    /// its claim, the claim waits for the pod, and a terminating set adopts no pod. This happens if a foreground deletion
+    /// replaces an orphaning one that a fault has interrupted.
+    pub fn blocking_orphans(&self) -> Vec<&str> {
+        let waits = |set: &&Value| set["metadata"]["finalizers"] == json!(["foregroundDeletion"]);
+        let is_awaited = |claim: &Value| {
+            let owner = &claim["metadata"]["ownerReferences"][0]["uid"];
+            claim["metadata"]["deletionTimestamp"].is_string()
+                && self.all("StatefulSet").filter(waits).any(|set| set["metadata"]["uid"] == *owner)
+        };
+        let orphans = self.all("Pod").filter(|pod| items(&pod["metadata"]["ownerReferences"]).is_empty());
+        let blocks = |pod: &&str| self.named("PersistentVolumeClaim", &format!("data-{pod}")).any(is_awaited);
+        orphans.map(name).filter(blocks).collect()
+    }
+
     fn check_owners(&self, object: &Value, found: &mut Differences) {
         let owners = items(&object["metadata"]["ownerReferences"]);
         for owner in owners.iter().filter(|owner| !self.has_uid(&owner["uid"])) {

@@ -138,6 +138,29 @@ fn each_difference_from_a_converged_cluster_is_reported() {
     check(Snapshot { healed_at: Some("2027".to_owned()), ..converged }, "has not succeeded since the faults");
 }
 
+#[test]
+fn an_orphan_with_a_claim_blocks_the_foreground_deletion_of_a_stateful_set() {
+    run(Pace::Virtual, 1, |world| async move {
+        let (cluster, history) = (Cluster::boot(&world, &spec()).await.unwrap(), RefCell::default());
+        let user = User::new(&cluster);
+        let story = async {
+            assert_eq!(converge(&cluster, &user, &history, false).await, [""; 0]);
+            let released = json!({"metadata": {"labels": null, "ownerReferences": null}});
+            user.patch("Pod", "db-1", released).await.unwrap();
+            assert_eq!(snapshot(&cluster, &history).await.blocking_orphans(), [""; 0]);
+            user.delete_in_foreground("StatefulSet", "db").await;
+            sleep(Duration::from_secs(60)).await;
+            assert_eq!(snapshot(&cluster, &history).await.blocking_orphans(), ["db-1"]);
+            assert_eq!(converge_with_help(&cluster, &user, &history, false).await, [""; 0]);
+        };
+        tokio::select! {
+            biased;
+            () = history::follow(&cluster, &history) => panic!("the watch on etcd has ended"),
+            () = story => {}
+        }
+    });
+}
+
 fn spec() -> ClusterSpec {
     let spec = json!({
         "etcd": {"members": 3}, "apiServer": {"replicas": 2}, "scheduler": {"replicas": 2},
@@ -169,7 +192,7 @@ fn soak(spec: &ClusterSpec, seed: u64, minutes: u64) -> Report {
                 report.faults += faults;
                 report.changes += changes;
                 let healed = Instant::now();
-                report.violations = converge(&cluster, &user, &history, round > 0).await;
+                report.violations = converge_with_help(&cluster, &user, &history, round > 0).await;
                 report.slowest_healing = report.slowest_healing.max(healed.elapsed());
                 leaders.borrow_mut().read(world.trace());
                 report.violations.append(&mut history.borrow_mut().violations);
@@ -203,6 +226,25 @@ fn soak(spec: &ClusterSpec, seed: u64, minutes: u64) -> Report {
             ..report
         }
     })
+}
+
+/// Like [`converge`], but if only a user can end a deletion, the user does so and waits once more.
+async fn converge_with_help(
+    cluster: &Cluster,
+    user: &User,
+    history: &RefCell<History>,
+    had_faults: bool,
+) -> Vec<String> {
+    let differences = converge(cluster, user, history, had_faults).await;
+    if differences.is_empty() {
+        return differences;
+    }
+    let stuck = snapshot(cluster, history).await;
+    let orphans = stuck.blocking_orphans();
+    for pod in &orphans {
+        user.delete_in_foreground("Pod", pod).await;
+    }
+    if orphans.is_empty() { differences } else { converge(cluster, user, history, had_faults).await }
 }
 
 /// Waits until the cluster has converged. Returns the differences that remain after [`HEALING_MAX`].

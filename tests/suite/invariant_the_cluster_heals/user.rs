@@ -59,6 +59,12 @@ impl User {
         }
     }
 
+    pub async fn delete_in_foreground(&self, kind: &str, name: &str) {
+        let options =
+            DeleteOptions { propagation_policy: Some("Foreground".to_owned()), ..Default::default() };
+        self.client.delete(&resource(kind), "default", name, &options).await.unwrap();
+    }
+
     async fn change(&mut self) -> Result<(), Error> {
         let owners = [("Deployment", "web"), ("StatefulSet", "db"), ("DaemonSet", "agent")];
         match self.rng.gen_range(0..14) {
@@ -123,7 +129,7 @@ impl User {
         self.patch("Node", node, json!({"spec": {"unschedulable": is_cordoned}})).await
     }
 
-    async fn patch(&self, kind: &str, name: &str, patch: Value) -> Result<(), Error> {
+    pub async fn patch(&self, kind: &str, name: &str, patch: Value) -> Result<(), Error> {
         let namespace = if kind == "Node" { "" } else { "default" };
         self.client.patch(&resource(kind), namespace, name, None, PatchKind::Strategic, patch).await.map(drop)
     }
