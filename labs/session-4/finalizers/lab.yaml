@@ -139,8 +139,8 @@ tasks:
     title: {en: Clean up, ko: 정리하기}
     hints:
       - afterFailed: clean
-        en: "If the Database still exists, remove its finalizer with the `kubectl patch` command from the instructions. If the shop namespace is missing, create it first: kubectl create namespace shop"
-        ko: "Database가 남아 있다면 본문의 kubectl patch로 파이널라이저를 지우세요. 네임스페이스 shop이 없다면 먼저 만드세요: kubectl create namespace shop"
+        en: "If the Database still exists, remove its finalizer with `kubectl edit` or `kubectl patch`. If the shop namespace is missing, create it first: kubectl create namespace shop"
+        ko: "Database가 남아 있다면 `kubectl edit`이나 `kubectl patch`로 파이널라이저를 지우세요. 네임스페이스 shop이 없다면 먼저 만드세요: kubectl create namespace shop"
       - afterFailed: clean
         en: "`labkit task --commands` shows both commands: `kubectl create namespace`, and the `kubectl patch` that sets the finalizers to null."
         ko: "두 명령 모두 `labkit task --commands`에 나옵니다. kubectl create namespace, 그리고 finalizers를 null로 바꾸는 kubectl patch입니다."
