@@ -68,7 +68,7 @@ struct Inner {
 struct State {
     records: VecDeque<Stored>,
     /// The records before `records` that [`Trace::thin_out`] has kept.
-    older: VecDeque<Record>,
+    older: VecDeque<(RecordId, Stored)>,
     /// The newest record that was dropped for lack of room.
     overflowed: RecordId,
     links: LookupMap<Arc<Link>, ()>,
@@ -167,12 +167,12 @@ impl Trace {
         while let Some(stored) = records.pop_front_if(|oldest| Duration::from_nanos(oldest.at_ns) < until) {
             let record = stored.record(*last_id - records.len() as u64);
             let is_rejected =
-                |cause| cause > *overflowed && older.binary_search_by_key(&cause, |kept| kept.id).is_err();
+                |cause| cause > *overflowed && older.binary_search_by_key(&cause, |(id, _)| *id).is_err();
             if keeps(&record, record.cause.is_some_and(is_rejected)) {
                 if older.len() >= OLDER_MAX.min(*kept_max) {
-                    *overflowed = older.pop_front().map_or(0, |oldest| oldest.id).max(*overflowed);
+                    *overflowed = older.pop_front().map_or(0, |(id, _)| id).max(*overflowed);
                 }
-                older.push_back(record);
+                older.push_back((record.id, stored));
             }
         }
     }
@@ -239,9 +239,10 @@ impl Trace {
         let skipped = if count < records.len() as u64 {
             older.len()
         } else {
-            older.partition_point(|record| record.id <= id)
+            older.partition_point(|(own, _)| *own <= id)
         };
-        older.range(skipped..).cloned().chain(recent.map(|(stored, id)| stored.record(id))).collect()
+        let older = older.range(skipped..).map(|(id, stored)| (stored, *id));
+        older.chain(recent).map(|(stored, id)| stored.record(id)).collect()
     }
 
     /// Returns all records that the trace still has, oldest first.
