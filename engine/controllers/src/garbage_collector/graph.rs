@@ -102,8 +102,12 @@ impl Graph {
     /// Adds or updates an object. Returns the resulting tasks.
     pub fn upsert(&mut self, item: ObjectInfo) -> Vec<Task> {
         let mut tasks = Vec::new();
+        self.note_present(&item.uid);
+        // Most changes are to the spec or the status.
+        if self.get(&item.uid).is_some_and(|known| !known.is_virtual && known.item == item) {
+            return tasks;
+        }
         let uid = item.uid.clone();
-        self.note_present(&uid);
         let known = self.nodes.entry(uid.clone()).or_default();
         let before = std::mem::replace(&mut known.item, item.clone());
         known.is_virtual = false;
