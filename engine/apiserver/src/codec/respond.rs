@@ -9,6 +9,7 @@ use labkit_api::{ManagedFields, Object, Status, protobuf};
 use labkit_client::{Body, Response};
 use labkit_kinds::kind::Kind;
 use labkit_kinds::table::{self, IncludeObject};
+use serde::Serialize;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -28,6 +29,24 @@ pub(crate) struct ObjectFormat {
     /// Whether to include `metadata.managedFields`.
     pub managed_fields: bool,
     pub now: Timestamp,
+}
+
+/// The object of a bookmark. Each watch of an idle cluster gets one every minute.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Bookmark<'a> {
+    kind: &'a str,
+    api_version: &'a str,
+    metadata: BookmarkMetadata,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct BookmarkMetadata {
+    pub resource_version: String,
+    pub creation_timestamp: (),
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub annotations: Option<Value>,
 }
 
 impl ObjectFormat {
@@ -86,18 +105,18 @@ impl ObjectFormat {
     }
 
     /// Encodes an object that has only metadata, for a bookmark.
-    pub fn bookmark(&self, metadata: Value) -> Bytes {
+    pub fn bookmark(&self, metadata: BookmarkMetadata) -> Bytes {
         if self.view == View::Table {
             let mut table = self.table(&[], "", false);
-            table["metadata"] = metadata;
+            table["metadata"] = json!(metadata);
             return to_json(&table);
         }
         let (kind, api_version) = self.names();
-        let bare = json!({"kind": kind, "apiVersion": api_version, "metadata": metadata});
+        let bare = Bookmark { kind: &kind, api_version: &api_version, metadata };
         if self.encoding != Encoding::Protobuf {
             return to_json(&bare);
         }
-        let bare = Object::from_value(bare).expect("written just above");
+        let bare = Object::from_value(json!(bare)).expect("written just above");
         protobuf::envelope(&api_version, &kind, &protobuf::partial(&bare.metadata)).into()
     }
 
@@ -253,7 +272,7 @@ pub(crate) fn object(encoding: Encoding, code: StatusCode, object: &Object) -> R
 }
 
 /// Returns a response with any JSON value.
-pub(crate) fn value(code: StatusCode, value: &impl serde::Serialize) -> Response {
+pub(crate) fn value(code: StatusCode, value: &impl Serialize) -> Response {
     full_response(code, "application/json", to_json(value))
 }
 

@@ -19,7 +19,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, Sleep};
 
 use crate::codec::negotiate::{Encoding, View};
-use crate::codec::respond::{self, ObjectFormat};
+use crate::codec::respond::{self, BookmarkMetadata, ObjectFormat};
 use crate::endpoints::query::{Query, Selectors};
 use crate::endpoints::resource_request::ResourceRequest;
 use crate::extensions::served_kinds::ServedKinds;
@@ -372,10 +372,11 @@ impl WatchStream {
 
     /// Tells the client that it has all changes up to `revision`.
     fn bookmark(&self, revision: i64, ends_initial: bool) -> Chunk {
-        let mut metadata = json!({"resourceVersion": revision.to_string(), "creationTimestamp": null});
-        if ends_initial {
-            metadata["annotations"] = json!({INITIAL_EVENTS_END: "true"});
-        }
+        let metadata = BookmarkMetadata {
+            resource_version: revision.to_string(),
+            creation_timestamp: (),
+            annotations: ends_initial.then(|| json!({INITIAL_EVENTS_END: "true"})),
+        };
         self.format.event("BOOKMARK", &self.format.bookmark(metadata)).into()
     }
 }
