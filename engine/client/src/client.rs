@@ -18,6 +18,7 @@ use crate::link::{ApiServers, Caller, Link};
 use crate::metrics::Metrics;
 use crate::service::{Body, RemoteAddress, Response};
 use crate::session::Pipe;
+use crate::typed::Decode;
 use crate::watch::WatchStream;
 
 /// The error of a request.
@@ -202,18 +203,11 @@ impl Client {
     }
 
     pub async fn list(&self, resource: &Resource, params: &ListParams) -> Result<ObjectList, Error> {
-        #[derive(Deserialize)]
-        struct List {
-            metadata: ListMeta,
-            #[serde(default)]
-            items: Vec<Object>,
-        }
-        let bytes = self.list_bytes(resource, params).await?;
-        let list: List = parse(&bytes)?;
-        Ok(ObjectList { items: list.items, resource_version: list.metadata.resource_version })
+        ObjectList::decode(&self.list_json(resource, params).await?)
     }
 
-    pub(crate) async fn list_bytes(&self, resource: &Resource, params: &ListParams) -> Result<Bytes, Error> {
+    /// Like [`Client::list`], but returns the JSON of the response.
+    pub async fn list_json(&self, resource: &Resource, params: &ListParams) -> Result<Bytes, Error> {
         let path = format!("{}{}", resource.path(&params.namespace, None), params.query(&[]));
         self.bytes(Method::GET, &path, None, "").await
     }

@@ -387,7 +387,7 @@ impl Reflector {
             #[serde(default = "Vec::new", borrow)]
             items: Vec<&'a RawValue>,
         }
-        let bytes = self.client.list_bytes(&self.resource, &self.params).await?;
+        let bytes = self.client.list_json(&self.resource, &self.params).await?;
         let list: List = parse(&bytes)?;
         let mut fresh = BTreeMap::new();
         for raw in list.items {

@@ -11,10 +11,11 @@ use k8s_openapi::api::{
 };
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use k8s_openapi::{Metadata, NamespaceResourceScope};
-use labkit_api::{GroupVersionKind, Object, Resource, Scope};
+use labkit_api::{GroupVersionKind, Object, ObjectList, Resource, Scope};
+use serde::Deserialize;
 use serde_json::Value;
 
-use crate::client::{Client, DeleteOptions, Error, PatchKind, encoded, parse};
+use crate::client::{Client, DeleteOptions, Error, ListMeta, PatchKind, encoded, parse};
 
 /// A type that this crate can parse from JSON. The trait shortens builds: a generic function would be compiled,
 /// together with the parser of the whole object, in each crate that calls it.
@@ -38,6 +39,19 @@ impl Decode for Object {
 
     fn uid_of(object: &Object) -> Option<&str> {
         Some(&object.metadata.uid)
+    }
+}
+
+impl Decode for ObjectList {
+    fn decode(json: &[u8]) -> Result<ObjectList, Error> {
+        #[derive(Deserialize)]
+        struct List {
+            metadata: ListMeta,
+            #[serde(default)]
+            items: Vec<Object>,
+        }
+        let List { metadata, items } = parse(json)?;
+        Ok(ObjectList { items, resource_version: metadata.resource_version })
     }
 }
 

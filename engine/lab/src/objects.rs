@@ -3,19 +3,21 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use labkit_api::{GroupVersionKind, Resource};
-use labkit_cluster::client::{Client, Error, ListParams};
+use bytes::Bytes;
+use labkit_api::{GroupVersionKind, Object, ObjectList, Resource};
+use labkit_cluster::client::{Client, Decode, ListParams};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::document::{list_of, parse_manifest, suggestion};
 use crate::text::{Text, text};
 
 const DEFINITION: &str = "CustomResourceDefinition";
+const EVENT: &str = "Event";
 
 /// An object, or a list of objects if selectors are given instead of a name.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct ObjectRef {
     /// The kind, such as Pod. It may be a custom kind.
@@ -59,6 +61,14 @@ impl ObjectRef {
         namespace(resource, self.namespace.as_deref())
     }
 
+    pub(crate) fn all_events() -> ObjectRef {
+        ObjectRef { kind: EVENT.to_owned(), all_namespaces: true, ..ObjectRef::default() }
+    }
+
+    pub(crate) fn is_event(&self) -> bool {
+        self.kind == EVENT
+    }
+
     /// Description for messages, such as `Pod default/web`.
     pub(crate) fn description(&self) -> String {
         let namespace = self.namespace.as_deref().unwrap_or_default();
@@ -80,36 +90,66 @@ impl ObjectRef {
         }
     }
 
-    /// Reads the object. Returns `None` if it does not exist.
-    pub(crate) async fn get(&self, client: &Client) -> Result<Option<Value>, String> {
+    /// Requests the object, or without a name the objects that match the selectors.
+    pub(crate) async fn request(&self, client: &Client) -> Result<Response, String> {
         let resource = self.resource(client).await?;
-        let name = self.name.as_deref().unwrap_or_default();
-        match self.reader(client).get(&resource, &self.namespace_in(&resource), name).await {
-            Ok(object) => Ok(Some(object.into_value())),
-            Err(error) if error.is_not_found() => Ok(None),
+        let (client, namespace) = (self.reader(client), self.namespace_in(&resource));
+        let Some(name) = &self.name else {
+            let params = ListParams {
+                namespace: if self.all_namespaces { String::new() } else { namespace },
+                label_selector: self.label_selector.clone().unwrap_or_default(),
+                field_selector: self.field_selector.clone().unwrap_or_default(),
+                ..ListParams::default()
+            };
+            let json = client.list_json(&resource, &params).await.map_err(|error| error.to_string())?;
+            return Ok(Response::List(resource.gvk, json));
+        };
+        match client.get_json(&resource, &namespace, name).await {
+            Ok(json) => Ok(Response::Object(json)),
+            Err(error) if error.is_not_found() => Ok(Response::NotFound),
             Err(error) => Err(error.to_string()),
         }
     }
+}
 
-    /// Lists the objects that match the selectors.
-    pub(crate) async fn list(&self, client: &Client) -> Result<Vec<Value>, String> {
-        let resource = self.resource(client).await?;
-        let params = ListParams {
-            namespace: if self.all_namespaces { String::new() } else { self.namespace_in(&resource) },
-            label_selector: self.label_selector.clone().unwrap_or_default(),
-            field_selector: self.field_selector.clone().unwrap_or_default(),
-            ..ListParams::default()
+/// The API server's response for an [`ObjectRef`], as JSON text.
+#[derive(Debug)]
+pub(crate) enum Response {
+    NotFound,
+    Object(Bytes),
+    List(GroupVersionKind, Bytes),
+}
+
+impl Response {
+    /// Returns null, the object, or an array of the objects.
+    pub fn decode(&self) -> Result<Value, String> {
+        let decoded = match self {
+            Response::NotFound => Ok(Value::Null),
+            Response::Object(json) => Object::decode(json).map(Object::into_value),
+            Response::List(gvk, json) => ObjectList::decode(json).map(|list| {
+                let with_kind =
+                    |object| Object { api_version: gvk.api_version(), kind: gvk.kind.clone(), ..object };
+                list.items.into_iter().map(|object| with_kind(object).into_value()).collect()
+            }),
         };
-        let list = self.reader(client).list(&resource, &params).await;
-        let list = list.map_err(|error: Error| error.to_string())?;
-        let gvk = &resource.gvk;
-        let with_kind = |object: labkit_api::Object| {
-            let mut value = object.into_value();
-            value["apiVersion"] = json!(gvk.api_version());
-            value["kind"] = json!(gvk.kind);
-            value
-        };
-        Ok(list.items.into_iter().map(with_kind).collect())
+        decoded.map_err(|error| error.to_string())
+    }
+
+    /// Whether both responses contain the same objects. The resource version of a list, which comes before its items,
+    /// changes with every write to the store.
+    pub fn has_same_objects(&self, other: &Response) -> bool {
+        fn items(list: &[u8]) -> &[u8] {
+            const FIELD: &[u8] = br#""items""#;
+            &list[list.windows(FIELD.len()).position(|bytes| bytes == FIELD).unwrap_or(0)..]
+        }
+        match (self, other) {
+            (Response::NotFound, Response::NotFound) => true,
+            (Response::Object(one), Response::Object(other)) => one == other,
+            (Response::List(kind, one), Response::List(other_kind, other)) => {
+                kind == other_kind && items(one) == items(other)
+            }
+            _ => false,
+        }
     }
 }
 
@@ -278,6 +318,15 @@ pub(crate) fn collect_custom_kinds(value: &Value, custom: &mut CustomKinds) {
         }
         _ => {}
     }
+}
+
+/// Collects the references to Events inside a value. Any other mention of the kind stands for all Events.
+pub(crate) fn collect_events(value: &Value, events: &mut Vec<ObjectRef>) {
+    if value["kind"] == EVENT {
+        events.push(ObjectRef::deserialize(value).unwrap_or_else(|_| ObjectRef::all_events()));
+    }
+    let fields = value.as_object().into_iter().flat_map(|fields| fields.values());
+    fields.chain(value.as_array().into_iter().flatten()).for_each(|value| collect_events(value, events));
 }
 
 /// The namespace of a request: empty for cluster-scoped resources, `default` if none is given.

@@ -125,7 +125,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
         error: result.error.filter(|_| !passed),
         hint: hint.filter(|_| !passed),
         at_ms: millis(at),
-        evidence: result.evidence,
+        evidence: Arc::unwrap_or_clone(result.evidence),
         ..failed_check(check)
     };
     report.with_values(&result.expected, &result.actual)

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::objects::ObjectRef;
-use crate::run::Run;
+use crate::run::{Run, objects_of};
 use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
@@ -57,14 +57,11 @@ impl ConditionStatus {
 impl CheckVerb for ConditionCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let found = match self.of.name {
-                Some(_) => run.get(&self.of).await.map(Vec::from_iter),
-                None => run.list(&self.of).await,
-            };
+            let found = run.read(&self.of).await;
             let description = self.of.description();
-            match found {
+            match found.as_deref().map(objects_of) {
                 Err(error) => CheckResult::failed(self.expected(&description), error),
-                Ok(objects) if objects.is_empty() => {
+                Ok([]) => {
                     let actual = text!("no {description}", "{description} 없음");
                     CheckResult::one(false, self.expected(&description), actual)
                 }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::objects::ObjectRef;
-use crate::run::Run;
+use crate::run::{Run, objects_of};
 use crate::text::{Text, text};
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
@@ -34,9 +34,10 @@ impl CheckVerb for Count {
         Box::pin(async move {
             let expected =
                 expected(self.is, self.at_least, self.at_most, &Text::plain(self.of.description()));
-            match run.list(&self.of).await {
+            match run.read(&self.of).await {
                 Err(error) => CheckResult::failed(expected, error),
                 Ok(objects) => {
+                    let objects = objects_of(&objects);
                     let count = objects.len() as u64;
                     let names =
                         objects.iter().map(|object| object["metadata"]["name"].clone()).collect::<Vec<_>>();

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::objects::ObjectRef;
-use crate::run::Run;
+use crate::run::{Run, objects_of};
 use crate::text::Text;
 use crate::verbs::{CheckResult, CheckVerb, Validator};
 
@@ -33,10 +33,10 @@ impl CheckVerb for EventCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let expected = self.description();
-            let events = ObjectRef { kind: "Event".to_owned(), all_namespaces: true, ..ObjectRef::default() };
-            match run.list(&events).await {
+            match run.read(&ObjectRef::all_events()).await {
                 Err(error) => CheckResult::failed(expected, error),
                 Ok(events) => {
+                    let events = objects_of(&events);
                     let matching: Vec<&Value> = events.iter().filter(|event| self.matches(event)).collect();
                     let same_reason: Vec<&str> = events
                         .iter()
@@ -71,6 +71,11 @@ impl CheckVerb for EventCheck {
 }
 
 impl EventCheck {
+    /// Selects the Events with this check's reason.
+    pub(super) fn events(&self) -> ObjectRef {
+        ObjectRef { field_selector: Some(format!("reason={}", self.reason)), ..ObjectRef::all_events() }
+    }
+
     fn matches(&self, event: &Value) -> bool {
         let about = &event["involvedObject"];
         let regards = |object: &ObjectRef| {

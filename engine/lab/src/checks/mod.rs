@@ -26,6 +26,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::duration::LabDuration;
+use crate::objects::{ObjectRef, collect_events};
 use crate::text::Text;
 use crate::variants::Secrets;
 use crate::verbs::{CheckVerb, verbs};
@@ -161,9 +162,11 @@ impl Check {
         self.trace.is_some() || self.requests.is_some() || self.wrote.is_some()
     }
 
-    /// Whether the check looks at Events. Most verbs can refer to objects of this kind.
-    pub(crate) fn reads_events(&self) -> bool {
-        self.event.is_some() || serde_json::json!(self).to_string().contains(r#""kind":"Event""#)
+    /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.
+    pub(crate) fn events(&self) -> Vec<ObjectRef> {
+        let mut events = Vec::from_iter(self.event.as_ref().map(EventCheck::events));
+        collect_events(&serde_json::json!(self), &mut events);
+        events
     }
 
     pub(crate) fn timing(&self) -> Timing {

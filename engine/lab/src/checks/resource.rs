@@ -37,11 +37,11 @@ impl CheckVerb for ResourceCheck {
                 (None, _) => Text::plain(description.clone()),
                 (Some(object), _) => with(&description, &summary(object)),
             };
-            match run.get(&self.of).await {
+            match run.read(&self.of).await.as_deref() {
                 Err(error) => CheckResult::failed(expected, error),
-                Ok(None) => CheckResult::one(self.absent, expected, absent_text(&description)),
-                Ok(Some(_)) if self.absent => CheckResult::one(false, expected, present_text(&description)),
-                Ok(Some(actual)) => compare_object(&description, self.object.as_ref(), &actual),
+                Ok(Value::Null) => CheckResult::one(self.absent, expected, absent_text(&description)),
+                Ok(_) if self.absent => CheckResult::one(false, expected, present_text(&description)),
+                Ok(actual) => compare_object(&description, self.object.as_ref(), actual),
             }
         })
     }
@@ -96,5 +96,5 @@ fn compare_object(description: &str, expected: Option<&Value>, actual: &Value) -
     };
     let total = leaves.max(1);
     let held = total - u32::try_from(differences.len()).unwrap_or(total).min(total);
-    CheckResult { held, total, expected, actual, error: None, evidence }
+    CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
 }

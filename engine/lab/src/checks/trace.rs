@@ -127,7 +127,7 @@ impl CheckVerb for TraceCheck {
                 ),
             };
             let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
-            CheckResult { held, total, expected, actual, error: None, evidence }
+            CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
         })
     }
 }

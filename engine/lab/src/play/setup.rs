@@ -14,8 +14,9 @@ pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>)
     // The recorder needs the bodies of external requests, and so do checks, which ignore dry runs.
     run.cluster.world().trace().keep_bodies();
     run.begin_task();
-    if lab.tasks.iter().flat_map(|task| &task.checks).any(Check::reads_events) {
-        run.keep_events();
+    let events: Vec<_> = lab.tasks.iter().flat_map(|task| &task.checks).flat_map(Check::events).collect();
+    if !events.is_empty() {
+        run.keep_events(events);
     }
     for (index, step) in lab.setup.iter().enumerate() {
         if let Err(error) = run_step(run, step, true, None).await {

@@ -4,35 +4,26 @@
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
-use labkit_api::json::Fields;
-use serde_json::Value;
-
+use super::variables::{SharedVariables, Variables};
 use crate::verbs::CheckResult;
-
-/// The values of an expression's variables, by name.
-pub(crate) type Variables = BTreeMap<String, Value>;
 
 /// Results with the variables that led to them, by the source of their expression.
 #[derive(Debug, Default)]
-pub(crate) struct CelResults(Mutex<BTreeMap<String, (Variables, CheckResult)>>);
+pub(crate) struct CelResults(Mutex<BTreeMap<String, (SharedVariables, CheckResult)>>);
 
 impl CelResults {
     /// Returns the last result of an expression if its variables are unchanged. Otherwise calls `judge`.
     pub fn get_or_judge(
         &self,
         source: &str,
-        variables: Variables,
-        judge: impl FnOnce(&Variables) -> CheckResult,
+        variables: SharedVariables,
+        judge: impl FnOnce(Variables) -> CheckResult,
     ) -> CheckResult {
         let results = || self.0.lock().expect("the lock is not poisoned");
-        let is_same = |before: &Variables| {
-            before.keys().eq(variables.keys())
-                && before.values().zip(variables.values()).all(|(old, new)| old.equals(new))
-        };
-        if let Some((_, result)) = results().get(source).filter(|(before, _)| is_same(before)) {
+        if let Some((_, result)) = results().get(source).filter(|(before, _)| *before == variables) {
             return result.clone();
         }
-        let result = judge(&variables);
+        let result = judge(variables.copied());
         results().insert(source.to_owned(), (variables, result.clone()));
         result
     }

@@ -8,6 +8,7 @@ mod faults;
 mod history;
 mod load;
 mod pod_sessions;
+mod reads;
 mod removed_events;
 mod terminals;
 mod trace_folds;
@@ -28,14 +29,16 @@ use crate::objects::ObjectRef;
 use crate::report::{FaultReport, StepReport};
 
 use cel_results::CelResults;
-pub(crate) use cel_results::Variables;
 use change_notifier::ChangeNotifier;
 use fault_state::FaultState;
 pub(crate) use load::Load;
 pub(crate) use pod_sessions::PodSession;
+use reads::Reads;
+pub(crate) use reads::objects_of;
 use removed_events::RemovedEvents;
 use terminals::Terminals;
 use trace_folds::TraceFolds;
+pub(crate) use variables::Variables;
 
 /// The cluster of a running lab, and its history so far.
 #[derive(Debug)]
@@ -50,6 +53,7 @@ pub(crate) struct Run {
     pub cel_results: CelResults,
     grader: Component,
     changes: ChangeNotifier,
+    reads: Reads,
     removed_events: RemovedEvents,
     state: Mutex<State>,
 }
@@ -90,7 +94,7 @@ impl Run {
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
         let state = Mutex::new(State { booted: cluster.world().trace().last_id(), ..State::default() });
-        let (cel_results, removed_events) = Default::default();
+        let (cel_results, reads, removed_events) = Default::default();
         Arc::new(Run {
             cluster,
             trusted,
@@ -99,6 +103,7 @@ impl Run {
             cel_results,
             grader,
             changes,
+            reads,
             removed_events,
             state,
         })
@@ -160,9 +165,9 @@ impl Run {
         self.locked().trace_folds.clone().expect("checks are evaluated within a task")
     }
 
-    /// Keeps Events for checks after the cluster has removed them.
-    pub fn keep_events(&self) {
-        self.grader.spawn(self.removed_events.clone().collect(self.cluster.etcd_client(GRADER)));
+    /// Keeps the Events that these references may select after the cluster has removed them.
+    pub fn keep_events(&self, wanted: Vec<ObjectRef>) {
+        self.grader.spawn(self.removed_events.clone().collect(self.cluster.etcd_client(GRADER), wanted));
     }
 
     /// Number of relevant changes so far.
@@ -198,23 +203,6 @@ impl Run {
     pub fn grader(&self) -> Result<Client, String> {
         let client = self.cluster.client(GRADER).ok_or_else(no_api_server)?;
         Ok(client.with_timeout(Duration::from_secs(2)))
-    }
-
-    /// Reads an object for a check. Returns `None` if it does not exist.
-    pub async fn get(&self, object: &ObjectRef) -> Result<Option<Value>, String> {
-        let present = object.get(&self.grader()?).await?;
-        Ok(present.or_else(|| self.removed_events.matching(object).pop()))
-    }
-
-    /// Lists objects for a check. Events that the cluster has removed come first.
-    pub async fn list(&self, objects: &ObjectRef) -> Result<Vec<Value>, String> {
-        let present = objects.list(&self.grader()?).await?;
-        let mut found = self.removed_events.matching(objects);
-        // An Event may have expired since it was listed.
-        let uids: BTreeSet<_> = present.iter().map(|object| object["metadata"]["uid"].as_str()).collect();
-        found.retain(|event| !uids.contains(&event["metadata"]["uid"].as_str()));
-        found.extend(present);
-        Ok(found)
     }
 
     /// Keeps a session open for later steps.

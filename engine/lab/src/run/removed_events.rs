@@ -1,6 +1,6 @@
 //! Events that have expired or were deleted. The cluster keeps an Event for an hour, but checks also see older ones.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -30,23 +30,44 @@ const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Number of Events that are kept, at less than a kilobyte each. Further ones replace the oldest.
 const EVENTS_MAX: usize = 40_000;
 
-/// The JSON of each removed Event, by the revision of its creation. Clones share them.
+/// The removed Events that a check may select. Clones share them.
 #[derive(Debug, Clone, Default)]
-pub(super) struct RemovedEvents(Arc<Mutex<BTreeMap<i64, Box<str>>>>);
+pub(super) struct RemovedEvents(Arc<Mutex<Collected>>);
+
+#[derive(Debug, Default)]
+struct Collected {
+    /// The JSON of each Event, by the revision of its creation.
+    events: BTreeMap<i64, Box<str>>,
+    /// Includes the Events that were replaced.
+    count: u64,
+}
+
+impl Collected {
+    fn add(&mut self, (revision, json): (i64, Box<str>)) {
+        self.events.insert(revision, json);
+        self.count += 1;
+        if self.events.len() > EVENTS_MAX {
+            self.events.pop_first();
+        }
+    }
+}
 
 impl RemovedEvents {
     /// Collects the Events that are removed from etcd, until the future is dropped.
-    pub async fn collect(self, etcd: Client) {
+    pub async fn collect(self, etcd: Client, wanted: Vec<ObjectRef>) {
+        let wanted: Vec<Vec<String>> = wanted.iter().map(required_texts).collect();
+        let may_be_wanted = |stored: &&KeyValue| {
+            let json = String::from_utf8_lossy(&stored.value);
+            wanted.iter().any(|texts| contains_all(&json, texts))
+        };
         let filters = vec![WatchFilter::NoPut];
         let mut request = WatchRequest { prev_kv: true, filters, ..WatchRequest::prefix(PREFIX) };
         loop {
             if let Ok(mut watch) = etcd.watch(request.clone()).await {
                 while let Some(Ok(response)) = watch.next().await {
                     let removed = response.events.iter().filter_map(|event| event.prev_kv.as_ref());
-                    let mut events = self.locked();
-                    events.extend(removed.filter_map(without_managers));
-                    while events.len() > EVENTS_MAX {
-                        events.pop_first();
+                    for event in removed.filter(may_be_wanted).filter_map(without_managers) {
+                        self.locked().add(event);
                     }
                     // A watch ends only if its next revision was compacted.
                     request.start_revision = response.compact_revision;
@@ -56,13 +77,35 @@ impl RemovedEvents {
         }
     }
 
+    /// Returns the number of Events that were collected so far.
+    pub fn count(&self) -> u64 {
+        self.locked().count
+    }
+
+    /// Completes the object or the list that the cluster has returned for a reference. Removed Events come first.
+    pub fn added_to(&self, present: Value, wanted: &ObjectRef) -> Value {
+        if !wanted.is_event() {
+            return present;
+        }
+        match present {
+            Value::Null => self.matching(wanted).pop().unwrap_or_default(),
+            Value::Array(present) => {
+                // An Event may have expired since it was listed.
+                let uids: BTreeSet<_> =
+                    present.iter().map(|event| event["metadata"]["uid"].as_str()).collect();
+                let mut removed = self.matching(wanted);
+                removed.retain(|event| !uids.contains(&event["metadata"]["uid"].as_str()));
+                removed.into_iter().chain(present).collect()
+            }
+            event => event,
+        }
+    }
+
     /// Returns the removed Events that a reference selects, oldest first.
-    pub fn matching(&self, wanted: &ObjectRef) -> Vec<Value> {
+    fn matching(&self, wanted: &ObjectRef) -> Vec<Value> {
         let fields = FieldSelector::parse(wanted.field_selector.as_deref().unwrap_or_default());
         let labels = LabelSelector::parse(wanted.label_selector.as_deref().unwrap_or_default());
-        let ("Event", Ok(fields), Ok(labels)) = (wanted.kind.as_str(), fields, labels) else {
-            return Vec::new();
-        };
+        let (Ok(fields), Ok(labels)) = (fields, labels) else { return Vec::new() };
         let namespace = wanted.namespace.as_deref().unwrap_or("default");
         let is_wanted = |event: &Value| {
             let metadata = &event["metadata"];
@@ -72,15 +115,8 @@ impl RemovedEvents {
                 && labels.matches(&serde_json::from_value(metadata["labels"].clone()).unwrap_or_default())
         };
         let version = wanted.api_version.as_deref().unwrap_or("v1");
-        // Only Events that contain the selected values are parsed.
-        let selected = fields.requirements().iter().filter(|field| field.equals && !field.value.is_empty());
-        let values: Vec<String> = selected
-            .map(|field| &field.value)
-            .chain(&wanted.name)
-            .map(|value| json!(value).to_string())
-            .collect();
-        let events = self.locked();
-        let candidates = events.values().filter(|json| values.iter().all(|value| json.contains(value)));
+        let (texts, collected) = (required_texts(wanted), self.locked());
+        let candidates = collected.events.values().filter(|json| contains_all(json, &texts));
         candidates
             .filter_map(|json| serde_json::from_str(json).ok())
             .filter(is_wanted)
@@ -88,9 +124,21 @@ impl RemovedEvents {
             .collect()
     }
 
-    fn locked(&self) -> MutexGuard<'_, BTreeMap<i64, Box<str>>> {
+    fn locked(&self) -> MutexGuard<'_, Collected> {
         self.0.lock().expect("the lock is not poisoned")
     }
+}
+
+/// Returns texts that the JSON of each selected Event contains. Events without them need not be parsed.
+fn required_texts(wanted: &ObjectRef) -> Vec<String> {
+    let fields = FieldSelector::parse(wanted.field_selector.as_deref().unwrap_or_default());
+    let fields = fields.iter().flat_map(|fields| fields.requirements());
+    let values = fields.filter(|field| field.equals && !field.value.is_empty()).map(|field| &field.value);
+    values.chain(&wanted.name).map(|value| json!(value).to_string()).collect()
+}
+
+fn contains_all(json: &str, texts: &[String]) -> bool {
+    texts.iter().all(|text| json.contains(text))
 }
 
 fn without_managers(stored: &KeyValue) -> Option<(i64, Box<str>)> {

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use labkit_api::json::Fields;
 use labkit_cluster::etcd::MemberStatus;
 use labkit_expr::Expression;
 use labkit_sim::ComponentState;
@@ -16,29 +18,51 @@ use crate::cel::Condition;
 /// Polling interval for conditions on `elapsed`, which change without any event.
 const TICK: Duration = Duration::from_millis(100);
 
+/// The values of an expression's variables, by name.
+pub(crate) type Variables = BTreeMap<String, Value>;
+
+/// The same, with objects that are shared with earlier reads. They are copied only if the expression must be evaluated.
+#[derive(Debug)]
+pub(crate) struct SharedVariables(BTreeMap<String, Arc<Value>>);
+
+impl SharedVariables {
+    pub fn copied(&self) -> Variables {
+        self.0.iter().map(|(name, value)| (name.clone(), Value::clone(value))).collect()
+    }
+}
+
+impl PartialEq for SharedVariables {
+    fn eq(&self, other: &SharedVariables) -> bool {
+        let is_same = |(one, other): (&Arc<Value>, &Arc<Value>)| Arc::ptr_eq(one, other) || one.equals(other);
+        self.0.keys().eq(other.0.keys()) && self.0.values().zip(other.0.values()).all(is_same)
+    }
+}
+
 impl Run {
     /// Computes the variables that an expression uses.
-    pub(crate) async fn variables(&self, condition: &Condition) -> Result<BTreeMap<String, Value>, String> {
+    pub(crate) async fn variables(&self, condition: &Condition) -> Result<SharedVariables, String> {
         let mut variables = BTreeMap::new();
         for name in condition.cel.expression().variables() {
             if let Some(key) = condition.history.get(name) {
-                variables.insert(name.clone(), self.history(key).await?);
+                variables.insert(name.clone(), self.history(key).await?.into());
                 continue;
             }
-            let value = match (name.as_str(), condition.objects.get(name)) {
-                (_, Some(object)) if object.name.is_some() => self.get(object).await?.unwrap_or_default(),
-                (_, Some(objects)) => Value::Array(self.list(objects).await?),
-                ("answers", _) => json!(self.answers()),
-                ("elapsed", _) => json!(self.since_task_began(self.now())),
-                ("etcd", _) => self.etcd_value(condition.cel.expression()),
-                ("faults", _) => self.faults_value(),
-                ("load", _) => self.load_table(),
-                ("requests", _) => json!(self.cluster.request_reports().all()),
+            if let Some(objects) = condition.objects.get(name) {
+                variables.insert(name.clone(), self.read(objects).await?);
+                continue;
+            }
+            let value = match name.as_str() {
+                "answers" => json!(self.answers()),
+                "elapsed" => json!(self.since_task_began(self.now())),
+                "etcd" => self.etcd_value(condition.cel.expression()),
+                "faults" => self.faults_value(),
+                "load" => self.load_table(),
+                "requests" => json!(self.cluster.request_reports().all()),
                 _ => continue,
             };
-            variables.insert(name.clone(), value);
+            variables.insert(name.clone(), value.into());
         }
-        Ok(variables)
+        Ok(SharedVariables(variables))
     }
 
     pub(crate) async fn evaluate(&self, condition: &Condition) -> Result<Value, String> {
@@ -60,7 +84,10 @@ impl Run {
             let variables = self.variables(condition).await;
             let held = match last.take() {
                 Some((before, held)) if before == variables => held,
-                _ => variables.clone().and_then(|variables| judge(condition, &variables)),
+                _ => variables
+                    .as_ref()
+                    .map_err(String::clone)
+                    .and_then(|variables| judge(condition, variables)),
             };
             if held == Ok(true) {
                 return Ok(());
@@ -144,12 +171,12 @@ impl Run {
     }
 }
 
-fn evaluate(condition: &Condition, variables: &BTreeMap<String, Value>) -> Result<Value, String> {
-    condition.cel.eval(variables).map_err(|error| error.to_string())
+fn evaluate(condition: &Condition, variables: &SharedVariables) -> Result<Value, String> {
+    condition.cel.eval(&variables.copied()).map_err(|error| error.to_string())
 }
 
 /// Evaluates a condition. Fails if the result is not a boolean.
-fn judge(condition: &Condition, variables: &BTreeMap<String, Value>) -> Result<bool, String> {
+fn judge(condition: &Condition, variables: &SharedVariables) -> Result<bool, String> {
     match evaluate(condition, variables)? {
         Value::Bool(holds) => Ok(holds),
         other => Err(format!("the expression evaluates to {other}, not true or false")),

@@ -78,8 +78,9 @@ impl StepVerb for Delete {
             if let Some(name) = &self.name {
                 return Ok(self.delete(&client, &resource, &namespace, name).await?);
             }
-            let selected = self.selected().list(&client).await?;
-            let names = selected.iter().filter_map(|object| object["metadata"]["name"].as_str());
+            let selected = self.selected().request(&client).await?.decode()?;
+            let names = selected.as_array().into_iter().flatten();
+            let names = names.filter_map(|object| object["metadata"]["name"].as_str());
             let (mut deleted, mut errors) = (Vec::new(), Vec::new());
             for name in names {
                 match self.delete(&client, &resource, &namespace, name).await {

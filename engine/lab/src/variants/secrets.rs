@@ -51,7 +51,7 @@ impl Secrets {
             ),
             actual: Text { en: mask(&result.actual.en), ko: mask(&result.actual.ko) },
             error: result.error.as_deref().map(mask),
-            evidence: Value::Null,
+            evidence: Default::default(),
             ..result
         }
     }

@@ -19,7 +19,8 @@ pub(crate) struct CheckResult {
     pub actual: Text,
     /// The last error during the evaluation, such as a timeout of the API server.
     pub error: Option<String>,
-    pub evidence: Value,
+    /// Shared, because it can contain whole objects, and an unchanged result is returned many times.
+    pub evidence: Arc<Value>,
 }
 
 impl CheckResult {
@@ -35,7 +36,7 @@ impl CheckResult {
             expected: expected.into(),
             actual: actual.into(),
             error: None,
-            evidence: Value::Null,
+            evidence: Arc::default(),
         }
     }
 
@@ -58,12 +59,12 @@ impl CheckResult {
             expected: Text::joined(shown.iter().map(|condition| &condition.expected), "; "),
             actual: Text::joined(shown.iter().map(|condition| &condition.actual), "; "),
             error: conditions.iter().find_map(|condition| condition.error.clone()),
-            evidence: Value::Null,
+            evidence: Arc::default(),
         }
     }
 
     pub fn with_evidence(self, evidence: Value) -> CheckResult {
-        CheckResult { evidence, ..self }
+        CheckResult { evidence: evidence.into(), ..self }
     }
 }
 

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 pub(super) use self::values::condition;
 use self::values::name_values;
@@ -49,9 +49,9 @@ impl CheckVerb for CelCheck {
 }
 
 impl CelCheck {
-    fn judge(&self, variables: &Variables) -> CheckResult {
+    fn judge(&self, variables: Variables) -> CheckResult {
         let expected = self.0.cel.source();
-        let (holds, error) = match self.0.cel.eval(variables) {
+        let (holds, error) = match self.0.cel.eval(&variables) {
             Ok(Value::Bool(holds)) => (holds, None),
             Ok(other) => {
                 let error = format!("the expression evaluates to {other}, not true or false");
@@ -59,7 +59,7 @@ impl CelCheck {
             }
             Err(error) => (false, Some(error.to_string())),
         };
-        CheckResult { error, ..CheckResult::one(holds, expected, name_values(variables)) }
-            .with_evidence(json!(variables))
+        CheckResult { error, ..CheckResult::one(holds, expected, name_values(&variables)) }
+            .with_evidence(variables.into_iter().collect())
     }
 }
