@@ -186,6 +186,12 @@ impl World {
         self.races().expected_winners.get(race).is_none_or(|winner| winner == who)
     }
 
+    /// Returns the expected winner of a race that has not been won yet.
+    pub fn expected_winner(&self, race: &str) -> Option<String> {
+        let races = self.races();
+        races.expected_winners.get(race).filter(|_| !races.won.contains_key(race)).cloned()
+    }
+
     /// Records the winner of a race.
     pub fn won(&self, race: String, who: &str) {
         self.races().won.insert(race, who.to_owned());

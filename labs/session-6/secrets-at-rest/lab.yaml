@@ -70,8 +70,8 @@ tasks:
       - afterFailed: clean
         en: "Save the snapshot on master. If it contains the password, remember what etcd does with a value that you overwrite."
         ko: "스냅샷은 master에 저장하세요. 비밀번호가 들어 있다면, 덮어쓴 값을 etcd가 어떻게 하는지 떠올려 보세요."
-      - en: "Run `etcdctl compaction` and `etcdctl defrag`, and then save the snapshot again. Let the shell read the current revision from `etcdctl endpoint status`, as `labkit task 2 --commands` shows. A number that you type can be out of date when your submission is graded."
-        ko: "`etcdctl compaction`과 `etcdctl defrag`를 실행한 뒤 스냅샷을 다시 저장하세요. 현재 리비전은 `labkit task 2 --commands`에 나오는 것처럼 셸이 `etcdctl endpoint status`에서 읽게 하세요. 숫자를 직접 입력하면 채점할 때의 리비전과 다를 수 있습니다."
+      - en: "`etcdctl endpoint status -w json` shows the current revision. Run `etcdctl compaction REVISION` and `etcdctl defrag`, and then save the snapshot again."
+        ko: "현재 리비전은 `etcdctl endpoint status -w json`에 나옵니다. `etcdctl compaction REVISION`과 `etcdctl defrag`를 실행한 뒤 스냅샷을 다시 저장하세요."
     checks:
       - id: clean
         title: {en: /opt/backup.db contains db only in encrypted form, ko: /opt/backup.db에는 암호화된 db만 있다}

@@ -1,11 +1,13 @@
-//! Automatic compaction. Counterpart of `etcdserver/api/v3compactor`. The leader compacts revisions that are older than
-//! a given time, or all but a given number of the newest ones.
+//! Selects the revision of a compaction. In automatic compaction, the counterpart of `etcdserver/api/v3compactor`, the
+//! leader compacts revisions that are older than a given time, or all but a given number of the newest ones.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::Credentials;
 use super::consensus::{NoLeaderPolicy, Server};
+use crate::api::{Answer, Request};
 use crate::cluster::shared::Cluster;
 use crate::config::AutoCompaction;
 use crate::error::EtcdError;
@@ -18,6 +20,18 @@ const REVISION_INTERVAL: Duration = Duration::from_secs(300);
 const PERIODIC_INTERVAL_MAX: Duration = Duration::from_secs(3600);
 /// Number of times per interval that the mode `periodic` records the current revision.
 const CHECKS_PER_INTERVAL: u32 = 10;
+
+/// Compacts at a revision that a person has typed. The number of writes before it depends on timing, so a replay keeps
+/// the distance from the current revision instead of the number.
+pub(super) async fn compact_manually(server: Server, typed: i64, credentials: Credentials) -> Answer {
+    let (world, current) = (server.cluster.world.clone(), server.member.header().revision);
+    let race = format!("etcd, revisions after compaction {typed}");
+    let distance = world.expected_winner(&race).and_then(|distance| distance.parse::<u32>().ok());
+    let revision = distance.map_or(typed, |distance| (current - i64::from(distance)).max(1));
+    let response = server.handle(Request::Compact { revision }, credentials).await?;
+    world.won(race, &current.saturating_sub(revision).to_string());
+    Ok(response)
+}
 
 pub(crate) async fn auto_compact(cluster: Arc<Cluster>, member: Arc<Member>) {
     let Some(mode) = cluster.config.auto_compaction else { return };

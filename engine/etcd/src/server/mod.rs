@@ -84,7 +84,9 @@ async fn call_over_link(
     let name = cluster.name_of(endpoint);
     let refused = || EtcdError::Refused { member: name.to_string() };
     let (_, response) = payload::names(&request);
-    let is_kept = cluster.world.trace().keeps_bodies() && cluster.world.find(from).is_none();
+    let is_external = || cluster.world.find(from).is_none();
+    let is_kept = cluster.world.trace().keeps_bodies() && is_external();
+    let is_manual_compaction = matches!(request, Request::Compact { .. }) && is_external();
     let message = if is_kept { payload::request_with_body(&request) } else { payload::request(&request) };
     let sent = deliver(network, from, &name, &message).await.map_err(|error| match error {
         DeliveryError::Refused => refused(),
@@ -96,7 +98,12 @@ async fn call_over_link(
     let (world, from) = (cluster.world.clone(), from.to_owned());
     // The member completes the request even if the client has gone.
     let handled = member.component.spawn(caused_by(Some(sent), async move {
-        let answer = server.handle(request, credentials).await;
+        let answer = match request {
+            Request::Compact { revision } if is_manual_compaction => {
+                Box::pin(compactor::compact_manually(server, revision, credentials)).await
+            }
+            request => server.handle(request, credentials).await,
+        };
         let message = payload::answer(response, &answer);
         deliver(world.network(), &name, &from, &message).await.map_err(|_| EtcdError::ConnectionLost)?;
         answer

@@ -259,6 +259,25 @@ fn a_dry_run_is_neither_counted_nor_recorded() {
 }
 
 #[test]
+fn a_compaction_at_the_current_revision_is_repeated_after_more_or_fewer_writes() {
+    let with_writes = |count| {
+        let setup = vec!["{etcdctl: put other x}"; count].join(", ");
+        lab(ETCD, &format!("[{setup}]"), &["trace: {order: [{kind: Compact}]}"])
+    };
+    let submission = check(&with_writes(2), async |session| {
+        let etcdctl = session.cluster().etcd_client("etcdctl");
+        etcdctl.put(PutRequest::new("password", "plain")).await.unwrap();
+        let put = etcdctl.put(PutRequest::new("password", "encrypted")).await.unwrap();
+        etcdctl.compact(put.header.revision).await.unwrap();
+    });
+    for count in [1, 3] {
+        let report = grade_file(&with_writes(count), &submission, 1);
+        let steps = json!(report.steps).to_string();
+        assert!(steps.contains(&format!("compacted revision {}", 1 + count + 2)), "{steps}");
+    }
+}
+
+#[test]
 fn checks_see_events_that_have_expired() {
     let checks = [
         "etcd: {keys: [{prefix: /registry/events/, count: 0}]}",
@@ -267,14 +286,18 @@ fn checks_see_events_that_have_expired() {
         "count: {of: {kind: Event, fieldSelector: involvedObject.name=b}, is: 1}",
         "cel: {cel: \"all.map(e, e.note) == ['hello', 'hello']\", objects: {all: {kind: Event, apiVersion: events.k8s.io/v1}}}",
     ];
-    check(&lab(API_SERVER, "[]", &checks), async |session| {
+    let work = async |session: &Session| {
         for name in ["a", "b"] {
             let about = json!({"kind": "Pod", "namespace": "default", "name": name});
             let event = json!({"metadata": {"name": name}, "involvedObject": about, "reason": "Tested", "message": "hello"});
             send(session, Method::POST, "/api/v1/namespaces/default/events", event).await;
         }
         session.fast_forward(LabDuration::seconds(150)).await.unwrap();
-    });
+    };
+    // A lab keeps only the Events that its checks select, so each check has its own lab.
+    for of_events in &checks[1..] {
+        check(&lab(API_SERVER, "[]", &[checks[0], of_events]), work);
+    }
 }
 
 #[test]
