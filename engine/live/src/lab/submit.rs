@@ -1,7 +1,5 @@
 //! Creates a submission from a running lab, and grades it before returning it.
 
-use labkit_lab::student_seed;
-
 use super::LiveLab;
 use super::replay::{Replay, grade_text, replay};
 use crate::failure::Failure;
@@ -13,7 +11,8 @@ pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure
     let (name, student) = (lab.name().to_owned(), live.options.student.clone());
     // The submission will be graded under a name that is not known yet. Another seed shows whether the points depend on
     // it.
-    let other = (student.is_none() && !lab.lab.variants.is_empty()).then(|| student_seed(&name, "somebody"));
+    let other =
+        (student.is_none() && !lab.lab.variants.is_empty()).then(|| lab.seed_unlike(live.options.variants));
     let others = match other {
         Some(seed) => Some(grade_text(live, &text, seed).await?),
         None => None,
