@@ -234,6 +234,8 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     }
     home.json(&["clock", "+10m"]);
     home.json(&["fault", "kill", "etcd1"]);
+    assert!(home.run(&["fault", "kill", "etcd1"]).err.contains("is not running"));
+    assert!(!home.run(&["status"]).exits_with(0).out.contains("fault-2"));
     home.json(&["fault", "heal"]);
     assert!(home.run(&["snapshot", "here"]).exits_with(0).out.contains("labkit restore here"));
     home.json(&["fault", "kill", "etcd1"]);
