@@ -72,7 +72,7 @@ pub enum FaultError {
     NoLeader(&'static str),
     #[error("{0} is not running")]
     NotRunning(Target),
-    #[error("{0} is running already")]
+    #[error("{0} is already running")]
     AlreadyRunning(Target),
     #[error("{verb} needs {wants}, not {target}")]
     WrongKind { verb: &'static str, wants: &'static str, target: Target },
@@ -86,7 +86,7 @@ pub enum FaultError {
     UnknownCertificate { name: String, known: String },
     #[error("{0} did not start again: {1}")]
     Restart(Target, BootError),
-    #[error("{0} ended as soon as it was started: {1}")]
+    #[error("{0} exited right after it started: {1}")]
     EndedAtOnce(Target, String),
 }
 

@@ -224,7 +224,7 @@ fn pods_are_created_after_the_controller_manager_restarts() {
         cluster.start("controllerManager").await.unwrap();
         ready(&world, &cluster, "web", 2).await;
         assert!(
-            cluster.start("controllerManager").await.unwrap_err().to_string().contains("is running already")
+            cluster.start("controllerManager").await.unwrap_err().to_string().contains("is already running")
         );
     });
 }

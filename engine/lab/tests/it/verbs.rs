@@ -305,7 +305,7 @@ fn an_added_member_starts_and_catches_up() {
     assert!(steps[3].output.contains("ETCD_INITIAL_CLUSTER_STATE=\"existing\""), "{}", steps[3].output);
     assert!(steps[4].output.contains(", unstarted, , https://etcd4:2380, , false"), "{}", steps[4].output);
     assert_eq!(steps[5].output, "started etcd/etcd4");
-    assert!(error(6).contains("is running already"), "{}", error(6));
+    assert!(error(6).contains("is already running"), "{}", error(6));
     assert!(steps[8].output.contains(", started, etcd4, https://etcd4:2380, "), "{}", steps[8].output);
 }
 

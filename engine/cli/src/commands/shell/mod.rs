@@ -143,7 +143,7 @@ fn check_flags(arguments: &ShellArguments, place: &LabState) -> Result<(), Failu
     Ok(())
 }
 
-/// Prints the title of a lab that was running already, and its current task if it has one.
+/// Prints the title of a lab that was already running, and its current task if it has one.
 fn print_position(screen: &Screen, place: &LabState, status: &Status) {
     screen.print_prose(screen.paint(Style::Bold, &status.title));
     if let Ok(current) = ask::<TaskText>(screen, place, Request::Task { task: None, commands: false }) {
