@@ -38,6 +38,10 @@ pub trait Host: Send + Sync {
     /// Returns an environment variable.
     fn variable(&self, name: &str) -> Option<String>;
     fn now(&self) -> Timestamp;
+    /// Returns the date of the API server, for the ages of its objects.
+    fn server_now(&self) -> Timestamp {
+        self.now()
+    }
     fn sleep(&self, duration: Duration) -> BoxFuture<'_, ()>;
     fn random(&self) -> u32;
 

@@ -9,10 +9,11 @@ use std::time::Duration;
 
 use bytes::{Buf, BytesMut};
 use futures::{Stream, StreamExt};
-use http::header::CACHE_CONTROL;
+use http::header::{CACHE_CONTROL, DATE};
 use http::{HeaderMap, HeaderValue, Method};
 use hyper::body::Incoming;
 use hyper::upgrade::OnUpgrade;
+use jiff::fmt::rfc2822::DateTimePrinter;
 use labkit_api::Status;
 use labkit_client::link::{HttpRequest, WatchEventRecord};
 use labkit_client::{Body, Caller, Chunk, ReadInServer, RemoteAddress, Request, Response, Transport};
@@ -119,11 +120,18 @@ impl HttpsServer {
             certificate.and_then(|certificate| certificate.attach(&mut request, self.world.clock().now()));
         let name = user.unwrap_or_else(|| "system:anonymous".to_owned());
         request.extensions_mut().insert(Caller::default());
+        let clock = self.world.clock().clone();
         let mut response = self.handle_with_trace(request, &name, offer).await;
         drop(in_flight);
         let headers = response.headers_mut();
         headers.insert(audit::id::AUDIT_ID, audit_id);
         headers.entry(CACHE_CONTROL).or_insert(HeaderValue::from_static("no-cache, private"));
+        // By default, hyper adds the host's date.
+        if clock.ahead_of_host().as_secs() != 0
+            && let Ok(date) = DateTimePrinter::new().timestamp_to_rfc9110_string(&clock.now())
+        {
+            headers.insert(DATE, date.try_into().expect("a date is ASCII"));
+        }
         response
     }
 

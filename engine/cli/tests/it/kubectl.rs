@@ -45,6 +45,22 @@ fn kubectl_finds_the_running_lab_and_explains_why_it_cannot_connect() {
 }
 
 #[test]
+fn ages_follow_the_clock_of_the_lab() {
+    let home = Home::new();
+    start_lab(&home);
+    home.run(&["clock", "+20m"]).exits_with(0);
+    let created = ["kubectl", "create", "configmap", "a", "-o", "jsonpath={.metadata.creationTimestamp}"];
+    let created = home.run(&created).exits_with(0).out;
+    let about = "involvedObject: {kind: ConfigMap, namespace: default, name: a}";
+    let times = format!("firstTimestamp: {created}, lastTimestamp: {created}");
+    home.write("event", format!("{{apiVersion: v1, kind: Event, metadata: {{name: a}}, {about}, {times}}}"));
+    home.run(&["kubectl", "create", "-f", "event"]).exits_with(0);
+    home.run(&["clock", "+30m"]).exits_with(0);
+    let events = home.run(&["kubectl", "events"]).exits_with(0).out;
+    assert!(events.contains("\n30m "), "{events}");
+}
+
+#[test]
 fn a_link_named_kubectl_runs_it_and_a_closed_pipe_ends_it_quietly() {
     let home = Home::new();
     let link = home.path().join("kubectl");

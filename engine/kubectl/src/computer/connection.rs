@@ -1,7 +1,8 @@
 //! HTTP/1.1 connections to a server, which are kept open for further requests, and their upgrade to WebSocket.
 
 use std::io;
-use std::sync::Mutex;
+use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -11,6 +12,8 @@ use hyper::body::Incoming;
 use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper::upgrade::Upgraded;
 use hyper_util::rt::TokioIo;
+use jiff::fmt::rfc2822::DateTimeParser;
+use jiff::{SignedDuration, Timestamp};
 use labkit_client::{Body, Chunk, Pipe, Request, Response};
 use labkit_sim::Clock;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -30,6 +33,33 @@ pub(super) struct Pool {
     address: String,
     tls: Option<Tls>,
     idle: Mutex<Vec<Sender>>,
+    clock: ServerClock,
+}
+
+/// The date of the server, according to the `Date` header of its last response. It differs from this computer's after
+/// `labkit clock` or `labkit pause`.
+#[derive(Clone)]
+pub(super) struct ServerClock {
+    pub local: Clock,
+    lead_seconds: Arc<AtomicI64>,
+}
+
+impl ServerClock {
+    pub fn new(local: Clock) -> ServerClock {
+        ServerClock { local, lead_seconds: Arc::default() }
+    }
+
+    pub fn now(&self) -> Timestamp {
+        let lead = SignedDuration::from_secs(self.lead_seconds.load(Ordering::Relaxed));
+        self.local.now().saturating_add(lead).expect("spans are absolute")
+    }
+
+    fn follow(&self, headers: &http::HeaderMap) {
+        let date = headers.get(http::header::DATE);
+        if let Some(Ok(date)) = date.map(|date| DateTimeParser::new().parse_timestamp(date)) {
+            self.lead_seconds.store(date.duration_since(self.local.now()).as_secs(), Ordering::Relaxed);
+        }
+    }
 }
 
 impl Connection for Pool {
@@ -54,13 +84,14 @@ impl Connection for Pool {
 }
 
 impl Pool {
-    pub fn new(endpoint: &Endpoint, clock: &Clock) -> Result<Pool, String> {
+    pub fn new(endpoint: &Endpoint, clock: &ServerClock) -> Result<Pool, String> {
         let Endpoint { host, port, is_tls, .. } = endpoint;
         let address = if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") };
         Ok(Pool {
             address,
-            tls: is_tls.then(|| Tls::new(endpoint, clock)).transpose()?,
+            tls: is_tls.then(|| Tls::new(endpoint, &clock.local)).transpose()?,
             idle: Mutex::default(),
+            clock: clock.clone(),
         })
     }
 
@@ -91,6 +122,7 @@ impl Pool {
         mut sender: Sender,
         mut response: http::Response<Incoming>,
     ) -> Result<Response, String> {
+        self.clock.follow(response.headers());
         if response.status() == http::StatusCode::SWITCHING_PROTOCOLS {
             let upgraded = hyper::upgrade::on(&mut response).await.map_err(|error| message(&error))?;
             let (near, far) = Pipe::pair();

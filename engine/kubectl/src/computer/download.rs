@@ -5,7 +5,7 @@ use http::{Request, Response, Uri};
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use labkit_sim::Clock;
 
-use super::connection::{Pool, message};
+use super::connection::{Pool, ServerClock, message};
 use crate::context::INPUT_BYTES_MAX;
 use crate::host::Endpoint;
 use crate::selection::is_url;
@@ -22,7 +22,7 @@ pub(super) async fn get(url: &str, clock: &Clock) -> Result<Response<Bytes>, Str
         let request = Request::get(uri.path_and_query().map_or("/", |target| target.as_str()));
         let request = request.header("host", host).header("user-agent", user_agent());
         let request = request.body(Full::default()).map_err(invalid)?;
-        let mut sender = Pool::new(&Endpoint::of(&uri), clock)?.open().await?;
+        let mut sender = Pool::new(&Endpoint::of(&uri), &ServerClock::new(clock.clone()))?.open().await?;
         let (head, body) = sender.send_request(request).await.map_err(|error| message(&error))?.into_parts();
         let location = head.headers.get("location").filter(|_| head.status.is_redirection());
         let Some(location) = location.and_then(|location| location.to_str().ok()) else {

@@ -23,7 +23,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_shell::{Sink, Stdin};
-use labkit_sim::{Clock, Pace};
+use labkit_sim::Pace;
 use tokio::signal::unix::SignalKind;
 
 use crate::host::{Connection, Endpoint, FileInfo, Host, Listener};
@@ -34,13 +34,14 @@ pub type FindKubeconfig = fn() -> Result<String, String>;
 /// Runs kubectl in this process and returns its exit code. `arguments` does not include the name of the program.
 pub fn run(arguments: &[String], find_kubeconfig: FindKubeconfig) -> i32 {
     labkit_sim::run(Pace::Wall, 0, |world| {
-        let computer = Computer { clock: world.clock().clone(), stdin: OnceLock::new(), find_kubeconfig };
+        let clock = connection::ServerClock::new(world.clock().clone());
+        let computer = Computer { clock, stdin: OnceLock::new(), find_kubeconfig };
         crate::run(Arc::new(computer), arguments)
     })
 }
 
 struct Computer {
-    clock: Clock,
+    clock: connection::ServerClock,
     stdin: OnceLock<Stdin>,
     find_kubeconfig: FindKubeconfig,
 }
@@ -79,6 +80,10 @@ impl Host for Computer {
     }
 
     fn now(&self) -> Timestamp {
+        self.clock.local.now()
+    }
+
+    fn server_now(&self) -> Timestamp {
         self.clock.now()
     }
 
@@ -158,7 +163,7 @@ impl Host for Computer {
     }
 
     fn download<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<http::Response<bytes::Bytes>, String>> {
-        Box::pin(download::get(url, &self.clock))
+        Box::pin(download::get(url, &self.clock.local))
     }
 
     fn connect(&self, endpoint: &Endpoint) -> Result<Arc<dyn Connection>, String> {

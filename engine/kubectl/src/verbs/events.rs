@@ -129,10 +129,11 @@ fn header(kubectl: &Kubectl) -> String {
 
 fn row(kubectl: &Kubectl, event: &Value) -> String {
     let first = age(
-        kubectl.host.now(),
+        kubectl.host.server_now(),
         &event[if event["eventTime"].is_null() { "firstTimestamp" } else { "eventTime" }],
     );
-    let repeated = |last, count: &Value| format!("{} (x{count} over {first})", age(kubectl.host.now(), last));
+    let repeated =
+        |last, count: &Value| format!("{} (x{count} over {first})", age(kubectl.host.server_now(), last));
     let seen = match &event["series"] {
         series if series.is_object() => repeated(&series["lastObservedTime"], &series["count"]),
         _ if event["count"].integer() > 1 => repeated(&event["lastTimestamp"], &event["count"]),

@@ -222,7 +222,7 @@ async fn pods(kubectl: &Kubectl) -> Result {
 async fn explain_absence(kubectl: &Kubectl, pods: &[Value]) -> Result {
     for pod in pods {
         let created: Timestamp = pod["metadata"]["creationTimestamp"].text().parse().unwrap_or_default();
-        let age: Duration = kubectl.host.now().duration_since(created).try_into().unwrap_or_default();
+        let age: Duration = kubectl.host.server_now().duration_since(created).try_into().unwrap_or_default();
         if age > METRICS_DELAY {
             let (namespace, name, age) = (pod.namespace(), pod.name(), format_duration(age));
             return Err(error!("Metrics not available for pod {namespace}/{name}, age: {age}"));

@@ -47,7 +47,7 @@ impl Page {
             Some(name) => load_time_zone(name.trim_start_matches(':')).ok(),
             None => host.read("/etc/localtime").ok().and_then(|data| TimeZone::tzif("Local", &data).ok()),
         };
-        Page { text: String::new(), now: host.now(), zone }
+        Page { text: String::new(), now: host.server_now(), zone }
     }
 
     /// Adds text that has no placeholders.

@@ -110,5 +110,5 @@ async fn verdict(kubectl: &Kubectl, pod: &Value) -> Verdict {
 pub(super) fn is_overdue(kubectl: &Kubectl, pod: &Value) -> bool {
     let limit = kubectl.flags.int("skip-wait-for-delete-timeout");
     let due = pod["metadata"]["deletionTimestamp"].text().parse::<Timestamp>();
-    limit > 0 && due.is_ok_and(|due| kubectl.host.now().duration_since(due).as_secs() > limit)
+    limit > 0 && due.is_ok_and(|due| kubectl.host.server_now().duration_since(due).as_secs() > limit)
 }

@@ -35,7 +35,7 @@ pub(super) fn into_table(kubectl: &Kubectl, response: Value) -> Value {
     if response["kind"] == "Table" && response["apiVersion"].text().starts_with("meta.k8s.io/") {
         return response;
     }
-    let row = |object: &Value| json!({"cells": [object.name(), age(kubectl.host.now(), &object["metadata"]["creationTimestamp"])], "object": object});
+    let row = |object: &Value| json!({"cells": [object.name(), age(kubectl.host.server_now(), &object["metadata"]["creationTimestamp"])], "object": object});
     let columns = json!([{"name": "Name", "type": "string", "format": "name"}, {"name": "Age"}]);
     json!({"columnDefinitions": columns, "rows": objects_in(&response).iter().map(row).collect::<Value>()})
 }
