@@ -55,7 +55,7 @@ fn ages_follow_the_clock_of_the_lab() {
     let times = format!("firstTimestamp: {created}, lastTimestamp: {created}");
     home.write("event", format!("{{apiVersion: v1, kind: Event, metadata: {{name: a}}, {about}, {times}}}"));
     home.run(&["kubectl", "create", "-f", "event"]).exits_with(0);
-    home.run(&["clock", "+30m"]).exits_with(0);
+    home.run(&["clock", "+30m5s"]).exits_with(0);
     let events = home.run(&["kubectl", "events"]).exits_with(0).out;
     assert!(events.contains("\n30m "), "{events}");
 }

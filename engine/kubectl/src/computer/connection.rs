@@ -36,8 +36,8 @@ pub(super) struct Pool {
     clock: ServerClock,
 }
 
-/// The date of the server, according to the `Date` header of its last response. It differs from this computer's after
-/// `labkit clock` or `labkit pause`.
+/// The date of the server, according to the `Date` header of its last response. It is used only if it is ahead of this
+/// computer's, as it is after `labkit clock`.
 #[derive(Clone)]
 pub(super) struct ServerClock {
     pub local: Clock,
@@ -57,7 +57,8 @@ impl ServerClock {
     fn follow(&self, headers: &http::HeaderMap) {
         let date = headers.get(http::header::DATE);
         if let Some(Ok(date)) = date.map(|date| DateTimeParser::new().parse_timestamp(date)) {
-            self.lead_seconds.store(date.duration_since(self.local.now()).as_secs(), Ordering::Relaxed);
+            let lead = date.duration_since(self.local.now());
+            self.lead_seconds.store(lead.as_secs().max(0), Ordering::Relaxed);
         }
     }
 }
