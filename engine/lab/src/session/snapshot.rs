@@ -34,7 +34,7 @@ pub struct Snapshot {
     /// Random seed of the run. Snapshots of older versions do not have it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chance: Option<u64>,
-    /// Winners of races such as elections.
+    /// Outcomes that depended on timing, such as the winners of elections.
     #[serde(default)]
     winners: BTreeMap<String, String>,
     /// Time since the start of the first task.

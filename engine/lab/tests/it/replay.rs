@@ -9,6 +9,7 @@ use labkit_cluster::etcd::{
     AuthRequest, Compare, PutRequest, RangeRequest, Request, RequestOp, TxnRequest, WatchRequest,
 };
 use labkit_lab::duration::LabDuration;
+use labkit_lab::grade::grade_and_record;
 use labkit_lab::{
     GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Submission, grade, load_submission,
     render_plain,
@@ -271,9 +272,8 @@ fn a_compaction_at_the_current_revision_is_repeated_after_more_or_fewer_writes()
         etcdctl.compact(put.header.revision).await.unwrap();
     });
     for count in [1, 3] {
-        let report = grade_file(&with_writes(count), &submission, 1);
-        let steps = json!(report.steps).to_string();
-        assert!(steps.contains(&format!("compacted revision {}", 1 + count + 2)), "{steps}");
+        let (_, recording) = grade_and_record(&with_writes(count), &submission, &GradeOptions::default());
+        assert_eq!(json!(recording.store)["oldest"], 1 + count + 2);
     }
 }
 

@@ -26,7 +26,9 @@ fn create(kind: &str, name: &str, data: Value) -> Value {
 
 #[test]
 fn each_seed_has_a_counterpart_whose_variants_all_differ() {
-    let lab = lab(" [{id: a, title: {en: A}, points: 1, answer: {id: a, equals: '${color}${code}'}}]");
+    let lab = lab(
+        " [{id: a, title: {en: A}, points: 1, resource: {of: {kind: ConfigMap, name: '${color}${code}'}}}]",
+    );
     let draw = |seed| lab.draw_variants(labkit_sim::Seed(seed)).1;
     for seed in 0..10 {
         let (own, other) = (draw(seed), draw(lab.seed_unlike(seed)));
