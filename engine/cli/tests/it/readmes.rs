@@ -64,6 +64,15 @@ impl Walkthrough {
                 let mut shell = self.shell(&format!("exec 2>/dev/null; {line}"));
                 self.watching.push(shell.stdout(shown).process_group(0).spawn().unwrap());
             }
+            if block.starts_with("labkit etcd ") {
+                // A student sees when it is ready.
+                let mut health =
+                    self.shell("ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl endpoint health");
+                assert!((0..20).any(|_| {
+                    std::thread::sleep(Duration::from_millis(500));
+                    health.output().unwrap().status.success()
+                }));
+            }
             return;
         }
         let lines: Vec<String> = lines.lines().map(|line| self.with_answer(line)).collect();
