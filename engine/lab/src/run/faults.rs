@@ -17,6 +17,11 @@ impl Run {
         self.locked().faults.insert(id.to_owned(), failed);
     }
 
+    /// Removes the record of a fault that could not be injected.
+    pub(crate) fn forget_failed_fault(&self, id: &str) {
+        self.locked().faults.retain(|other, fault| other != id || fault.error.is_none());
+    }
+
     fn new_fault_state(&self, verb: &'static str) -> FaultState {
         FaultState {
             verb,

@@ -247,7 +247,10 @@ impl Session {
             state.faults += 1;
             spec.id = format!("live-{}", state.faults);
         }
-        self.run_step(Step { fault: Some(spec), ..Step::default() }).await
+        let id = spec.id.clone();
+        let outcome = self.run_step(Step { fault: Some(spec), ..Step::default() }).await;
+        // A refused step is not recorded, so the report must not have its fault either.
+        outcome.inspect_err(|_| self.inner.run.forget_failed_fault(&id))
     }
 
     /// Heals a fault.

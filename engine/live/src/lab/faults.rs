@@ -106,7 +106,5 @@ pub(super) fn faults(live: &LiveLab) -> Vec<FaultView> {
         target: fault.target,
         error: fault.error,
     };
-    // The command has already reported the error of a student's fault.
-    let is_refused = |fault: &FaultReport| fault.error.is_some() && fault.id.starts_with("fault-");
-    live.session.faults().into_iter().filter(|fault| !is_refused(fault)).map(view).collect()
+    live.session.faults().into_iter().map(view).collect()
 }
