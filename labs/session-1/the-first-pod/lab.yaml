@@ -124,8 +124,8 @@ tasks:
         eventually: 30s
         exec:
           in: {node: master}
-          command: "crictl ps | grep -cE 'Running +(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)'"
-          output: {equals: "4"}
+          command: echo "$(crictl ps | grep -cE 'Running +(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)') of 4 programs are running"
+          output: {equals: 4 of 4 programs are running}
       - id: serves
         title: {en: The storefront is running, ko: storefront가 실행된다}
         points: 4

@@ -152,8 +152,8 @@ tasks:
         eventually: 30s
         exec:
           in: {node: master}
-          command: "ps -aux | grep -oE 'event-ttl[= ][0-9hms]+' | tail -n 1 | grep -qE '[= ](24h|1440m|86400s)' && echo yes || echo no"
-          output: {equals: "yes"}
+          command: "ps -aux | grep -oE 'event-ttl[= ][0-9hms]+' | tail -n 1 | grep -qE '[= ](24h|1440m|86400s)' && echo in effect || echo not in effect in the running API server"
+          output: {equals: in effect}
       - id: tidy
         title: {en: "The next change will take effect, too", ko: 다음 변경도 제대로 적용된다}
         points: 3
@@ -163,5 +163,5 @@ tasks:
           ko: 매니페스트 디렉터리에 API 서버를 정의한 파일이 두 개 있고, kubelet은 그중 하나만 실행합니다. 사본을 다른 곳으로 옮기세요.
         exec:
           in: {node: master}
-          command: "grep -l etcd-servers /etc/kubernetes/manifests/* | wc -l"
-          output: {equals: "1"}
+          command: 'echo "manifests of the API server: $(grep -l etcd-servers /etc/kubernetes/manifests/* | wc -l)"'
+          output: {equals: "manifests of the API server: 1"}

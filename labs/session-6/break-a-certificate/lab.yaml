@@ -170,4 +170,5 @@ tasks:
           command: >-
             cd /etc/kubernetes; for file in controller-manager.conf scheduler.conf pki/apiserver*.crt; do
             [ "$(cat $file)" = "$(cat /var/backups/certificates/$(basename $file))" ] || echo $file; done | wc -l
-          output: {equals: "1"}
+            | sed 's/^/replaced files: /'
+          output: {equals: "replaced files: 1"}

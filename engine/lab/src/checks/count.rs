@@ -49,6 +49,11 @@ impl CheckVerb for Count {
         })
     }
 
+    fn explain(&self, result: &CheckResult) -> Option<Text> {
+        let count = result.evidence["names"].as_array()?.len();
+        Some(Text::plain(format!("{}: {count}", self.of.description())))
+    }
+
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         if self.is.is_none() && self.at_least.is_none() && self.at_most.is_none() {
             validator.report(at, missing_number());

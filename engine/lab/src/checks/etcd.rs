@@ -159,7 +159,14 @@ impl KeysCheck {
                     && (self.value.is_none() || self.value == first);
                 let actual = match (&self.value, first) {
                     (Some(_), Some(value)) => Text::plain(format!("{what} = {value}")),
-                    _ => text!("{count} found", "{count}개 있음"),
+                    _ if holds => text!("{count} found", "{count}개 있음"),
+                    // No key is named: finding it may be the task, and the report then omits the expected value.
+                    _ if self.key.is_some() && count == 0 => text!("a key is missing", "있어야 할 키가 없음"),
+                    _ if self.key.is_some() => text!("a key should not exist", "없어야 할 키가 있음"),
+                    _ if self.count.is_some_and(|wanted| count > wanted) => {
+                        text!("too many keys: {count}", "키가 너무 많음: {count}개")
+                    }
+                    _ => text!("too few keys: {count}", "키가 부족함: {count}개"),
                 };
                 CheckResult::one(holds, description, actual)
             }

@@ -39,8 +39,11 @@ impl Secrets {
         }
         let mask_word = |text: String, (word, masked): &(String, String)| match word.parse::<i64>() {
             // A number by itself is a value that was found, and masking it would show that it equals the variant. The
-            // key in a path such as `ports[port=8080]` comes from the check.
-            Ok(_) => text.replace(&format!("={word}]"), &format!("={masked}]")),
+            // keys in `ports[port=8080]` and `/orders/17` come from the check.
+            Ok(_) => {
+                let text = text.replace(&format!("={word}]"), &format!("={masked}]"));
+                replace_word(&text, &format!("/{word}"), &format!("/{masked}"))
+            }
             Err(_) => replace_word(&text, word, masked),
         };
         let mask = |text: &str| self.words.iter().fold(text.to_owned(), mask_word);
@@ -86,5 +89,13 @@ mod tests {
         let secrets = Secrets::of(&check, &[], &BTreeMap::from([("port".to_owned(), json!(8080))]));
         let found = CheckResult::one(false, "", "ports[port=8080]: absent (port: 80); targetPort: 8080");
         assert_eq!(secrets.hide(found).actual.en, "ports[port=***]: absent (port: 80); targetPort: 8080");
+    }
+
+    #[test]
+    fn a_number_is_masked_in_an_etcd_key() {
+        let check = json!({"etcd": {"keys": [{"key": "/orders/${order}"}]}});
+        let secrets = Secrets::of(&check, &[], &BTreeMap::from([("order".to_owned(), json!(17))]));
+        let found = CheckResult::one(false, "", "key /orders/17 = 17; key /orders/170 = 1");
+        assert_eq!(secrets.hide(found).actual.en, "key /orders/*** = 17; key /orders/170 = 1");
     }
 }

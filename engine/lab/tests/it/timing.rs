@@ -93,7 +93,7 @@ fn dependent_checks_are_skipped_and_partial_credit_is_given() {
     assert_eq!(points, [(Verdict::Failed, 6), skipped, skipped, (Verdict::Passed, 5)]);
     assert_eq!(report.failed(), ["one/a"]);
     let (_, first) = report.checks().next().unwrap();
-    assert_eq!((first.expected.as_str(), first.actual.as_str()), ("at least 1 key y", "0 found"));
+    assert_eq!((first.expected.as_str(), first.actual.as_str()), ("at least 1 key y", "a key is missing"));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::source::{Shape, left_operand, paths, shape};
-use super::values::{condition, statement};
+use super::values::{condition, event, statement};
 use crate::cel::{Cel, Condition};
 use crate::run::Variables;
 use crate::template::plain_text;
@@ -55,6 +55,9 @@ impl Subject {
 
     /// The name of an item of this list.
     fn of_item(&self, index: usize, item: &Value) -> Subject {
+        if let Some(event) = event(item) {
+            return Subject { object: Some(format!("Event {event}")), path: String::new() };
+        }
         if let (Some(kind), Some(name)) = (item["kind"].as_str(), item["metadata"]["name"].as_str()) {
             return Subject { object: Some(format!("{kind} {name}")), path: String::new() };
         }
@@ -141,7 +144,9 @@ impl Scope {
                 findings.extend(scope.findings(body, wanted));
             }
         }
-        (!findings.is_empty()).then_some(findings)
+        // An Event that meets no condition is about something else.
+        let is_unrelated = wanted && most_met == 0 && items.iter().all(|item| event(item).is_some());
+        (!findings.is_empty() && !is_unrelated).then_some(findings)
     }
 
     /// States the values that an expression reads.
@@ -200,10 +205,19 @@ mod tests {
             })
         };
         let pods = [pod("a", "Running", "nginx:1.19"), pod("b", "Pending", "nginx:1.20")];
-        let variables = json!({"web": pods[0], "pods": pods, "gone": null, "none": [], "etcd": {"term": 2}});
+        let event = |reason: &str, pod: &str| {
+            json!({
+                "kind": "Event", "metadata": {"name": format!("{pod}.188672524d58100e")},
+                "reason": reason, "involvedObject": {"kind": "Pod", "name": pod}, "count": 1,
+            })
+        };
+        let variables = json!({
+            "web": pods[0], "pods": pods, "gone": null, "none": [], "etcd": {"term": 2},
+            "events": [event("Started", "a"), event("Pulling", "b")],
+        });
         let condition = json!({"cel": source, "objects": {
             "web": {"kind": "Pod", "name": "a"}, "gone": {"kind": "Pod", "name": "c"},
-            "pods": {"kind": "Pod"}, "none": {"kind": "Pod", "labelSelector": "app=db"},
+            "pods": {"kind": "Pod"}, "none": {"kind": "Pod", "labelSelector": "app=db"}, "events": {"kind": "Event"},
         }});
         let (condition, variables) =
             (serde_json::from_value(condition).unwrap(), serde_json::from_value(variables).unwrap());
@@ -234,6 +248,12 @@ mod tests {
         check("gone.spec.replicas == 3", "Pod c does not exist");
         check("web == null", "Pod a exists");
         check("none.exists(p, p.status.phase == 'Running')", "no Pods -l app=db");
+    }
+
+    #[test]
+    fn events_are_named_by_their_reason_and_object() {
+        check("events.exists(e, e.reason == 'Started' && e.count > 7)", "Event Started (Pod a): count is 1");
+        check("events.exists(e, e.involvedObject.name == 'c')", "Events: Started (Pod a), Pulling (Pod b)");
     }
 
     #[test]

@@ -32,6 +32,10 @@ pub(super) fn statement(subject: &str, value: Option<&Value>) -> Text {
         Some(value @ Value::Object(_)) if object(value).is_some() => {
             return text!("{subject} exists", "{subject} 있음");
         }
+        Some(Value::Array(items)) if items.iter().all(is_write) => {
+            let count = items.len();
+            return text!("writes to the key: {count}", "키에 대한 쓰기 {count}건");
+        }
         Some(value @ Value::Array(items))
             if items.iter().all(|item| object(item).or(condition(item)).is_some()) =>
         {
@@ -40,7 +44,7 @@ pub(super) fn statement(subject: &str, value: Option<&Value>) -> Text {
         Some(Value::Array(items)) if !items.iter().all(Value::is_object) => {
             join_fitting(&items.iter().map(brief).collect::<Vec<_>>())
         }
-        Some(value @ (Value::Array(_) | Value::Object(_))) => join_fitting(&leaves(value)),
+        Some(value @ (Value::Array(_) | Value::Object(_))) => fields_or_names(value),
         Some(scalar) => {
             let shown = brief(scalar);
             return text!("{subject} is {shown}", "{subject}: {shown}");
@@ -51,6 +55,24 @@ pub(super) fn statement(subject: &str, value: Option<&Value>) -> Text {
 
 /// Maximum length of a displayed value, in characters.
 const SHOWN_MAX: usize = 160;
+
+/// Whether a value is an entry in the history of a key.
+fn is_write(value: &Value) -> bool {
+    ["revision", "version", "value"].iter().all(|field| value.get(field).is_some())
+}
+
+/// Lists the fields of a value. If those of a list do not fit, and its items have names, lists the names.
+fn fields_or_names(value: &Value) -> String {
+    let fields = leaves(value);
+    let name = |item: &Value| {
+        let name = item["name"].as_str()?;
+        let detail = item["kind"].as_str().or(item["role"].as_str());
+        Some(detail.map_or_else(|| name.to_owned(), |detail| format!("{name} ({detail})")))
+    };
+    let too_long = value.as_array().filter(|_| fields.join(", ").chars().count() > SHOWN_MAX);
+    let names: Option<Vec<String>> = too_long.and_then(|items| items.iter().map(name).collect());
+    join_fitting(&names.unwrap_or(fields))
+}
 
 /// Summarizes a value: objects by name, conditions by status, anything else as JSON. Parts that do not fit are replaced
 /// by an ellipsis.
@@ -112,11 +134,20 @@ fn outlined(value: &Value, depth: usize, most: usize) -> String {
 
 /// For example `web-1 (Running, worker2)`.
 fn object(value: &Value) -> Option<String> {
+    if let Some(event) = event(value) {
+        return Some(event);
+    }
     let name = value["metadata"]["name"].as_str()?;
     let is_going = value["metadata"]["deletionTimestamp"].is_string().then_some("Terminating");
     let state = is_going.or(value["status"]["phase"].as_str());
     let details: Vec<&str> = state.into_iter().chain(value["spec"]["nodeName"].as_str()).collect();
     Some(if details.is_empty() { name.to_owned() } else { format!("{name} ({})", details.join(", ")) })
+}
+
+/// For example `Started (Pod web)`. The name of an Event is generated and does not help a reader.
+pub(super) fn event(value: &Value) -> Option<String> {
+    let about = |field: &str| value["involvedObject"][field].as_str();
+    Some(format!("{} ({} {})", value["reason"].as_str()?, about("kind")?, about("name")?))
 }
 
 /// For example `Ready: Unknown (NodeStatusUnknown)`.
@@ -129,6 +160,18 @@ pub(in crate::checks) fn condition(value: &Value) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_list_whose_fields_do_not_fit_is_shown_by_its_names() {
+        let shown = |list: Value| statement("list", Some(&list)).en;
+        let member = |name: &str, role: &str| json!({"name": name, "role": role, "id": "f".repeat(80)});
+        assert_eq!(
+            shown(json!([member("etcd1", "leader"), member("etcd2", "learner")])),
+            "list: etcd1 (leader), etcd2 (learner)"
+        );
+        assert!(shown(json!([{"name": "MODE", "value": "fast"}])).ends_with(r#"[name=MODE].value: "fast""#));
+        assert_eq!(shown(json!([{"revision": 7, "version": 1, "value": {}}])), "writes to the key: 1");
+    }
 
     #[test]
     fn long_values_are_shortened_at_item_boundaries() {
