@@ -91,8 +91,8 @@ function wrongAnswer({ actual }) {
 /** @param {Check} check */
 function explanation(check) {
   const { expected, actual } = (language === "ko" && check.inKorean) || check;
-  // Expressions and requests are hard to read, so a hint replaces them.
-  const isCode = check.hint && (check.expectsExpression || check.expectsMessages);
+  // The title restates an expression or a command. Requests are hard to read too, but only a hint can replace them.
+  const isCode = check.expectsExpression || (check.hint && check.expectsMessages);
   const rows = [
     [word("Expected", "기대"), isCode ? "" : expected],
     [word("Found", "실제"), isCode && check.expectsMessages ? "" : actual],

@@ -205,8 +205,8 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     let look = text!("look at", "살펴볼 것");
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
-    // Expressions, commands and requests are hard to read. They are omitted if the check has a hint.
-    let is_code = (check.expects_expression || check.expects_messages) && hint.is_some();
+    // The title restates an expression or a command. Requests are hard to read too, but only a hint can replace them.
+    let is_code = check.expects_expression || (check.expects_messages && hint.is_some());
     let shows_found = !is_code || !check.expects_messages;
     let rows = [
         (expected, (!is_code).then(|| wanted.to_owned())),
