@@ -60,6 +60,7 @@ cluster:
             reply=$(cat $account/token 2>&1) &&
               reply=$(curl -sS -m 2 --cacert $account/ca.crt -H "Authorization: Bearer $reply" $url 2>&1)
             prices=$(echo "$reply" | grep -o '"list": *"[^"]*' | cut -d '"' -f 4)
+            [ -z "$prices" ] || [ -s /tmp/prices ] || echo "loaded the prices"
             echo -n "$prices" > /tmp/prices
             [ -n "$prices" ] || echo "cannot load the prices:" $reply
             sleep 5
