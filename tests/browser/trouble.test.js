@@ -173,6 +173,8 @@ check("the terminal takes a large paste, and text from an input method", async (
       await devtools.send("Input.imeSetComposition", { text, selectionStart: 1, selectionEnd: 1 });
     await devtools.send("Input.insertText", { text: steps.slice(-1) });
   }
+  // xterm.js sends each syllable from a timer. If Enter overtakes two of these timers, it drops the first syllable.
+  await student.reads(/large\) 한글/);
   await student.run();
   await student.reads(/^1000000 한글/);
 });
