@@ -67,10 +67,17 @@ impl Glossary {
                 continue;
             }
             let is_bold = before.ends_with("**") && after.starts_with("**");
+            // Markdown does not close an emphasis between a link and a letter, such as a Korean particle.
+            let ends_emphasis =
+                after.starts_with('*') && after.trim_start_matches('*').starts_with(char::is_alphanumeric);
             let text = if is_bold && start - 2 >= copied {
                 start - 2..end + 2
-            } else if !is_bold && !entry.is_everyday_word && !anchors.contains(&entry.anchor) {
+            } else if is_bold || entry.is_everyday_word || anchors.contains(&entry.anchor) {
+                continue;
+            } else if !ends_emphasis {
                 start..end
+            } else if page[copied..start].ends_with('*') && !after.starts_with("**") {
+                start - 1..end + 1
             } else {
                 continue;
             };
@@ -151,6 +158,12 @@ mod tests {
         check("a lease, the **lease**", "a [lease](#lease), the [**lease**](#lease)");
         check("**리스**입니다. 리스는", "[**리스**](#lease)입니다. 리스는");
         check("a request, a **request**, **not all**", "a request, a [**request**](#request), **not all**");
+    }
+
+    #[test]
+    fn emphasis_before_a_particle_is_kept() {
+        check("*리스*는", "[*리스*](#lease)는");
+        check("*노드 리스*는 **긴 리스**와 리스", "*노드 리스*는 **긴 리스**와 [리스](#lease)");
     }
 
     #[test]
