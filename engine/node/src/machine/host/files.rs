@@ -59,9 +59,10 @@ impl Machine {
             ("/etc/hostname", format!("{name}\n")),
             ("/etc/hosts", format!("127.0.0.1\tlocalhost\n{address}\t{name}\n")),
             (kubelet_unit::PATH, kubelet_unit::DEFAULT.to_owned()),
+            (kubelet_unit::PROGRAM, kubelet_unit::PROGRAM_FILE.to_owned()),
             (kubelet_config::PATH, kubelet_config::DEFAULT.to_owned()),
         ];
-        for directory in [STATIC_POD_PATH, "/opt"] {
+        for directory in [STATIC_POD_PATH, "/opt", "/usr/local/bin"] {
             // The disk may be full.
             let _ = files.make_directories(directory, now);
         }
@@ -71,6 +72,7 @@ impl Machine {
                 .make_directories(parent(path), now)
                 .and_then(|()| files.write(path, content.as_bytes(), false, now));
         }
+        let _ = files.set_mode(kubelet_unit::PROGRAM, 0o755);
     }
 
     /// Returns the machine's files for a shell, with the files that only sessions need.

@@ -25,7 +25,10 @@ RestartSec=10
 [Install]
 WantedBy=multi-user.target
 ";
-const PROGRAM: &str = "/usr/bin/kubelet";
+pub(super) const PROGRAM: &str = "/usr/bin/kubelet";
+/// The content of [`PROGRAM`]. The unit can also name a link to it, or a copy.
+pub(super) const PROGRAM_FILE: &str =
+    "echo 'labkit: only systemd can run the kubelet; use systemctl start kubelet' >&2; exit 1\n";
 const RESTART: Duration = Duration::from_secs(10);
 
 /// What systemd knows about the unit.
@@ -91,7 +94,7 @@ impl Machine {
         }
         let command = self.kubelet_command();
         let program = command.first().map_or("", String::as_str);
-        if program != PROGRAM {
+        if program != PROGRAM && self.system_files().read(program).as_deref() != Ok(PROGRAM_FILE) {
             return Err(StartError::Exec(program.to_owned()));
         }
         let path = flag_value(&command, "config");

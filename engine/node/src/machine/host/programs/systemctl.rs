@@ -69,6 +69,13 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         "start" | "stop" | "restart" if !exists => {
             failure(5, format!("Failed to {verb} {unit}: Unit {unit} not found."))
         }
+        "start" | "stop" | "restart" if is_runtime => {
+            let target = format!("cri/{}", machine.config().name);
+            failure(
+                1,
+                format!("labkit: systemctl cannot {verb} containerd; use `labkit fault stop|start {target}`"),
+            )
+        }
         "start" | "stop" | "restart" if name != "kubelet" => failure(
             1,
             format!("Failed to {verb} {unit}: labkit starts and stops only the unit kubelet.service"),
