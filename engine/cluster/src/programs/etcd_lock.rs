@@ -84,7 +84,7 @@ async fn run_command(command: Vec<String>, key: &str, call: &Call<'_>) -> CtlOut
     let mut context = call.context.clone();
     context.environment_mut().insert("ETCD_LOCK_KEY".to_owned(), key.to_owned());
     let failed =
-        |code, why: String| CtlOutput { stdout: String::new(), stderr: format!("Error: {why}\n"), code };
+        |code, why: String| CtlOutput { stdout: Vec::new(), stderr: format!("Error: {why}\n"), code };
     if let Err(why) = labkit_shell::find_program(&command, &context) {
         return failed(1, why);
     }

@@ -145,7 +145,7 @@ async fn run(etcdctl: &Etcdctl, call: &Call<'_>) -> CommandResult {
         }
     }
     let (events, mut printed) = mpsc::channel(1);
-    let output = etcdctl.execute(words, String::from_utf8_lossy(&input).into_owned(), files.clone(), events);
+    let output = etcdctl.execute(words, input, files.clone(), events);
     let printing = async {
         while let Some(text) = printed.recv().await {
             call.print(text).await?;
@@ -170,9 +170,9 @@ impl Etcdctl {
     async fn execute(
         &self,
         words: Vec<&str>,
-        input: String,
+        input: Vec<u8>,
         files: Disk,
-        events: mpsc::Sender<String>,
+        events: mpsc::Sender<Vec<u8>>,
     ) -> CtlOutput {
         let Some(etcd) = &self.etcd else { return failure(TIMED_OUT) };
         let client = etcd.client(&self.client);
@@ -184,7 +184,7 @@ impl Etcdctl {
 }
 
 fn failure(stderr: impl Into<String>) -> CtlOutput {
-    CtlOutput { stdout: String::new(), stderr: stderr.into(), code: 1 }
+    CtlOutput { stdout: Vec::new(), stderr: stderr.into(), code: 1 }
 }
 
 pub(super) async fn print(output: CtlOutput, call: &Call<'_>) -> CommandResult {

@@ -57,6 +57,16 @@ fn etcd_runs_with_the_data_directory_of_its_manifest() {
 }
 
 #[test]
+fn etcdctl_on_a_node_keeps_bytes_that_are_not_text() {
+    run(1, |cluster| async move {
+        let command = format!(
+            "echo mnXT | base64 -d | etcdctl {TLS} put key; etcdctl {TLS} get key --print-value-only | base64"
+        );
+        assert_eq!(on_node(&cluster, "master", &command).await, "OK\nmnXTCg==\n");
+    });
+}
+
+#[test]
 fn several_members_are_restored_only_together() {
     run(3, |cluster| async move {
         save_and_change(&cluster, "master1").await;
@@ -188,5 +198,7 @@ fn the_kubelet_reads_its_unit_and_its_configuration_when_it_starts() {
         assert!(said.contains("to reload units.\nactive\n"), "{said}");
         let said = restart("systemctl daemon-reload; systemctl enable kubelet").await;
         assert!(said.starts_with("activating\n") && said.contains("status=203/EXEC"), "{said}");
+        let said = restart("ln -s $(which kubelet) /usr/local/bin/kubelet").await;
+        assert!(said.starts_with("active\n"), "{said}");
     });
 }

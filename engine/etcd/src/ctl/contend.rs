@@ -121,7 +121,7 @@ impl Contender {
             self.acquire().await.map_or_else(CtlOutput::from, |(own, _)| {
                 let mut stdout = Vec::new();
                 print::simple(&mut stdout, &own, false);
-                CtlOutput { stdout: String::from_utf8_lossy(&stdout).into_owned(), ..CtlOutput::default() }
+                CtlOutput::printed(stdout)
             })
         })
     }

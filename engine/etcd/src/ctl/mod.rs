@@ -51,7 +51,7 @@ pub use watch::{is_watch, watch};
 #[derive(Debug, Clone, Default)]
 pub struct Terminal {
     /// Content of the command's standard input.
-    pub input: String,
+    pub input: Vec<u8>,
     /// Disk with the files that the command's arguments name.
     pub files: Disk,
     /// Maps host aliases that `--endpoints` may contain, such as `127.0.0.1`, to member names.
@@ -102,28 +102,22 @@ pub fn run_in_terminal<'a>(
     args: &'a [&'a str],
 ) -> BoxFuture<'a, CtlOutput> {
     Box::pin(async move {
-        match run_simulated(terminal, client, args).await {
-            Ok(stdout) => CtlOutput { stdout, stderr: String::new(), code: 0 },
-            Err(failure) => failure.into(),
-        }
+        run_simulated(terminal, client, args).await.map_or_else(Into::into, CtlOutput::printed)
     })
 }
 
-async fn run_simulated(terminal: &Terminal, client: &Client, args: &[&str]) -> Result<String, Failure> {
+async fn run_simulated(terminal: &Terminal, client: &Client, args: &[&str]) -> Result<Vec<u8>, Failure> {
     let args = args.strip_prefix(&["etcdctl"]).unwrap_or(args);
     let (command, args) = Args::parse(COMMANDS, args)?;
     let client = args.client(client, &terminal.hosts)?;
     let files = &terminal.files;
-    match command.words {
+    let text = match command.words {
         ["snapshot", "save"] => snapshot::save(&Connection::Simulated(client), &args, files).await,
         ["snapshot", "status"] => snapshot::status(&args, |file| snapshot::read(files, file)),
         ["snapshot", "restore"] => snapshot::restore(&client, &args, files).await,
-        _ => {
-            let client = Connection::Simulated(client);
-            let stdout = dispatch(&client, command, &args, terminal.input.as_bytes()).await?;
-            Ok(String::from_utf8_lossy(&stdout).into_owned())
-        }
-    }
+        _ => return dispatch(&Connection::Simulated(client), command, &args, &terminal.input).await,
+    };
+    text.map(String::into_bytes)
 }
 
 /// Runs a command that uses no files and ends by itself. `input` is the content of its standard input.

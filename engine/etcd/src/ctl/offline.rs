@@ -62,10 +62,7 @@ pub fn run_offline(args: &[&str], read: &dyn Fn(&str) -> Result<Vec<u8>, String>
     let run = || {
         let (_, args) = Args::parse(COMMANDS, &[&args[at..], &args[..at]].concat())?;
         if verb == "status" {
-            return Ok(Offline::Output(CtlOutput {
-                stdout: snapshot::status(&args, read)?,
-                ..CtlOutput::default()
-            }));
+            return Ok(Offline::Output(CtlOutput::printed(snapshot::status(&args, read)?)));
         }
         let database = read(snapshot::file_to_restore(&args)?)?;
         let ttl_min = lease_ttl_min(&EtcdConfig::default());

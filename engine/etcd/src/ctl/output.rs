@@ -5,11 +5,23 @@ use crate::error::EtcdError;
 /// Output and exit code of a command.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CtlOutput {
-    pub stdout: String,
+    /// Keys and values are not always text.
+    pub stdout: Vec<u8>,
     pub stderr: String,
     /// 0 for success, 1 for an error, 2 if a lease could not be renewed, 3 for invalid input, 4 for an unsupported
     /// feature, 5 if a snapshot could not be saved, 128 for invalid arguments.
     pub code: i32,
+}
+
+impl CtlOutput {
+    pub fn printed(stdout: impl Into<Vec<u8>>) -> CtlOutput {
+        CtlOutput { stdout: stdout.into(), ..CtlOutput::default() }
+    }
+
+    /// Returns the standard output, with invalid UTF-8 replaced.
+    pub fn text(&self) -> String {
+        String::from_utf8_lossy(&self.stdout).into_owned()
+    }
 }
 
 /// Reason why a command failed.
@@ -60,6 +72,6 @@ impl From<Failure> for CtlOutput {
         if !message.is_empty() {
             stderr.push_str(&format!("Error: {message}\n"));
         }
-        CtlOutput { stdout, stderr, code }
+        CtlOutput { stdout: stdout.into(), stderr, code }
     }
 }

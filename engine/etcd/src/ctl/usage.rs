@@ -72,7 +72,7 @@ pub fn run_unconnected(args: &[&str]) -> Option<CtlOutput> {
     let words = if wants_help { &words[1..] } else { &words[..] };
     let command = COMMANDS.iter().find(|command| words.starts_with(command.words));
     let flags = args.iter().copied().take_while(|word| *word != "--");
-    let printed = |stdout: String| Some(CtlOutput { stdout, ..CtlOutput::default() });
+    let printed = |stdout: String| Some(CtlOutput::printed(stdout));
     if let Some(what) = unsupported(args, words) {
         return Some(Failure::unsupported(&what).into());
     }
@@ -148,11 +148,7 @@ fn unknown_shorthand(command: Option<&Command>, word: &str) -> Option<String> {
 /// Etcdctl prints an error twice, before and after the usage.
 fn refused(error: &str, usage: &str) -> CtlOutput {
     let hint = if usage.is_empty() { "Run 'etcdctl --help' for usage." } else { "" };
-    CtlOutput {
-        stdout: usage.to_owned(),
-        stderr: format!("Error: {error}\n{hint}\nError: {error}\n"),
-        code: 1,
-    }
+    CtlOutput { stdout: usage.into(), stderr: format!("Error: {error}\n{hint}\nError: {error}\n"), code: 1 }
 }
 
 /// Returns the usage of a command, or of the commands that begin with `words`.
@@ -201,7 +197,7 @@ mod tests {
     #[track_caller]
     fn check(line: &str, stdout: &str, stderr: &str) {
         let output = run_unconnected(&line.split(' ').collect::<Vec<_>>()).unwrap();
-        assert!(output.stdout.starts_with(stdout), "{}", output.stdout);
+        assert!(output.text().starts_with(stdout), "{}", output.text());
         assert_eq!((output.stderr.as_str(), output.code), (stderr, i32::from(!stderr.is_empty())), "{line}");
     }
 

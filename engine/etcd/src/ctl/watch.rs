@@ -28,7 +28,7 @@ pub fn watch<'a>(
     client: &'a Client,
     hosts: &'a BTreeMap<String, String>,
     args: &'a [&'a str],
-    stdout: mpsc::Sender<String>,
+    stdout: mpsc::Sender<Vec<u8>>,
 ) -> BoxFuture<'a, CtlOutput> {
     Box::pin(async move {
         follow(client, hosts, args, stdout).await.map_or_else(Into::into, |()| CtlOutput::default())
@@ -39,14 +39,13 @@ async fn follow(
     client: &Client,
     hosts: &BTreeMap<String, String>,
     args: &[&str],
-    stdout: mpsc::Sender<String>,
+    stdout: mpsc::Sender<Vec<u8>>,
 ) -> Result<(), Failure> {
     let (_, args) = Args::parse(COMMANDS, args)?;
     let client = Connection::Simulated(args.client(client, hosts)?);
     let mut watch = Watch::begin(&client, &args).await?;
     loop {
-        let changes = String::from_utf8_lossy(&watch.changes().await?).into_owned();
-        if stdout.send(changes).await.is_err() {
+        if stdout.send(watch.changes().await?).await.is_err() {
             return Ok(());
         }
     }

@@ -27,7 +27,7 @@ fn check(members: u8, script: &str) {
     });
     let commands = script.lines().filter(|line| line.starts_with("$ "));
     for (command, output) in commands.zip(outputs) {
-        actual.push_str(&format!("{command}\n{}", output.stdout));
+        actual.push_str(&format!("{command}\n{}", output.text()));
         actual.extend(output.stderr.lines().map(|line| format!("! {} {line}\n", output.code)));
     }
     assert_eq!(actual, expected);
@@ -134,30 +134,30 @@ fn leases_and_members_are_printed_as_in_etcdctl() {
             let words: Vec<&str> = command.split(' ').collect();
             ctl::run(&client, &words).await
         };
-        let granted = run("lease grant 60").await.stdout;
+        let granted = run("lease grant 60").await.text();
         let id = granted.split(' ').nth(1).unwrap().to_owned();
         assert_eq!(granted, format!("lease {id} granted with TTL(60s)\n"));
-        assert_eq!(run(&format!("put --lease={id} lk v")).await.stdout, "OK\n");
-        let left = run(&format!("lease timetolive {id} --keys")).await.stdout;
+        assert_eq!(run(&format!("put --lease={id} lk v")).await.text(), "OK\n");
+        let left = run(&format!("lease timetolive {id} --keys")).await.text();
         assert_eq!(left, format!("lease {id} granted with TTL(60s), remaining(60s), attached keys([lk])\n"));
-        assert_eq!(run("lease list").await.stdout, format!("found 1 leases\n{id}\n"));
-        assert_eq!(run(&format!("lease revoke {id}")).await.stdout, format!("lease {id} revoked\n"));
+        assert_eq!(run("lease list").await.text(), format!("found 1 leases\n{id}\n"));
+        assert_eq!(run(&format!("lease revoke {id}")).await.text(), format!("lease {id} revoked\n"));
         let again = run(&format!("lease revoke {id}")).await;
         assert_eq!(again.stderr, "Error: failed to revoke lease (etcdserver: requested lease not found)\n");
         assert_eq!(
-            run(&format!("lease timetolive {id}")).await.stdout,
+            run(&format!("lease timetolive {id}")).await.text(),
             format!("lease {id} already expired\n")
         );
 
         let healthy = "etcd2:2379 is healthy: successfully committed proposal: took = 0s\n";
-        assert_eq!(run("--endpoints=etcd2:2379 endpoint health").await.stdout, healthy);
-        let table = run("endpoint status --cluster -w table").await.stdout;
+        assert_eq!(run("--endpoints=etcd2:2379 endpoint health").await.text(), healthy);
+        let table = run("endpoint status --cluster -w table").await.text();
         assert_eq!(table.lines().count(), 7);
         assert_eq!(table.matches(" true |").count(), 1, "{table}");
-        assert_eq!(run("member list").await.stdout.lines().count(), 3);
+        assert_eq!(run("member list").await.text().lines().count(), 3);
         etcd.kill("etcd3").await.unwrap();
         let down = run("endpoint health --endpoints=etcd3").await;
-        assert_eq!(down.stdout, "etcd3 is unhealthy: failed to commit proposal: context deadline exceeded\n");
+        assert_eq!(down.text(), "etcd3 is unhealthy: failed to commit proposal: context deadline exceeded\n");
         assert_eq!((down.stderr.as_str(), down.code), ("Error: unhealthy cluster\n", 1));
         let down = run("endpoint status --endpoints=etcd3").await;
         assert_eq!(down.stderr, "Failed to get the status of endpoint etcd3 (context deadline exceeded)\n");
@@ -169,11 +169,11 @@ fn members_and_endpoints_are_printed_as_json() {
     run_virtual(1, |world| async move {
         let etcd = boot(&world, 1).await;
         let client = etcd.client("etcdctl");
-        let status = ctl::run(&client, &["endpoint", "status", "-w", "json"]).await.stdout;
+        let status = ctl::run(&client, &["endpoint", "status", "-w", "json"]).await.text();
         let status: serde_json::Value = serde_json::from_str(&status).unwrap();
         assert_eq!(status[0]["Endpoint"], "etcd1:2379");
         assert_eq!(status[0]["Status"]["version"], "3.5.16");
-        let members = ctl::run(&client, &["member", "list", "-w=json"]).await.stdout;
+        let members = ctl::run(&client, &["member", "list", "-w=json"]).await.text();
         let members: serde_json::Value = serde_json::from_str(&members).unwrap();
         assert_eq!(members["members"][0]["name"], "etcd1");
         let refused = ctl::run(&client, &["get", "foo", "-w", "table"]).await;
@@ -193,7 +193,7 @@ fn the_commands_for_cluster_administration_work() {
         let run = async |words: &str| {
             let words: Vec<&str> = words.split(' ').collect();
             let output = ctl::run(&client, &words).await;
-            (output.stdout + &output.stderr, output.code)
+            (output.text() + &output.stderr, output.code)
         };
         let cluster = client.member_list().await.unwrap().header.cluster_id;
         let (added, code) = run("member add etcd4 --learner --peer-urls=https://etcd4:2380").await;

@@ -37,7 +37,7 @@ impl StepVerb for Etcdctl {
             if ctl::is_lock_or_elect(&words) {
                 return result_of(lock_and_elect::start(run, step.id, &words).await?);
             }
-            let terminal = Terminal { input, files: files(run), ..Terminal::default() };
+            let terminal = Terminal { input: input.into(), files: files(run), ..Terminal::default() };
             result_of(ctl::run_in_terminal(&terminal, &run.etcdctl(), &words).await)
         })
     }
@@ -66,9 +66,9 @@ impl StepVerb for Etcdctl {
 /// Converts the output of etcdctl to the result of a step.
 fn result_of(output: CtlOutput) -> StepResult {
     match output.code {
-        0 => Ok(output.stdout.trim_end().to_owned()),
+        0 => Ok(output.text().trim_end().to_owned()),
         _ => Err(StepFailure {
-            output: output.stdout.trim_end().to_owned(),
+            output: output.text().trim_end().to_owned(),
             error: output.stderr.trim_end().to_owned(),
         }),
     }

@@ -51,8 +51,7 @@ pub(super) async fn start(
         if contender.is_first {
             drop(sender.send(contender.win().await));
         } else {
-            let stdout = "(waiting in the queue)".to_owned();
-            drop(sender.send(CtlOutput { stdout, ..CtlOutput::default() }));
+            drop(sender.send(CtlOutput::printed("(waiting in the queue)")));
             contender.win().await;
         }
     });
