@@ -95,6 +95,10 @@ impl CheckStatistics {
                 rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
                 rows.len() - 1
             });
+            // A title with one student's variant would be wrong for the others.
+            if rows[index].title != check.title {
+                rows[index].title = Text::plain(&rows[index].check);
+            }
             match check.verdict {
                 Verdict::Passed => rows[index].passed += 1,
                 Verdict::Failed => rows[index].failed += 1,
@@ -378,6 +382,14 @@ pub(super) mod tests {
         let json: Value = serde_json::from_str(&class.to_json()).unwrap();
         assert_eq!(json["submissions"][0]["warnings"][0]["ko"], "<a|b>로 실습함");
         assert!(json["submissions"][1].get("warnings").is_none(), "no warning, no field");
+    }
+
+    #[test]
+    fn a_title_that_differs_between_students_is_replaced_with_the_id() {
+        let mut class = class();
+        class.submissions[1].tasks[0].checks[0].title = "Another key".into();
+        let titles: Vec<_> = class.statistics().into_iter().map(|row| row.title.en).collect();
+        assert_eq!(titles, ["put/key", "The name"]);
     }
 
     #[test]
