@@ -53,7 +53,7 @@ pub fn describe_end(name: &str, found: &JournalSummary) -> Text {
         Some(EndReason::Stopped) => {
             text!(
                 "{name} was stopped {ago} ({place})",
-                "{name} 실습을 {ago} 끝냈습니다 ({place})",
+                "{name} 실습을 {ago} 중지했습니다 ({place})",
                 ago,
                 place
             )

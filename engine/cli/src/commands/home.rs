@@ -108,8 +108,10 @@ fn page(screen: &Screen, course: &course::OpenCourse, student: &StudentProgress)
         );
     }
     let (reached, all) = sum(course, student);
-    page.push(String::new());
-    page.push(screen.localize(text!("{reached} of {all} points", "{all}점 중 {reached}점")));
+    if course.labs().any(|(_, lab)| lab.lab.exam.is_none()) {
+        page.push(String::new());
+        page.push(screen.localize(text!("{reached} of {all} points", "{all}점 중 {reached}점")));
+    }
     page
 }
 
@@ -172,7 +174,9 @@ fn row(
         Some(_) => ("…", Style::Yellow),
         None => (" ", Style::Dim),
     };
-    let points = format!("{}/{max}", points.unwrap_or(0));
+    // Only the instructor can grade an exam, so a 0 would look like a grade.
+    let points =
+        if lab.lab.exam.is_some() { format!("?/{max}") } else { format!("{}/{max}", points.unwrap_or(0)) };
     let head = format!(
         " {} {number:<4} {}",
         screen.paint(style, mark),

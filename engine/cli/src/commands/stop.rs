@@ -31,7 +31,7 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
         screen.print(text!("No lab was running.", "실행 중인 실습이 없었습니다."));
     } else {
         let names = names.join(", ");
-        screen.print(text!("Stopped: {names}", "끝냈습니다: {names}"));
+        screen.print(text!("Stopped: {names}", "중지했습니다: {names}"));
         print_saved_work(screen, &labs)?;
     }
     Ok(Exit::Passed)

@@ -217,5 +217,6 @@ fn built_in_labs_are_packed_as_exams_with_a_warning() {
             .err
             .contains("is a built-in lab")
     );
-    home.run(&["--course", "exam"]).exits_with(0);
+    let listed = home.run(&["--course", "exam"]).exits_with(0).out;
+    assert!(listed.contains(" ?/") && !listed.contains("points"), "an exam has no score yet: {listed}");
 }

@@ -122,6 +122,8 @@ fn a_changed_lab_continues_only_if_its_checks_are_the_same() {
     let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
     assert!(output.contains("files have changed since") && output.contains("previous.json"), "{output}");
     assert!(join_lines(&home.run(&["restore", "previous"]).exits_with(2).err).contains("have changed since"));
+    // Later work on the other version does not hide the earlier work.
+    home.json(&["fault", "kill", "etcd1"]);
     home.run(&["stop"]).exits_with(0);
     home.write("tiny/lab.yaml", &lab);
     home.run(&["start", "./tiny", "--continue"]).exits_with(0);

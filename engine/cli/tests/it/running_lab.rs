@@ -53,7 +53,7 @@ fn watch_prints_each_change_and_ends_with_the_last_task() {
     assert!(rest[2].contains("All done"), "{rest:?}");
     assert_eq!(child.wait().unwrap().code(), Some(0));
     let status = home.run(&["status"]).exits_with(0);
-    assert!(status.out.contains("3 points in 1 lab "), "{}", status.out);
+    assert!(status.out.contains("3 points in 1 lab,"), "{}", status.out);
     assert!(home.path().join(".local/share/labkit/points.json").exists());
 }
 

@@ -79,7 +79,7 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     if screen.json {
         screen.print_json(&checked.questions);
     } else if checked.questions.is_empty() {
-        screen.print(text!("This lab has no questions.", "이 실습에는 질문이 없습니다."));
+        screen.print(text!("There are no questions so far.", "아직 질문이 없습니다."));
     } else if checked.questions.iter().all(|question| question.is_right) {
         screen.print(text!("You have answered all questions.", "모든 질문에 답했습니다."));
     } else if checked.questions.iter().all(|question| question.is_right || question.is_over) {

@@ -4,7 +4,7 @@ use labkit_cluster::LocalNodePort;
 use labkit_lab::{Text, shell_quoted, text};
 
 use crate::failure::{Exit, Outcome};
-use crate::host::{BestScore, BestScores};
+use crate::host::BestScores;
 use crate::layout::{counted, format_duration, pad};
 use crate::protocol::replies::{ComponentState, ComponentView, FaultView, HostStatus, Status};
 use crate::protocol::{Client, Request};
@@ -94,11 +94,13 @@ pub fn node_port_line(node_port: &LocalNodePort) -> Text {
 /// Summarizes the best scores in the course.
 fn in_course(lab: &str, best: &BestScores) -> Option<Text> {
     let here = best.get(lab)?.counted();
-    let (all, labs) = (best.values().map(BestScore::counted).sum::<u32>(), best.len());
+    // The table of the course has no drawn drills.
+    let scores = best.iter().filter(|(name, _)| labkit_lab::drills::number_of(name).is_none());
+    let (all, labs) = (scores.clone().map(|(_, score)| score.counted()).sum::<u32>(), scores.count());
     let counted = counted(labs, "lab");
     Some(text!(
-        "your best score in this lab: {here}; in the course: {all} points in {counted} (run labkit for details)",
-        "이 실습의 최고 점수 {here}점, 강의 전체에서는 실습 {labs}개에 {all}점 (전체 보기: labkit)"
+        "your best score in this lab: {here}; in the course: {all} points in {counted}, without drills (run labkit for details)",
+        "이 실습의 최고 점수 {here}점, 장애 훈련을 뺀 강의 전체에서는 실습 {labs}개에 {all}점 (전체 보기: labkit)"
     ))
 }
 

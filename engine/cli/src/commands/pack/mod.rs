@@ -162,7 +162,7 @@ fn summary(arguments: &PackArguments, chosen: &[&LabFolder]) -> Text {
     }
     let minutes: u32 = chosen.iter().map(|lab| arguments.minutes.unwrap_or(lab.lab.minutes)).sum();
     text!(
-        "Wrote {out}: an exam of {minutes} minutes with {labs}, without checks or hints. Each page ends with its last task. Students should run cd {out}, then labkit shell {first} --student ID.",
+        "Wrote {out}: a {minutes}-minute exam with {labs}, without checks or hints. Each page ends with its last task. Students should run cd {out}, then labkit shell {first} --student ID.",
         "{out} 작성: 검사와 힌트를 뺀 {minutes}분짜리 시험, 실습 {count}개. 본문은 마지막 과제까지만 들어갑니다. 학생은 이 폴더에서 응시합니다: cd {out} 다음에 labkit shell {first} --student ID."
     )
 }

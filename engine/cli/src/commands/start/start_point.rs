@@ -172,7 +172,10 @@ fn latest(lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failur
         _ => None,
     };
     let name = lab.name();
-    let message = match left.or_else(|| journals.previous()) {
+    // Another course, such as an exam's handout, may have a lab with the same name.
+    let mut archived = journals.all_previous().into_iter().map(|(_, found)| found);
+    let stopped = || archived.find(|found| found.is_compatible_with(lab)).or_else(|| journals.previous());
+    let message = match left.or_else(stopped) {
         Some(found) if found.is_compatible_with(lab) => return Ok(found),
         Some(found) => {
             let end = describe_end(name, &found);
@@ -262,8 +265,8 @@ fn can_be_restored(lab: &LabFolder, found: &JournalSummary) -> Text {
         )
     } else {
         text!(
-            "{end}. Its files have changed since then, so it cannot be resumed.",
-            "{end}. 그 뒤로 실습 파일이 바뀌어 이어서 할 수 없습니다.",
+            "{end}. It was started in another folder, or its files have changed since then, so it cannot be resumed here.",
+            "{end}. 다른 폴더에서 시작했거나 그 뒤로 실습 파일이 바뀌어 여기서는 이어서 할 수 없습니다.",
             end
         )
     }
