@@ -297,19 +297,11 @@ tasks:
         hint:
           en: The backend needs to read only the ConfigMap `prices`. Anyone who breaks into it gets every other permission that you grant. Check its roles and the API server's authorization modes.
           ko: backend는 ConfigMap `prices`만 읽으면 됩니다. 그 이상의 권한은 backend에 침입한 공격자도 그대로 얻습니다. 바인딩된 Role과 API 서버의 인가 모드를 확인하세요.
-      - id: no-patch
-        title: {en: The backend cannot patch the prices, ko: backend가 가격을 패치할 수 없다}
-        points: 0
-        after: [serves]
-        can: {as: "system:serviceaccount:shop:backend", verb: patch, resource: configmaps, name: prices, namespace: shop, is: false}
-        hint:
-          en: The backend only reads the prices. Allow only the verb that it uses.
-          ko: backend는 가격을 읽기만 합니다. 실제로 쓰는 동사만 허용하세요.
       - id: read-only
         title: {en: The backend cannot change the prices, ko: backend가 가격을 바꿀 수 없다}
         points: 1
-        after: [no-patch]
-        can: {as: "system:serviceaccount:shop:backend", verb: update, resource: configmaps, name: prices, namespace: shop, is: false}
+        after: [serves]
+        can: {as: "system:serviceaccount:shop:backend", verb: "update,patch,delete", resource: configmaps, name: prices, namespace: shop, is: false}
         hint:
           en: The backend only reads the prices. Allow only the verb that it uses.
           ko: backend는 가격을 읽기만 합니다. 실제로 쓰는 동사만 허용하세요.
@@ -329,7 +321,7 @@ tasks:
         cel:
           cel: >-
             quotas.exists(q, int(q.spec.hard.pods) <= 10)
-            && shop.metadata.labels['pod-security.kubernetes.io/enforce'] in ['baseline', 'restricted']
+            && shop.metadata.labels[?'pod-security.kubernetes.io/enforce'].orValue('') in ['baseline', 'restricted']
           objects: {quotas: {kind: ResourceQuota, namespace: shop}, shop: {kind: Namespace, name: shop}}
         hint:
           en: The quota and the Pod Security level protect the rest of the cluster from the shop. Set them to the values in the runbook instead of removing them.

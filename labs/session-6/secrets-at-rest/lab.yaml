@@ -83,11 +83,13 @@ tasks:
     title: {en: Restore it, ko: 백업 복원하기}
     setup:
       - node: {name: master, command: ["[ -f /opt/backup.db ] || { . /root/etcd.env; etcdctl snapshot save /opt/backup.db; }"]}
+      # The student may still save /opt/backup.db again, without db.
+      - node: {name: master, command: [cp /opt/backup.db /opt/audit.db]}
       - etcdctl: del /registry/secrets/default/db
     hints:
       - afterFailed: restored
-        en: "Restoring a snapshot only creates a directory. Which directory of the node does etcd's pod mount?"
-        ko: "스냅샷을 복원하면 디렉터리가 하나 생길 뿐입니다. etcd의 Pod는 노드의 어느 디렉터리를 마운트하나요?"
+        en: "Restoring /opt/audit.db only creates a directory. Which directory of the node does etcd's pod mount?"
+        ko: "/opt/audit.db를 복원하면 디렉터리가 하나 생길 뿐입니다. etcd의 Pod는 노드의 어느 디렉터리를 마운트하나요?"
       - en: "In /etc/kubernetes/manifests/etcd.yaml, change the hostPath of the volume etcd-data, and leave --data-dir and mountPath as they are. Then run `labkit clock +20s`."
         ko: "/etc/kubernetes/manifests/etcd.yaml에서 볼륨 etcd-data의 hostPath만 바꾸고 --data-dir과 mountPath는 그대로 두세요. 그런 다음 `labkit clock +20s`를 실행하세요."
     checks:

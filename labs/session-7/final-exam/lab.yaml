@@ -124,7 +124,7 @@ tasks:
         points: 2
         answer: {id: writes, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']"}
       - id: removed
-        title: {en: "Only the keys of batch ${batch} are gone", ko: "${batch}번 배치의 키만 지웠다"}
+        title: {en: Only the keys of your batch are gone, ko: 지정된 배치의 키만 지웠다}
         points: 3
         etcd:
           keys:
@@ -156,7 +156,7 @@ tasks:
         ko: "규칙이 두 개인 Role을 바인딩하되, 한 규칙에는 `resourceNames`를 쓰세요. 바인딩 on-call의 subjects에는 ops만 남기세요."
     checks:
       - id: lists
-        title: {en: "robot can list ${resource}", ko: "robot이 ${resource} 목록을 조회할 수 있다"}
+        title: {en: robot can list the required objects, ko: robot이 지정된 리소스의 목록을 조회할 수 있다}
         points: 1
         can: {as: &robot "system:serviceaccount:task3:robot", verb: list, resource: "${resource}", namespace: task3}
       - id: one-namespace
@@ -165,10 +165,10 @@ tasks:
         after: [lists]
         can: {as: *robot, verb: list, resource: "${resource}", namespace: default, is: false}
       - id: one-verb
-        title: {en: robot cannot watch them, ko: watch는 할 수 없다}
+        title: {en: robot has no other verb for them, ko: 다른 동사는 쓸 수 없다}
         points: 1
         after: [lists]
-        can: {as: *robot, verb: watch, resource: "${resource}", namespace: task3, is: false}
+        can: {as: *robot, verb: "get,watch,create,update,patch,delete,deletecollection", resource: "${resource}", namespace: task3, is: false}
       - id: patches
         title: {en: robot can patch the ConfigMap progress, ko: robot이 ConfigMap progress를 패치할 수 있다}
         points: 1
@@ -181,7 +181,7 @@ tasks:
       - id: no-secrets
         title: {en: robot cannot read Secrets, ko: robot이 Secret을 읽을 수 없다}
         points: 2
-        can: {as: *robot, verb: list, resource: secrets, namespace: task3, is: false}
+        can: {as: *robot, verb: "get,list,watch", resource: secrets, namespace: task3, is: false}
       - id: ops
         title: {en: The group ops can still read Secrets, ko: 그룹 ops는 여전히 Secret을 읽을 수 있다}
         points: 2
@@ -329,15 +329,18 @@ tasks:
             pods: &report {kind: Pod, namespace: task5, labelSelector: app=report}
             report: {kind: Deployment, namespace: task5, name: report}
       - id: reserved
-        title: {en: "worker2 is unchanged, and the pod requests at least 100m CPU", ko: worker2가 그대로이고 Pod가 CPU를 100m 이상 요청한다}
+        title: {en: "The nodes are unchanged, and the pod requests at least 100m CPU", ko: 노드가 그대로이고 Pod가 CPU를 100m 이상 요청한다}
         points: 2
         after: [scheduled]
         hint: {en: "Other pods rely on the node's taint and labels, and on honest requests.", ko: "노드의 테인트와 레이블, Pod의 요청량은 다른 Pod의 배치에도 영향을 줍니다."}
         cel:
           cel: >-
-            worker.spec.?taints.orValue([]).exists(t, t.key == 'pool' && t.effect == 'NoSchedule') && !('disk' in worker.metadata.labels)
+            worker.spec.?taints.orValue([]).exists(t, t.key == 'pool' && t.?value.orValue('') == 'reports' && t.effect == 'NoSchedule')
+            && worker.metadata.labels.?pool.orValue('') == 'reports'
+            && worker.metadata.labels.all(key, key.matches('^(pool|(beta.)?kubernetes.io/(arch|os|hostname))$'))
+            && other.spec.?taints.orValue([]).size() == 0
             && pods.exists(p, !quantity(p.spec.containers[0].?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m')))
-          objects: {pods: *report, worker: {kind: Node, name: worker2}}
+          objects: {pods: *report, worker: {kind: Node, name: worker2}, other: {kind: Node, name: worker1}}
       - id: ready
         title: {en: "The pod is ready, with its probe and its setting from the ConfigMap", ko: 프로브와 ConfigMap 설정을 유지한 채 Pod가 Ready 상태이다}
         points: 5
@@ -346,7 +349,9 @@ tasks:
           cel: >-
             pods.exists(p, has(p.spec.nodeName) && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
               && p.spec.containers.exists(c, c.image == 'shop/report' && c.?readinessProbe.?httpGet.hasValue()
-                && (has(c.envFrom) || c.?env.orValue([]).exists(e, e.name == 'FORMAT' && has(e.valueFrom)))))
+                && (c.?env.orValue([]).exists(e, e.name == 'FORMAT')
+                  ? c.env.all(e, e.name != 'FORMAT' || e.?valueFrom.?configMapKeyRef.?name.orValue('') == 'report')
+                  : c.?envFrom.orValue([]).exists(source, source.?configMapRef.?name.orValue('') == 'report'))))
           objects: {pods: *report}
   - id: operations
     title: {en: Empty a node and read the audit log, ko: 노드 비우고 감사 로그 읽기}
@@ -376,7 +381,7 @@ tasks:
         ko: "노드를 cordon하고 레플리카를 하나 늘린 뒤 drain하세요. 답은 payment에 대한 delete 요청 중 코드가 200인 요청의 `impersonatedUser`입니다."
     checks:
       - id: empty
-        title: {en: "${node} is unschedulable and has no shop pod", ko: "${node} 노드가 스케줄링 불가 상태이고 shop의 Pod가 없다"}
+        title: {en: The node is unschedulable and has no shop pod, ko: 노드가 스케줄링 불가 상태이고 shop의 Pod가 없다}
         points: 2
         eventually: 30s
         cel:

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::Method;
-use labkit_cluster::client::Client;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -28,7 +27,8 @@ pub struct CanCheck {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
     /// The verb: get, list, watch, create, update, patch, delete, deletecollection, or a special one such as bind,
-    /// escalate, impersonate, approve, sign or use. * means all verbs.
+    /// escalate, impersonate, approve, sign or use. * means all verbs. Separate several verbs with commas to check each of
+    /// them.
     pub verb: String,
     /// The resource, such as pods or deployments.apps; or a path, such as /healthz.
     pub resource: String,
@@ -84,30 +84,33 @@ impl CheckVerb for CanCheck {
             } else {
                 self.groups.clone()
             };
-            let reviewed = match run.grader() {
-                Ok(client) => self.review(&client, groups.clone()).await,
-                Err(error) => Err(error),
-            };
-            match reviewed {
-                Err(error) => CheckResult::failed(self.statement(self.is), error),
-                Ok(status) => {
-                    let may = status["allowed"] == true;
-                    let (actual, listed) = (self.statement(may), groups.join(", "));
-                    let actual = if groups == self.groups {
-                        actual
-                    } else {
-                        text!("{actual} (groups: {listed})", "{actual} (그룹: {listed})", actual)
-                    };
-                    CheckResult::one(may == self.is, self.statement(self.is), actual)
-                        .with_evidence(json!({"reason": status["reason"]}))
+            let expected = self.statement(&self.verb, self.is);
+            let (mut verbs, mut status) = (self.verb.as_str(), Value::Null);
+            for verb in self.verbs() {
+                status = match self.review(run, verb, groups.clone()).await {
+                    Ok(status) => status,
+                    Err(error) => return CheckResult::failed(expected, error),
+                };
+                if (status["allowed"] == true) != self.is {
+                    verbs = verb;
+                    break;
                 }
             }
+            let may = status["allowed"] == true;
+            let (actual, listed) = (self.statement(verbs, may), groups.join(", "));
+            let actual = if groups == self.groups {
+                actual
+            } else {
+                text!("{actual} (groups: {listed})", "{actual} (그룹: {listed})", actual)
+            };
+            CheckResult::one(may == self.is, expected, actual)
+                .with_evidence(json!({"reason": status["reason"]}))
         })
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.authorization(at);
-        validator.one_of(&format!("{at}/verb"), "verb", &self.verb, VERBS);
+        self.verbs().for_each(|verb| validator.one_of(&format!("{at}/verb"), "verb", verb, VERBS));
         let resource = format!("{at}/resource");
         match RbacTarget::of(&self.resource) {
             RbacTarget::Resource { subresource: Some(_), .. } => validator.report(
@@ -123,14 +126,17 @@ impl CheckVerb for CanCheck {
 }
 
 impl CanCheck {
+    fn verbs(&self) -> impl Iterator<Item = &str> {
+        self.verb.split(',').map(str::trim)
+    }
+
     /// Asks the API server with a SubjectAccessReview and returns its status.
-    async fn review(&self, client: &Client, groups: Vec<String>) -> Result<Value, String> {
+    async fn review(&self, run: &Arc<Run>, verb: &str, groups: Vec<String>) -> Result<Value, String> {
+        let client = &run.grader()?;
         let identity = Identity { user: self.user.clone(), groups };
         let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
         match RbacTarget::of(&self.resource) {
-            RbacTarget::Path(path) => {
-                spec["nonResourceAttributes"] = json!({"path": path, "verb": self.verb})
-            }
+            RbacTarget::Path(path) => spec["nonResourceAttributes"] = json!({"path": path, "verb": verb}),
             RbacTarget::Resource { plural, group, .. } => {
                 let found = match plural {
                     "*" => None,
@@ -143,7 +149,7 @@ impl CanCheck {
                     None => ("*", self.namespace.clone().unwrap_or_default()),
                 };
                 spec["resourceAttributes"] = json!({
-                    "verb": self.verb, "group": group, "resource": plural, "subresource": self.subresource,
+                    "verb": verb, "group": group, "resource": plural, "subresource": self.subresource,
                     "namespace": namespace, "name": self.name,
                 });
             }
@@ -163,8 +169,8 @@ impl CanCheck {
     }
 
     /// For example `bob may delete pods in shop`.
-    fn statement(&self, may: bool) -> Text {
-        let (user, verb) = (&self.user, &self.verb);
+    fn statement(&self, verb: &str, may: bool) -> Text {
+        let user = &self.user;
         let mut what = self.resource.clone();
         what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
         what.extend(self.name.iter().map(|name| format!(" {name}")));

@@ -139,16 +139,16 @@ fn leader_text(leader: Option<&str>) -> Text {
 impl KeysCheck {
     async fn evaluate(&self, run: &Arc<Run>) -> CheckResult {
         let (request, what) = match (&self.key, &self.prefix) {
-            (Some(key), _) => (RangeRequest::key(key.clone()), format!("key {key}")),
+            (Some(key), _) => (RangeRequest::key(key.clone()), text!("key {key}", "키 {key}")),
             (None, prefix) => {
                 let prefix = prefix.clone().unwrap_or_default();
-                (RangeRequest::prefix(prefix.clone()), format!("keys under {prefix}"))
+                (RangeRequest::prefix(prefix.clone()), text!("keys under {prefix}", "{prefix} 아래의 키"))
             }
         };
         let at_least = self.at_least.or(self.count.is_none().then_some(1));
-        let mut description = expected(self.count, at_least, None, &Text::plain(what.as_str()));
+        let mut description = expected(self.count, at_least, None, &what);
         if let Some(value) = &self.value {
-            description = Text::plain(format!("{what} = {value}"));
+            description = text!("{what} = {value}", "{what} = {value}", what);
         }
         match run.cluster.etcd_client(GRADER).range(request).await {
             Err(error) => CheckResult::failed(description, error.to_string()),
@@ -158,7 +158,7 @@ impl KeysCheck {
                 let holds = within(count, self.count, at_least, None)
                     && (self.value.is_none() || self.value == first);
                 let actual = match (&self.value, first) {
-                    (Some(_), Some(value)) => Text::plain(format!("{what} = {value}")),
+                    (Some(_), Some(value)) => text!("{what} = {value}", "{what} = {value}", what),
                     _ if holds => text!("{count} found", "{count}개 있음"),
                     // No key is named: finding it may be the task, and the report then omits the expected value.
                     _ if self.key.is_some() && count == 0 => text!("a key is missing", "있어야 할 키가 없음"),

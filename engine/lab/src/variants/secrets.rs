@@ -39,11 +39,10 @@ impl Secrets {
         }
         let mask_word = |text: String, (word, masked): &(String, String)| match word.parse::<i64>() {
             // A number by itself is a value that was found, and masking it would show that it equals the variant. The
-            // keys in `ports[port=8080]` and `/orders/17` come from the check.
-            Ok(_) => {
-                let text = text.replace(&format!("={word}]"), &format!("={masked}]"));
-                replace_word(&text, &format!("/{word}"), &format!("/{masked}"))
-            }
+            // numbers in `ports[port=8080]`, `app=17` and `/orders/17` come from the check.
+            Ok(_) => ["=", "/"].iter().fold(text, |text, sign| {
+                replace_word(&text, &format!("{sign}{word}"), &format!("{sign}{masked}"))
+            }),
             Err(_) => replace_word(&text, word, masked),
         };
         let mask = |text: &str| self.words.iter().fold(text.to_owned(), mask_word);
@@ -89,6 +88,14 @@ mod tests {
         let secrets = Secrets::of(&check, &[], &BTreeMap::from([("port".to_owned(), json!(8080))]));
         let found = CheckResult::one(false, "", "ports[port=8080]: absent (port: 80); targetPort: 8080");
         assert_eq!(secrets.hide(found).actual.en, "ports[port=***]: absent (port: 80); targetPort: 8080");
+    }
+
+    #[test]
+    fn a_number_is_masked_in_a_selector() {
+        let check = json!({"count": {"of": {"labelSelector": "app=${app}"}}});
+        let secrets = Secrets::of(&check, &[], &BTreeMap::from([("app".to_owned(), json!(17))]));
+        let found = CheckResult::one(false, "", "Pod with app=17: 17");
+        assert_eq!(secrets.hide(found).actual.en, "Pod with app=***: 17");
     }
 
     #[test]

@@ -50,6 +50,8 @@ fn steps_can_impersonate_users_and_checks_see_their_permissions_and_requests() {
       - {id: path, title: {en: P, ko: 경}, points: 1, can: {as: bob, verb: get, resource: /healthz}}
       - {id: admin, title: {en: D, ko: 관}, points: 1, can: {as: root, groups: ['system:masters'], verb: '*', resource: '*'}}
       - {id: wrong, title: {en: W, ko: 틀}, points: 1, can: {as: bob, verb: delete, resource: deployments.apps}}
+      - {id: none, title: {en: O, ko: 무}, points: 1, can: {as: bob, groups: [dev], verb: 'patch, delete', resource: pods, is: false}}
+      - {id: some, title: {en: S, ko: 일}, points: 1, can: {as: bob, groups: [dev], verb: 'patch,list,delete', resource: pods, is: false}}
       - {id: refused, title: {en: F, ko: 거}, points: 1, requests: {by: bob, code: 403, is: 2}}
       - {id: created, title: {en: C, ko: 만}, points: 1, requests: {by: bob, verb: create, resource: configmaps, code: 201, is: 1}}
       - {id: deletes, title: {en: X, ko: 지}, points: 1, requests: {by: kubectl, verb: DELETE, resource: configmaps, namespace: default, name: a}}
@@ -66,7 +68,8 @@ fn steps_can_impersonate_users_and_checks_see_their_permissions_and_requests() {
     let printed = printed(&report);
     let expected = [&*refusal("create", ""), "configmap/a created", &*refusal("delete", "\"a\" ")];
     assert_eq!(printed[printed.len() - 3..], expected);
-    assert_eq!(failed(&report), ["wrong", "somebody"], "{:#?}", report.checks().collect::<Vec<_>>());
+    assert_eq!(failed(&report), ["wrong", "some", "somebody"], "{:#?}", report.checks().collect::<Vec<_>>());
+    assert_eq!(report.checks().find(|(_, check)| check.id == "some").unwrap().1.actual, "bob may list pods");
     let wrong = report.checks().find(|(_, check)| check.id == "wrong").unwrap().1;
     assert_eq!(
         (&*wrong.expected, &*wrong.actual),

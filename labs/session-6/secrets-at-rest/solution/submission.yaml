@@ -35,7 +35,7 @@ steps:
       name: master
       command:
         - |
-          etcdutl snapshot restore /opt/backup.db --data-dir /var/lib/etcd-backup
+          etcdutl snapshot restore /opt/audit.db --data-dir /var/lib/etcd-backup
           sed -i 's#path: /var/lib/etcd.*#path: /var/lib/etcd-backup#' /etc/kubernetes/manifests/etcd.yaml
   - task: your-turn
     node:
