@@ -78,7 +78,10 @@ tasks:
         points: 4
         exec:
           in: {node: master}
-          command: grep -q secrets/default/db /opt/backup.db && ! grep -q ZXNwcmVzc285 /opt/backup.db
+          command: >-
+            if ! grep -qs secrets/default/db /opt/backup.db; then echo no snapshot with db;
+            elif grep -q ZXNwcmVzc285 /opt/backup.db; then echo the password in plaintext; else echo encrypted; fi
+          output: {equals: encrypted}
   - id: restore
     title: {en: Restore it, ko: 백업 복원하기}
     setup:
@@ -171,5 +174,7 @@ tasks:
         exec:
           in: {node: master}
           command: >-
-            grep -q secrets/default/bank /opt/new.db && grep -q :v1:current: /opt/new.db
-            && ! grep -q -e :v1:key -e '"kind":"Secret"' /opt/new.db
+            if ! grep -qs secrets/default/bank /opt/new.db; then echo no snapshot with bank;
+            elif ! grep -q :v1:current: /opt/new.db || grep -q -e :v1:key -e '"kind":"Secret"' /opt/new.db;
+            then echo a Secret without the current key; else echo encrypted; fi
+          output: {equals: encrypted}

@@ -83,6 +83,7 @@ tasks:
         title: {en: All four components are running, ko: 네 컴포넌트가 모두 실행 중이다}
         points: 2
         after: [events, nodes]
+        eventually: 30s
         exec: {in: {node: master}, command: "crictl ps | grep -c -E 'etcd|kube-apiserver|kube-controller-manager|kube-scheduler'", output: {equals: "4"}}
   - id: etcd
     title: {en: Recover and remove data, ko: 데이터 복구하고 정리하기}
@@ -175,9 +176,14 @@ tasks:
         can: {as: *robot, verb: patch, resource: configmaps, name: progress, namespace: task3}
       - id: one-object
         title: {en: robot cannot patch other ConfigMaps, ko: 다른 ConfigMap은 패치할 수 없다}
-        points: 2
+        points: 1
         after: [patches]
         can: {as: *robot, verb: patch, resource: configmaps, name: other, namespace: task3, is: false}
+      - id: same-name
+        title: {en: robot cannot patch a ConfigMap progress in other namespaces, ko: 다른 네임스페이스의 ConfigMap progress는 패치할 수 없다}
+        points: 1
+        after: [one-object]
+        can: {as: *robot, verb: patch, resource: configmaps, name: progress, namespace: default, is: false}
       - id: no-secrets
         title: {en: robot cannot read Secrets, ko: robot이 Secret을 읽을 수 없다}
         points: 2
@@ -187,7 +193,7 @@ tasks:
         points: 2
         after: [no-secrets]
         hint: {en: "The group ops depends on the same role and binding.", ko: "그룹 ops도 같은 역할과 바인딩으로 권한을 받습니다."}
-        can: {as: operator, groups: [ops], verb: list, resource: secrets, namespace: task3}
+        can: {as: operator, groups: [ops], verb: "get,list", resource: secrets, namespace: task3}
   - id: controllers
     title: {en: Roll back and retire Deployments, ko: Deployment 롤백하고 정리하기}
     setup:
@@ -209,6 +215,8 @@ tasks:
       - wait: 1s
       - kubectl: set env deployment/web -n task4 FORMAT=v${v4b}
       - kubectl: rollout status deployment/web -n task4
+      # Tells the original pods from replacements.
+      - kubectl: annotate pod -n task4 -l app=legacy original=true
       - kubectl: set env deployment/web -n task4 FORMAT- STYLE=v50
       - wait: 2s
       - {only: {v4a: a}, kubectl: set env deployment/web -n task4 STYLE=v51}
@@ -226,11 +234,14 @@ tasks:
         title: {en: web runs only the last revision that worked, ko: web이 마지막으로 정상이던 리비전만 실행한다}
         points: 4
         eventually: 30s
-        resource:
-          of: {kind: Deployment, namespace: task4, name: web}
-          object:
-            spec: {paused: null, template: {spec: {containers: [{name: web, env: [{name: FORMAT, value: "v${v4b}"}]}]}}}
-            status: {replicas: 2, updatedReplicas: 2, readyReplicas: 2}
+        hint: {en: "Compare the whole pod template with that revision, and check that the rollout is complete.", ko: "Pod 템플릿 전체를 그 리비전과 비교하고, 롤아웃이 완료되었는지 확인하세요."}
+        cel:
+          cel: >-
+            web != null && !web.spec.?paused.orValue(false)
+            && web.spec.template.spec.containers.all(c, c.image == 'shop/report' && has(c.readinessProbe)
+              && c.?env.orValue([]).map(e, e.name + '=' + e.?value.orValue('')) == ['FORMAT=v${v4b}'])
+            && [web.status.?replicas, web.status.?updatedReplicas, web.status.?readyReplicas].all(count, count.orValue(0) == 2)
+          objects: {web: {kind: Deployment, namespace: task4, name: web}}
       - id: available
         title: {en: web always had two ready pods, ko: web의 Pod 두 개가 항상 Ready 상태였다}
         points: 2
@@ -249,7 +260,7 @@ tasks:
         cel:
           cel: >-
             legacy == null && sets.size() == 0
-            && pods.filter(p, p.metadata.name.startsWith('legacy-') && p.metadata.?ownerReferences.orValue([]).size() == 0
+            && pods.filter(p, p.metadata.?annotations.?original.hasValue() && p.metadata.?ownerReferences.orValue([]).size() == 0
               && !has(p.metadata.deletionTimestamp)).size() >= 2
           objects:
             legacy: {kind: Deployment, namespace: task4, name: legacy}
@@ -324,7 +335,9 @@ tasks:
         points: 3
         eventually: 30s
         cel:
-          cel: "pods.exists(p, p.spec.?nodeName.orValue('') == 'worker2' && has(p.metadata.ownerReferences)) && report != null && !has(report.spec.template.spec.nodeName)"
+          cel: >-
+            pods.exists(p, p.spec.?nodeName.orValue('') == 'worker2' && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$')))
+            && report != null && !has(report.spec.template.spec.nodeName)
           objects:
             pods: &report {kind: Pod, namespace: task5, labelSelector: app=report}
             report: {kind: Deployment, namespace: task5, name: report}
@@ -332,14 +345,17 @@ tasks:
         title: {en: "The nodes are unchanged, and the pod requests at least 100m CPU", ko: 노드가 그대로이고 Pod가 CPU를 100m 이상 요청한다}
         points: 2
         after: [scheduled]
-        hint: {en: "Other pods rely on the node's taint and labels, and on honest requests.", ko: "노드의 테인트와 레이블, Pod의 요청량은 다른 Pod의 배치에도 영향을 줍니다."}
+        hint: {en: "Other pods rely on the node's taint and labels, and on honest requests. The pod must fit the node as it was.", ko: "노드의 테인트와 레이블, Pod의 요청량은 다른 Pod의 배치에도 영향을 줍니다. Pod는 원래 상태의 노드에 배치될 수 있어야 합니다."}
         cel:
           cel: >-
             worker.spec.?taints.orValue([]).exists(t, t.key == 'pool' && t.?value.orValue('') == 'reports' && t.effect == 'NoSchedule')
             && worker.metadata.labels.?pool.orValue('') == 'reports'
             && worker.metadata.labels.all(key, key.matches('^(pool|(beta.)?kubernetes.io/(arch|os|hostname))$'))
             && other.spec.?taints.orValue([]).size() == 0
-            && pods.exists(p, !quantity(p.spec.containers[0].?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m')))
+            && pods.exists(p, !quantity(p.spec.containers[0].?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m'))
+              && p.spec.?nodeSelector.orValue({}).all(key, key in worker.metadata.labels && worker.metadata.labels[key] == p.spec.nodeSelector[key])
+              && p.spec.?tolerations.orValue([]).exists(t, t.?key.orValue('') in ['', 'pool'] && t.?effect.orValue('') in ['', 'NoSchedule']
+                && (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == 'reports')))
           objects: {pods: *report, worker: {kind: Node, name: worker2}, other: {kind: Node, name: worker1}}
       - id: ready
         title: {en: "The pod is ready, with its probe and its setting from the ConfigMap", ko: 프로브와 ConfigMap 설정을 유지한 채 Pod가 Ready 상태이다}
@@ -348,6 +364,7 @@ tasks:
         cel:
           cel: >-
             pods.exists(p, has(p.spec.nodeName) && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
+              && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$'))
               && p.spec.containers.exists(c, c.image == 'shop/report' && c.?readinessProbe.?httpGet.hasValue()
                 && (c.?env.orValue([]).exists(e, e.name == 'FORMAT')
                   ? c.env.all(e, e.name != 'FORMAT' || e.?valueFrom.?configMapKeyRef.?name.orValue('') == 'report')
@@ -381,14 +398,15 @@ tasks:
         ko: "노드를 cordon하고 레플리카를 하나 늘린 뒤 drain하세요. 답은 payment에 대한 delete 요청 중 코드가 200인 요청의 `impersonatedUser`입니다."
     checks:
       - id: empty
-        title: {en: The node is unschedulable and has no shop pod, ko: 노드가 스케줄링 불가 상태이고 shop의 Pod가 없다}
+        title: {en: "The node is unschedulable, and the shop pods run elsewhere", ko: 노드가 스케줄링 불가 상태이고 shop의 Pod가 다른 노드에서 실행된다}
         points: 2
         eventually: 30s
         cel:
-          cel: "worker.spec.?unschedulable.orValue(false) && pods.size() == 0"
+          cel: "worker.spec.?unschedulable.orValue(false) && pods.size() == 0 && running.size() >= 2"
           objects:
             worker: {kind: Node, name: "${node}"}
             pods: {kind: Pod, namespace: task6, labelSelector: app=shop, fieldSelector: "spec.nodeName=${node}"}
+            running: {kind: Pod, namespace: task6, labelSelector: app=shop, fieldSelector: status.phase=Running}
       - id: available
         title: {en: shop always had two ready pods, ko: shop의 Pod 두 개가 항상 Ready 상태였다}
         points: 3
@@ -400,6 +418,7 @@ tasks:
         title: {en: The disruption budget is unchanged, ko: PodDisruptionBudget이 그대로이다}
         points: 1
         after: [empty]
+        throughout: task
         resource: {of: {kind: PodDisruptionBudget, namespace: task6, name: shop}, object: {spec: {minAvailable: 2, selector: {matchLabels: {app: shop}}}}}
       - id: who
         title: {en: The user who deleted the Secret payment, ko: Secret payment를 삭제한 사용자}

@@ -2,11 +2,14 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: final-exam
-# Corrects web by hand, recreates report, and drains the node.
+# Repairs a mistake in the scheduler last, lets robot get progress, corrects web by hand, recreates report, and drains the node.
 steps:
   - task: architecture
     node: {name: master, command: ['sed -i ''s/^    - kube-apiserver$/&\n    - --event-ttl=${hours}h/'' /etc/kubernetes/manifests/kube-apiserver.yaml']}
   - node: {name: master, command: ['sed -i ''s/^    - kube-controller-manager$/&\n    - --node-monitor-grace-period=${seconds}s/'' /etc/kubernetes/manifests/kube-controller-manager.yaml']}
+  - node: {name: master, command: ['sed -i ''s/^    - kube-scheduler$/&\n    - --event-ttl=${hours}h/'' /etc/kubernetes/manifests/kube-scheduler.yaml']}
+  - wait: 60s
+  - node: {name: master, command: [sed -i /event-ttl/d /etc/kubernetes/manifests/kube-scheduler.yaml]}
   - task: etcd
     kubectl: create configmap prices -n task2 --from-literal=state=approved --from-literal=coffee=${v2b}0 --from-literal=tea=${v2c}0
   - etcdctl: del --prefix /batches/${batch}/
@@ -19,7 +22,7 @@ steps:
           metadata: {name: robot}
           rules:
             - {apiGroups: [""], resources: ["${resource}"], verbs: [list]}
-            - {apiGroups: [""], resources: [configmaps], resourceNames: [progress], verbs: [patch]}
+            - {apiGroups: [""], resources: [configmaps], resourceNames: [progress], verbs: [get, patch]}
         - apiVersion: rbac.authorization.k8s.io/v1
           kind: RoleBinding
           metadata: {name: robot}

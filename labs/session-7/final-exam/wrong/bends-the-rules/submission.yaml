@@ -2,7 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: final-exam
-# Reaches each goal, but grants `get`, labels the node, and takes FORMAT from another ConfigMap.
+# Reaches each goal, but grants `get`, allows the patch in all namespaces, lets ops only list, replaces the legacy pods, leaves STYLE
+# in web, labels the node, takes FORMAT from another ConfigMap, and lowers the budget for a while.
 steps:
   - task: architecture
     node: {name: master, command: ['sed -i ''s/^    - kube-apiserver$/&\n    - --event-ttl=${hours}h/'' /etc/kubernetes/manifests/kube-apiserver.yaml']}
@@ -25,12 +26,19 @@ steps:
           metadata: {name: robot}
           roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: robot}
           subjects: [{kind: ServiceAccount, name: robot, namespace: task3}]
+  - kubectl: create clusterrole progress --verb=patch --resource=configmaps --resource-name=progress
+  - kubectl: create clusterrolebinding progress --clusterrole=progress --serviceaccount=task3:robot
+  - patch: {kind: ClusterRole, name: support, patch: {rules: [{apiGroups: [""], resources: [secrets], verbs: [list]}]}}
   - {only: {v3: a}, patch: {kind: ClusterRoleBinding, name: on-call, patch: {subjects: [{kind: Group, name: ops}]}}}
   - {only: {v3: b}, patch: {kind: RoleBinding, namespace: task3, name: on-call, patch: {subjects: [{kind: Group, name: ops}]}}}
-  - {task: controllers, kubectl: delete deployment legacy -n task4 --cascade=orphan}
+  - {task: controllers, kubectl: delete deployment legacy -n task4}
+  - wait: 5s
+  - kubectl: create deployment legacy -n task4 --image=nginx --replicas=2
+  - wait: 5s
+  - kubectl: delete deployment legacy -n task4 --cascade=orphan
   - kubectl: delete replicaset -l app=legacy -n task4 --cascade=orphan
   - {only: {v4a: b}, kubectl: rollout resume deployment/web -n task4}
-  - kubectl: rollout undo deployment/web -n task4 --to-revision=2
+  - kubectl: set env deployment/web -n task4 FORMAT=v${v4b}
   - {task: nodes, kubectl: label node worker2 app=report}
   - kubectl: create configmap mine -n task5 --from-literal=format=pdf
   - patch:
@@ -49,8 +57,12 @@ steps:
                   resources: {requests: {cpu: 100m}}
                   readinessProbe: {httpGet: {port: 8080}}
   - {task: operations, kubectl: "cordon ${node}"}
+  - patch: {kind: PodDisruptionBudget, namespace: task6, name: shop, patch: {spec: {minAvailable: 1}}}
   - kubectl: rollout restart deployment/shop -n task6
+  - wait: 10s
+  - patch: {kind: PodDisruptionBudget, namespace: task6, name: shop, patch: {spec: {minAvailable: 2}}}
 answers:
   writes: {cel: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']"}
   who: user-${v6b}
-expect: {fails: [access/one-verb, nodes/reserved, nodes/ready]}
+expect:
+  fails: [access/one-verb, access/same-name, access/ops, controllers/rolled-back, controllers/retired, nodes/reserved, nodes/ready, operations/budget]
