@@ -1,5 +1,6 @@
 //! `can`: checks a permission, like `kubectl auth can-i`.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
@@ -8,11 +9,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::objects::{RbacTarget, discover_plural, namespace};
-use crate::run::Run;
+use crate::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
+use crate::run::{Run, objects_of};
 use crate::steps::Identity;
 use crate::text::{Text, text};
-use crate::verbs::{CheckResult, CheckVerb, Validator};
+use crate::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
 
 /// `can: {as: bob, verb: delete, resource: pods, namespace: shop, is: false}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -38,6 +39,10 @@ pub struct CanCheck {
     /// The name of one object. If omitted, the check applies to all objects of the resource.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
+    /// The names of objects to leave out. The check applies to every other object, also if a role lists it in
+    /// resourceNames.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub except: Vec<String>,
     /// The subresource, such as log or scale.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subresource: Option<String>,
@@ -84,20 +89,26 @@ impl CheckVerb for CanCheck {
             } else {
                 self.groups.clone()
             };
-            let expected = self.statement(&self.verb, self.is);
-            let (mut verbs, mut status) = (self.verb.as_str(), Value::Null);
-            for verb in self.verbs() {
-                status = match self.review(run, verb, groups.clone()).await {
-                    Ok(status) => status,
-                    Err(error) => return CheckResult::failed(expected, error),
-                };
-                if (status["allowed"] == true) != self.is {
-                    verbs = verb;
-                    break;
+            let expected = self.statement(&self.verb, self.name.as_deref(), self.is);
+            let names = match self.names(run).await {
+                Ok(names) => names,
+                Err(error) => return CheckResult::failed(expected, error),
+            };
+            let (mut shown, mut status) = ((self.verb.as_str(), self.name.as_deref()), Value::Null);
+            'reviews: for name in names.iter().map(Option::as_deref) {
+                for verb in self.verbs() {
+                    status = match self.review(run, verb, name, groups.clone()).await {
+                        Ok(status) => status,
+                        Err(error) => return CheckResult::failed(expected, error),
+                    };
+                    if (status["allowed"] == true) != self.is {
+                        shown = (verb, name);
+                        break 'reviews;
+                    }
                 }
             }
             let may = status["allowed"] == true;
-            let (actual, listed) = (self.statement(verbs, may), groups.join(", "));
+            let (actual, listed) = (self.statement(shown.0, shown.1, may), groups.join(", "));
             let actual = if groups == self.groups {
                 actual
             } else {
@@ -111,6 +122,9 @@ impl CheckVerb for CanCheck {
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.authorization(at);
         self.verbs().for_each(|verb| validator.one_of(&format!("{at}/verb"), "verb", verb, VERBS));
+        if self.name.is_some() && !self.except.is_empty() {
+            validator.report(at, exclusive_fields("name", "except"));
+        }
         let resource = format!("{at}/resource");
         match RbacTarget::of(&self.resource) {
             RbacTarget::Resource { subresource: Some(_), .. } => validator.report(
@@ -130,8 +144,32 @@ impl CanCheck {
         self.verb.split(',').map(str::trim)
     }
 
+    /// Returns the object names to ask about. `None` stands for every name that no role lists.
+    async fn names(&self, run: &Run) -> Result<BTreeSet<Option<String>>, String> {
+        let mut names = BTreeSet::from([self.name.clone()]);
+        if self.except.is_empty() {
+            return Ok(names);
+        }
+        for kind in ["Role", "ClusterRole"] {
+            let wanted =
+                ObjectRef { kind: kind.into(), namespace: self.namespace.clone(), ..Default::default() };
+            let roles = run.read(&wanted).await?;
+            let rules = objects_of(&roles).iter().filter_map(|role| role["rules"].as_array()).flatten();
+            let listed = rules.filter_map(|rule| rule["resourceNames"].as_array()).flatten();
+            names.extend(listed.map(|name| name.as_str().map(str::to_owned)));
+        }
+        names.retain(|name| name.as_ref().is_none_or(|name| !self.except.contains(name)));
+        Ok(names)
+    }
+
     /// Asks the API server with a SubjectAccessReview and returns its status.
-    async fn review(&self, run: &Arc<Run>, verb: &str, groups: Vec<String>) -> Result<Value, String> {
+    async fn review(
+        &self,
+        run: &Arc<Run>,
+        verb: &str,
+        name: Option<&str>,
+        groups: Vec<String>,
+    ) -> Result<Value, String> {
         let client = &run.grader()?;
         let identity = Identity { user: self.user.clone(), groups };
         let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
@@ -150,7 +188,7 @@ impl CanCheck {
                 };
                 spec["resourceAttributes"] = json!({
                     "verb": verb, "group": group, "resource": plural, "subresource": self.subresource,
-                    "namespace": namespace, "name": self.name,
+                    "namespace": namespace, "name": name,
                 });
             }
         }
@@ -169,14 +207,20 @@ impl CanCheck {
     }
 
     /// For example `bob may delete pods in shop`.
-    fn statement(&self, verb: &str, may: bool) -> Text {
+    fn statement(&self, verb: &str, name: Option<&str>, may: bool) -> Text {
         let user = &self.user;
         let mut what = self.resource.clone();
         what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
-        what.extend(self.name.iter().map(|name| format!(" {name}")));
+        what.extend(name.map(|name| format!(" {name}")));
+        let except = self.except.join(", ");
+        let what = if name.is_none() && !except.is_empty() {
+            text!("{what} other than {except}", "{except} 이외의 {what}")
+        } else {
+            Text::plain(what)
+        };
         let may = if may { Text::new("may", "권한 있음") } else { Text::new("may not", "권한 없음") };
         let place = self.namespace.as_ref().map(|name| text!(" in {name}", " (네임스페이스 {name})"));
         let place = place.unwrap_or_default();
-        text!("{user} {may} {verb} {what}{place}", "{user}: {what} {verb} {may}{place}", may, place)
+        text!("{user} {may} {verb} {what}{place}", "{user}: {what} {verb} {may}{place}", may, what, place)
     }
 }

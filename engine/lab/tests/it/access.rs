@@ -170,3 +170,21 @@ fn the_leader_is_the_current_holder_of_the_lease() {
     let known = "there is no apiServer/leader here; there are etcd/leader, controllerManager/leader, scheduler/leader, ";
     assert!(printed[5].starts_with(known), "{}", printed[5]);
 }
+
+#[test]
+fn except_finds_every_other_name_that_a_role_allows() {
+    let setup = "
+  - kubectl: create role one --verb=get --resource=configmaps --resource-name=a
+  - kubectl: create clusterrole two --verb=get --resource=configmaps --resource-name=b
+  - kubectl: create rolebinding one --role=one --user=bob
+  - kubectl: create rolebinding two --clusterrole=two --user=bob";
+    let tasks = "
+  - id: one
+    checks:
+      - {id: both, title: {en: B, ko: 둘}, points: 1, can: {as: bob, verb: get, resource: configmaps, except: [a, b], is: false}}
+      - {id: role, title: {en: R, ko: 롤}, points: 1, can: {as: bob, verb: get, resource: configmaps, except: [b], is: false}}
+      - {id: cluster, title: {en: C, ko: 클}, points: 1, can: {as: bob, verb: get, resource: configmaps, except: [a], is: false}}";
+    let report = grade_solution(CLUSTER, setup, tasks, "\n  - wait: 1s");
+    assert_eq!(failed(&report), ["role", "cluster"]);
+    assert!(report.to_markdown(labkit_lab::Language::En).contains("bob may get configmaps b"));
+}
