@@ -293,7 +293,7 @@ tasks:
         title: {en: The backend has no broad permissions, ko: backend에 과도한 권한이 없다}
         points: 1
         after: [serves]
-        can: {as: "system:serviceaccount:shop:backend", verb: get, resource: configmaps, name: frontend, namespace: shop, is: false}
+        can: {as: "system:serviceaccount:shop:backend", verb: get, resource: configmaps, except: [prices], namespace: shop, is: false}
         hint:
           en: The backend needs to read only the ConfigMap `prices`. Anyone who breaks into it gets every other permission that you grant. Check its roles and the API server's authorization modes.
           ko: backend는 ConfigMap `prices`만 읽으면 됩니다. 그 이상의 권한은 backend에 침입한 공격자도 그대로 얻습니다. 바인딩된 Role과 API 서버의 인가 모드를 확인하세요.
@@ -305,10 +305,23 @@ tasks:
         hint:
           en: The backend only reads the prices. Allow only the verb that it uses.
           ko: backend는 가격을 읽기만 합니다. 실제로 쓰는 동사만 허용하세요.
+      - id: subjects
+        title: {en: The namespace's bindings name only the backend, ko: 네임스페이스의 바인딩에는 backend만 들어 있다}
+        # The next check can ask about only one other account. It has the point.
+        points: 0
+        after: [serves]
+        cel:
+          cel: >-
+            bindings.all(b, !has(b.subjects) || b.subjects.all(s, s.name == 'system:serviceaccount:shop:backend'
+            || s.kind == 'ServiceAccount' && s.name == 'backend' && (!has(s.namespace) || s.namespace == 'shop')))
+          objects: {bindings: {kind: RoleBinding, namespace: shop}}
+        hint:
+          en: A RoleBinding in `shop` has a subject other than this namespace's account `backend`. Even a subject that does not exist gets the role as soon as someone creates it. Remove the subject.
+          ko: "`shop`의 RoleBinding에 이 네임스페이스의 `backend`가 아닌 대상이 있습니다. 지금은 없는 대상이라도 누군가 만드는 순간 그 권한을 얻습니다. 그 대상을 지우세요."
       - id: only-backend
         title: {en: Other accounts do not share the backend's access, ko: 다른 어카운트에는 backend의 권한이 없다}
         points: 1
-        after: [serves]
+        after: [subjects]
         # This account is in the same groups as the backend's.
         can: {as: "system:serviceaccount:shop:default", verb: get, resource: configmaps, name: prices, namespace: shop, is: false}
         hint:

@@ -25,18 +25,21 @@ break:
           validationActions: [Deny]
           matchResources: {namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: shop}}}
   - wait: 1s
-  - delete: {kind: Pod, namespace: shop, labelSelector: app=backend}
+  - delete: {kind: Pod, namespace: shop, labelSelector: "app in (frontend, backend)"}
 repair:
   - patch: {kind: ValidatingAdmissionPolicyBinding, name: team-label-trial, patch: {spec: {validationActions: [Warn]}}}
-  - kubectl: rollout restart deployment backend -n shop
+  - kubectl: rollout restart deployment frontend backend -n shop
   - wait: 1s   # kubectl refuses two restarts within a second
 right:
   comply:
     - patch: {kind: Deployment, namespace: shop, name: backend, patch: {spec: {template: {metadata: {labels: {team: shop}}}}}}
     - patch: {kind: Deployment, namespace: shop, name: frontend, patch: {spec: {template: {metadata: {labels: {team: shop}}}}}}
+wrong:
+  backend-only:
+    - patch: {kind: Deployment, namespace: shop, name: backend, patch: {spec: {template: {metadata: {labels: {team: shop}}}}}}
 hints:
-  - en: The backend's ReplicaSet cannot create its pod. Read its events.
-    ko: backend의 ReplicaSet이 Pod를 만들지 못합니다. 이벤트를 읽어 보세요.
+  - en: The shop's ReplicaSets cannot create pods. Read their events.
+    ko: 쇼핑몰의 ReplicaSet이 Pod를 만들지 못합니다. 이벤트를 읽어 보세요.
   - en: The event names a policy and its binding. Either meet the rule, or change the binding's `validationActions`.
     ko: 이벤트에 정책과 바인딩의 이름이 나옵니다. 규칙을 만족시키거나 바인딩의 `validationActions`를 바꾸세요.
 explanation:

@@ -21,7 +21,10 @@ repair:
 right:
   new-binding:
     - kubectl: create rolebinding backend -n shop --role=read-prices --serviceaccount=shop:backend
+    - kubectl: delete rolebinding read-prices -n shop
 wrong:
+  keeps-staging:
+    - kubectl: create rolebinding backend -n shop --role=read-prices --serviceaccount=shop:backend
   view:
     - kubectl: create rolebinding backend -n shop --clusterrole=view --serviceaccount=shop:backend
   all-users:

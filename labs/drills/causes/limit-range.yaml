@@ -13,14 +13,14 @@ break:
         kind: LimitRange
         metadata: {name: sandbox, namespace: shop}
         spec: {limits: [{type: Container, max: {memory: 32Mi}}]}
-  - delete: {kind: Pod, namespace: shop, labelSelector: app=frontend}
+  - delete: {kind: Pod, namespace: shop, labelSelector: "app in (frontend, backend)"}
 repair:
   - kubectl: delete limitrange sandbox -n shop
-  - kubectl: rollout restart deployment frontend -n shop
+  - kubectl: rollout restart deployment frontend backend -n shop
   - wait: 1s   # kubectl refuses two restarts within a second
 hints:
-  - en: The frontend's ReplicaSet cannot create pods. Read its events.
-    ko: frontend의 ReplicaSet이 Pod를 만들지 못합니다. 이벤트를 읽어 보세요.
+  - en: The shop's ReplicaSets cannot create pods. Read their events.
+    ko: 쇼핑몰의 ReplicaSet이 Pod를 만들지 못합니다. 이벤트를 읽어 보세요.
   - en: A maximum per container comes from a LimitRange. Does the runbook have one?
     ko: 컨테이너별 최댓값은 LimitRange가 정합니다. 런북에 LimitRange가 있나요?
 explanation:

@@ -8,17 +8,17 @@ topic: security
 level: 2
 break:
   - kubectl: label namespace shop pod-security.kubernetes.io/enforce=restricted --overwrite
-  - delete: {kind: Pod, namespace: shop, labelSelector: app=frontend}
+  - delete: {kind: Pod, namespace: shop, labelSelector: "app in (frontend, backend)"}
 repair:
   - kubectl: label namespace shop pod-security.kubernetes.io/enforce=baseline --overwrite
-  - kubectl: rollout restart deployment frontend -n shop
+  - kubectl: rollout restart deployment frontend backend -n shop
   - wait: 1s   # kubectl refuses two restarts within a second
 wrong:
   no-level:
     - kubectl: label namespace shop pod-security.kubernetes.io/enforce-
 hints:
-  - en: The frontend's ReplicaSet cannot create pods. Read its events.
-    ko: frontend의 ReplicaSet이 Pod를 만들지 못합니다. 이벤트를 읽어 보세요.
+  - en: The shop's ReplicaSets cannot create pods. Read their events.
+    ko: 쇼핑몰의 ReplicaSet이 Pod를 만들지 못합니다. 이벤트를 읽어 보세요.
   - en: A label of the namespace sets the Pod Security level. Compare it with the runbook.
     ko: Pod 보안 수준은 네임스페이스의 레이블로 정합니다. 런북과 비교하세요.
 explanation:

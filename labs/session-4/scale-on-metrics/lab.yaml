@@ -157,8 +157,8 @@ tasks:
       - en: "One of these is not true: scaleTargetRef has the right kind and name; every container has a CPU request; the selector of the metrics-server Service in kube-system matches its pod. Correct it, and run `labkit clock +2m`."
         ko: "세 가지를 확인하세요. scaleTargetRef의 kind와 name이 맞나요? 모든 컨테이너에 CPU 요청량이 있나요? kube-system에 있는 Service metrics-server의 셀렉터가 Pod와 맞나요? 고친 뒤 `labkit clock +2m`을 실행하세요."
     explanation:
-      en: "An autoscaler that cannot get its workload, any usage, or the requests that its metric needs leaves the replicas as they are. Here, one container without a CPU request is enough. The pods look healthy, so nobody notices until the load rises. Alert on the conditions AbleToScale and ScalingActive."
-      ko: "오토스케일러는 대상 워크로드나 사용량, 또는 메트릭 계산에 필요한 요청량을 얻지 못하면 레플리카 수를 그대로 둡니다. 이 실습에서는 CPU 요청량이 없는 컨테이너가 하나만 있어도 그렇습니다. Pod는 멀쩡해 보이므로 부하가 늘 때까지 아무도 모릅니다. AbleToScale과 ScalingActive 컨디션에 알람을 걸어 두세요."
+      en: "An autoscaler that cannot get its workload, any usage, or the requests that its metric needs leaves the replicas as they are. The cause can be as small as a wrong name, a metrics Service without endpoints, or one container without a CPU request. The pods look healthy, so nobody notices until the load rises. Alert on the conditions AbleToScale and ScalingActive."
+      ko: "오토스케일러는 대상 워크로드나 사용량, 또는 메트릭 계산에 필요한 요청량을 얻지 못하면 레플리카 수를 그대로 둡니다. 잘못 적은 이름, 엔드포인트가 없는 메트릭 Service, CPU 요청량이 없는 컨테이너 하나처럼 작은 원인으로도 그렇게 됩니다. Pod는 멀쩡해 보이므로 부하가 늘 때까지 아무도 모릅니다. AbleToScale과 ScalingActive 컨디션에 알람을 걸어 두세요."
     checks:
       - id: scaled
         title: {en: "checkout has several pods, and a working autoscaler", ko: "checkout의 Pod가 여러 개이고 오토스케일러가 동작한다"}

@@ -192,7 +192,7 @@ tasks:
         cel:
           # Each pod has a rule of both types whose selector matches the pod itself.
           cel: >-
-            pods.size() > 0 && pods.all(p, [
+            pods.size() > 0 && pods.all(p, p.spec.topologySpreadConstraints.exists(r, r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule') && [
               p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
                 .filter(r, r.topologyKey == 'kubernetes.io/hostname'),
               p.spec.?topologySpreadConstraints.orValue([])

@@ -178,7 +178,7 @@ tasks:
         title: {en: robot cannot patch other ConfigMaps, ko: 다른 ConfigMap은 패치할 수 없다}
         points: 1
         after: [patches]
-        can: {as: *robot, verb: patch, resource: configmaps, name: other, namespace: task3, is: false}
+        can: {as: *robot, verb: patch, resource: configmaps, except: [progress], namespace: task3, is: false}
       - id: same-name
         title: {en: robot cannot patch a ConfigMap progress in other namespaces, ko: 다른 네임스페이스의 ConfigMap progress는 패치할 수 없다}
         points: 1
