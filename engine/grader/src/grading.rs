@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, Once};
 
 use labkit_lab::grade::empty;
-use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome};
+use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome, Text};
 
 use crate::class::StudentSubmission;
 use crate::pool::{GradeResult, Pool, StartError};
@@ -92,13 +92,29 @@ impl<'a> Grading<'a> {
 
     pub fn into_report(self) -> ClassReport {
         let not_reached = self.pending().map(|(_, submitted)| submitted.student.clone()).collect();
+        let mut submissions: Vec<_> = self.grades.into_iter().flatten().collect();
+        warn_about_practice(&mut submissions);
         ClassReport {
             lab: self.lab.name().to_owned(),
             title: self.lab.lab.title.clone(),
             points_max: self.lab.lab.points_max(),
             not_reached,
-            submissions: self.grades.into_iter().flatten().collect(),
+            submissions,
         }
+    }
+}
+
+/// If the class took an exam, marks the submissions that do not come from its handout.
+fn warn_about_practice(submissions: &mut [GradedSubmission]) {
+    let is_exam = |graded: &GradedSubmission| graded.work.as_ref().map(|work| work.exam.is_some());
+    if !submissions.iter().any(|graded| is_exam(graded) == Some(true)) {
+        return;
+    }
+    for graded in submissions.iter_mut().filter(|graded| is_exam(graded) == Some(false)) {
+        graded.warnings.push(Text::new(
+            "unlike others in the class, this submission does not come from the exam handout; it may have been made with hints and without a time limit",
+            "다른 제출물과 달리 시험용 사본에서 만든 제출물이 아닙니다. 제한 시간 없이 힌트를 보며 풀었을 수 있습니다",
+        ));
     }
 }
 

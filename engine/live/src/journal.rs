@@ -100,10 +100,13 @@ impl Work {
         }
         if !lab.continues(work.snapshot.digest) && digest != Some(grading_digest(&lab.lab)) {
             let failure = Failure::usage(text!(
-                "the snapshot is from another version of {own}: the files of {name} have changed since it was taken",
-                "다른 버전의 {own}에서 만든 스냅샷입니다. 그 뒤로 {name}의 파일이 바뀌었습니다"
+                "the snapshot is from another version of {own}: it was taken in another folder, or the lab's files have changed since then",
+                "다른 버전의 {own}에서 만든 스냅샷입니다. 다른 폴더에서 만들었거나 그 뒤로 실습 파일이 바뀌었습니다"
             ));
-            return Err(failure.next("labkit reset; labkit snapshot"));
+            return Err(failure.next(text!(
+                "to use the snapshot, start the lab from its original files",
+                "이 스냅샷을 쓰려면 만들 때의 파일로 실습을 시작하세요"
+            )));
         }
         work.snapshot.digest = lab.digest();
         Ok(work)

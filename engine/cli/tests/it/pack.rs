@@ -187,9 +187,18 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
     };
     assert!(in_exam(&["run", "final"]).exits_with(2).err.contains("exam handout"));
     assert!(in_exam(&["start", "final"]).exits_with(2).err.contains("--student"));
+
+    // The original lab has checks and hints, so it must not pass for the exam.
+    home.run(&["start", "final", "--student", "lee"]).exits_with(0);
+    assert!(in_exam(&["shell", "final", "-c", "true"]).exits_with(1).err.contains("as a practice lab"));
+    home.run(&["answer", "code", "7"]);
+    home.run(&["submit", "--force", "--out", "class/lee"]).exits_with(0);
+    home.run(&["stop"]).exits_with(0);
+
     assert!(in_exam(&["start", "final", "--student", "kim"]).exits_with(0).out.contains("Exam: 4"));
     home.run(&["answer", "code", "7"]).exits_with(0);
     home.run(&["next"]).exits_with(0);
+    assert!(home.run(&["next"]).exits_with(2).err.contains("labkit submit"));
     home.run(&["fault", "kill", "etcd/leader"]).exits_with(0);
     let submitted = home.json(&["submit", "--out", "class/kim"]);
     assert_eq!((submitted.get("points"), &submitted["exam"]["minutes"]), (None, &45.into()));
@@ -206,6 +215,8 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
     let graded = home.json(&["grade", "final", "class"]);
     let kim = crate::class::row(&graded, "kim");
     assert_eq!((&kim["points"], kim.get("warnings")), (&3.into(), None), "{kim:#}");
+    let lee = crate::class::row(&graded, "lee");
+    assert!(lee["warnings"].to_string().contains("does not come from the exam handout"), "{lee:#}");
 }
 
 #[test]

@@ -202,7 +202,10 @@ fn is_of_a_later_task(live: &LiveLab, id: &str) -> bool {
 pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
     let next = live.with_host_timeout(live.session.next()).await?;
     next.map_err(|error| {
-        Failure::usage(error).next(text!("labkit check shows your progress", "지금 상태: labkit check"))
+        Failure::usage(error).next(match live.exam() {
+            Some(_) => text!("when you have finished, run labkit submit", "다 풀었으면: labkit submit"),
+            None => text!("labkit check shows your progress", "지금 상태: labkit check"),
+        })
     })?;
     live.with_host_timeout(check(live, true)).await
 }

@@ -32,6 +32,9 @@ use interactive::UserShell;
 pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outcome {
     let (place, started) = find_or_start(screen, global, arguments)?;
     let status: Status = ask(screen, &place, Request::Status {})?;
+    if started.is_none() && status.exam.is_none() {
+        refuse_practice_for_exam(global, &place.name)?;
+    }
     let (environment, shell) = (Environment::new(screen, &place, &status.host.env)?, UserShell::find());
     if !arguments.is_interactive() {
         started.iter().for_each(|started| started.print_briefly(screen));
@@ -141,6 +144,21 @@ fn check_flags(arguments: &ShellArguments, place: &LabState) -> Result<(), Failu
         )));
     }
     Ok(())
+}
+
+/// Fails in the folder of an exam that has the same name as the running lab, which is not an exam.
+fn refuse_practice_for_exam(global: &Global, name: &str) -> Result<(), Failure> {
+    if !course::find(global, name).is_ok_and(|found| found.folder.lab.exam.is_some()) {
+        return Ok(());
+    }
+    let message = text!(
+        "{name} is running as a practice lab from another folder, so this exam cannot start",
+        "다른 폴더에서 시작한 연습용 {name} 실습이 실행 중이어서 이 시험을 시작할 수 없습니다"
+    );
+    Err(Failure::failed(message).next(text!(
+        "run labkit stop --lab {name}, and then this command again",
+        "labkit stop --lab {name} 명령으로 끝낸 뒤 다시 실행하세요"
+    )))
 }
 
 /// Prints the title of a lab that was already running, and its current task if it has one.
