@@ -2,6 +2,7 @@
 
 mod decode;
 mod korean;
+mod lazy_schema;
 mod lookalikes;
 mod manifest;
 mod scalars;

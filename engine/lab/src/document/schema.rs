@@ -1,12 +1,14 @@
 //! Validates a document against its JSON schema and explains every violation at its position.
 
 use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
 
 use jsonschema::error::{TypeKind, ValidationErrorKind};
-use jsonschema::{Draft, Keyword, ValidationError, Validator};
+use jsonschema::{Draft, Keyword, ValidationError, ValidationOptions, Validator};
 use serde_json::{Map, Value};
 
 use super::korean::{korean, noun};
+use super::lazy_schema::LazySchema;
 use super::suggest::{did_you_mean, list_of};
 use super::tree::{Document, PROBLEMS_MAX, Part};
 use crate::diagnostic::Diagnostic;
@@ -34,27 +36,48 @@ const FORMATS: &[(&str, Check)] = &[
     ("command", |text| crate::shell_words::split(text).map(drop)),
 ];
 
+pub(super) fn options() -> ValidationOptions<'static> {
+    // The schemas use no newer keywords, as a test checks. This draft has a much smaller meta-schema to compile.
+    let mut options = jsonschema::options().with_draft(Draft::Draft7).should_validate_formats(true);
+    for (name, check) in FORMATS {
+        options = options.with_format(*name, move |text| check(text).is_ok());
+    }
+    options.with_keyword(ONE_OF_FIELDS, |parent, names, _path| Ok(Box::new(OneOfFields::new(parent, names))))
+}
+
 pub(crate) struct SchemaValidator {
-    schema: Value,
-    validator: Validator,
+    lazy: Arc<LazySchema>,
+    /// Needed only for an invalid document.
+    explainer: OnceLock<Explainer>,
+    schema: fn() -> Value,
 }
 
 impl SchemaValidator {
-    pub fn new(schema: Value) -> SchemaValidator {
-        // The schemas use no newer keywords, as a test checks. This draft has a much smaller meta-schema to compile.
-        let mut options = jsonschema::options().with_draft(Draft::Draft7).should_validate_formats(true);
-        for (name, check) in FORMATS {
-            options = options.with_format(*name, move |text| check(text).is_ok());
-        }
-        options = options.with_keyword(ONE_OF_FIELDS, |parent, names, _path| {
-            Ok(Box::new(OneOfFields::new(parent, names)))
-        });
-        let validator = options.build(&schema).expect("the schemas are generated from the Rust types");
-        SchemaValidator { schema, validator }
+    pub fn new(schema: fn() -> Value) -> SchemaValidator {
+        SchemaValidator { lazy: LazySchema::new(schema()), explainer: OnceLock::new(), schema }
     }
 
     /// Returns the violations in file order, up to a maximum number.
     pub fn check(&self, document: &Document, value: &Value) -> Vec<Diagnostic> {
+        if self.lazy.is_valid(value) {
+            return Vec::new();
+        }
+        self.explainer.get_or_init(|| Explainer::new((self.schema)())).problems(document, value)
+    }
+}
+
+struct Explainer {
+    schema: Value,
+    validator: Validator,
+}
+
+impl Explainer {
+    fn new(schema: Value) -> Explainer {
+        let validator = options().build(&schema).expect("the schemas are generated from the Rust types");
+        Explainer { schema, validator }
+    }
+
+    fn problems(&self, document: &Document, value: &Value) -> Vec<Diagnostic> {
         let mut problems = Vec::new();
         let errors: Vec<ValidationError<'_>> = self.validator.iter_errors(value).take(PROBLEMS_MAX).collect();
         let misspelt: BTreeSet<(&str, &str)> = errors.iter().flat_map(|error| self.misspelt(error)).collect();

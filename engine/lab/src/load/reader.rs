@@ -33,11 +33,11 @@ pub(super) struct LoadedFile<T> {
     pub typed: T,
 }
 
-static CAUSE: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::cause()));
-static COURSE: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::course()));
-static LAB: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::lab()));
-static POLICY: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::policy()));
-static SUBMISSION: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::submission()));
+static CAUSE: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::cause));
+static COURSE: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::course));
+static LAB: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::lab));
+static POLICY: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::policy));
+static SUBMISSION: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::submission));
 
 /// Reads a file and fills in the given variant values.
 pub(super) fn read<T: DeserializeOwned>(
@@ -98,7 +98,7 @@ pub(super) fn deserialize<T: DeserializeOwned>(
     let problems = schema.map_or_else(Vec::new, |kind| match kind {
         FileKind::Cause => CAUSE.check(document, &drawn),
         FileKind::Course => COURSE.check(document, &drawn),
-        FileKind::Images => SchemaValidator::new(schema::images()).check(document, &drawn),
+        FileKind::Images => SchemaValidator::new(schema::images).check(document, &drawn),
         FileKind::Lab => LAB.check(document, &drawn),
         FileKind::Policy => POLICY.check(document, &drawn),
         FileKind::Submission => SUBMISSION.check(document, &drawn),

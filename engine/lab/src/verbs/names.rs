@@ -40,6 +40,10 @@ impl KnownNames {
                 ));
             }
         }
+        // Compiling the pattern is a twentieth of a short run.
+        if !["faults", "load", "answers"].iter().any(|name| source.contains(name)) {
+            return None;
+        }
         let faults = self.faults.iter().chain(&self.earlier_faults).chain(more_faults);
         let faults: Vec<&str> = faults.map(String::as_str).collect();
         let loads: Vec<&str> = self.loads.iter().map(String::as_str).collect();
