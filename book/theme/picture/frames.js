@@ -1,4 +1,4 @@
-// The frames of a run, as engine/lab/src/picture writes them, and the state of the cluster after each of them.
+// The frames of a run, as engine/lab/src/results/picture writes them, and the state of the cluster after each of them.
 
 /**
  * A component, a node, a pod or a fault.

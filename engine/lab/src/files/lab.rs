@@ -1,0 +1,221 @@
+//! The types of `lab.yaml`: the cluster, its setup, the tasks and their checks.
+
+use std::collections::BTreeMap;
+
+use labkit_cluster::ClusterSpec;
+use schemars::{JsonSchema, Schema};
+use serde::{Deserialize, Deserializer, Serialize};
+use serde_json::json;
+
+use crate::files::exam::{Exam, ExamQuestion};
+use crate::files::variants::Variant;
+use crate::run::checks::Check;
+use crate::run::faults::FaultSpec;
+use crate::run::steps::Step;
+use crate::syntax::duration::LabDuration;
+use crate::text::{Text, from_string_or_mapping, require_one_language};
+
+/// A lab defines a small cluster, the tasks to perform on it, and the checks that grade them.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(transform = require_checks_or_exam)]
+pub struct Lab {
+    pub api_version: ApiVersion,
+    pub kind: LabKind,
+    pub metadata: Metadata,
+    /// The lab's title.
+    pub title: Text,
+    /// Expected working time, in minutes.
+    #[schemars(range(min = 1, max = 240))]
+    pub minutes: u32,
+    /// The learning objectives, one sentence each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub objectives: Vec<Text>,
+    /// The control plane to boot. Only the components listed here are started.
+    #[serde(deserialize_with = "crate::files::kubeadm::in_lab::deserialize")]
+    pub cluster: ClusterSpec,
+    /// Values that differ from student to student, used as `${name}`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub variants: BTreeMap<String, Variant>,
+    /// Restrictions on a student's submission.
+    #[serde(default)]
+    pub submission: SubmissionRules,
+    /// Whether students must diagnose the faults themselves. If true, `labkit status` and `labkit fault` hide the state
+    /// of the components and the lab's own faults.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hides_faults: bool,
+    /// Steps that run before the first task begins.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub setup: Vec<Step>,
+    /// The tasks, in order.
+    #[schemars(length(min = 1))]
+    pub tasks: Vec<Task>,
+    /// Marks the lab as an exam handout, which has no checks. `labkit pack --exam` writes this field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<Exam>,
+}
+
+/// Makes the schema require checks in every task, except in an exam handout.
+fn require_checks_or_exam(schema: &mut Schema) {
+    let fields = schema.ensure_object();
+    fields.insert("if".to_owned(), json!({"required": ["exam"]}));
+    fields.insert("else".to_owned(), json!({"properties": {"tasks": {"items": {"required": ["checks"]}}}}));
+}
+
+/// The version of the file format.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum ApiVersion {
+    #[default]
+    #[serde(rename = "labkit.dev/v1alpha1")]
+    V1Alpha1,
+}
+
+/// `Lab`, the kind of this file.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum LabKind {
+    #[default]
+    Lab,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct Metadata {
+    /// The lab's name, such as kill-the-leader. It must match the name of the lab's folder.
+    #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"), length(max = 63))]
+    pub name: String,
+    /// The lab's number in the course, such as 2.4. By default, it is derived from the lab's position in its session.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(regex(pattern = "^[0-9]+[.][0-9]+$"))]
+    pub number: Option<String>,
+}
+
+/// Restrictions on a student's submission.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct SubmissionRules {
+    /// The verbs that a submission's steps may use. Answers are always allowed.
+    #[serde(default)]
+    pub allow: Vec<String>,
+    /// Steps that an earlier version of the lab ran automatically and that the student now performs. They are prepended
+    /// to submissions made for that version.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier: Vec<Step>,
+    /// The digests of earlier versions of the lab whose saved work can be continued. Use this field if you have only
+    /// appended tasks.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub continues: Vec<String>,
+}
+
+/// A task. Its instructions are in the lab's README, at `{{task ID}}`.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct Task {
+    /// A short name, unique in the lab.
+    #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"))]
+    pub id: String,
+    /// The task's title.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<Text>,
+    /// The minimum time between the start of the task and the evaluation of its checks during grading. By default the
+    /// checks run as soon as the steps are done and the faults have been injected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lasts: Option<LabDuration>,
+    /// Steps that run before this task begins. If an earlier task has left faults or stopped components, they are healed
+    /// and started first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub setup: Vec<Step>,
+    /// The faults of the task, and when they are injected.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub faults: Vec<FaultSpec>,
+    /// Hints, in the order in which they are shown.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "hints")]
+    pub hints: Vec<Hint>,
+    /// The checks that decide whether the task is done. Only an exam handout has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(min = 1))]
+    pub checks: Vec<Check>,
+    /// A text that the student sees once all checks of the task have passed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub explanation: Option<Text>,
+}
+
+/// The id of the task in which students work without instructions. By default, the book does not show its run.
+pub(crate) const YOUR_TURN: &str = "your-turn";
+
+/// A hint, as a string or a mapping. It is shown on request, or when the check in afterFailed fails.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(transform = require_one_language)]
+pub struct Hint {
+    /// The id of a check in this task. The hint is shown if that check fails.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after_failed: Option<String>,
+    /// The id of a check in this task. Once that check has passed, the hint is no longer shown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until_passed: Option<String>,
+    /// The hint in English.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1))]
+    pub en: Option<String>,
+    /// The hint in Korean.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1))]
+    pub ko: Option<String>,
+}
+
+fn hints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Hint>, D::Error> {
+    Vec::deserialize(deserializer)?.into_iter().map(from_string_or_mapping).collect()
+}
+
+impl Lab {
+    /// False only for [`crate::LabFolder::without_tasks`], because a lab file needs at least one task.
+    pub fn has_tasks(&self) -> bool {
+        !self.tasks.is_empty()
+    }
+
+    pub fn task(&self, id: &str) -> Option<&Task> {
+        self.tasks.iter().find(|task| task.id == id)
+    }
+
+    /// The setup steps of the lab and of all tasks.
+    pub fn setup_steps(&self) -> impl Iterator<Item = &Step> {
+        self.setup.iter().chain(self.tasks.iter().flat_map(|task| &task.setup))
+    }
+
+    /// Faults of the setup and of all tasks.
+    pub(crate) fn faults(&self) -> impl Iterator<Item = &FaultSpec> {
+        let setup = self.setup_steps().filter_map(|step| step.fault.as_ref());
+        self.tasks.iter().flat_map(|task| &task.faults).chain(setup)
+    }
+
+    /// Ids of all questions.
+    pub(crate) fn answer_ids(&self) -> Vec<&str> {
+        let answers =
+            self.tasks.iter().flat_map(|task| &task.checks).filter_map(|check| check.answer.as_ref());
+        let of_exam = self.exam_questions().iter().map(|question| question.id.as_str());
+        answers.map(|answer| answer.id.as_str()).chain(of_exam).collect()
+    }
+
+    /// Whether a task asks the question with this id.
+    pub fn asks(&self, task: &Task, id: &str) -> bool {
+        task.checks.iter().filter_map(|check| check.answer.as_ref()).any(|answer| answer.id == id)
+            || self.exam_questions().iter().any(|asked| asked.task == task.id && asked.id == id)
+    }
+
+    /// The questions of an exam handout. In other labs, the questions belong to checks.
+    pub fn exam_questions(&self) -> &[ExamQuestion] {
+        self.exam.as_ref().map_or(&[], |exam| &exam.questions)
+    }
+
+    /// Total points of all checks.
+    pub fn points_max(&self) -> u32 {
+        let points = self.tasks.iter().flat_map(|task| &task.checks).map(|check| check.points);
+        self.exam.as_ref().map_or_else(|| points.sum(), |exam| exam.points)
+    }
+}
+
+impl Hint {
+    pub fn text(&self) -> Text {
+        Text::from_either(self.en.clone(), self.ko.clone()).unwrap_or_default()
+    }
+}

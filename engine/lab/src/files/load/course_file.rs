@@ -1,0 +1,82 @@
+//! Adds a lab to `course.yaml`. The file is edited as text, so that its comments and its layout stay.
+
+use serde_json::Value;
+
+use crate::files::course::Course;
+use crate::syntax::document::{Document, Part};
+
+/// Returns the text of `course.yaml` with the lab in `folder`, and the id of its session. That is the last session with
+/// a lab in the same parent folder, else the last one of the course. Returns `None` if the file is not a valid course,
+/// or has a lab of this name.
+pub fn add_lab_to_course(text: &str, folder: &str) -> Option<(String, String)> {
+    let (mark, text) = text.strip_prefix('\u{feff}').map_or(("", text), |text| ("\u{feff}", text));
+    let document = Document::parse("course.yaml", text).ok()?;
+    let mut expected = document.value();
+    let Course { sessions, .. } = serde_json::from_value(expected.clone()).ok()?;
+    let (parent, name) = parent_and_name(folder);
+    if sessions.iter().flat_map(|session| &session.labs).any(|lab| parent_and_name(lab).1 == name) {
+        return None;
+    }
+    let beside =
+        sessions.iter().rposition(|session| session.labs.iter().any(|lab| parent_and_name(lab).0 == parent));
+    let index = beside.or(sessions.len().checked_sub(1))?;
+    let last = sessions[index].labs.len().checked_sub(1)?;
+    let last = document.locate(&format!("/sessions/{index}/labs/{last}"), Part::Value);
+    expected["sessions"][index]["labs"].as_array_mut()?.push(Value::from(folder));
+
+    let indent = text[..last.start].rsplit('\n').next()?;
+    let (at, separator) = if indent.trim() == "-" {
+        let end = text[last.start..].find(['\r', '\n']).map_or(text.len(), |end| last.start + end);
+        (end, format!("{}{indent}", if text.contains('\r') { "\r\n" } else { "\n" }))
+    } else {
+        (last.end, ", ".to_owned())
+    };
+    let edit = |item: String| format!("{}{separator}{item}{}", &text[..at], &text[at..]);
+    let is_right =
+        |edited: &String| Document::parse("", edited).is_ok_and(|edited| edited.value() == expected);
+    let edited = [folder.to_owned(), Value::from(folder).to_string()].map(edit).into_iter().find(is_right)?;
+    Some((format!("{mark}{edited}"), sessions[index].id.clone()))
+}
+
+fn parent_and_name(folder: &str) -> (&str, &str) {
+    folder.rsplit_once('/').unwrap_or(("", folder))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `sessions` has `@` at the place of the new lab.
+    #[track_caller]
+    fn check(sessions: &str, folder: &str, expected: Option<(&str, &str)>) {
+        let course = format!(
+            "\u{feff}apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: 강의\nsessions:\n{sessions}"
+        );
+        let expected = expected.map(|(added, session)| (course.replace('@', added), session.to_owned()));
+        assert_eq!(add_lab_to_course(&course.replace('@', ""), folder), expected);
+    }
+
+    #[test]
+    fn a_lab_is_added_in_the_style_of_the_list() {
+        check("- {id: a, title: A, labs: [one@ ]} # first\n", "two", Some((", two", "a")));
+        check("- {id: a, title: A, labs: ['one'@]}\n", "2", Some((", \"2\"", "a")));
+        check("- id: a\n  title: A\n  labs:\n    - one # first@\n", "two", Some(("\n    - two", "a")));
+        check("- id: a\r\n  title: A\r\n  labs:\r\n  - one@", "two", Some(("\r\n  - two", "a")));
+    }
+
+    #[test]
+    fn a_lab_joins_the_session_of_its_neighbours() {
+        check(
+            "- {id: a, title: A, labs: [a/x@]}\n- {id: b, title: B, labs: [b/y]}",
+            "a/z",
+            Some((", a/z", "a")),
+        );
+        check(
+            "- {id: a, title: A, labs: [a/x]}\n- {id: b, title: B, labs: [b/y@]}",
+            "c/z",
+            Some((", c/z", "b")),
+        );
+        check("- {id: a, title: A, labs: [a/x]}", "b/x", None);
+        check("- {id: a, labs: [", "x", None);
+    }
+}

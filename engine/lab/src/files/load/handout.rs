@@ -1,0 +1,53 @@
+//! Derives the `lab.yaml` of an exam handout from a lab.
+
+use serde_json::{Value, json};
+
+use super::LabFolder;
+use super::inline::remove_from_embedded;
+use crate::files::exam::{Exam, ExamQuestion};
+
+impl LabFolder {
+    /// Returns `lab.yaml` for an exam: the cluster, its setup and the faults, without checks and hints. It is written
+    /// in the JSON subset of YAML, in which no value depends on the YAML version.
+    pub fn exam_handout(&self, minutes: u32) -> String {
+        let mut lab = self.document.clone();
+        let mut exam = Exam {
+            lab_version: self.version(),
+            points: self.lab.points_max(),
+            questions: Vec::new(),
+            records_all_requests: self
+                .lab
+                .tasks
+                .iter()
+                .flat_map(|task| &task.checks)
+                .any(|check| check.requests.is_some() || check.trace.is_some()),
+        };
+        for (task, written) in self.lab.tasks.iter().zip(items(&mut lab, "tasks")) {
+            // The titles are read from the file, because they may contain variants.
+            for (check, written) in task.checks.iter().zip(items(written, "checks")) {
+                let Some(answer) = &check.answer else { continue };
+                let title = serde_json::from_value(written["title"].take()).expect("the lab is valid");
+                if !exam.questions.iter().any(|asked| asked.task == task.id && asked.id == answer.id) {
+                    exam.questions.push(ExamQuestion { task: task.id.clone(), id: answer.id.clone(), title });
+                }
+            }
+            remove(Some(written), &["checks", "hints", "explanation"]);
+        }
+        // The student performs these steps now, so they are a part of the solution.
+        remove(lab.get_mut("submission"), &["earlier", "continues"]);
+        // The handout includes the files themselves.
+        remove_from_embedded(&mut lab, "manifest");
+        (lab["minutes"], lab["exam"]) = (json!(minutes), json!(exam));
+        format!("{lab:#}\n")
+    }
+}
+
+fn items<'a>(value: &'a mut Value, list: &str) -> impl Iterator<Item = &'a mut Value> + use<'a> {
+    value.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten()
+}
+
+fn remove(value: Option<&mut Value>, names: &[&str]) {
+    if let Some(Value::Object(fields)) = value {
+        fields.retain(|name, _| !names.contains(&name.as_str()));
+    }
+}

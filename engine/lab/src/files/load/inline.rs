@@ -1,0 +1,129 @@
+//! Replaces the file names in steps by the content of the files. After loading, the folder is no longer needed.
+
+use serde_json::Value;
+
+use super::scalars::step_lists;
+use crate::files::source::{Files, join};
+use crate::run::steps::{Manifest, Step};
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::document::{Document, PROBLEMS_MAX, Part, decode, parse_manifest};
+use crate::text::{Text, text};
+
+/// Maximum number of objects in all manifests of a lab or submission.
+const OBJECTS_MAX: usize = 2000;
+
+/// Returns the document with the content of all files, and the problems found in the files.
+pub(super) fn embed_files(
+    files: &dyn Files,
+    folder: &str,
+    document: &Document,
+    mut value: Value,
+) -> (Value, Vec<Diagnostic>) {
+    let mut problems = Vec::new();
+    let mut objects = 0;
+    for list in step_lists(&value) {
+        let steps = value.pointer_mut(&list).and_then(Value::as_array_mut);
+        for (index, step) in steps.into_iter().flatten().enumerate() {
+            for verb in Step::VERBS {
+                let pointer = format!("{list}/{index}/{verb}");
+                if let Some(value) = step.get_mut(verb).filter(|value| is_manifest(value)) {
+                    objects += embed_file(files, folder, document, &pointer, value, &mut problems);
+                }
+                if objects > OBJECTS_MAX || problems.len() >= PROBLEMS_MAX {
+                    if objects > OBJECTS_MAX {
+                        let message = text!(
+                            "the manifests contain more than {OBJECTS_MAX} objects in total",
+                            "이 매니페스트까지 합하면 오브젝트가 {OBJECTS_MAX}개를 넘습니다"
+                        );
+                        problems.push(document.problem(&pointer, Part::Key, message));
+                    }
+                    return (value, problems);
+                }
+            }
+        }
+    }
+    (value, problems)
+}
+
+/// A step whose file is embedded has both `file` and `manifest`. Removes one of them, so that the document is valid again.
+pub(super) fn remove_from_embedded(document: &mut Value, field: &str) {
+    for list in step_lists(document) {
+        let steps = document.pointer_mut(&list).and_then(Value::as_array_mut).into_iter().flatten();
+        let verbs = steps.filter_map(Value::as_object_mut).flat_map(|step| step.values_mut());
+        for verb in verbs.filter_map(Value::as_object_mut) {
+            if verb.contains_key("file") && verb.contains_key("manifest") {
+                verb.shift_remove(field);
+            }
+        }
+    }
+}
+
+/// Whether a verb's value is a [`Manifest`]. The schema guarantees that a manifest has one of these fields.
+fn is_manifest(value: &Value) -> bool {
+    ["file", "manifest"].iter().any(|field| value.get(field).is_some())
+}
+
+/// Replaces the file name of a step by the file's objects. Returns the number of objects.
+fn embed_file(
+    files: &dyn Files,
+    folder: &str,
+    document: &Document,
+    pointer: &str,
+    step: &mut Value,
+    problems: &mut Vec<Diagnostic>,
+) -> usize {
+    let mut at = format!("{pointer}/manifest");
+    if let Some(file) = step["file"].as_str().map(str::to_owned) {
+        at = format!("{pointer}/file");
+        let read =
+            read_file(files, folder, &file).map_err(|message| document.problem(&at, Part::Value, message));
+        match read.and_then(|bytes| parse_objects(&join(folder, &file), &bytes)) {
+            Ok(objects) if objects.len() > OBJECTS_MAX => return objects.len(),
+            Ok(objects) => step["manifest"] = Value::Array(objects),
+            Err(problem) => {
+                problems.push(problem);
+                return 0;
+            }
+        }
+    }
+    let mut refuse = |at: &str, message: Text| {
+        problems.push(document.problem(at, Part::Value, message));
+        0
+    };
+    if step.to_string().contains("${") {
+        // A manifest with templates is validated later, when they are filled in.
+        return 1;
+    }
+    let manifest: Result<Manifest, _> = serde_json::from_value(step.clone());
+    match manifest.map_err(|error| Text::plain(error.to_string())).and_then(|manifest| manifest.items()) {
+        Ok(items) if items.is_empty() => {
+            refuse(&at, Text::new("the manifest contains no objects", "오브젝트가 하나도 없습니다"))
+        }
+        Ok(items) => items.len(),
+        Err(error) => refuse(&at, error),
+    }
+}
+
+/// Reads a file of the lab's folder.
+fn read_file(files: &dyn Files, folder: &str, file: &str) -> Result<Vec<u8>, Text> {
+    if file.starts_with('/') || file.split('/').any(|part| part == "..") {
+        return Err(text!(
+            "`{file}` is outside the lab's folder",
+            "`{file}`은(는) 실습 폴더 안에 있지 않습니다"
+        ));
+    }
+    let bytes = files.read(&join(folder, file)).map_err(|error| {
+        text!("cannot read `{file}`: {error}", "`{file}`을(를) 읽을 수 없습니다: {error}")
+    })?;
+    if bytes.len() > 1 << 20 {
+        return Err(text!("`{file}` is larger than 1 MiB", "`{file}`은(는) 1 MiB보다 큽니다"));
+    }
+    Ok(bytes)
+}
+
+/// Parses the objects of a manifest file. Problems are reported at their position in this file, not at the step.
+fn parse_objects(path: &str, bytes: &[u8]) -> Result<Vec<Value>, Diagnostic> {
+    let text = decode(path, bytes)?;
+    parse_manifest(&text)
+        .map_err(|problem| Diagnostic::new(path, &text.into(), problem.place, problem.message))
+}

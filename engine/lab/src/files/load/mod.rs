@@ -1,0 +1,449 @@
+//! Loads a course and its labs. The problems of all files are reported together.
+
+mod course_file;
+mod drills;
+mod handout;
+mod images;
+mod inline;
+mod names;
+mod pages;
+mod policy;
+mod reader;
+mod readme;
+mod references;
+mod scalars;
+mod submissions;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+use labkit_cluster::ClusterSpec;
+use labkit_sim::Seed;
+use serde_json::Value;
+
+use crate::files::course::Course;
+use crate::files::lab::{Lab, Metadata};
+use crate::files::source::{Files, join};
+use crate::files::submission::Submission;
+use crate::files::variants::{self, Secrets, Variant};
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::document::Part;
+use crate::syntax::template::{self, Pass};
+use crate::text::{Language, Text, text};
+
+pub use course_file::add_lab_to_course;
+pub use drills::{drill_files, load_drills};
+pub use images::load_images;
+pub use pages::{Page, load_pages};
+pub use policy::PolicyFile;
+use reader::{FileKind, LoadedFile};
+pub(crate) use readme::commands_by_task;
+pub use scalars::{parse_answer, parse_lab};
+use submissions::CourseSubmissions;
+pub use submissions::load_submission;
+
+/// A lab with its README files and submissions.
+#[derive(Debug, Clone)]
+pub struct LabFolder {
+    /// Path of the lab's folder, relative to the root of the files.
+    pub dir: PathBuf,
+    /// The lab, with the first sample value of each variant.
+    pub lab: Lab,
+    /// README text by language. If there is only one README, it is used for both languages.
+    pub readme: BTreeMap<Language, String>,
+    pub start: Submission,
+    /// Empty in the copy for students.
+    pub solution: Submission,
+    /// Whether this is the copy for students, which has no solution and no wrong submissions.
+    pub is_students_copy: bool,
+    /// Other correct solutions by folder name.
+    pub right: BTreeMap<String, Submission>,
+    /// Wrong submissions by folder name.
+    pub wrong: BTreeMap<String, Submission>,
+    /// Languages with a README file.
+    languages: Vec<Language>,
+    /// Content of `lab.yaml` and the files that it refers to, before variants are filled in.
+    document: Value,
+}
+
+/// A course with all its labs.
+#[derive(Debug, Clone)]
+pub struct LoadedCourse {
+    pub course: Course,
+    /// Labs by their path in course.yaml.
+    pub labs: BTreeMap<String, LabFolder>,
+    /// Pages of the sessions that have any, by the session's id.
+    pub sessions: BTreeMap<String, SessionPages>,
+}
+
+/// Pages in the folder that has the id of a session as its name.
+#[derive(Debug, Clone, Default)]
+pub struct SessionPages {
+    /// `README.md`: the chapter that precedes the labs of the session.
+    pub chapter: Option<Page>,
+    /// `lecturer.md`: a plan for lecturers.
+    pub lecturer: Option<Page>,
+}
+
+impl LoadedCourse {
+    /// Languages of the labs. Some labs may lack one of them.
+    pub fn languages(&self) -> Vec<Language> {
+        let languages: BTreeSet<Language> =
+            self.labs.values().flat_map(|lab| lab.languages()).copied().collect();
+        languages.into_iter().collect()
+    }
+}
+
+impl LabFolder {
+    /// A lab that is only a cluster, as `labkit up` runs it.
+    pub fn without_tasks(name: &str, cluster: ClusterSpec) -> LabFolder {
+        let lab = Lab {
+            api_version: Default::default(),
+            kind: Default::default(),
+            metadata: Metadata { name: name.to_owned(), number: None },
+            title: text!("A cluster without tasks", "과제 없는 클러스터"),
+            minutes: 0,
+            objectives: Vec::new(),
+            cluster,
+            variants: BTreeMap::new(),
+            submission: Default::default(),
+            hides_faults: false,
+            setup: Vec::new(),
+            tasks: Vec::new(),
+            exam: None,
+        };
+        LabFolder {
+            dir: PathBuf::new(),
+            lab,
+            readme: BTreeMap::new(),
+            start: Submission::new(name),
+            solution: Submission::new(name),
+            is_students_copy: false,
+            right: BTreeMap::new(),
+            wrong: BTreeMap::new(),
+            languages: Vec::new(),
+            document: Value::Null,
+        }
+    }
+
+    pub fn name(&self) -> &str {
+        &self.lab.metadata.name
+    }
+
+    /// Languages with a README file.
+    pub fn languages(&self) -> &[Language] {
+        &self.languages
+    }
+
+    /// Draws the variants from a seed. Returns the lab with the values filled in, and the values.
+    pub fn draw_variants(&self, seed: Seed) -> (Lab, BTreeMap<String, Value>) {
+        let values = variants::draw(&self.lab.variants, self.name(), seed);
+        if values.is_empty() {
+            return (self.lab.clone(), values);
+        }
+        let lab = with_variants(&self.document, &values);
+        let mut lab: Lab = serde_json::from_value(lab).expect("the loader has validated every variant");
+        lab.setup.retain(|step| step.applies_to(&values));
+        for (index, task) in lab.tasks.iter_mut().enumerate() {
+            task.setup.retain(|step| step.applies_to(&values));
+            let written = &self.document["tasks"][index];
+            for (index, check) in task.checks.iter_mut().enumerate() {
+                let own = &written["checks"][index];
+                let titles = [&self.document["title"], &written["title"], &own["title"]];
+                check.secrets = Secrets::of(own, &titles, &values);
+            }
+        }
+        (lab, values)
+    }
+
+    /// Returns a seed whose variants differ from those of `seed` in as many values as possible.
+    pub fn seed_unlike(&self, seed: u64) -> u64 {
+        let draw = |seed| variants::draw(&self.lab.variants, self.name(), Seed(seed));
+        let own = draw(seed);
+        let equal_count = |other: &u64| draw(*other).iter().zip(&own).filter(|(a, b)| a == b).count();
+        (1..=64).min_by_key(equal_count).expect("the range is not empty")
+    }
+
+    /// The lab, its README and its solution with the variants of one seed, whichever seed they are graded with.
+    pub fn with_variants_of(&self, seed: u64) -> LabFolder {
+        let (lab, values) = self.draw_variants(Seed(seed));
+        let lab = Lab { variants: BTreeMap::new(), ..lab };
+        let (readme, solution) = (self.readme_with(&values), self.solution.with_variants(&values));
+        LabFolder { lab, readme, solution, ..self.clone() }
+    }
+
+    /// The lab for a page that all students read. In its texts, the variant `port` appears as `PORT`.
+    pub fn with_placeholders(&self) -> LabFolder {
+        let placeholder = |name: &String| (name.clone(), Value::from(name.to_uppercase()));
+        let names: BTreeMap<String, Value> = self.lab.variants.keys().map(placeholder).collect();
+        let fill_in = |owner: &mut Value| {
+            for field in ["title", "objectives", "hints"] {
+                owner
+                    .get_mut(field)
+                    .into_iter()
+                    .for_each(|text| template::substitute(text, &names, Pass::First));
+            }
+        };
+        let mut document = self.document.clone();
+        fill_in(&mut document);
+        for task in document["tasks"].as_array_mut().into_iter().flatten() {
+            fill_in(task);
+            task.get_mut("checks").and_then(Value::as_array_mut).into_iter().flatten().for_each(fill_in);
+        }
+        let lab = LabFolder { document, ..self.clone() }.draw_variants(Seed(1)).0;
+        LabFolder { lab, readme: self.readme_with(&names), ..self.clone() }
+    }
+
+    fn readme_with(&self, values: &BTreeMap<String, Value>) -> BTreeMap<Language, String> {
+        self.readme.iter().map(|(language, page)| (*language, variants::fill_in(page, values))).collect()
+    }
+
+    /// Hash of the lab and the files that it refers to. It changes whenever a grade could change.
+    pub fn digest(&self) -> u64 {
+        labkit_sim::seed::fnv1a(self.document.to_string().as_bytes())
+    }
+
+    /// Whether work that was saved with this [digest](Self::digest) can be continued.
+    pub fn continues(&self, digest: u64) -> bool {
+        digest == self.digest() || self.lab.submission.continues.contains(&digest.to_string())
+    }
+
+    /// Identifies the lab's behaviour: the cluster, its faults and the checks. Texts, points and correct answers are
+    /// left out, so the copy for students has the same version.
+    pub fn version(&self) -> String {
+        if let Some(exam) = &self.lab.exam {
+            return exam.lab_version.clone();
+        }
+        let mut played = self.document.clone();
+        let forget = |part: &mut Value, fields: &[&str]| {
+            if let Some(part) = part.as_object_mut() {
+                part.retain(|field, _| !fields.contains(&field.as_str()));
+            }
+        };
+        forget(&mut played, &["metadata", "title", "minutes", "objectives"]);
+        let tasks = played.get_mut("tasks").and_then(Value::as_array_mut);
+        for task in tasks.into_iter().flatten() {
+            forget(task, &["title", "hints", "explanation"]);
+            let checks = task.get_mut("checks").and_then(Value::as_array_mut);
+            for check in checks.into_iter().flatten() {
+                forget(check, &["title", "points"]);
+                if let Some(answer) = check.get_mut("answer") {
+                    forget(answer, &["equals", "oneOf"]);
+                }
+            }
+        }
+        format!("{:016x}", labkit_sim::seed::fnv1a(played.to_string().as_bytes()))
+    }
+
+    /// The lab without setup and faults: an empty cluster.
+    pub(crate) fn without_setup(&self) -> LabFolder {
+        let mut bare = self.clone();
+        bare.lab.setup.clear();
+        if let Some(lab) = bare.document.as_object_mut() {
+            lab.remove("setup");
+        }
+        for task in &mut bare.lab.tasks {
+            task.faults.clear();
+            task.setup.clear();
+        }
+        let tasks = bare.document.get_mut("tasks").and_then(Value::as_array_mut);
+        for task in tasks.into_iter().flatten().filter_map(Value::as_object_mut) {
+            task.remove("faults");
+            task.remove("setup");
+        }
+        bare
+    }
+
+    /// Returns a submission by name: `start`, `solution`, `right/NAME` or `wrong/NAME`.
+    pub fn submission(&self, name: &str) -> Option<&Submission> {
+        match name {
+            "start" => Some(&self.start),
+            "solution" => Some(&self.solution),
+            other => match other.split_once('/')? {
+                ("right", name) => self.right.get(name),
+                ("wrong", name) => self.wrong.get(name),
+                _ => None,
+            },
+        }
+    }
+}
+
+/// Loads `course.yaml` and all its labs.
+pub fn load_course(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
+    load_course_with(files, |folder| load_lab(files, folder))
+}
+
+/// Loads a course quickly, for a list of its labs. They have only `dir` and `lab`, and cannot be run.
+pub fn load_outline(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
+    load_course_with(files, |folder| {
+        if drills::is_drill(files, folder) {
+            return load_lab(files, folder);
+        }
+        let lab = read_first_sample(files, &join(folder, "lab.yaml"))?.typed;
+        Ok(LabFolder { dir: folder.into(), lab, ..LabFolder::without_tasks("", ClusterSpec::default()) })
+    })
+}
+
+fn load_course_with(
+    files: &dyn Files,
+    load: impl Fn(&str) -> Result<LabFolder, Vec<Diagnostic>>,
+) -> Result<LoadedCourse, Vec<Diagnostic>> {
+    let loaded: LoadedFile<Course> = reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?;
+    let mut problems = references::check_course(&loaded);
+    let mut labs = BTreeMap::new();
+    let paths = loaded.typed.sessions.iter().enumerate().flat_map(|(session, of)| {
+        of.labs
+            .iter()
+            .enumerate()
+            .map(move |(index, path)| (format!("/sessions/{session}/labs/{index}"), path))
+    });
+    for (pointer, path) in paths {
+        if let Err(error) = files.read(&join(path, "lab.yaml"))
+            && !drills::is_drill(files, path)
+        {
+            let message = text!("there is no lab in {path}: {error}", "{path}에 실습이 없습니다: {error}");
+            problems.push(loaded.document.problem(&pointer, Part::Value, message).with_help(Text::new(
+                "a lab is a folder that contains lab.yaml",
+                "실습은 lab.yaml이 있는 폴더입니다",
+            )));
+            continue;
+        }
+        match load(path) {
+            Ok(lab) => {
+                labs.insert(path.clone(), lab);
+            }
+            Err(of_lab) => problems.extend(of_lab),
+        }
+    }
+    let mut sessions = BTreeMap::new();
+    for id in loaded.typed.sessions.iter().map(|session| session.id.as_str()) {
+        if labs.contains_key(id) {
+            // The folder is a lab, and its README.md belongs to the lab.
+            continue;
+        }
+        let mut page = |name: &str| pages::load_page(files, id, name, &mut problems);
+        let pages = SessionPages { chapter: page(pages::CHAPTER), lecturer: page(pages::LECTURER) };
+        sessions.insert(id.to_owned(), pages);
+    }
+    if problems.is_empty() {
+        Ok(LoadedCourse { course: loaded.typed, labs, sessions })
+    } else {
+        Err(problems)
+    }
+}
+
+/// Returns the names of the course's labs, in their order, without loading the labs.
+pub fn load_lab_names(files: &dyn Files) -> Result<Vec<String>, Vec<Diagnostic>> {
+    let course: Course = reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?.typed;
+    let paths = course.sessions.iter().flat_map(|session| &session.labs);
+    let names = paths.filter_map(|path| path.trim_end_matches('/').rsplit('/').next());
+    // Nothing has validated the names yet, and they end up in scripts.
+    Ok(names
+        .filter(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-'))
+        .map(str::to_owned)
+        .collect())
+}
+
+/// Loads the course's lab in the folder `name`, without the other labs. Returns `None` if the course has no such lab.
+pub fn load_lab_by_name(
+    files: &dyn Files,
+    name: &str,
+) -> Result<Option<(Course, LabFolder)>, Vec<Diagnostic>> {
+    let course: Course = reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?.typed;
+    if drills::is_drill(files, name) {
+        return Ok(Some((course, load_lab(files, name)?)));
+    }
+    let mut paths = course.sessions.iter().flat_map(|session| &session.labs);
+    let Some(path) = paths.find(|path| path.rsplit('/').next() == Some(name)) else { return Ok(None) };
+    if files.read(&join(path, "lab.yaml")).is_err() {
+        return Ok(None);
+    }
+    let lab = load_lab(files, path)?;
+    Ok((lab.name() == name).then_some((course, lab)))
+}
+
+/// Loads a lab from a folder, or a drill by its name. The empty path is the root of the files.
+pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagnostic>> {
+    if let Some(drill) = drill_files(files, folder)? {
+        return load_lab(&drill, folder);
+    }
+    let path = join(folder, "lab.yaml");
+    let loaded = read_lab(files, &path)?;
+    let (mut document, of_files) = inline::embed_files(files, folder, &loaded.document, loaded.value.clone());
+    let mut problems = references::check_lab(&loaded, &document, folder);
+    problems.extend(of_files);
+    let (readme, of_readme) = readme::load(files, folder, &loaded.typed);
+    problems.extend(of_readme);
+    let low = variants::samples(&loaded.typed.variants).remove(0);
+    let lab: Lab = serde_json::from_value(with_variants(&document, &low))
+        .expect("the lab was valid before its files were embedded");
+    let own = submissions::load_own(files, folder, &lab, &mut problems);
+    match own {
+        Some(CourseSubmissions { start, solution, right, wrong }) if problems.is_empty() => {
+            document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
+            let is_students_copy = solution.is_none();
+            let solution = solution.unwrap_or_else(|| Submission::new(&loaded.typed.metadata.name));
+            let dir = PathBuf::from(folder);
+            let languages = readme.keys().copied().collect();
+            let readme = in_every_language(readme);
+            Ok(LabFolder {
+                dir,
+                lab,
+                readme,
+                start,
+                solution,
+                is_students_copy,
+                right,
+                wrong,
+                languages,
+                document,
+            })
+        }
+        _ => Err(problems),
+    }
+}
+
+/// Uses the text of the existing language for a missing one.
+fn in_every_language(mut text: BTreeMap<Language, String>) -> BTreeMap<Language, String> {
+    if let Some(first) = text.values().next().cloned() {
+        for language in Language::ALL {
+            text.entry(language).or_insert_with(|| first.clone());
+        }
+    }
+    text
+}
+
+fn read_first_sample(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {
+    reader::read_with(files, path, FileKind::Lab, |value| {
+        variants::samples(&variants::parse_valid(value)).remove(0)
+    })
+}
+
+/// Reads lab.yaml with every sample of its variants, so that a later draw cannot fail.
+fn read_lab(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {
+    let first = read_first_sample(files, path)?;
+    if reader::is_validated(files, FileKind::Lab) {
+        return Ok(first);
+    }
+    let variants: &BTreeMap<String, Variant> = &first.typed.variants;
+    for sample in variants::samples(variants).into_iter().skip(1) {
+        reader::deserialize::<Lab>(&first.document, &first.value, Some(FileKind::Lab), &sample)?;
+    }
+    Ok(first)
+}
+
+/// Fills variant values into a lab or a task.
+fn with_variants(document: &Value, values: &BTreeMap<String, Value>) -> Value {
+    let mut value = document.clone();
+    for (name, field) in value.as_object_mut().into_iter().flatten() {
+        match (name.as_str(), field) {
+            // The expressions in a setup step are evaluated when the step runs.
+            ("setup", steps) => template::substitute(steps, values, Pass::First),
+            ("tasks", Value::Array(tasks)) => {
+                tasks.iter_mut().for_each(|task| *task = with_variants(task, values))
+            }
+            (_, field) => template::substitute(field, values, Pass::Only),
+        }
+    }
+    value
+}

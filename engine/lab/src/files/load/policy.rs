@@ -1,0 +1,30 @@
+//! Loads a grading policy.
+
+use std::collections::BTreeMap;
+
+use super::reader::{self, FileKind, LoadedFile};
+use crate::files::policy::GradingPolicy;
+use crate::files::source::Files;
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::document::Part;
+use crate::text::Text;
+
+/// A policy that is valid according to its schema. Its times, labs and students are not validated yet.
+pub struct PolicyFile(LoadedFile<GradingPolicy>);
+
+impl PolicyFile {
+    pub fn load(files: &dyn Files, path: &str) -> Result<PolicyFile, Vec<Diagnostic>> {
+        reader::read(files, path, FileKind::Policy, &BTreeMap::new()).map(PolicyFile)
+    }
+
+    pub fn policy(&self) -> &GradingPolicy {
+        &self.0.typed
+    }
+
+    /// Creates a diagnostic for the value at a path such as `["labs", "web", "due"]`.
+    pub fn problem(&self, path: &[&str], message: Text) -> Diagnostic {
+        let segments =
+            path.iter().map(|segment| format!("/{}", segment.replace('~', "~0").replace('/', "~1")));
+        self.0.document.problem(&segments.collect::<String>(), Part::Value, message)
+    }
+}

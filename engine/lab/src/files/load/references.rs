@@ -1,0 +1,389 @@
+//! Validates a whole file beyond its JSON schema: ids must be unique, and references to tasks and checks must be valid.
+//! Each verb validates its own fields.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use super::names::known_names;
+use super::reader::LoadedFile;
+use crate::files::course::Course;
+use crate::files::drills::Cause;
+use crate::files::kubeadm;
+use crate::files::lab::{Lab, Task};
+use crate::files::submission::Submission;
+use crate::run::steps::Step;
+use crate::run::verbs::{RequestTarget, Validator};
+use crate::syntax::cel::VARIABLES;
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::document::{Document, PROBLEMS_MAX, Part, list_of, noun, suggestion};
+use crate::syntax::objects::{CustomKinds, collect_custom_kinds};
+use crate::syntax::template::{escaped, plain_text, with_escape_help};
+use crate::text::{Text, text};
+
+pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
+    let mut problems = Vec::new();
+    let mut seen = BTreeSet::new();
+    for (session, of) in loaded.typed.sessions.iter().enumerate() {
+        let mut once = |name: &str, pointer: String| {
+            if !seen.insert(name.to_owned()) {
+                problems.push(loaded.document.problem(
+                    &pointer,
+                    Part::Value,
+                    text!("duplicate `{name}`", "`{name}`은(는) 이미 있습니다"),
+                ));
+            }
+        };
+        once(&of.id, format!("/sessions/{session}/id"));
+        of.labs
+            .iter()
+            .enumerate()
+            .for_each(|(index, lab)| once(lab, format!("/sessions/{session}/labs/{index}")));
+    }
+    problems
+}
+
+/// Validates a lab. `with_files` is the document including the files that its steps refer to.
+pub(super) fn check_lab(loaded: &LoadedFile<Lab>, with_files: &Value, folder: &str) -> Vec<Diagnostic> {
+    let lab = &loaded.typed;
+    let mut validator = validator(&loaded.document, with_files, lab, false);
+    validator.lab(lab, with_files, folder);
+    validator.problems
+}
+
+/// Validates a submission. `with_files` is the document including the files that its steps refer to.
+pub(super) fn check_submission(
+    loaded: &LoadedFile<Submission>,
+    with_files: &Value,
+    lab: &Lab,
+) -> Vec<Diagnostic> {
+    let submission = &loaded.typed;
+    let mut validator = validator(&loaded.document, with_files, lab, true);
+    if submission.lab != lab.metadata.name {
+        let (theirs, ours) = (&submission.lab, &lab.metadata.name);
+        validator.report(
+            "/lab",
+            text!(
+                "this submission is for the lab `{theirs}`, not for `{ours}`",
+                "실습 `{ours}`이(가) 아니라 `{theirs}`의 제출물입니다"
+            ),
+        );
+    }
+    validator.steps("/steps", &submission.steps, lab, true);
+    let answers = lab.answer_ids();
+    for id in submission.answers.keys().filter(|id| !answers.contains(&id.as_str())) {
+        validator.report_unknown(&format!("/answers/{}", escaped(id)), Part::Key, "answer", id, &answers);
+    }
+    let checks: Vec<String> = lab
+        .tasks
+        .iter()
+        .flat_map(|task| task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)))
+        .collect();
+
+    for (index, id) in submission.expect.iter().flat_map(|expect| &expect.fails).enumerate() {
+        validator.one_of(&format!("/expect/fails/{index}"), "check", id, &checks);
+    }
+    validator.problems
+}
+
+/// Validates a cause of drills. Its repairs are submissions for the drills' lab.
+pub(super) fn check_cause(loaded: &LoadedFile<Cause>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
+    let Cause { breaking, repair, right, wrong, .. } = &loaded.typed;
+    let broken = Lab { setup: [&lab.setup[..], breaking].concat(), ..lab.clone() };
+    let mut validator = validator(&loaded.document, with_files, &broken, false);
+    validator.steps("/break", breaking, lab, false);
+    validator.steps("/repair", repair, lab, true);
+    for (field, named) in [("right", right), ("wrong", wrong)] {
+        for (name, steps) in named {
+            validator.steps(&format!("/{field}/{}", escaped(name)), steps, lab, true);
+        }
+    }
+    validator.problems
+}
+
+/// Creates a validator for a document, which is the lab itself or a submission. `with_files` is its content including
+/// the files that its steps refer to.
+fn validator<'a>(
+    document: &'a Document,
+    with_files: &Value,
+    lab: &Lab,
+    in_submission: bool,
+) -> Validator<'a> {
+    Validator::new(document, known_names(lab), &lab.cluster, custom_kinds(lab, with_files), in_submission)
+}
+
+fn custom_kinds(lab: &Lab, document: &Value) -> CustomKinds {
+    let mut custom = CustomKinds::default();
+    let setup = serde_json::to_value(Vec::from_iter(lab.setup_steps())).expect("steps are plain data");
+    collect_custom_kinds(&setup, &mut custom);
+    collect_custom_kinds(document, &mut custom);
+    custom
+}
+
+impl Validator<'_> {
+    fn unique<'a>(&mut self, what: &str, ids: impl Iterator<Item = (String, &'a str)>) {
+        let mut seen: BTreeMap<&str, String> = BTreeMap::new();
+        for (pointer, id) in ids {
+            if let Some(earlier) = seen.get(id) {
+                let line = self.document.problem(earlier, Part::Value, "").line;
+                let what = noun(what);
+                self.report(
+                    &pointer,
+                    text!(
+                        "duplicate {what} `{id}`; first defined on line {line}",
+                        "{what} `{id}`은(는) {line}번째 줄에 이미 있습니다",
+                        what
+                    ),
+                );
+            } else {
+                seen.insert(id, pointer);
+            }
+        }
+    }
+
+    fn lab(&mut self, lab: &Lab, value: &Value, folder: &str) {
+        let name = folder.rsplit('/').next().unwrap_or_default();
+        if !name.is_empty() && name != lab.metadata.name {
+            let called = &lab.metadata.name;
+            self.report(
+                "/metadata/name",
+                text!(
+                    "the lab name `{called}` must match the folder name `{name}`",
+                    "실습의 이름은 `{called}`, 폴더는 `{name}`입니다. 둘은 같아야 합니다"
+                ),
+            );
+        }
+        for problem in kubeadm::in_lab::problems(&lab.cluster) {
+            self.report("/cluster/kubeadm", problem);
+        }
+        for problem in lab.cluster.problems() {
+            let message = Text { en: problem.message, ko: problem.korean };
+            self.report(&format!("/cluster{}", problem.pointer), message);
+        }
+        for (index, verb) in lab.submission.allow.iter().enumerate() {
+            self.one_of(&format!("/submission/allow/{index}"), "verb", verb, Step::VERBS);
+        }
+        self.variants(lab);
+        self.templates(value);
+        self.steps("/setup", &lab.setup, lab, false);
+        self.steps("/submission/earlier", &lab.submission.earlier, lab, false);
+        let step_ids = lab
+            .setup
+            .iter()
+            .enumerate()
+            .filter_map(|(i, step)| Some((format!("/setup/{i}/id"), step.id.as_deref()?)));
+        self.unique("step", step_ids);
+        self.unique(
+            "task",
+            lab.tasks.iter().enumerate().map(|(i, task)| (format!("/tasks/{i}/id"), task.id.as_str())),
+        );
+        let fault_ids = lab.tasks.iter().enumerate().flat_map(|(t, task)| {
+            task.faults
+                .iter()
+                .enumerate()
+                .map(move |(f, fault)| (format!("/tasks/{t}/faults/{f}/id"), fault.id.as_str()))
+        });
+        self.unique("fault", fault_ids);
+        for (index, task) in lab.tasks.iter().enumerate() {
+            self.steps(&format!("/tasks/{index}/setup"), &task.setup, lab, false);
+            self.task(&format!("/tasks/{index}"), task);
+        }
+    }
+
+    fn variants(&mut self, lab: &Lab) {
+        for (name, variant) in &lab.variants {
+            let pointer = format!("/variants/{}", escaped(name));
+            if variant.duration.is_some_and(|[low, high]| low > high)
+                || variant.integer.is_some_and(|[low, high]| low > high)
+            {
+                self.report(
+                    &pointer,
+                    text!(
+                        "`{name}`: the minimum is greater than the maximum",
+                        "`{name}`: 시작이 끝보다 큽니다"
+                    ),
+                );
+            }
+            if VARIABLES.contains(&name.as_str()) || name == "n" {
+                self.report(
+                    &pointer,
+                    text!(
+                        "`{name}` is a reserved name; choose another one",
+                        "`{name}`은(는) 예약된 이름입니다. 다른 이름을 쓰세요"
+                    ),
+                );
+            }
+        }
+    }
+
+    /// Validates all templates. Outside the setup steps, only variants are available.
+    fn templates(&mut self, value: &Value) {
+        let mut found = Vec::new();
+        crate::syntax::template::expressions(value, "", &mut found);
+        for (pointer, expression) in found {
+            let in_setup = matches!(
+                Vec::from_iter(pointer.split('/'))[..],
+                [_, "setup", ..] | [_, "tasks", _, "setup", ..]
+            );
+            if self.names.variants.contains(&expression) || (expression == "n" && in_setup) {
+                continue;
+            }
+            let problem = if in_setup {
+                self.names.check_expression(&expression, &[], &[])
+            } else {
+                let variants: Vec<&str> = self.names.variants.iter().map(String::as_str).collect();
+                let help = suggestion(&expression, variants.iter().copied());
+                Some(text!(
+                    "unknown variant `{expression}`; {help}",
+                    "변형 `{expression}`은(는) 없습니다. {help}",
+                    help
+                ))
+            };
+            if let Some(problem) = problem.filter(|_| self.problems.len() < PROBLEMS_MAX) {
+                let problem = self.document.problem(&pointer, Part::Value, problem);
+                self.problems.push(with_escape_help(problem, &expression));
+            }
+        }
+    }
+
+    fn steps(&mut self, pointer: &str, steps: &[Step], lab: &Lab, is_submitted: bool) {
+        for (index, step) in steps.iter().enumerate() {
+            let at = format!("{pointer}/{index}");
+            let (name, verb) = step.verb();
+            self.only(&at, step, lab);
+            if is_submitted {
+                self.submission_step(&at, step, lab);
+            } else if step.task.is_some() {
+                self.report(
+                    &format!("{at}/task"),
+                    Text::new(
+                        "a setup step cannot belong to a task",
+                        "setup의 단계는 과제에 속할 수 없습니다",
+                    ),
+                );
+            }
+            if step.identity.is_some() && verb.request_target() != RequestTarget::ApiServer {
+                let message = text!(
+                    "`as` cannot be used with `{name}`; it applies only to steps that correspond to kubectl commands",
+                    "`as`는 kubectl로도 할 수 있는 단계에만 씁니다. `{name}`에는 쓸 수 없습니다"
+                );
+                self.report(&format!("{at}/as"), message);
+            }
+            verb.validate(&format!("{at}/{name}"), step.context(), self);
+        }
+    }
+
+    /// Checks that `only` names variants, and values that they can have.
+    fn only(&mut self, at: &str, step: &Step, lab: &Lab) {
+        for (name, values) in step.conditions() {
+            let at = format!("{at}/only/{}", escaped(name));
+            let Some(variant) = lab.variants.get(name) else {
+                let names: Vec<&str> = lab.variants.keys().map(String::as_str).collect();
+                self.report_unknown(&at, Part::Key, "variant", name, &names);
+                continue;
+            };
+            let choices: Vec<String> = variant.choice.iter().flatten().map(plain_text).collect();
+            for value in values.iter().filter(|_| !choices.is_empty()) {
+                self.one_of(&at, "value", value, &choices);
+            }
+        }
+    }
+
+    /// Checks that a step of a submission uses an allowed verb and an existing task.
+    fn submission_step(&mut self, at: &str, step: &Step, lab: &Lab) {
+        let (verb, _) = step.verb();
+        let allowed = lab.submission.allow.iter().map(String::as_str);
+        let allowed: Vec<&str> = allowed.filter(|verb| *verb != ANSWER).chain([ANSWER]).collect();
+        if !step.is_allowed(&allowed) {
+            let allowed = list_of(allowed);
+            let message = text!(
+                "this lab does not allow `{verb}` in a submission; it allows {allowed}",
+                "이 실습의 제출물에는 `{verb}`을(를) 쓸 수 없습니다. 쓸 수 있는 것: {allowed}",
+                allowed
+            );
+            self.problems.push(self.document.problem(&format!("{at}/{verb}"), Part::Key, message));
+        }
+        if let Some(task) = step.task.as_ref().filter(|task| lab.task(task).is_none()) {
+            let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
+            self.report_unknown(&format!("{at}/task"), Part::Value, "task", task, &tasks);
+        }
+    }
+
+    fn task(&mut self, at: &str, task: &Task) {
+        self.unique(
+            "check",
+            task.checks
+                .iter()
+                .enumerate()
+                .map(|(i, check)| (format!("{at}/checks/{i}/id"), check.id.as_str())),
+        );
+        for (index, fault) in task.faults.iter().enumerate() {
+            let at = format!("{at}/faults/{index}");
+            if fault.at.is_none() && fault.when.is_none() {
+                let message = Text::new(
+                    "the fault has no trigger; add a time such as `at: 3s`, or a condition with `when:`",
+                    "장애가 일어날 시점이 없습니다. `at: 3s`를 넣거나 `when:`과 조건을 넣으세요",
+                );
+                self.report(&at, message);
+            }
+            if let Some(when) = &fault.when {
+                self.condition(&format!("{at}/when"), when);
+            }
+            fault.validate_times(&at, self);
+        }
+        let checks: Vec<&str> = task.checks.iter().map(|check| check.id.as_str()).collect();
+        for (index, hint) in task.hints.iter().enumerate() {
+            for (field, id) in [("afterFailed", &hint.after_failed), ("untilPassed", &hint.until_passed)] {
+                if let Some(id) = id {
+                    self.one_of(&format!("{at}/hints/{index}/{field}"), "check", id, &checks);
+                }
+            }
+        }
+        for (index, check) in task.checks.iter().enumerate() {
+            let at = format!("{at}/checks/{index}");
+            for (number, id) in check.after.iter().enumerate() {
+                if !checks[..index].contains(&id.as_str()) {
+                    let pointer = format!("{at}/after/{number}");
+                    if checks.contains(&id.as_str()) {
+                        self.report(
+                            &pointer,
+                            text!(
+                                "`{id}` is defined later; `after` can only refer to earlier checks",
+                                "`{id}`은(는) 뒤에 있습니다. `after`에는 앞에 있는 검사만 적을 수 있습니다"
+                            ),
+                        )
+                    } else {
+                        self.report_unknown(&pointer, Part::Value, "check", id, &checks)
+                    }
+                }
+            }
+            self.check(&at, check);
+        }
+    }
+
+    fn check(&mut self, at: &str, check: &crate::run::checks::Check) {
+        let timings = [
+            ("eventually", check.eventually.is_some()),
+            ("always", check.always.is_some()),
+            ("never", check.never.is_some()),
+            ("throughout", check.throughout.is_some()),
+        ];
+        let set: Vec<&str> = timings.iter().filter(|(_, set)| *set).map(|(name, _)| *name).collect();
+        if set.len() > 1 {
+            let set = list_of(set);
+            self.report(at, text!("{set} are mutually exclusive", "{set}은(는) 함께 쓸 수 없습니다", set));
+        }
+        let (name, verb) = check.verb();
+        verb.validate(&format!("{at}/{name}"), self);
+        if check.live && check.answer.is_none() {
+            let message = Text::new(
+                "`live` can only be used with an `answer` check",
+                "학생의 실행으로 판정할 수 있는 것은 답뿐입니다",
+            );
+            self.report(&format!("{at}/live"), message);
+        }
+    }
+}
+
+/// Verb that is allowed in every submission.
+const ANSWER: &str = "answer";

@@ -1,0 +1,132 @@
+//! Loads the lab's own submissions and those of students.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::names::known_names;
+use super::reader::{self, FileKind, LoadedFile};
+use super::{inline, references};
+use crate::files::lab::Lab;
+use crate::files::source::{Files, is_absent, join};
+use crate::files::submission::Submission;
+use crate::files::variants::template_names;
+use crate::syntax::cel::Condition;
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::document::Part;
+use crate::syntax::template;
+use crate::text::Text;
+
+/// Author of a submission.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Author {
+    Course,
+    Student,
+}
+
+/// Loads a student's submission from the folder that contains submission.yaml. Templates are not evaluated, and fields
+/// for the course's own submissions are ignored.
+pub fn load_submission(files: &dyn Files, folder: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
+    load(files, folder, lab, Author::Student).map(Submission::without_course_fields)
+}
+
+/// The submissions in a lab's folder. The copy for students has only the start.
+pub(super) struct CourseSubmissions {
+    pub start: Submission,
+    pub solution: Option<Submission>,
+    pub right: BTreeMap<String, Submission>,
+    pub wrong: BTreeMap<String, Submission>,
+}
+
+/// Loads start/, solution/, right/* and wrong/*.
+pub(super) fn load_own(
+    files: &dyn Files,
+    folder: &str,
+    lab: &Lab,
+    problems: &mut Vec<Diagnostic>,
+) -> Option<CourseSubmissions> {
+    let mut of = |name: &str| {
+        load(files, &join(folder, name), lab, Author::Course).map_err(|of| problems.extend(of)).ok()
+    };
+    let list = |kind: &str| files.list(&join(folder, kind));
+    // A script that makes a copy for students may remove only these two folders.
+    let is_students = list("wrong").is_empty() && is_absent(files, &join(folder, "solution/submission.yaml"));
+    let others = ["right", "wrong"].map(|kind| (kind, if is_students { Vec::new() } else { list(kind) }));
+    let start = of("start");
+    let solution = if is_students { Some(None) } else { of("solution").map(Some) };
+    let [right, wrong]: [BTreeMap<String, Submission>; 2] = others.map(|(kind, names)| {
+        names.into_iter().filter_map(|name| Some((name.clone(), of(&format!("{kind}/{name}"))?))).collect()
+    });
+    for (name, submission) in &wrong {
+        if submission.expect.is_none() {
+            let path = join(folder, &format!("wrong/{name}/submission.yaml"));
+            let message = Text::new(
+                "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {fails: [task/check]}",
+                "`expect`가 없습니다. 틀린 답안에는 실패해야 할 검사를 expect: {fails: [task/check]}로 적으세요",
+            );
+            problems.push(Diagnostic::of_file(&path, message));
+        }
+    }
+    Some(CourseSubmissions { start: start?, solution: solution?, right, wrong })
+}
+
+fn load(files: &dyn Files, folder: &str, lab: &Lab, author: Author) -> Result<Submission, Vec<Diagnostic>> {
+    let path = join(folder, "submission.yaml");
+    let loaded: LoadedFile<Submission> = reader::read(files, &path, FileKind::Submission, &BTreeMap::new())?;
+    let (value, of_files) = inline::embed_files(files, folder, &loaded.document, loaded.value.clone());
+    let mut problems = references::check_submission(&loaded, &value, lab);
+    if author == Author::Course {
+        problems.extend(template_problems(&loaded, &value, lab));
+    }
+    problems.extend(script_problem(&loaded, author));
+    problems.extend(of_files);
+    if problems.is_empty() {
+        Ok(serde_json::from_value(value).expect("the submission was valid before its files were embedded"))
+    } else {
+        Err(problems)
+    }
+}
+
+/// Reports an invalid script. Scripts cannot be combined with steps, and only students may use them: the course's own
+/// submissions need steps, which can be replayed on any machine.
+fn script_problem(loaded: &LoadedFile<Submission>, author: Author) -> Option<Diagnostic> {
+    let submission = &loaded.typed;
+    submission.script.as_ref()?;
+    let problem = match author {
+        Author::Course => Text::new(
+            "a submission that is part of the course cannot use `script`; use `steps` instead",
+            "강의에 든 제출물에는 script를 쓸 수 없습니다. 할 일을 steps로 적으세요",
+        ),
+        Author::Student if !submission.steps.is_empty() => Text::new(
+            "a submission can have `steps` or `script`, but not both",
+            "제출물에는 steps와 script 중 하나만 쓸 수 있습니다. 스크립트가 한 일이 steps가 됩니다",
+        ),
+        Author::Student => return None,
+    };
+    Some(loaded.document.problem("/script", Part::Key, problem))
+}
+
+fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
+    let mut found = Vec::new();
+    template::expressions(with_files, "", &mut found);
+    let names = known_names(lab);
+    found.retain(|(_, expression)| {
+        !names.variants.iter().any(|name| template_names(name).contains(expression))
+    });
+    let submitted: Vec<String> =
+        loaded.typed.steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect();
+    let bad =
+        found.into_iter().filter(|(_, expression)| expression != "n").filter_map(|(pointer, expression)| {
+            let problem = names.check_expression(&expression, &[], &submitted)?;
+            Some(template::with_escape_help(
+                loaded.document.problem(&pointer, Part::Value, problem),
+                &expression,
+            ))
+        });
+    let conditions = loaded.typed.answers.iter().filter_map(|(id, answer)| {
+        let condition = Condition::from_answer(answer)?;
+        let problem = names.check_expression(condition.cel.source(), &condition.bound_names(), &submitted)?;
+        Some(loaded.document.problem(&format!("/answers/{id}/cel"), Part::Value, problem))
+    });
+    bad.chain(conditions).collect()
+}

@@ -1,0 +1,23 @@
+//! The templates with which `solution/`, `right/` and `wrong/` refer to variants.
+
+use std::collections::BTreeMap;
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use serde_json::Value;
+
+use crate::syntax::template::plain_text;
+
+/// The templates of a variant: its value, the value as text, and that text as in the `data` of a Secret.
+pub(crate) fn template_names(variant: &str) -> [String; 3] {
+    [variant.to_owned(), format!("string({variant})"), format!("base64({variant})")]
+}
+
+/// The values of all templates of these variants.
+pub(crate) fn template_values(variants: &BTreeMap<String, Value>) -> BTreeMap<String, Value> {
+    let of_variant = |(name, value): (&String, &Value)| {
+        let text = plain_text(value);
+        let encoded = BASE64_STANDARD.encode(&text);
+        template_names(name).into_iter().zip([value.clone(), text.into(), encoded.into()])
+    };
+    variants.iter().flat_map(of_variant).collect()
+}

@@ -1,0 +1,378 @@
+//! Tests a lab with its own submissions, on several seeds. `start` must not pass, `solution` and those in `right/` must
+//! get full marks, and each wrong submission must fail exactly the checks that it lists. A submission that does nothing
+//! may get only a few points, and the README has the same commands in both languages. If all of this holds, `mutants`
+//! and `probes` look for checks that are too lenient or too strict.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_sim::Seed;
+use serde::Serialize;
+use serde_json::Value;
+
+use crate::files::kubeadm;
+use crate::files::load::{LabFolder, commands_by_task};
+use crate::files::submission::Submission;
+use crate::files::variants;
+use crate::proof::executor::{self, Executor};
+use crate::proof::mutants;
+use crate::proof::probes::{self, Finding};
+use crate::results::report::{Report, Verdict};
+use crate::run::checks::Timing;
+use crate::run::grade::{grade, trusted};
+use crate::syntax::template::plain_text;
+use crate::text::{Language, Text, text};
+
+/// Maximum number of seeds for grading mutants. The lab's own submissions are graded on all seeds.
+const MUTANT_SEEDS_MAX: u64 = 3;
+
+/// Number of seeds to search for a combination of variants.
+const VARIANT_SEEDS_MAX: u64 = 1000;
+
+/// A submission that does nothing may get at most one fifth of the points.
+const IDLE_POINTS_DIVISOR: u32 = 5;
+
+/// Options for linting.
+#[derive(Clone, Copy)]
+pub struct LintOptions<'a> {
+    /// The lab is graded on seeds 1 to `seeds`.
+    pub seeds: u64,
+    /// Whether to try mutants and probes, which take most of the time.
+    pub mutants: bool,
+    pub executor: Executor<'a>,
+}
+
+/// Result of linting a lab.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LintResult {
+    pub lab: String,
+    pub seeds: u64,
+    /// Number of graded runs.
+    pub runs: u64,
+    /// Problems found, one sentence each.
+    pub problems: Vec<Text>,
+    /// Settings in the lab's kubeadm file that labkit ignores.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Text>,
+    /// Number of mutants of the solution.
+    pub mutants: u64,
+    /// Number of seeds that each mutant was graded on.
+    pub mutant_seeds: u64,
+    /// Mutants with full marks on at least one seed: no check detects their mistake there.
+    pub survivors: Vec<Survivor>,
+    /// Mutants with full marks that the solution lists under `equivalent`.
+    pub equivalent: Vec<Survivor>,
+    /// Number of probes: pauses and shortcuts that were tried.
+    pub probes: u64,
+    /// Probes that got the wrong points, except for those that the solution lists under `equivalent`.
+    pub findings: Vec<Finding>,
+    /// The result of pasting the page's open commands. `labkit_live::paste` measures it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pasted: Option<Pasted>,
+}
+
+/// The points that a student earns by pasting the open commands of a page.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Pasted {
+    pub points: u32,
+    pub points_max: u32,
+}
+
+/// A mutant that got full marks.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Survivor {
+    /// The mutant's name, as in `equivalent` of the solution: `without-step-3`.
+    pub mutant: String,
+    /// Description of the mistake.
+    pub what: Text,
+    /// Seeds on which it got full marks.
+    pub seeds: Vec<u64>,
+    /// The reason why the solution lists it as equivalent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub because: Option<Text>,
+}
+
+/// Lints a lab on the current thread, on seeds 1 to `seeds`.
+pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
+    lint_with(lab, LintOptions { seeds, mutants: true, executor: &executor::in_order })
+}
+
+/// Like [`lint_lab`], but with the lab's own submissions only.
+pub fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
+    lint_with(lab, LintOptions { seeds, mutants: false, executor: &executor::in_order })
+}
+
+/// Lints a lab. The result does not depend on the executor.
+pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
+    let mut result = LintResult { lab: lab.name().to_owned(), seeds: options.seeds, ..LintResult::default() };
+    result.warnings = kubeadm::in_lab::warnings(&lab.lab.cluster);
+    if lab.is_students_copy {
+        result.problems.push(Text::new(
+            "there is no solution/ or wrong/. In a new lab, create them with labkit record; instead of a student copy, lint the original lab",
+            "solution/과 wrong/이 없습니다. 새 실습이라면 labkit record로 만들고, 학생용 사본이라면 원래 실습을 검사하세요",
+        ));
+        return result;
+    }
+    let wrong = lab.wrong.len();
+    // The wrong solutions of a drill are in its causes.
+    if wrong < 2 && crate::files::drills::number_of(lab.name()).is_none() {
+        result.problems.push(text!(
+            "a lab needs at least two wrong submissions, found {wrong}",
+            "틀린 답안이 {wrong}개 있습니다. 실습에는 두 개 이상 있어야 합니다"
+        ));
+    }
+    result.problems.extend(differing_commands(lab));
+    grade_own(lab, options, &mut result);
+    // Mutants and probes are only useful if the solution itself is correct.
+    if options.mutants && result.problems.is_empty() {
+        let declared = lab.solution.equivalent.iter();
+        let mut declared: BTreeMap<&str, &Text> =
+            declared.flat_map(|of| of.mutants.iter().map(|mutant| (mutant.as_str(), &of.because))).collect();
+        try_mutants(lab, options.executor, &mut declared, &mut result);
+        let probed = probes::run(lab, options.executor);
+        (result.runs, result.probes) = (result.runs + probed.runs, probed.probes);
+        result.findings = probed.findings;
+        result.findings.retain(|finding| declared.remove(finding.probe.as_str()).is_none());
+        result.problems.extend(declared.keys().map(|name| {
+            text!(
+                "solution: `equivalent` names {name}, but lint has no finding for a mutant or probe with that name",
+                "solution: `equivalent`에 {name}이(가) 있지만, 그 이름의 변이나 시도에서 발견된 것이 없습니다"
+            )
+        }));
+    }
+    result
+}
+
+/// One of the lab's own submissions, and the result that it must get.
+struct Own<'a> {
+    name: String,
+    submission: &'a Submission,
+    role: Role,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    Nothing,
+    Start,
+    Right,
+    Wrong,
+}
+
+/// Grades the lab's own submissions, and one that does nothing, on all seeds.
+fn grade_own(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintResult) {
+    let nothing = Submission::new(lab.name());
+    let start_is_idle = lab.start.steps.is_empty() && lab.start.answers.is_empty();
+    // The first one does nothing.
+    let mut all = Vec::new();
+    all.extend((!start_is_idle).then(|| Own {
+        name: "nothing".to_owned(),
+        submission: &nothing,
+        role: Role::Nothing,
+    }));
+    all.push(Own { name: "start".to_owned(), submission: &lab.start, role: Role::Start });
+    all.push(Own { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right });
+    for (folder, submissions, role) in
+        [("right", &lab.right, Role::Right), ("wrong", &lab.wrong, Role::Wrong)]
+    {
+        all.extend(submissions.iter().map(|(name, submission)| Own {
+            name: format!("{folder}/{name}"),
+            submission,
+            role,
+        }));
+    }
+    let mut jobs: Vec<(u64, usize)> =
+        (1..=options.seeds).flat_map(|seed| (0..all.len()).map(move |index| (seed, index))).collect();
+    let solution = all.iter().position(|own| own.role == Role::Right).expect("it was just added");
+    jobs.extend(seeds_for_every_case(lab).range(options.seeds + 1..).map(|seed| (*seed, solution)));
+    let graded = executor::map(options.executor, &jobs, |&(seed, index)| {
+        let Own { name, submission, .. } = &all[index];
+        let report = grade(lab, submission, &trusted(name, seed));
+        let problems = all[index].problems(&report);
+        // Only the verdicts are kept: a timeline for each of thousands of seeds would fill the memory.
+        let Report { seed, points, points_max, tasks, .. } = report;
+        (problems, (index == 0).then(|| Report { seed, points, points_max, tasks, ..Report::default() }))
+    });
+    let (problems, idle): (Vec<Vec<Text>>, Vec<Option<Report>>) = graded.into_iter().unzip();
+    let idle = idle.into_iter().flatten().rev().max_by_key(|report| report.points);
+    result.runs += jobs.len() as u64 + u64::from(idle.is_some());
+    result.problems.extend(idle.iter().flat_map(|idle| passing_on_empty_cluster(lab, idle)));
+    result.problems.extend(problems.into_iter().flatten());
+    result.problems.extend(idle.as_ref().and_then(too_many_idle_points));
+}
+
+/// Returns the first seed for each value that a step names in `only`.
+fn seeds_for_every_case(lab: &LabFolder) -> BTreeSet<u64> {
+    let mut seeds = BTreeSet::new();
+    for step in lab.lab.setup_steps().chain(&lab.solution.steps) {
+        for (name, values) in step.conditions() {
+            seeds.extend(values.iter().filter_map(|value| {
+                let mut fitting = draws(lab).filter(|(_, drawn)| step.applies_to(drawn));
+                fitting.find(|(_, drawn)| plain_text(&drawn[name]) == *value).map(|(seed, _)| seed)
+            }));
+        }
+    }
+    seeds
+}
+
+/// The seeds in order, each with its variants.
+fn draws(lab: &LabFolder) -> impl Iterator<Item = (u64, BTreeMap<String, Value>)> {
+    (1..=VARIANT_SEEDS_MAX).map(|seed| (seed, variants::draw(&lab.lab.variants, lab.name(), Seed(seed))))
+}
+
+impl Own<'_> {
+    fn problems(&self, report: &Report) -> Vec<Text> {
+        let (name, seed) = (&self.name, report.seed);
+        let bugs = report.bugs.iter().map(|bug| Text::plain(bug.as_str()));
+        let faults = report.faults.iter().filter_map(|fault| {
+            let (id, error) = (&fault.id, fault.error.as_ref()?);
+            Some(text!(
+                "the fault {id} was not injected: {error}",
+                "장애 {id}이(가) 일어나지 않았습니다: {error}"
+            ))
+        });
+        let problems =
+            bugs.chain(faults).chain(self.unexpected_result(report)).filter(|_| self.role != Role::Nothing);
+        problems
+            .map(|problem| text!("{name}, seed {seed}: {problem}", "{name}, 시드 {seed}: {problem}", problem))
+            .collect()
+    }
+
+    fn unexpected_result(&self, report: &Report) -> Option<Text> {
+        let (points, most) = (report.points, report.points_max);
+        match self.role {
+            Role::Nothing => None,
+            Role::Start => (points >= most).then(|| {
+                Text::new("the unmodified submission gets full marks", "손대지 않았는데도 만점입니다")
+            }),
+            Role::Right => (!report.passed()).then(|| {
+                let failed = failure_summary(report);
+                text!("{points}/{most}; failed: {failed}", "{points}/{most}. 실패: {failed}", failed)
+            }),
+            Role::Wrong => {
+                let expected = self.submission.expect.clone().unwrap_or_default().fails;
+                let [failed, expected] = [report.failed(), expected].map(|mut checks| {
+                    checks.sort();
+                    if checks.is_empty() {
+                        Text::new("nothing", "없음")
+                    } else {
+                        Text::plain(checks.join(", "))
+                    }
+                });
+                (failed != expected).then(|| {
+                    text!(
+                        "fails {failed}, but is expected to fail {expected}",
+                        "실패한 항목은 {failed}, 실패해야 할 항목은 {expected}",
+                        failed,
+                        expected
+                    )
+                })
+            }
+        }
+    }
+}
+
+/// Grades every mutant on several seeds: if a mistake gets full marks on one seed, some students would get away with
+/// it. Removes the survivors from `declared`.
+fn try_mutants(
+    lab: &LabFolder,
+    executor: Executor<'_>,
+    declared: &mut BTreeMap<&str, &Text>,
+    result: &mut LintResult,
+) {
+    let (mutants, seeds) = (mutants::generate(&lab.solution), result.seeds.min(MUTANT_SEEDS_MAX));
+    let with_full_marks = executor::map(executor, &mutants, |mutant| {
+        let has_full_marks = |seed: &u64| {
+            let report = grade(lab, &mutant.submission, &trusted("mutant", *seed));
+            report.points >= report.points_max
+        };
+        // A mistake in a step with `only` does not exist on every seed.
+        let affected = draws(lab)
+            .filter(|(_, drawn)| mutant.submission.with_variants(drawn) != lab.solution.with_variants(drawn));
+        affected.map(|(seed, _)| seed).take(seeds as usize).filter(has_full_marks).collect::<Vec<u64>>()
+    });
+    (result.mutants, result.mutant_seeds) = (mutants.len() as u64, seeds);
+    result.runs += result.mutants * seeds;
+    for (mutant, seeds) in mutants.into_iter().zip(with_full_marks).filter(|(_, seeds)| !seeds.is_empty()) {
+        let because = declared.remove(mutant.id.as_str()).cloned();
+        let survivors = if because.is_some() { &mut result.equivalent } else { &mut result.survivors };
+        survivors.push(Survivor { mutant: mutant.id, what: mutant.what, seeds, because });
+    }
+}
+
+/// Reports checks that test nothing: they pass for a submission that does nothing, and even without the setup and the
+/// faults. In a repair lab, the setup makes such a check fail. Checks with `always`, `never` or `throughout` may pass.
+fn passing_on_empty_cluster(lab: &LabFolder, idle: &Report) -> Vec<Text> {
+    let empty = grade(&lab.without_setup(), &Submission::new(lab.name()), &trusted("nothing", idle.seed));
+    let checks = lab.lab.tasks.iter().flat_map(|task| &task.checks).zip(empty.checks().zip(idle.checks()));
+    let passed = checks.filter(|(check, ((_, empty), (_, idle)))| {
+        matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_))
+            && [empty.verdict, idle.verdict] == [Verdict::Passed; 2]
+    });
+    passed
+        .map(|(check, ((task, _), _))| {
+            let id = &check.id;
+            text!("{task}/{id} passes on an empty cluster; list a prerequisite check in `after:`, or make the check stricter", "{task}/{id}은(는) 아무도 손대지 않은 빈 클러스터에서 통과합니다. 먼저 통과해야 하는 검사를 `after:`에 적거나 조건을 더 엄격하게 고치세요")
+        })
+        .collect()
+}
+
+/// Reports a lab that gives too many points to a submission that does nothing.
+fn too_many_idle_points(idle: &Report) -> Option<Text> {
+    let (points, points_max, seed) = (idle.points, idle.points_max, idle.seed);
+    if points * IDLE_POINTS_DIVISOR <= points_max {
+        return None;
+    }
+    let paying = idle.checks().filter(|(_, check)| check.points > 0);
+    let paying: Vec<String> =
+        paying.map(|(task, check)| format!("{task}/{} ({})", check.id, check.points)).collect();
+    let paying = paying.join(", ");
+    Some(text!(
+        "seed {seed}: a submission that does nothing gets {points} of {points_max} points from {paying}, which exceeds the limit of 20%. Use `after:` to make these checks depend on a check that requires the student's work",
+        "시드 {seed}: 아무것도 하지 않은 제출물이 {points_max}점 중 {points}점을 받습니다. 점수를 준 검사: {paying}. 저절로 얻는 점수는 5분의 1을 넘을 수 없습니다. 학생이 무언가를 해야 통과하는 앞의 검사를 `after:`에 적으세요"
+    ))
+}
+
+/// Reports commands that only one of README.md and README.ko.md has.
+fn differing_commands(lab: &LabFolder) -> Vec<Text> {
+    let of = |language| lab.readme.get(&language).map(|readme| commands_by_task(readme)).unwrap_or_default();
+    let (english, korean) = (of(Language::En), of(Language::Ko));
+    let names: BTreeSet<&String> = english.keys().chain(korean.keys()).collect();
+    let mut problems = Vec::new();
+    for name in names {
+        let place = match name.as_str() {
+            "" => Text::new("before the first task", "첫 과제 앞에"),
+            name => text!("in task {name}", "{name}에"),
+        };
+        let lines = |of: &BTreeMap<String, Vec<String>>| of.get(name).cloned().unwrap_or_default();
+        let (english, korean) = (lines(&english), lines(&korean));
+        let missing = |of: &[String], other: &[String]| of.iter().find(|line| !other.contains(line)).cloned();
+        for (file, line) in
+            [("README.ko.md", missing(&english, &korean)), ("README.md", missing(&korean, &english))]
+        {
+            problems.extend(line.map(|line| {
+                text!(
+                    "{file} is missing a command that appears {place} in the other README: {line}",
+                    "{file}: 다른 언어의 README에 있는 명령이 {place} 없습니다: {line}",
+                    place
+                )
+            }));
+        }
+    }
+    problems
+}
+
+/// The failed checks of a report, with their expected and actual values.
+pub(crate) fn failure_summary(report: &Report) -> Text {
+    let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
+    let failed = failed.map(|(task, check)| {
+        let (id, expected, actual) = (&check.id, &check.expected, &check.actual);
+        let (expected_ko, actual_ko) = (check.expected_in(Language::Ko), check.actual_in(Language::Ko));
+        text!(
+            "{task}/{id} (expected {expected}; actual {actual})",
+            "{task}/{id} (기대: {expected_ko}, 실제: {actual_ko})"
+        )
+    });
+    Text::joined(&failed.collect::<Vec<_>>(), "; ")
+}

@@ -1,0 +1,101 @@
+//! Tests a catalogue of drills. The application must work without a cause. With each cause, and in each drawn drill, it
+//! must be broken, and the repair must earn all points.
+
+use crate::files::drills::{Catalogue, Drill, FOLDER};
+use crate::files::load::load_lab;
+use crate::files::submission::Submission;
+use crate::proof::executor::{self, Executor};
+use crate::proof::lint::{LintResult, failure_summary};
+use crate::results::report::Report;
+use crate::run::grade::{grade, trusted};
+use crate::run::steps::Step;
+use crate::syntax::diagnostic::render_plain;
+use crate::text::{Language, Text, text};
+
+/// The result that some steps must get.
+#[derive(Clone, Copy)]
+enum Expected {
+    /// The first check fails.
+    Broken,
+    AllPoints,
+    FewerPoints,
+}
+
+/// Tests each of the named causes alone, and the drills with the numbers 1 to `drills`.
+pub fn lint_drills(
+    catalogue: &Catalogue,
+    causes: &[&str],
+    drills: u32,
+    executor: Executor<'_>,
+) -> LintResult {
+    let alone =
+        catalogue.causes.iter().filter(|(name, _)| causes.contains(&name.as_str())).map(|cause| vec![cause]);
+    let alone =
+        [Vec::new()].into_iter().chain(alone).map(|causes| Drill { catalogue, number: 0, level: 1, causes });
+    let all: Vec<Drill<'_>> = alone.chain((1..=drills).map(|number| catalogue.draw(number))).collect();
+    let mut result = LintResult { lab: FOLDER.to_owned(), seeds: drills.into(), ..LintResult::default() };
+    for (drill, outcomes) in all.iter().zip(executor::map(executor, &all, test)) {
+        let names = Vec::from_iter(drill.causes.iter().map(|(name, _)| name.as_str())).join(", ");
+        let name = match drill.number {
+            0 if names.is_empty() => "lab.yaml".to_owned(),
+            0 => names,
+            _ => format!("{} ({names})", drill.name()),
+        };
+        result.runs += outcomes.len() as u64;
+        result.problems.extend(
+            outcomes.iter().flatten().map(|problem| text!("{name}: {problem}", "{name}: {problem}", problem)),
+        );
+    }
+    result
+}
+
+/// Returns the problem of each run, if it has one.
+fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
+    let lab = match load_lab(&drill.files(), &drill.name()) {
+        Ok(lab) => lab,
+        Err(problems) => {
+            return vec![Some(Text::new(
+                &render_plain(&problems, Language::En),
+                &render_plain(&problems, Language::Ko),
+            ))];
+        }
+    };
+    let mut runs: Vec<(String, &Vec<Step>, Expected)> =
+        vec![("repair".to_owned(), &lab.solution.steps, Expected::AllPoints)];
+    runs.extend((!drill.causes.is_empty()).then(|| ("break".to_owned(), &lab.start.steps, Expected::Broken)));
+    if let (0, [(_, cause)]) = (drill.number, &drill.causes[..]) {
+        runs.extend(
+            cause.right.iter().map(|(name, steps)| (format!("right.{name}"), steps, Expected::AllPoints)),
+        );
+        runs.extend(
+            cause.wrong.iter().map(|(name, steps)| (format!("wrong.{name}"), steps, Expected::FewerPoints)),
+        );
+    }
+    let run = |(name, steps, expected): (String, &Vec<Step>, Expected)| {
+        let submission = Submission { steps: steps.clone(), ..lab.start.clone() };
+        let problem =
+            problem(&grade(&lab, &submission, &trusted(&name, drill.number.max(1).into())), expected)?;
+        Some(text!("{name}: {problem}", "{name}: {problem}", problem))
+    };
+    runs.into_iter().map(run).collect()
+}
+
+fn problem(report: &Report, expected: Expected) -> Option<Text> {
+    if let Some(bug) = report.bugs.first() {
+        return Some(Text::plain(bug.as_str()));
+    }
+    match expected {
+        Expected::Broken => report.tasks[0].checks.first()?.verdict.is_good().then(|| {
+            Text::new("the first check passes without a repair", "고치지 않아도 첫 번째 검사를 통과합니다")
+        }),
+        Expected::FewerPoints => report.passed().then(|| Text::new("earns all points", "만점을 받습니다")),
+        Expected::AllPoints => (!report.passed()).then(|| {
+            let step = report
+                .steps
+                .iter()
+                .find_map(|step| Some(format!("; {}: {}", step.command, step.error.as_ref()?)));
+            let (failed, step) = (failure_summary(report), step.unwrap_or_default());
+            text!("failed: {failed}{step}", "실패: {failed}{step}", failed)
+        }),
+    }
+}

@@ -1,0 +1,413 @@
+//! Results of a class: one row per student, and statistics for each check.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::markdown::{code, escaped};
+use super::source::Source;
+use super::types::{CheckReport, Report, TaskReport, Verdict};
+use super::words::words;
+use super::work::Work;
+use crate::results::copies::{self, Evidence, Finding};
+use crate::text::{Language, Text};
+
+/// Results of a class. The same lab and submissions give the same bytes.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ClassReport {
+    pub lab: String,
+    pub title: Text,
+    pub points_max: u32,
+    /// Sorted by student id.
+    pub submissions: Vec<GradedSubmission>,
+    /// Students whose submission was not graded because grading was interrupted.
+    pub not_reached: Vec<String>,
+}
+
+/// Result of a student's submission.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct GradedSubmission {
+    pub student: String,
+    /// `None` if the download has nothing but a folder or file named after `student`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<Source>,
+    pub outcome: Outcome,
+    pub points: u32,
+    pub points_max: u32,
+    /// The points with the variants that the student worked on, if those are not the student's own and earn more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub points_as_played: Option<u32>,
+    /// Seed for variants and random events, derived from the student's id.
+    pub seed: u64,
+    /// Points for answers that were compared with values reported by the student's own run.
+    pub self_reported: u32,
+    /// The reasons why there is no grade, or the errors during grading.
+    pub problems: Vec<String>,
+    /// Warnings from the report. They do not affect the points.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Text>,
+    pub tasks: Vec<TaskReport>,
+    /// `None` if the submission was not replayed, or was graded by an older version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<Work>,
+}
+
+/// How the grading of a submission ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Outcome {
+    /// The submission was replayed and graded.
+    Graded,
+    /// The submission is not valid and gets no points.
+    Refused,
+    /// The submission exceeded its time or memory limit and gets no points.
+    OverLimit,
+    /// The grader itself failed. The instructor must review the error.
+    EngineBug,
+    /// The student has submitted nothing for this lab.
+    Absent,
+}
+
+/// Results of one check for a class.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CheckStatistics {
+    /// The check as `task/check`.
+    pub check: String,
+    pub title: Text,
+    pub passed: usize,
+    pub failed: usize,
+    pub skipped: usize,
+}
+
+impl CheckStatistics {
+    /// Counts the verdicts of each check. Grades from another version of the lab may add checks.
+    pub fn of<'a>(submissions: impl Iterator<Item = &'a GradedSubmission>) -> Vec<CheckStatistics> {
+        let mut rows: Vec<CheckStatistics> = Vec::new();
+        for (task, check) in submissions.flat_map(GradedSubmission::checks) {
+            let id = format!("{task}/{}", check.id);
+            let index = rows.iter().position(|row| row.check == id).unwrap_or_else(|| {
+                let title = check.title.clone();
+                rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
+                rows.len() - 1
+            });
+            // A title with one student's variant would be wrong for the others.
+            if rows[index].title != check.title {
+                rows[index].title = Text::plain(&rows[index].check);
+            }
+            match check.verdict {
+                Verdict::Passed => rows[index].passed += 1,
+                Verdict::Failed => rows[index].failed += 1,
+                Verdict::Skipped => rows[index].skipped += 1,
+                Verdict::NotYet | Verdict::SoFar => {}
+            }
+        }
+        rows
+    }
+}
+
+impl GradedSubmission {
+    /// Summarizes a report.
+    pub fn of(report: &Report, outcome: Outcome, problems: Vec<String>) -> GradedSubmission {
+        let outcome = if report.bugs.is_empty() { outcome } else { Outcome::EngineBug };
+        let without_evidence = |check: &CheckReport| CheckReport { evidence: Value::Null, ..check.clone() };
+        let task = |task: &TaskReport| TaskReport {
+            id: task.id.clone(),
+            title: task.title.clone(),
+            checks: task.checks.iter().map(without_evidence).collect(),
+        };
+        let self_reported = report.checks().filter(|(_, check)| check.evidence["selfReported"] == true);
+        GradedSubmission {
+            student: report.submission.clone(),
+            source: None,
+            outcome,
+            points: report.points,
+            points_max: report.points_max,
+            points_as_played: None,
+            seed: report.seed,
+            self_reported: self_reported.map(|(_, check)| check.points).sum(),
+            problems: problems.into_iter().chain(report.bugs.iter().cloned()).collect(),
+            warnings: report.warnings.clone(),
+            tasks: report.tasks.iter().map(task).collect(),
+            work: None,
+        }
+    }
+
+    /// The row of a student who has submitted nothing.
+    pub fn absent(student: &str, points_max: u32, problems: Vec<String>) -> GradedSubmission {
+        let report = Report { submission: student.to_owned(), points_max, ..Report::default() };
+        GradedSubmission::of(&report, Outcome::Absent, problems)
+    }
+
+    /// Identifies the student or the group in the download. One student may have several files in it.
+    fn author(&self) -> (&str, Option<&str>) {
+        match &self.source {
+            Some(Source { group: Some(group), .. }) => (group, None),
+            Some(source) => (&source.name, source.number.as_deref()),
+            None => (&self.student, None),
+        }
+    }
+
+    /// Whether the platform has marked the submission as late.
+    pub fn is_marked_late(&self) -> bool {
+        self.source.as_ref().is_some_and(|source| source.late)
+    }
+
+    /// All checks, each with the id of its task.
+    pub fn checks(&self) -> impl Iterator<Item = (&str, &CheckReport)> {
+        self.tasks.iter().flat_map(|task| task.checks.iter().map(|check| (task.id.as_str(), check)))
+    }
+
+    /// Notes on the score: errors during grading, and warnings.
+    pub fn notes(&self, language: Language) -> impl Iterator<Item = &str> {
+        let on_the_way = self.problems.iter().filter(|_| self.outcome == Outcome::Graded);
+        let warnings = self.warnings.iter().map(move |warning| warning.for_language(language));
+        on_the_way.map(String::as_str).chain(warnings)
+    }
+
+    /// The report for the student, followed by errors during grading or the reasons why there is no grade.
+    pub fn to_markdown(&self, report: &Report, language: Language) -> String {
+        let mut out = report.to_markdown(language);
+        for problem in self.problems.iter().filter(|_| self.outcome == Outcome::Graded) {
+            let _ = writeln!(out, "\n> {}: {}", words(language).warning, escaped(problem));
+        }
+        if self.outcome != Outcome::Graded {
+            let _ = writeln!(out, "\n## {}\n", self.outcome.word(language));
+            for problem in &self.problems {
+                let _ = writeln!(out, "```text\n{}\n```", problem.replace("```", "'''"));
+            }
+        }
+        out
+    }
+}
+
+impl Outcome {
+    /// Label for users.
+    pub fn word(self, language: Language) -> &'static str {
+        match self {
+            Outcome::Graded => language.pick("graded", "채점됨"),
+            Outcome::Refused => language.pick("refused", "거부됨"),
+            Outcome::OverLimit => language.pick("over its limits", "한도 초과"),
+            Outcome::EngineBug => language.pick("engine bug", "엔진 버그"),
+            Outcome::Absent => language.pick("not submitted", "미제출"),
+        }
+    }
+}
+
+impl ClassReport {
+    /// Formats the results of the class as JSON.
+    pub fn to_json(&self) -> String {
+        let mut value = serde_json::to_value(self).expect("a report is plain data");
+        // JavaScript and jq round integers above 2^53.
+        for (index, graded) in self.submissions.iter().enumerate() {
+            value["submissions"][index]["seedText"] = graded.seed.to_string().into();
+        }
+        value["statistics"] = serde_json::to_value(self.statistics()).expect("counts are plain data");
+        value["copies"] = serde_json::to_value(self.copies()).expect("findings are plain data");
+        let mut text = serde_json::to_string_pretty(&value).expect("a report is plain data");
+        text.push('\n');
+        text
+    }
+
+    /// Statistics of each check, in the order of the lab.
+    pub fn statistics(&self) -> Vec<CheckStatistics> {
+        CheckStatistics::of(self.submissions.iter())
+    }
+
+    /// Finds the submissions that may be copies. Those of one student or one group may share a run.
+    pub fn copies(&self) -> Vec<Finding> {
+        let prints = self
+            .submissions
+            .iter()
+            .filter_map(|graded| Some((graded.student.as_str(), &graded.work.as_ref()?.fingerprint)));
+        let authors: BTreeMap<&str, _> =
+            self.submissions.iter().map(|graded| (graded.student.as_str(), graded.author())).collect();
+        let mut findings = copies::find(&prints.collect::<Vec<_>>());
+        for Finding { students, evidence } in &mut findings {
+            let is_one_author =
+                students.iter().all(|student| authors[student.as_str()] == authors[students[0].as_str()]);
+            evidence.retain(|evidence| {
+                !is_one_author || matches!(evidence, Evidence::Solution | Evidence::SeedRemoved)
+            });
+        }
+        findings.retain(|finding| !finding.evidence.is_empty());
+        findings
+    }
+
+    /// Mean of the points of those who have submitted. `None` if nobody has.
+    pub fn mean(&self) -> Option<f64> {
+        let submitted = self.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
+        let points: Vec<f64> = submitted.map(|graded| f64::from(graded.points)).collect();
+        (!points.is_empty()).then(|| points.iter().sum::<f64>() / points.len() as f64)
+    }
+
+    /// Formats the results as Markdown, with a table of students and a table of checks.
+    pub fn to_markdown(&self, language: Language) -> String {
+        let words = words(language);
+        let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
+        let _ = writeln!(
+            out,
+            "| {} | {} | {} | |\n|---|---:|---|---|",
+            words.student, words.points, words.result
+        );
+        for graded in &self.submissions {
+            let failed: Vec<String> = graded
+                .checks()
+                .filter(|(_, check)| check.verdict == Verdict::Failed)
+                .map(|(task, check)| format!("{task}/{}", check.id))
+                .collect();
+            let why = match graded.outcome {
+                Outcome::Graded => escaped(&failed.join(", ")),
+                // A code span does not escape `|`, which would end the table cell.
+                _ => first_problem(graded).map(|line| code(line).replace('|', "\\|")).unwrap_or_default(),
+            };
+            let notes = graded.notes(language).map(escaped);
+            let why = Some(why).filter(|why| !why.is_empty()).into_iter().chain(notes);
+            let why = why.collect::<Vec<_>>().join("; ");
+            let _ = writeln!(
+                out,
+                "| {} | {}/{} | {} | {} |",
+                escaped(&graded.student),
+                graded.points,
+                graded.points_max,
+                graded.outcome.word(language),
+                why
+            );
+        }
+        let _ = writeln!(
+            out,
+            "\n| {} | {} | {} | {} |\n|---|---:|---:|---:|",
+            words.check,
+            Verdict::Passed.word(language),
+            Verdict::Failed.word(language),
+            Verdict::Skipped.word(language)
+        );
+        for row in self.statistics() {
+            let title = escaped(row.title.for_language(language));
+            let _ = writeln!(out, "| {title} | {} | {} | {} |", row.passed, row.failed, row.skipped);
+        }
+        let findings = self.copies();
+        if !findings.is_empty() {
+            let _ = writeln!(out, "\n## {}\n", language.pick("Possible copies", "복사 의심"));
+        }
+        for Finding { students, evidence } in findings {
+            let evidence: Vec<Text> = evidence.iter().map(Evidence::text).collect();
+            let evidence = Text::joined(&evidence, "; ");
+            let _ = writeln!(out, "- {}: {}", escaped(&students.join(", ")), evidence.for_language(language));
+        }
+        out
+    }
+}
+
+/// First line of the reason why there is no grade.
+fn first_problem(graded: &GradedSubmission) -> Option<&str> {
+    graded.problems.first()?.lines().next()
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+    use crate::results::report::Visibility;
+
+    /// Results of three students: one with full marks, one with a failed and a skipped check, and one whose submission
+    /// was refused.
+    pub(in crate::results::report) fn class() -> ClassReport {
+        let check = |id: &str, points, verdict| CheckReport {
+            id: id.to_owned(),
+            title: Text::new(&format!("The {id}"), id),
+            points,
+            points_max: 2,
+            verdict,
+            expected: "a".to_owned(),
+            actual: "b".to_owned(),
+            in_korean: None,
+            error: None,
+            hint: None,
+            at_ms: 0,
+            evidence: Value::Null,
+        };
+        let graded = |student: &str, outcome, verdicts: [Verdict; 2], problems: &[&str]| {
+            let points = verdicts.map(|verdict| if verdict == Verdict::Passed { 2 } else { 0 });
+            let checks = vec![check("key", points[0], verdicts[0]), check("name", points[1], verdicts[1])];
+            GradedSubmission {
+                student: student.to_owned(),
+                source: None,
+                outcome,
+                points: points.iter().sum(),
+                points_max: 4,
+                points_as_played: None,
+                seed: 7,
+                self_reported: 0,
+                problems: problems.iter().map(|text| (*text).to_owned()).collect(),
+                warnings: Vec::new(),
+                tasks: vec![TaskReport { id: "put".to_owned(), title: None, checks }],
+                work: None,
+            }
+        };
+        use Verdict::{Failed, Passed, Skipped};
+        ClassReport {
+            lab: "tiny".to_owned(),
+            title: Text::new("Tiny", "작은 실습"),
+            points_max: 4,
+            submissions: vec![
+                graded("=cmd|' /C calc'!A0", Outcome::Graded, [Passed, Passed], &[]),
+                graded("김민수, \"민수\"", Outcome::Graded, [Failed, Skipped], &[]),
+                graded("x", Outcome::Refused, [Failed, Failed], &["submission.yaml:1:1: no\n1 | x"]),
+            ],
+            not_reached: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn every_format_includes_the_warnings() {
+        let mut class = class();
+        class.submissions[0].warnings = vec![Text::new("played as <a|b>", "<a|b>로 실습함")];
+        let markdown = class.to_markdown(Language::Ko);
+        assert!(markdown.contains(r"| 4/4 | 채점됨 | &lt;a\|b&gt;로 실습함 |"), "{markdown}");
+        assert!(class.to_csv().contains(",7,2,2,played as <a|b>\r\n"), "{}", class.to_csv());
+        let junit = class.to_junit();
+        assert!(junit.contains("  <system-out>played as &lt;a|b&gt;</system-out>\n</testsuite>"), "{junit}");
+        class.submissions[0].problems = vec!["its script failed".to_owned()];
+        assert_eq!(
+            class.submissions[0].notes(Language::Ko).collect::<Vec<_>>(),
+            ["its script failed", "<a|b>로 실습함"]
+        );
+        class.submissions[0].problems.clear();
+        let gradescope = class.submissions[0].to_gradescope(Language::En, Visibility::Visible);
+        assert_eq!(gradescope["output"], "warning: played as <a|b>");
+        let json: Value = serde_json::from_str(&class.to_json()).unwrap();
+        assert_eq!(json["submissions"][0]["warnings"][0]["ko"], "<a|b>로 실습함");
+        assert!(json["submissions"][1].get("warnings").is_none(), "no warning, no field");
+    }
+
+    #[test]
+    fn a_title_that_differs_between_students_is_replaced_with_the_id() {
+        let mut class = class();
+        class.submissions[1].tasks[0].checks[0].title = "Another key".into();
+        let titles: Vec<_> = class.statistics().into_iter().map(|row| row.title.en).collect();
+        assert_eq!(titles, ["put/key", "The name"]);
+    }
+
+    #[test]
+    fn the_class_report_has_statistics_for_each_check() {
+        let class = class();
+        let counts: Vec<_> = class
+            .statistics()
+            .into_iter()
+            .map(|row| (row.check, row.passed, row.failed, row.skipped))
+            .collect();
+        assert_eq!(counts, [("put/key".to_owned(), 1, 2, 0), ("put/name".to_owned(), 1, 1, 1)]);
+        assert_eq!(class.mean(), Some(4.0 / 3.0));
+        let json: Value = serde_json::from_str(&class.to_json()).unwrap();
+        assert_eq!(json["submissions"][1]["tasks"][0]["checks"][1]["verdict"], "skipped");
+        assert_eq!(json["statistics"][0]["passed"], 1);
+        assert_eq!(json["submissions"][0]["seedText"], "7");
+        let markdown = class.to_markdown(Language::En);
+        assert!(markdown.contains("| x | 0/4 | refused | `submission.yaml:1:1: no` |"), "{markdown}");
+        assert!(markdown.contains(r"| =cmd\|' /C calc'!A0 | 4/4 | graded |"), "{markdown}");
+    }
+}

@@ -1,0 +1,55 @@
+//! A summary of a student's work, for the instructor's report. Its size is bounded, because it is stored for every
+//! submission of a class.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::files::exam::ExamAttempt;
+use crate::results::copies::Fingerprint;
+
+/// A summary of a student's work.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Work {
+    /// The first steps of the replay.
+    pub steps: Vec<WorkStep>,
+    pub steps_total: usize,
+    /// The number of hints that the student asked for, by task.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub hints: BTreeMap<String, u32>,
+    /// By question. The wrong answers include the submitted one.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub tries: BTreeMap<String, Tries>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamAttempt>,
+    pub fingerprint: Fingerprint,
+}
+
+/// A student's tries for one question.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct Tries {
+    /// The number of answers that the student gave, including the last one.
+    pub count: u32,
+    /// The first ten answers that the lab rejected.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wrong: Vec<String>,
+}
+
+impl Tries {
+    pub(crate) const WRONG_MAX: usize = 10;
+}
+
+/// A replayed step.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct WorkStep {
+    /// Time since the student's first step.
+    pub at_ms: u64,
+    pub command: String,
+    /// The error, if the step failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+}

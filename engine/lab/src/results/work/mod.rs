@@ -1,0 +1,79 @@
+//! Summarizes a graded submission for the instructor: its steps, its hints and tries, and its fingerprint.
+
+mod fingerprint;
+
+use serde_json::Value;
+
+use crate::files::load::LabFolder;
+use crate::files::submission::Submission;
+use crate::results::report::{Report, StepReport, Tries, Verdict, Work, WorkStep};
+use crate::syntax::template::plain_text;
+
+/// Maximum number of steps in a summary.
+const STEPS_MAX: usize = 40;
+/// Maximum length of a command, its result and an answer, in bytes.
+const TEXT_MAX: usize = 120;
+
+/// Summarizes a submission. `report` is the result of grading it.
+pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report) -> Work {
+    let variants = serde_json::from_value(report.tables.variants.clone()).unwrap_or_default();
+    let setup = lab.lab.setup.iter().filter(|step| step.applies_to(&variants)).count();
+    let steps = report.steps.get(setup..).unwrap_or_default();
+    let began = steps.first().map_or(0, |step| step.at_ms);
+    let step = |step: &StepReport| WorkStep {
+        at_ms: step.at_ms.saturating_sub(began),
+        command: one_line(&action(step)),
+        error: step.error.as_deref().map(one_line),
+    };
+    let played = submission.played.as_ref();
+    let hints =
+        played.iter().flat_map(|played| &played.hints).filter(|(task, _)| lab.lab.task(task).is_some());
+    Work {
+        steps: steps.iter().take(STEPS_MAX).map(step).collect(),
+        steps_total: steps.len(),
+        hints: hints.map(|(task, count)| (task.clone(), *count)).collect(),
+        tries: lab.lab.answer_ids().into_iter().filter_map(|id| tries(lab, submission, report, id)).collect(),
+        exam: played.and_then(|played| played.exam),
+        fingerprint: fingerprint::of(lab, submission, report),
+    }
+}
+
+/// Returns the tries for a question. An answer without recorded tries counts as one.
+fn tries(lab: &LabFolder, submission: &Submission, report: &Report, id: &str) -> Option<(String, Tries)> {
+    let submitted = answer_text(report.tables.answers.get(id)?);
+    let recorded = submission.played.as_ref().and_then(|played| played.tries.get(id));
+    let earlier = recorded.iter().flat_map(|tries| &tries.wrong).take(Tries::WRONG_MAX);
+    let mut wrong: Vec<String> =
+        earlier.map(|answer| one_line(answer)).filter(|answer| *answer != submitted).collect();
+    let checks = lab.lab.tasks.iter().flat_map(|task| &task.checks).zip(report.checks());
+    let verdicts: Vec<Verdict> = checks
+        .filter(|(check, _)| check.answer.as_ref().is_some_and(|answer| answer.id == id))
+        .map(|(_, (_, graded))| graded.verdict)
+        .collect();
+    if verdicts.contains(&Verdict::Failed) && !verdicts.contains(&Verdict::Passed) {
+        wrong.push(submitted);
+    }
+    Some((id.to_owned(), Tries { count: recorded.map_or(1, |tries| tries.count), wrong }))
+}
+
+/// Describes a step. For a recorded request, kubectl's message such as `pod/web created` says more than the URL.
+fn action(step: &StepReport) -> String {
+    let is_request = step.command.contains(" --raw '") || step.command.starts_with("curl -X ");
+    if is_request && !step.output.is_empty() { step.output.clone() } else { step.command.clone() }
+}
+
+/// Formats an answer for the record of tries.
+pub(crate) fn answer_text(answer: &Value) -> String {
+    one_line(&plain_text(answer))
+}
+
+/// Joins the lines of a text and shortens it.
+fn one_line(text: &str) -> String {
+    let words = text.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());
+    let mut line = words.collect::<Vec<_>>().join(" ");
+    if line.len() > TEXT_MAX {
+        line.truncate(line.floor_char_boundary(TEXT_MAX - '…'.len_utf8()));
+        line.push('…');
+    }
+    line
+}

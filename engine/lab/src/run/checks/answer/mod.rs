@@ -1,0 +1,236 @@
+//! `answer`: compares the student's answer with the result of the run.
+
+mod reading;
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_api::duration::parse_duration;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::run::state::Run;
+use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::syntax::cel::Condition;
+use crate::syntax::template::plain_text;
+use crate::text::{Text, text};
+
+/// `answer: {id: leader, equals: "etcd.leader.name"}`. The comparison ignores case, surrounding whitespace and quotes,
+/// and a kind prefix as in etcd/etcd2. Numbers can be written as 1,250, 3 members or three, and durations as 1400ms,
+/// 1.4 s or 1 min 30 s.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(extend("x-one-of-fields" = {"what": "answer", "fields": ["equals", "oneOf"]}))]
+pub struct AnswerCheck {
+    /// The question's id.
+    #[schemars(length(min = 1))]
+    pub id: String,
+    /// An expression that evaluates to the correct answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub equals: Option<Condition>,
+    /// An expression that evaluates to a list of correct answers. Any of them is accepted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub one_of: Option<Condition>,
+    /// The maximum allowed difference for a numeric answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0.0))]
+    pub tolerance: Option<f64>,
+    /// Accepts a list in any order.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub any_order: bool,
+}
+
+/// Accepted difference between a number in the live run and in its replay: a fraction of the number, but at least
+/// `REPLAY_TOLERANCE_MIN`.
+const REPLAY_TOLERANCE: f64 = 0.1;
+const REPLAY_TOLERANCE_MIN: f64 = 10.0;
+
+impl CheckVerb for AnswerCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let id = &self.id;
+            let hidden = text!("the correct answer to the question `{id}`", "질문 `{id}`의 정답");
+            let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
+                return CheckResult::one(false, hidden, Text::new("no answer", "답이 없습니다"));
+            };
+            let shown = self.correct_answers(run).await;
+            let reported = run.observed(&self.id).filter(|reported| {
+                let is_right = |right: &[Value]| right.iter().any(|right| self.accepts(right, &answer));
+                !shown.as_deref().is_ok_and(is_right)
+                    && self.accepts_reported(run, reported, shown.as_deref().ok())
+            });
+            let is_reported = reported.is_some();
+            let right = match reported.map_or(shown, |reported| Ok(vec![reported])) {
+                Ok(right) => right,
+                Err(error) => {
+                    return CheckResult {
+                        actual: Text::plain(plain_text(&answer)),
+                        ..CheckResult::failed(hidden, error)
+                    };
+                }
+            };
+            let holds = right.iter().any(|right| self.accepts(right, &answer));
+            let expected = match (holds, run.reveal_answers) {
+                (false, false) => hidden,
+                _ => {
+                    let right: Vec<Text> = right.iter().map(plain_text).map(Text::plain).collect();
+                    Text::joined(&right, " / ")
+                }
+            };
+            let mut evidence = json!({"answer": answer});
+            if is_reported {
+                evidence["selfReported"] = json!(true);
+            }
+            CheckResult::one(holds, expected, plain_text(&answer)).with_evidence(evidence)
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        for (name, condition) in [("equals", &self.equals), ("oneOf", &self.one_of)] {
+            if let Some(condition) = condition {
+                validator.condition(&format!("{at}/{name}"), condition);
+            }
+        }
+    }
+}
+
+impl AnswerCheck {
+    /// All correct answers.
+    pub(crate) async fn correct_answers(&self, run: &Arc<Run>) -> Result<Vec<Value>, String> {
+        if let Some(equals) = &self.equals {
+            return run.evaluate(equals).await.map(|value| vec![value]);
+        }
+        let one_of = self.one_of.as_ref().ok_or("the check defines no correct answer")?;
+        match run.evaluate(one_of).await? {
+            Value::Array(values) => Ok(values),
+            other => Err(format!("oneOf evaluates to {other}, not a list")),
+        }
+    }
+
+    /// Whether to use the value that the submission reports from its own run. In a replay, only a number with a small
+    /// difference is accepted: a real clock is less regular, and one more lease renewal adds a revision. Older
+    /// submissions have no details for a replay, so their value is used and the report says so.
+    fn accepts_reported(&self, run: &Run, reported: &Value, shown: Option<&[Value]>) -> bool {
+        let is_close = |right: &Value| match (right.as_f64(), reported.as_f64()) {
+            (Some(right), Some(reported)) => {
+                (right - reported).abs() <= (right.abs() * REPLAY_TOLERANCE).max(REPLAY_TOLERANCE_MIN)
+            }
+            _ => false,
+        };
+        !run.is_replay() || shown.is_some_and(|shown| shown.iter().any(is_close))
+    }
+
+    /// Whether an answer is correct. If it can be read in several ways, one correct reading is enough.
+    pub(crate) fn accepts(&self, right: &Value, answer: &Value) -> bool {
+        match (right, answer) {
+            (Value::Number(right), answer) => right.as_f64().is_some_and(|right| self.is_near(right, answer)),
+            (Value::Array(right), Value::Array(items)) => self.accepts_list(right, items),
+            (Value::Array(right), Value::String(text)) => reading::lists(text).into_iter().any(|items| {
+                self.accepts_list(right, &items.into_iter().map(Value::from).collect::<Vec<_>>())
+            }),
+            (Value::Array(right), other) => self.accepts_list(right, std::slice::from_ref(other)),
+            (Value::Bool(right), Value::Bool(answer)) => right == answer,
+            (Value::Bool(right), Value::String(text)) => reading::boolean(text) == Some(*right),
+            (Value::Bool(_), _) => false,
+            (right, answer) => {
+                let text = plain_text(right);
+                reading::matches_name(&text, &plain_text(answer))
+                    || number_in(&text).is_some_and(|right| self.is_near(right, answer))
+            }
+        }
+    }
+
+    fn is_near(&self, right: f64, answer: &Value) -> bool {
+        let readings = match answer {
+            Value::Number(number) => number.as_f64().into_iter().collect(),
+            Value::String(text) => reading::numbers(text),
+            _ => Vec::new(),
+        };
+        readings.iter().any(|reading| (right - reading).abs() <= self.tolerance.unwrap_or(0.0) + 1e-9)
+    }
+
+    fn accepts_list(&self, right: &[Value], items: &[Value]) -> bool {
+        right.len() == items.len()
+            && if self.any_order {
+                self.is_permutation(right, items.to_vec())
+            } else {
+                right.iter().zip(items).all(|(right, item)| self.accepts(right, item))
+            }
+    }
+
+    fn is_permutation(&self, right: &[Value], mut items: Vec<Value>) -> bool {
+        right.iter().all(|right| match items.iter().position(|item| self.accepts(right, item)) {
+            Some(index) => {
+                items.swap_remove(index);
+                true
+            }
+            None => false,
+        })
+    }
+}
+
+/// Whether an answer is not blank. A blank answer must not match an empty result.
+fn is_not_blank(answer: &Value) -> bool {
+    !(answer.is_null() || answer.as_str().is_some_and(|text| reading::normalized(text).is_empty()))
+}
+
+/// Number in a text from the run: etcd values are text, and so are durations such as 1m30s. Codes such as 0042 and
+/// versions such as 1.30 are not numbers.
+fn number_in(text: &str) -> Option<f64> {
+    let whole: Option<i64> = text.parse().ok().filter(|number: &i64| number.to_string() == text);
+    whole.map(|number| number as f64).or_else(|| Some(parse_duration(text).ok()?.as_secs_f64()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(right: Value, answer: Value, accepted: bool) {
+        let check =
+            AnswerCheck { id: "a".into(), equals: None, one_of: None, tolerance: Some(0.2), any_order: true };
+        assert_eq!(check.accepts(&right, &answer), accepted, "{right} / {answer}");
+    }
+
+    #[test]
+    fn answers_are_accepted_in_common_notations() {
+        check(json!("etcd2"), json!(" ETCD2 "), true);
+        check(json!("etcd2"), json!("etcd/etcd2"), true);
+        check(json!("etcd2"), json!("etcd1/etcd2"), false);
+        check(json!(1.4), json!("1400ms"), true);
+        check(json!(1.4), json!("1.55"), true);
+        check(json!(1.4), json!("1,5 s"), true);
+        check(json!(1234), json!("1,234"), true);
+        check(json!(1.234), json!("1,234"), true);
+        check(json!(1234), json!("1,235"), false);
+        check(json!(3), json!("3"), true);
+        check(json!(3), json!("three"), true);
+        check(json!(3), json!("3 or 4"), false);
+        check(json!(3), json!("NaN"), false);
+        check(json!(true), json!("Yes"), true);
+        check(json!(false), json!("아니요"), true);
+        check(json!(true), json!(1), false);
+        check(json!(["a", "b"]), json!("b, a"), true);
+        check(json!(["a", "b"]), json!("b and a"), true);
+        check(json!(["a", "b"]), json!(["a", "a"]), false);
+        check(json!(["a", "b"]), json!("a, b, c"), false);
+        check(json!("3"), json!(3), true);
+    }
+
+    #[test]
+    fn numbers_in_text_values_are_compared_as_numbers() {
+        check(json!("4300"), json!("4,300"), true);
+        check(json!("1m30s"), json!("90초"), true);
+        check(json!("0042"), json!("42"), false);
+        check(json!("1.30"), json!("1.3"), false);
+    }
+
+    #[test]
+    fn blank_answers_are_ignored() {
+        for blank in [json!(null), json!(""), json!(" \n"), json!("\u{200b}\u{a0}")] {
+            assert!(!is_not_blank(&blank), "{blank}");
+        }
+        assert!(is_not_blank(&json!(0)) && is_not_blank(&json!([])));
+    }
+}

@@ -1,0 +1,226 @@
+//! `can`: checks a permission, like `kubectl auth can-i`.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use http::Method;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::run::state::{Run, objects_of};
+use crate::run::steps::Identity;
+use crate::run::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
+use crate::syntax::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
+use crate::text::{Text, text};
+
+/// `can: {as: bob, verb: delete, resource: pods, namespace: shop, is: false}`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct CanCheck {
+    /// The user, such as bob or system:serviceaccount:shop:robot.
+    #[serde(rename = "as")]
+    #[schemars(length(min = 1))]
+    pub user: String,
+    /// The user's groups. By default, a service account has its standard groups, and a user has those in the newest
+    /// certificate that the cluster has issued to that user.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<String>,
+    /// The verb: get, list, watch, create, update, patch, delete, deletecollection, or a special one such as bind,
+    /// escalate, impersonate, approve, sign or use. * means all verbs. Separate several verbs with commas to check each of
+    /// them.
+    pub verb: String,
+    /// The resource, such as pods or deployments.apps; or a path, such as /healthz.
+    pub resource: String,
+    /// The namespace. For namespaced resources, the default is `default`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub namespace: Option<String>,
+    /// The name of one object. If omitted, the check applies to all objects of the resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The names of objects to leave out. The check applies to every other object, also if a role lists it in
+    /// resourceNames.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub except: Vec<String>,
+    /// The subresource, such as log or scale.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subresource: Option<String>,
+    /// Whether the request must be allowed. The default is true.
+    #[serde(default = "default_true", skip_serializing_if = "Clone::clone")]
+    pub is: bool,
+}
+
+fn default_true() -> bool {
+    true
+}
+
+/// Verbs known to the authorizers. The other HTTP methods are valid for paths only.
+const VERBS: &[&str] = &[
+    "get",
+    "list",
+    "watch",
+    "create",
+    "update",
+    "patch",
+    "delete",
+    "deletecollection",
+    "bind",
+    "escalate",
+    "impersonate",
+    "approve",
+    "sign",
+    "use",
+    "attest",
+    "post",
+    "put",
+    "head",
+    "options",
+    "*",
+];
+
+const REVIEWS: &str = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+
+impl CheckVerb for CanCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let groups = if self.groups.is_empty() {
+                run.cluster.certified_groups(&self.user)
+            } else {
+                self.groups.clone()
+            };
+            let expected = self.statement(&self.verb, self.name.as_deref(), self.is);
+            let names = match self.names(run).await {
+                Ok(names) => names,
+                Err(error) => return CheckResult::failed(expected, error),
+            };
+            let (mut shown, mut status) = ((self.verb.as_str(), self.name.as_deref()), Value::Null);
+            'reviews: for name in names.iter().map(Option::as_deref) {
+                for verb in self.verbs() {
+                    status = match self.review(run, verb, name, groups.clone()).await {
+                        Ok(status) => status,
+                        Err(error) => return CheckResult::failed(expected, error),
+                    };
+                    if (status["allowed"] == true) != self.is {
+                        shown = (verb, name);
+                        break 'reviews;
+                    }
+                }
+            }
+            let may = status["allowed"] == true;
+            let (actual, listed) = (self.statement(shown.0, shown.1, may), groups.join(", "));
+            let actual = if groups == self.groups {
+                actual
+            } else {
+                text!("{actual} (groups: {listed})", "{actual} (그룹: {listed})", actual)
+            };
+            CheckResult::one(may == self.is, expected, actual)
+                .with_evidence(json!({"reason": status["reason"]}))
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.authorization(at);
+        self.verbs().for_each(|verb| validator.one_of(&format!("{at}/verb"), "verb", verb, VERBS));
+        if self.name.is_some() && !self.except.is_empty() {
+            validator.report(at, exclusive_fields("name", "except"));
+        }
+        let resource = format!("{at}/resource");
+        match RbacTarget::of(&self.resource) {
+            RbacTarget::Resource { subresource: Some(_), .. } => validator.report(
+                &resource,
+                Text::new(
+                    "put the subresource in the field `subresource`",
+                    "서브리소스는 `subresource:`에 적으세요",
+                ),
+            ),
+            _ => validator.resource(&resource, &self.resource),
+        }
+    }
+}
+
+impl CanCheck {
+    fn verbs(&self) -> impl Iterator<Item = &str> {
+        self.verb.split(',').map(str::trim)
+    }
+
+    /// Returns the object names to ask about. `None` stands for every name that no role lists.
+    async fn names(&self, run: &Run) -> Result<BTreeSet<Option<String>>, String> {
+        let mut names = BTreeSet::from([self.name.clone()]);
+        if self.except.is_empty() {
+            return Ok(names);
+        }
+        for kind in ["Role", "ClusterRole"] {
+            let wanted =
+                ObjectRef { kind: kind.into(), namespace: self.namespace.clone(), ..Default::default() };
+            let roles = run.read(&wanted).await?;
+            let rules = objects_of(&roles).iter().filter_map(|role| role["rules"].as_array()).flatten();
+            let listed = rules.filter_map(|rule| rule["resourceNames"].as_array()).flatten();
+            names.extend(listed.map(|name| name.as_str().map(str::to_owned)));
+        }
+        names.retain(|name| name.as_ref().is_none_or(|name| !self.except.contains(name)));
+        Ok(names)
+    }
+
+    /// Asks the API server with a SubjectAccessReview and returns its status.
+    async fn review(
+        &self,
+        run: &Arc<Run>,
+        verb: &str,
+        name: Option<&str>,
+        groups: Vec<String>,
+    ) -> Result<Value, String> {
+        let client = &run.grader()?;
+        let identity = Identity { user: self.user.clone(), groups };
+        let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
+        match RbacTarget::of(&self.resource) {
+            RbacTarget::Path(path) => spec["nonResourceAttributes"] = json!({"path": path, "verb": verb}),
+            RbacTarget::Resource { plural, group, .. } => {
+                let found = match plural {
+                    "*" => None,
+                    _ => Some(discover_plural(client, plural, group).await?.ok_or_else(|| {
+                        format!("the server doesn't have a resource type {:?}", self.resource)
+                    })?),
+                };
+                let (group, namespace) = match &found {
+                    Some(found) => (found.gvk.group.as_str(), namespace(found, self.namespace.as_deref())),
+                    None => ("*", self.namespace.clone().unwrap_or_default()),
+                };
+                spec["resourceAttributes"] = json!({
+                    "verb": verb, "group": group, "resource": plural, "subresource": self.subresource,
+                    "namespace": namespace, "name": name,
+                });
+            }
+        }
+        let review =
+            json!({"apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview", "spec": spec});
+        let answer = client.raw(Method::POST, REVIEWS, Some(review)).await;
+        let (_, body) = answer.map_err(|error| error.to_string())?;
+        let body: Value = serde_json::from_slice(&body).map_err(|error| error.to_string())?;
+        match &body["status"] {
+            status @ Value::Object(_) => Ok(status.clone()),
+            _ => Err(body["message"]
+                .as_str()
+                .unwrap_or("the SubjectAccessReview returned no status")
+                .to_owned()),
+        }
+    }
+
+    /// For example `bob may delete pods in shop`.
+    fn statement(&self, verb: &str, name: Option<&str>, may: bool) -> Text {
+        let user = &self.user;
+        let mut what = self.resource.clone();
+        what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
+        what.extend(name.map(|name| format!(" {name}")));
+        let except = self.except.join(", ");
+        let what = if name.is_none() && !except.is_empty() {
+            text!("{what} other than {except}", "{except} 이외의 {what}")
+        } else {
+            Text::plain(what)
+        };
+        let may = if may { Text::new("may", "권한 있음") } else { Text::new("may not", "권한 없음") };
+        let place = self.namespace.as_ref().map(|name| text!(" in {name}", " (네임스페이스 {name})"));
+        let place = place.unwrap_or_default();
+        text!("{user} {may} {verb} {what}{place}", "{user}: {what} {verb} {may}{place}", may, what, place)
+    }
+}

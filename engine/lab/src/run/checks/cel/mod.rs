@@ -1,0 +1,65 @@
+//! `cel`: evaluates a CEL expression, which must be true.
+//!
+//! - `explanation`: finds the values that made an expression fail. `source`: splits an expression into its parts.
+//! - `values`: formats values for a report.
+
+mod explanation;
+mod source;
+mod values;
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+pub(super) use self::values::condition;
+use self::values::name_values;
+use crate::run::state::{Run, Variables};
+use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::syntax::cel::Condition;
+use crate::text::Text;
+
+/// `cel: "size(etcd.members) == 3"`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(transparent)]
+pub struct CelCheck(pub Condition);
+
+impl CheckVerb for CelCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let expected = self.0.cel.source();
+            let variables = match run.variables(&self.0).await {
+                Ok(variables) => variables,
+                Err(error) => return CheckResult::failed(expected, error),
+            };
+            run.cel_results.get_or_judge(expected, variables, |variables| self.judge(variables))
+        })
+    }
+
+    fn explain(&self, result: &CheckResult) -> Option<Text> {
+        let variables = result.evidence.as_object()?.clone().into_iter().collect();
+        explanation::explain(&self.0, variables, !result.holds())
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.condition(at, &self.0);
+    }
+}
+
+impl CelCheck {
+    fn judge(&self, variables: Variables) -> CheckResult {
+        let expected = self.0.cel.source();
+        let (holds, error) = match self.0.cel.eval(&variables) {
+            Ok(Value::Bool(holds)) => (holds, None),
+            Ok(other) => {
+                let error = format!("the expression evaluates to {other}, not true or false");
+                return CheckResult::failed(expected, error);
+            }
+            Err(error) => (false, Some(error.to_string())),
+        };
+        CheckResult { error, ..CheckResult::one(holds, expected, name_values(&variables)) }
+            .with_evidence(variables.into_iter().collect())
+    }
+}

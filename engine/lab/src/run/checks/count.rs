@@ -1,0 +1,97 @@
+//! `count`: counts objects.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::run::state::{Run, objects_of};
+use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::syntax::objects::ObjectRef;
+use crate::text::{Text, text};
+
+/// `count: {of: {kind: Pod, labelSelector: app=web}, is: 3}`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct Count {
+    /// The objects to count.
+    pub of: ObjectRef,
+    /// The exact number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is: Option<u64>,
+    /// The minimum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_least: Option<u64>,
+    /// The maximum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_most: Option<u64>,
+}
+
+impl CheckVerb for Count {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let expected =
+                expected(self.is, self.at_least, self.at_most, &Text::plain(self.of.description()));
+            match run.read(&self.of).await {
+                Err(error) => CheckResult::failed(expected, error),
+                Ok(objects) => {
+                    let objects = objects_of(&objects);
+                    let count = objects.len() as u64;
+                    let names =
+                        objects.iter().map(|object| object["metadata"]["name"].clone()).collect::<Vec<_>>();
+                    let holds = within(count, self.is, self.at_least, self.at_most);
+                    CheckResult::one(holds, expected, count.to_string())
+                        .with_evidence(json!({"names": names}))
+                }
+            }
+        })
+    }
+
+    fn explain(&self, result: &CheckResult) -> Option<Text> {
+        let count = result.evidence["names"].as_array()?.len();
+        Some(Text::plain(format!("{}: {count}", self.of.description())))
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if self.is.is_none() && self.at_least.is_none() && self.at_most.is_none() {
+            validator.report(at, missing_number());
+        }
+        if self.of.name.is_some() {
+            let message = Text::new(
+                "`count` does not accept an object name; use `resource` for a single object",
+                "`count`에는 이름을 쓸 수 없습니다. 오브젝트 하나는 `resource`로 검사하세요",
+            );
+            validator.report(&format!("{at}/of"), message);
+        }
+        validator.object(&format!("{at}/of"), &self.of);
+    }
+}
+
+/// Error message for a counting check without a number.
+pub(super) fn missing_number() -> Text {
+    Text::new(
+        "the expected count is missing; add `is`, `atLeast` or `atMost`",
+        "개수가 없습니다. `is`, `atLeast`, `atMost` 중 하나를 넣으세요",
+    )
+}
+
+pub(super) fn within(count: u64, is: Option<u64>, at_least: Option<u64>, at_most: Option<u64>) -> bool {
+    is.is_none_or(|is| count == is)
+        && at_least.is_none_or(|least| count >= least)
+        && at_most.is_none_or(|most| count <= most)
+}
+
+pub(super) fn expected(is: Option<u64>, at_least: Option<u64>, at_most: Option<u64>, what: &Text) -> Text {
+    let number = match (is, at_least, at_most) {
+        (Some(is), ..) => text!("{is}", "{is}개"),
+        (_, Some(least), Some(most)) => {
+            text!("{least} to {most}", "{least}~{most}개")
+        }
+        (_, Some(least), None) => text!("at least {least}", "{least}개 이상"),
+        (_, None, Some(most)) => text!("at most {most}", "{most}개 이하"),
+        (None, None, None) => Text::new("any number of", "몇 개든"),
+    };
+    text!("{number} {what}", "{what} {number}", number, what)
+}

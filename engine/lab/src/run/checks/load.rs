@@ -1,0 +1,91 @@
+//! `load`: checks the writes of a load generator.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_api::duration::format_duration;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::run::clients::GRADER;
+use crate::run::state::Run;
+use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::syntax::duration::LabDuration;
+use crate::text::text;
+
+/// `load: {id: writer, acknowledgedLost: 0}`: all conditions must hold.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(extend("minProperties" = 2))]
+pub struct LoadCheck {
+    /// The id of the step that started the load.
+    pub id: String,
+    /// The maximum number of writes that were acknowledged but are missing in etcd.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub acknowledged_lost: Option<u64>,
+    /// The longest allowed period without an acknowledged write.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outage_at_most: Option<LabDuration>,
+    /// The minimum number of acknowledged writes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub acknowledged_at_least: Option<u64>,
+}
+
+impl CheckVerb for LoadCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let Some(load) = run.load(&self.id) else {
+                return CheckResult::failed(
+                    format!("load/{}", self.id),
+                    format!("the load {} was never started", self.id),
+                );
+            };
+            let counts = load.counts(run.cluster.world().clock().elapsed());
+            let mut conditions = Vec::new();
+            let mut evidence = json!({
+                "acknowledged": counts.acknowledged, "failed": counts.failed, "unknown": counts.unknown, "outageMs": counts.outage_ms,
+            });
+            if let Some(least) = self.acknowledged_at_least {
+                let holds = counts.acknowledged >= least;
+                let description = text!("at least {least} acknowledged writes", "확인된 쓰기 {least}개 이상");
+                conditions.push(CheckResult::one(holds, description, counts.acknowledged.to_string()));
+            }
+            if let Some(most) = self.acknowledged_lost {
+                let description = text!(
+                    "at most {most} acknowledged writes lost",
+                    "확인된 쓰기 중 사라진 것 {most}개 이하"
+                );
+                conditions.push(match load.lost(&run.cluster.etcd_client(GRADER)).await {
+                    Err(error) => CheckResult::failed(description, error),
+                    Ok(lost) => {
+                        evidence["lost"] = json!(lost.iter().take(20).collect::<Vec<_>>());
+                        let (lost_count, all) = (lost.len(), counts.acknowledged);
+                        let actual =
+                            text!("{lost_count} of {all} lost", "{all}개 중 {lost_count}개가 사라짐");
+                        // A load without acknowledged writes proves nothing.
+                        CheckResult::one(
+                            lost.len() as u64 <= most && counts.acknowledged > 0,
+                            description,
+                            actual,
+                        )
+                    }
+                });
+            }
+            if let Some(most) = self.outage_at_most {
+                let outage = std::time::Duration::from_millis(counts.outage_ms);
+                let lasted = format_duration(outage);
+                let actual =
+                    text!("{lasted} without an acknowledged write", "{lasted} 동안 확인된 쓰기 없음");
+                let description =
+                    text!("an acknowledged write at least every {most}", "{most}마다 확인된 쓰기 하나 이상");
+                conditions.push(CheckResult::one(outage <= most.0, description, actual));
+            }
+            CheckResult::all(conditions).with_evidence(evidence)
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.one_of(&format!("{at}/id"), "load", &self.id, &validator.names.loads.clone());
+    }
+}

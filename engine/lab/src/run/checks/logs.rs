@@ -1,0 +1,62 @@
+//! `logs`: checks the log of a container, like `kubectl logs`.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_cluster::node::PodContainer;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::pod_or_node::PodOrNode;
+use super::text_match::{TextMatch, excerpt};
+use crate::run::state::Run;
+use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::text::{Text, text};
+
+/// `logs: {of: {pod: web}, output: {contains: started}}`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct LogsCheck {
+    /// The pod, which may have ended. The logs of several pods are joined, as by `kubectl logs -l`.
+    pub of: PodOrNode,
+    /// Reads the log of the container's previous run, like --previous.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub previous: bool,
+    /// Conditions on the log.
+    pub output: TextMatch,
+}
+
+impl CheckVerb for LogsCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let (place, conditions) = (self.of.description(), self.output.description());
+            let expected =
+                text!("{place}: the log {conditions}", "{place}의 로그: {conditions}", place, conditions);
+            let read = |container: &PodContainer| {
+                Some(run.cluster.machine(&container.node)?.log_text(container, self.previous))
+            };
+            let logs: Vec<_> = self.of.containers(run).iter().filter_map(read).collect();
+            if !logs.iter().any(Result::is_ok) {
+                let error = logs.iter().find_map(|log| log.as_ref().err());
+                let actual =
+                    error.map_or_else(|| self.of.not_running(), |error| Text::plain(error.to_string()));
+                return CheckResult::one(false, expected, actual);
+            }
+            let log: String = logs.into_iter().flatten().collect();
+            let shown = excerpt(self.output.relevant(&log));
+            CheckResult::one(self.output.holds(&log), expected, text!("log: {shown}", "로그: {shown}", shown))
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if self.of.node.is_some() {
+            let message = Text::new(
+                "`logs` reads the log of a pod; to read a file on a node, use `exec`",
+                "`logs`는 Pod의 로그를 읽습니다. 노드의 파일은 `exec`로 읽으세요",
+            );
+            validator.report(&format!("{at}/of/node"), message);
+        }
+        self.of.validate(&format!("{at}/of"), validator);
+        self.output.validate(&format!("{at}/output"), validator);
+    }
+}

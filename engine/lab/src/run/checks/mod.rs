@@ -1,0 +1,181 @@
+//! Checks evaluate the result of a run. Each verb has its own file and one line in the list.
+
+mod answer;
+mod can;
+mod cel;
+mod compare;
+mod condition;
+mod count;
+mod etcd;
+mod event;
+mod exec;
+mod load;
+mod logs;
+mod pod_or_node;
+mod reach;
+pub(crate) mod request_info;
+mod requests;
+mod resource;
+mod text_match;
+mod trace;
+mod wrote;
+
+use std::time::Duration;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::files::variants::Secrets;
+use crate::run::verbs::{CheckVerb, verbs};
+use crate::syntax::duration::LabDuration;
+use crate::syntax::objects::{ObjectRef, collect_events};
+use crate::text::Text;
+
+pub use answer::AnswerCheck;
+pub use can::CanCheck;
+pub use cel::CelCheck;
+pub use condition::{ConditionCheck, ConditionStatus};
+pub use count::Count;
+pub use etcd::{EtcdCheck, KeysCheck};
+pub use event::EventCheck;
+pub use exec::ExecCheck;
+pub use load::LoadCheck;
+pub use logs::LogsCheck;
+pub use pod_or_node::PodOrNode;
+pub use reach::ReachCheck;
+pub use requests::RequestsCheck;
+pub use resource::ResourceCheck;
+pub use text_match::TextMatch;
+pub use trace::{MessagePattern, TraceCheck};
+pub use wrote::WroteCheck;
+
+/// The period that `throughout` covers: the whole task.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Period {
+    Task,
+}
+
+verbs! {
+    /// A check has exactly one verb, its points, and at most one of eventually, always, never and throughout. If none
+    /// of these is set, the check is evaluated once, at the end of the task.
+    pub struct Check ("check") does CheckVerb {
+        /// A short name, unique in its task.
+        #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"))]
+        pub id: String,
+        /// A short description of the goal.
+        pub title: Text,
+        /// The points awarded if the check passes.
+        #[schemars(range(min = 0, max = 1000))]
+        pub points: u32,
+        /// Checks of the same task that must pass first. If one of them fails, this check is skipped.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub after: Vec<String>,
+        /// Awards points for each condition that holds, even if others fail.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub partial: bool,
+        /// The check must hold at least once within this duration.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub eventually: Option<LabDuration>,
+        /// The check must hold continuously for this duration.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub always: Option<LabDuration>,
+        /// The check must not hold at any point within this duration.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub never: Option<LabDuration>,
+        /// The check must hold from the start of the task to its end.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub throughout: Option<Period>,
+        /// Also accepts the value from the student's own run, if it is close to the value in the graded run. Use this
+        /// for answers that vary slightly between runs, such as a revision or a measured time. Such points are marked
+        /// as self-reported.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub live: bool,
+        /// Advice for a student whose check has failed.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub hint: Option<Text>,
+        /// The values of variants that a report must not show.
+        #[serde(skip)]
+        pub secrets: Secrets,
+    }
+    verbs {
+        /// Checks the fields of an object, or that it does not exist.
+        "resource" resource: ResourceCheck,
+        /// Checks a condition of an object, such as Ready or Available.
+        "condition" condition: ConditionCheck,
+        /// Evaluates a CEL expression, which must be true.
+        "cel" cel: CelCheck,
+        /// Counts objects.
+        "count" count: Count,
+        /// Checks the log of a container.
+        "logs" logs: LogsCheck,
+        /// Checks that a pod or a node can reach a URL or a port, or that the connection is blocked.
+        "reach" reach: ReachCheck,
+        /// Runs a command in a container or on a node, and checks its exit code and output.
+        "exec" exec: ExecCheck,
+        /// Checks the members, leader, term and keys of etcd.
+        "etcd" etcd: EtcdCheck,
+        /// Checks that the cluster recorded an Event.
+        "event" event: EventCheck,
+        /// Checks that messages were sent in a given order.
+        "trace" trace: TraceCheck,
+        /// Counts the API requests since the start of the task.
+        "requests" requests: RequestsCheck,
+        /// Counts the API writes of a component.
+        "wrote" wrote: WroteCheck,
+        /// Checks the permissions of a user or service account.
+        "can" can: CanCheck,
+        /// Checks the writes of a load generator.
+        "load" load: LoadCheck,
+        /// Compares the student's answer with the result of the run.
+        "answer" answer: AnswerCheck,
+    }
+}
+
+/// The time window in which a check is evaluated.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Timing {
+    AtTheEnd,
+    Eventually(LabDuration),
+    Always(LabDuration),
+    Never(LabDuration),
+    Throughout,
+}
+
+impl Check {
+    /// Whether a failed check passes as soon as the state is right. A wrong answer or a violated `throughout` check
+    /// stays failed.
+    pub fn can_still_pass(&self) -> bool {
+        self.answer.is_none() && self.timing() != Timing::Throughout
+    }
+
+    /// How often to evaluate a check whose result can change without a message in the cluster, as a log or a file can.
+    pub(crate) fn poll_interval(&self) -> Option<Duration> {
+        if self.cel.as_ref().is_some_and(|check| check.0.depends_on_time()) {
+            return Some(Duration::from_millis(100));
+        }
+        (self.logs.is_some() || self.reach.is_some() || self.exec.is_some()).then_some(Duration::from_secs(1))
+    }
+
+    /// Whether the check looks at the messages of its task.
+    pub(crate) fn reads_trace(&self) -> bool {
+        self.trace.is_some() || self.requests.is_some() || self.wrote.is_some()
+    }
+
+    /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.
+    pub(crate) fn events(&self) -> Vec<ObjectRef> {
+        let mut events = Vec::from_iter(self.event.as_ref().map(EventCheck::events));
+        collect_events(&serde_json::json!(self), &mut events);
+        events
+    }
+
+    pub(crate) fn timing(&self) -> Timing {
+        match (self.eventually, self.always, self.never, self.throughout) {
+            (Some(span), ..) => Timing::Eventually(span),
+            (_, Some(span), ..) => Timing::Always(span),
+            (_, _, Some(span), _) => Timing::Never(span),
+            (.., Some(Period::Task)) => Timing::Throughout,
+            _ => Timing::AtTheEnd,
+        }
+    }
+}

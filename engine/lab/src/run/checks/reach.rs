@@ -1,0 +1,198 @@
+//! `reach`: checks that a pod or a node can reach a URL or a port, or that the connection is blocked.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use http::header::{HOST, HeaderValue};
+use labkit_cluster::network::{ConnectError, Message, Reply};
+use labkit_cluster::{PreviewHost, Unreachable};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::pod_or_node::PodOrNode;
+use super::text_match::{TextMatch, excerpt};
+use crate::run::state::Run;
+use crate::run::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
+use crate::text::{Text, text};
+
+/// `reach: {from: {pod: client}, to: "http://web/healthz", code: 200}`. If the target is a Service, the check must hold
+/// for each of its endpoints.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct ReachCheck {
+    /// The client. With a selector, the check must hold for every running pod, and there must be one.
+    pub from: PodOrNode,
+    /// A URL for a GET request, such as http://web.shop/healthz, or a TCP port, such as db:5432.
+    pub to: String,
+    /// The status code of the response. By default, every code below 400 is accepted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 100, max = 599))]
+    pub code: Option<u16>,
+    /// Conditions on the body of the response.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub body: Option<TextMatch>,
+    /// The connection must be dropped, for example by a network policy. A refused connection or an unknown name does
+    /// not count.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub blocked: bool,
+}
+
+impl CheckVerb for ReachCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let Some((server, message)) = parse_target(&self.to) else {
+                return CheckResult::failed(self.expected(), invalid_target(&self.to));
+            };
+            let preview =
+                |host: &PreviewHost| run.cluster.preview_message(host, server.clone(), message.clone());
+            self.from
+                .judge_each(run, self.expected(), preview, |results: Vec<_>| self.judge_endpoints(&results))
+                .await
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        self.from.validate(&format!("{at}/from"), validator);
+        let target = parse_target(&self.to);
+        for (field, is_set) in [("code", self.code.is_some()), ("body", self.body.is_some())] {
+            if is_set && self.blocked {
+                validator.report(at, exclusive_fields("blocked", field));
+            } else if is_set && matches!(target, Some((_, Message::Connect))) {
+                let to = &self.to;
+                let message = text!(
+                    "`{field}` requires a URL; write http://{to}",
+                    "`{field}`에는 URL이 필요합니다. 다음과 같이 쓰세요: http://{to}"
+                );
+                validator.report(&format!("{at}/to"), message);
+            }
+        }
+        match target {
+            None => validator.report(&format!("{at}/to"), invalid_target(&self.to)),
+            Some(((host, _), _)) if self.from.node.is_none() => {
+                validator.host_name(&format!("{at}/to"), &host)
+            }
+            Some(_) => {}
+        }
+        if let Some(body) = &self.body {
+            body.validate(&format!("{at}/body"), validator);
+        }
+    }
+}
+
+impl ReachCheck {
+    fn expected(&self) -> Text {
+        let (from, to) = (self.from.description(), &self.to);
+        if self.blocked {
+            return text!("{from}: connections to {to} are blocked", "{from} → {to}: 차단됨", from);
+        }
+        let parts = [
+            Some(text!("{from}: {to} is reachable", "{from} → {to}: 연결됨", from)),
+            self.code.map(|code| text!("the status is {code}", "상태 코드 {code}")),
+            self.body
+                .as_ref()
+                .map(TextMatch::description)
+                .map(|body| text!("the body {body}", "본문: {body}", body)),
+        ];
+        Text::joined(parts.iter().flatten(), "; ")
+    }
+
+    fn judge_endpoints(&self, results: &[Result<Reply, Unreachable>]) -> (bool, Text) {
+        let (mut right, mut wrong): (Vec<_>, Vec<_>) =
+            results.iter().map(|result| self.judge(result)).partition(|(holds, _)| *holds);
+        let (failed, all) = (wrong.len(), results.len());
+        match wrong.pop() {
+            Some((_, actual)) if failed < all => (
+                false,
+                text!(
+                    "{failed} of {all} endpoints: {actual}",
+                    "엔드포인트 {all}개 중 {failed}개: {actual}",
+                    actual
+                ),
+            ),
+            one => one.or_else(|| right.pop()).unwrap_or_default(),
+        }
+    }
+
+    fn judge(&self, result: &Result<Reply, Unreachable>) -> (bool, Text) {
+        match result {
+            Ok(Reply::Http(response)) => {
+                let (status, body) = (response.status(), String::from_utf8_lossy(response.body()));
+                let holds = !self.blocked
+                    && self.code.map_or(status.as_u16() < 400, |code| code == status.as_u16())
+                    && self.body.as_ref().is_none_or(|conditions| conditions.holds(&body));
+                let body =
+                    excerpt(self.body.as_ref().map_or(&*body, |conditions| conditions.relevant(&body)));
+                (holds, text!("{status}; body: {body}", "{status}; 본문: {body}", body))
+            }
+            Ok(_) => (!self.blocked, Text::new("the port is open", "포트가 열려 있음")),
+            Err(why) => (self.blocked && *why == Unreachable::Blocked, failure(*why)),
+        }
+    }
+}
+
+fn failure(why: Unreachable) -> Text {
+    match why {
+        Unreachable::Blocked => {
+            Text::new("the connection or its DNS query is blocked", "연결이나 DNS 질의가 차단됨")
+        }
+        Unreachable::UnknownHost => Text::new("the name cannot be resolved", "이름을 주소로 바꿀 수 없음"),
+        Unreachable::Failed(ConnectError::Refused) => Text::new("the connection is refused", "연결이 거부됨"),
+        Unreachable::Failed(ConnectError::Reset) => {
+            Text::new("the server resets the connection", "서버가 연결을 끊음")
+        }
+        Unreachable::Failed(ConnectError::NoRoute) => {
+            Text::new("there is no route to the host", "호스트로 가는 경로가 없음")
+        }
+        Unreachable::Failed(ConnectError::TimedOut) => {
+            Text::new("the connection times out", "연결 시간이 초과됨")
+        }
+    }
+}
+
+/// Returns the host and the port of a URL or of `HOST:PORT`, and the message to send there.
+fn parse_target(to: &str) -> Option<((String, u16), Message)> {
+    let uri: http::Uri = to.parse().ok()?;
+    let authority = uri.authority().filter(|authority| !authority.host().is_empty())?;
+    let (has_tls, default_port) = match uri.scheme_str() {
+        None => return Some(((authority.host().to_owned(), authority.port_u16()?), Message::Connect)),
+        Some("http") => (false, 80),
+        Some("https") => (true, 443),
+        Some(_) => return None,
+    };
+    let port = if authority.as_str() == authority.host() { default_port } else { authority.port_u16()? };
+    let path = uri.query().map_or_else(|| uri.path().to_owned(), |query| format!("{}?{query}", uri.path()));
+    let mut request = http::Request::get(path).body(Default::default()).ok()?;
+    request.headers_mut().insert(HOST, HeaderValue::from_str(authority.as_str()).ok()?);
+    Some(((authority.host().to_owned(), port), Message::Http { request, has_tls }))
+}
+
+fn invalid_target(to: &str) -> Text {
+    text!(
+        "`{to}` is neither a URL such as http://web/healthz nor a port such as db:5432",
+        "`{to}`: http://web/healthz 같은 URL이나 db:5432 같은 포트가 아닙니다"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(to: &str, expected: Option<&str>) {
+        let parsed = parse_target(to).map(|((host, port), message)| match message {
+            Message::Http { request, has_tls } => format!("{host} {port} {} {has_tls}", request.uri()),
+            _ => format!("{host} {port}"),
+        });
+        assert_eq!(parsed.as_deref(), expected, "{to}");
+    }
+
+    #[test]
+    fn a_target_is_a_url_or_a_port() {
+        check("http://web", Some("web 80 / false"));
+        check("HTTPS://web.shop:8443/a?b=c", Some("web.shop 8443 /a?b=c true"));
+        check("10.96.0.1:443", Some("10.96.0.1 443"));
+        for invalid in ["web", "", "/healthz", "ftp://web", "http://web:http", "web:70000", "http://a b"] {
+            check(invalid, None);
+        }
+    }
+}

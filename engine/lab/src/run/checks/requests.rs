@@ -1,0 +1,211 @@
+//! `requests`: counts the API requests that match a filter.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_cluster::client::{HttpRequest, HttpResponse};
+use labkit_sim::{Record, RecordId};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::count::{expected, within};
+use super::request_info::{METHODS, RequestInfo, VERBS, is_dry_run};
+use crate::run::clients::GRADER;
+use crate::run::state::Run;
+use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::syntax::objects::RbacTarget;
+use crate::text::{Text, text};
+
+/// `requests: {by: bob, verb: delete, resource: pods, code: 403}`: counts the requests since the start of the task that
+/// match all fields. Dry runs are not counted.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(extend("minProperties" = 1))]
+pub struct RequestsCheck {
+    /// The sender: a user, such as bob or system:serviceaccount:shop:robot, or a program, such as kubectl. If omitted,
+    /// all requests are counted except those from the control plane and its nodes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub by: Option<String>,
+    /// The verb: get, list, watch, create, update, patch, delete or deletecollection; or the HTTP method, such as GET.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verb: Option<String>,
+    /// The resource, such as pods, deployments.apps or pods/eviction; as in RBAC, pods does not include pods/log. It
+    /// can also be a path, such as /healthz; /api/* matches all paths that begin with /api/.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resource: Option<String>,
+    /// The namespace in the request path.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub namespace: Option<String>,
+    /// The name in the request path. A create request has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The status code of the response, such as 201, 403 or 409.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 100, max = 599))]
+    pub code: Option<u16>,
+    /// The exact number. If none of `is`, `atLeast` and `atMost` is set, at least one request must match.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is: Option<u64>,
+    /// The minimum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_least: Option<u64>,
+    /// The maximum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_most: Option<u64>,
+}
+
+/// A request from the trace, with the status code of its response.
+#[derive(Debug)]
+struct Exchange {
+    at: Duration,
+    request: HttpRequest,
+    code: u16,
+}
+
+/// The requests of a task that a check counts or may count.
+#[derive(Debug, Default)]
+struct Exchanges {
+    counted: Vec<Exchange>,
+    /// Requests whose user and status code may not be known yet.
+    recent: BTreeMap<RecordId, Exchange>,
+}
+
+/// Time after which a request gets no response any more. The API server's own timeout is one minute.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// Maximum number of requests in the evidence.
+const SHOWN_MAX: usize = 5;
+
+impl CheckVerb for RequestsCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let add = |exchanges: &mut Exchanges, record: &Record| self.add(exchanges, record);
+            let (count, shown) = run.trace_folds().fold(self, add, |exchanges| self.count(exchanges));
+            let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
+            let at_least = if is_any { Some(1) } else { self.at_least };
+            let description = expected(self.is, at_least, self.at_most, &self.description());
+            let holds = within(count, self.is, at_least, self.at_most);
+            let evidence = json!({"requests": shown});
+            CheckResult::one(holds, description, count.to_string()).with_evidence(evidence)
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.api_server(at);
+        if let Some(verb) = &self.verb {
+            validator.one_of(&format!("{at}/verb"), "verb", verb, &[VERBS, METHODS].concat());
+        }
+        if let Some(resource) = &self.resource {
+            validator.resource(&format!("{at}/resource"), resource);
+        }
+    }
+}
+
+impl RequestsCheck {
+    /// Whether the check counts a request, given the status code of its response. The trace has no responses to
+    /// successful reads, so their code is assumed to be 200.
+    pub(crate) fn counts(&self, request: &HttpRequest, code: u16) -> bool {
+        self.selects(request) && self.accepts(request, code)
+    }
+
+    /// Compares the fields that are known when the request is sent.
+    fn selects(&self, sent: &HttpRequest) -> bool {
+        let method = sent.method.as_str();
+        let request = RequestInfo::of(method, &sent.target);
+        METHODS.contains(&method)
+            && self.verb.as_ref().is_none_or(|verb| verb == request.verb || verb == method)
+            && self.resource.as_ref().is_none_or(|resource| request.matches(RbacTarget::of(resource)))
+            && self.namespace.as_ref().is_none_or(|namespace| namespace == request.namespace)
+            && self.name.as_ref().is_none_or(|name| name == request.name)
+            && !is_dry_run(sent)
+    }
+
+    /// Compares the user and the status code, which the server determines.
+    fn accepts(&self, request: &HttpRequest, code: u16) -> bool {
+        let is_theirs = match self.by.as_deref() {
+            Some(by) => by == request.user_name() || by == &*request.user_agent,
+            None => is_external_user(request.user_name()),
+        };
+        is_theirs && self.code.is_none_or(|expected| expected == code)
+    }
+
+    fn add(&self, exchanges: &mut Exchanges, record: &Record) {
+        let Exchanges { counted, recent } = exchanges;
+        if let Some(request) = record.payload_as::<HttpRequest>() {
+            if &*record.from != GRADER && self.selects(request) {
+                let code = if request.method == http::Method::GET { 200 } else { 0 };
+                recent.insert(record.id, Exchange { at: record.at, request: request.clone(), code });
+            }
+        } else if let Some(response) = record.payload_as::<HttpResponse>()
+            && let Some(sent) = record.cause.and_then(|cause| recent.get_mut(&cause))
+        {
+            sent.code = response.code;
+        }
+        while let Some(oldest) =
+            recent.first_entry().filter(|old| old.get().at + RESPONSE_TIMEOUT < record.at)
+        {
+            counted.extend(Some(oldest.remove()).filter(|sent| self.accepts(&sent.request, sent.code)));
+        }
+    }
+
+    /// Returns the number of matching requests, and the first of them as evidence.
+    fn count(&self, exchanges: &Exchanges) -> (u64, Vec<Value>) {
+        let recent = exchanges.recent.values().filter(|sent| self.accepts(&sent.request, sent.code));
+        let count = exchanges.counted.len() + recent.clone().count();
+        let shown = exchanges.counted.iter().chain(recent).take(SHOWN_MAX).map(|Exchange { request, code, .. }| {
+            let (method, target, user) = (request.method.as_str(), &*request.target, request.user_name());
+            json!({"method": method, "target": target, "user": user, "userAgent": *request.user_agent, "code": code})
+        });
+        (count as u64, shown.collect())
+    }
+
+    /// For example `requests (by=bob, verb=delete)`.
+    fn description(&self) -> Text {
+        let code = self.code.map(|code| code.to_string());
+        let fields = [
+            ("by", &self.by),
+            ("verb", &self.verb),
+            ("resource", &self.resource),
+            ("namespace", &self.namespace),
+            ("name", &self.name),
+            ("code", &code),
+        ];
+        let fields: Vec<String> =
+            fields.iter().filter_map(|(name, value)| Some(format!("{name}={}", value.as_ref()?))).collect();
+        let fields = if fields.is_empty() { String::new() } else { format!(" ({})", fields.join(", ")) };
+        text!("requests{fields}", "요청{fields}")
+    }
+}
+
+/// Whether a user is not a component, node or service account of the control plane.
+fn is_external_user(user: &str) -> bool {
+    const OWN: [&str; 4] =
+        ["system:kube-", "system:node:", "system:apiserver", "system:serviceaccount:kube-system:"];
+    !OWN.iter().any(|own| user.starts_with(own))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn requests_of_the_control_plane_do_not_count_by_default() {
+        let counts = |check: &str, user: &str| {
+            let request = http::Request::get("/api/v1/pods").body(Default::default()).unwrap();
+            serde_yaml::from_str::<RequestsCheck>(check)
+                .unwrap()
+                .counts(&HttpRequest::of(&request, user), 200)
+        };
+        for user in ["kubernetes-admin", "system:serviceaccount:shop:robot", "system:anonymous"] {
+            assert!(counts("{resource: pods}", user), "{user}");
+        }
+        for user in ["system:kube-scheduler", "system:node:worker1", "system:serviceaccount:kube-system:job"]
+        {
+            assert!(!counts("{resource: pods}", user), "{user}");
+        }
+        assert!(counts("{by: system:kube-scheduler}", "system:kube-scheduler"));
+    }
+}

@@ -1,0 +1,100 @@
+//! `resource`: checks the fields of an object, or that the object does not exist.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::compare::{compare, summary};
+use crate::run::state::Run;
+use crate::run::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
+use crate::syntax::objects::ObjectRef;
+use crate::text::{Text, text};
+
+/// `resource: {of: {kind: Deployment, name: web}, object: {status: {readyReplicas: 3}}}`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct ResourceCheck {
+    /// The object, by kind and name.
+    pub of: ObjectRef,
+    /// The fields that the object must have. Other fields are ignored. null means that the field must be absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+    pub object: Option<Value>,
+    /// The object must not exist.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub absent: bool,
+}
+
+impl CheckVerb for ResourceCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let description = self.of.description();
+            let expected = match (&self.object, self.absent) {
+                (_, true) => text!("no {description}", "{description} 없음"),
+                (None, _) => Text::plain(description.clone()),
+                (Some(object), _) => with(&description, &summary(object)),
+            };
+            match run.read(&self.of).await.as_deref() {
+                Err(error) => CheckResult::failed(expected, error),
+                Ok(Value::Null) => CheckResult::one(self.absent, expected, absent_text(&description)),
+                Ok(_) if self.absent => CheckResult::one(false, expected, present_text(&description)),
+                Ok(actual) => compare_object(&description, self.object.as_ref(), actual),
+            }
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        let of = format!("{at}/of");
+        if self.of.name.is_none() {
+            let message = Text::new(
+                "the object name is missing; add `name`",
+                "검사에 오브젝트의 이름이 없습니다. `name:`을 넣으세요",
+            );
+            validator.report(&of, message);
+        }
+        if self.absent && self.object.is_some() {
+            validator.report(at, exclusive_fields("absent", "object"));
+        }
+        validator.object(&of, &self.of);
+    }
+}
+
+fn with(description: &str, what: &str) -> Text {
+    Text::plain(format!("{description}: {what}"))
+}
+
+fn absent_text(description: &str) -> Text {
+    text!("{description} does not exist", "{description} 없음")
+}
+
+fn present_text(description: &str) -> Text {
+    text!("{description} exists", "{description} 있음")
+}
+
+fn compare_object(description: &str, expected: Option<&Value>, actual: &Value) -> CheckResult {
+    let Some(expected) = expected else {
+        return CheckResult::one(true, description, present_text(description));
+    };
+    let (differences, leaves) = compare(expected, actual);
+    let side = |of: fn(&super::compare::Difference) -> &str| {
+        differences
+            .iter()
+            .map(|difference| format!("{}: {}", difference.path, of(difference)))
+            .collect::<Vec<_>>()
+            .join("; ")
+    };
+    let evidence = json!({"differences": differences.iter().map(|difference| {
+        json!({"path": difference.path, "expected": difference.expected, "actual": difference.actual})
+    }).collect::<Vec<_>>()});
+    let (expected, actual) = if differences.is_empty() {
+        (with(description, &summary(expected)), Text::new("as expected", "기대한 대로임"))
+    } else {
+        (with(description, &side(|d| &d.expected)), Text::plain(side(|d| &d.actual)))
+    };
+    let total = leaves.max(1);
+    let held = total - u32::try_from(differences.len()).unwrap_or(total).min(total);
+    CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
+}

@@ -1,0 +1,195 @@
+//! `trace`: checks that messages were sent in a given order.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use labkit_cluster::TimelineEntry;
+use labkit_cluster::client::HttpRequest;
+use labkit_cluster::timeline::timeline_of;
+use labkit_sim::{Record, RecordId};
+
+use super::compare::compare;
+use super::request_info::is_dry_run;
+use crate::run::clients::GRADER;
+use crate::run::state::Run;
+use crate::run::verbs::{CheckResult, CheckVerb};
+use crate::text::{Text, text};
+
+/// `trace: {order: [{from: scheduler/0, kind: POST, text: /binding}, {to: kubelet/worker1, kind: MODIFIED}]}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct TraceCheck {
+    /// The messages, in order. Other messages may come in between. Dry runs and their responses are ignored.
+    #[schemars(length(min = 1))]
+    pub order: Vec<MessagePattern>,
+}
+
+/// Matches a message. Omitted fields match anything.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(extend("minProperties" = 1))]
+pub struct MessagePattern {
+    /// The sender, such as kubectl or etcd1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// The receiver.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// The type of the message. For a request to an API server, it is the method: GET, POST, PUT, PATCH, DELETE. For a
+    /// response, it is the status: 201 Created, 409 Conflict; the trace has no response to a successful read. Watch
+    /// events: ADDED, MODIFIED, DELETED. Calls to etcd: Range, Put, DeleteRange, Txn, Compact, Watch, LeaseGrant,
+    /// MemberAdd, MoveLeader, Snapshot. Responses end in Response: PutResponse. Messages between etcd members:
+    /// AppendEntries, PreVote, Vote, InstallSnapshot, TimeoutNow, Propose, ReadIndex and their responses. Events inside
+    /// a member: BecomeLeader, Exit, ClockDrift, Repair. Events inside the scheduler: Schedule. Calls from a kubelet to
+    /// its runtime: RunPodSandbox, PullImage, CreateContainer, StartContainer, StopContainer, RemovePodSandbox, Exec.
+    /// Events from the runtime: ContainerDied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kind: Option<String>,
+    /// Text that the message's line in the timeline must contain.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub text: Option<String>,
+    /// The fields that the message must have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+    pub fields: Option<Value>,
+}
+
+/// Time within which the API server adds the user of a token to a request's record.
+const AUTHENTICATION_MAX: Duration = Duration::from_secs(5);
+
+/// The search for the messages of a check.
+#[derive(Debug, Clone, Default)]
+struct Search {
+    matched: Vec<TimelineEntry>,
+    /// Dry runs and the grader's requests. Their direct effects are ignored as well.
+    ignored: BTreeSet<RecordId>,
+}
+
+/// The messages of a task so far.
+#[derive(Debug, Default)]
+struct Messages {
+    searched: Search,
+    /// Records whose user may not be known yet. Each evaluation reads them again.
+    recent: VecDeque<Record>,
+}
+
+impl TraceCheck {
+    fn add(&self, Messages { searched, recent }: &mut Messages, record: &Record) {
+        let mut fields = self.order.iter().filter_map(|pattern| pattern.fields.as_ref());
+        if !fields.any(|fields| fields.get("user").is_some()) {
+            return self.advance(searched, record);
+        }
+        let settled = recent.partition_point(|old| old.at + AUTHENTICATION_MAX < record.at);
+        recent.drain(..settled).for_each(|old| self.advance(searched, &old));
+        recent.push_back(record.clone());
+    }
+
+    fn matched(&self, messages: &Messages) -> Vec<TimelineEntry> {
+        let mut search = messages.searched.clone();
+        messages.recent.iter().for_each(|record| self.advance(&mut search, record));
+        search.matched
+    }
+
+    fn advance(&self, search: &mut Search, record: &Record) {
+        let Some(next) = self.order.get(search.matched.len()) else { return };
+        if &*record.from == GRADER || record.payload_as::<HttpRequest>().is_some_and(is_dry_run) {
+            search.ignored.insert(record.id);
+        } else if &*record.to != GRADER && record.cause.is_none_or(|cause| !search.ignored.contains(&cause)) {
+            search.matched.extend(next.matching_entry(record));
+        }
+    }
+}
+
+impl CheckVerb for TraceCheck {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let add = |messages: &mut Messages, record: &Record| self.add(messages, record);
+            let matched = run.trace_folds().fold(self, add, |messages| self.matched(messages));
+            let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
+            let held = u32::try_from(matched.len()).unwrap_or(total);
+            let line = |entry: &TimelineEntry| format!("{} → {}: {}", entry.from, entry.to, entry.text);
+            let missing = self.order.get(matched.len()).map(MessagePattern::description);
+            let order: Vec<Text> =
+                self.order.iter().map(MessagePattern::description).map(Text::plain).collect();
+            let expected = Text::joined(&order, " → ");
+            let actual = match (missing, matched.last()) {
+                (None, _) => Text::new("in that order", "그 순서대로임"),
+                (Some(missing), None) => text!("no {missing}", "{missing} 없음"),
+                (Some(missing), Some(last)) => Text::new(
+                    &format!("no {missing} after {}", line(last)),
+                    &format!("{} 다음에 {missing} 없음", line(last)),
+                ),
+            };
+            let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
+            CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
+        })
+    }
+}
+
+impl MessagePattern {
+    /// Returns the record's entry in the timeline if it matches.
+    pub(crate) fn matching_entry(&self, record: &Record) -> Option<TimelineEntry> {
+        let is =
+            |wanted: &Option<String>, actual: &str| wanted.as_deref().is_none_or(|wanted| wanted == actual);
+        if !(is(&self.from, &record.from)
+            && is(&self.to, &record.to)
+            && is(&self.kind, record.payload.kind()))
+        {
+            return None;
+        }
+        timeline_of([record]).pop().filter(|entry| {
+            self.text.as_ref().is_none_or(|text| entry.text.contains(text.as_str()))
+                && self.fields.as_ref().is_none_or(|fields| compare(fields, &entry.fields).0.is_empty())
+        })
+    }
+
+    /// Whether the pattern may match an event that a watch delivers to this client.
+    pub(crate) fn expects_watch_events(&self, client: &str) -> bool {
+        let is_event = |kind: &str| matches!(kind, "ADDED" | "MODIFIED" | "DELETED" | "WatchResponse");
+        self.to.as_deref() == Some(client) && self.kind.as_deref().is_none_or(is_event)
+    }
+
+    fn description(&self) -> String {
+        let mut text = self.kind.clone().unwrap_or_else(|| "message".to_owned());
+        for (word, value) in [("from", &self.from), ("to", &self.to), ("with", &self.text)] {
+            if let Some(value) = value {
+                text.push_str(&format!(" {word} {value}"));
+            }
+        }
+        if let Some(fields) = &self.fields {
+            text.push_str(&format!(" {fields}"));
+        }
+        text
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use labkit_cluster::client::Caller;
+
+    use super::*;
+
+    #[test]
+    fn a_request_matches_if_its_user_becomes_known_after_an_evaluation() {
+        let check: TraceCheck = serde_yaml::from_str("order: [{fields: {user: robot}}]").unwrap();
+        let record = |id: RecordId, caller: &Caller| {
+            let request = http::Request::get("/api").extension(caller.clone()).body(Default::default());
+            let payload = Arc::new(HttpRequest::of(&request.unwrap(), "system:anonymous"));
+            let (from, to) = ("curl".into(), "apiServer/0".into());
+            Record { id, at: Duration::from_secs(60 * id), from, to, cause: None, payload }
+        };
+        let (mut messages, caller) = (Messages::default(), Caller::default());
+        check.add(&mut messages, &record(1, &caller));
+        assert!(check.matched(&messages).is_empty());
+        caller.set_user("robot");
+        assert_eq!(check.matched(&messages).len(), 1);
+        check.add(&mut messages, &record(2, &Caller::default()));
+        assert_eq!((check.matched(&messages).len(), messages.recent.len()), (1, 1));
+    }
+}

@@ -1,0 +1,154 @@
+//! Finds the requests of external clients in the trace, to the API server and to etcd, and records the steps that repeat
+//! them. A request is recorded if it changed something, or if a check of the lab can see it or one of its effects.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_cluster::client::{HttpRequest, HttpResponse};
+use labkit_cluster::etcd::request_of;
+use labkit_sim::{Record, RecordId};
+
+use super::{Recorder, etcd, requests};
+use crate::files::lab::Lab;
+use crate::run::checks::request_info::{RequestInfo, is_dry_run};
+use crate::run::checks::{MessagePattern, RequestsCheck};
+use crate::run::clients::ETCDCTL;
+use crate::run::state::Run;
+
+/// How long to wait for a response. A write without a response was not acknowledged, so it is not recorded. etcd
+/// members answer even if the client has disconnected.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Reads the trace of a live lab.
+pub(super) struct Follower {
+    run: Arc<Run>,
+    recorder: Recorder,
+    /// The `requests` checks of the lab.
+    checks: Vec<RequestsCheck>,
+    /// The patterns of the lab's `trace` checks.
+    patterns: Vec<MessagePattern>,
+    /// An exam handout must not reveal which requests its checks look for.
+    records_all: bool,
+    /// Requests that have not been recorded, and whose outcome may still change that.
+    pending: BTreeMap<RecordId, Pending>,
+    /// For each pending request and its effects, the id of the request.
+    origins: BTreeMap<RecordId, RecordId>,
+    /// The paths of the reads that were recorded because they store default objects.
+    default_paths: BTreeSet<String>,
+}
+
+struct Pending {
+    request: Record,
+    /// Whether the request must be repeated even if it changes nothing.
+    is_needed: bool,
+}
+
+impl Follower {
+    pub fn new(run: Arc<Run>, recorder: Recorder, lab: &Lab) -> Follower {
+        let all = || lab.tasks.iter().flat_map(|task| &task.checks);
+        let checks = all().filter_map(|check| check.requests.clone()).collect();
+        let patterns = all().flat_map(|check| &check.trace).flat_map(|trace| trace.order.clone()).collect();
+        let records_all = lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests);
+        let (pending, origins, default_paths) = Default::default();
+        Follower { run, recorder, checks, patterns, records_all, pending, origins, default_paths }
+    }
+
+    /// Records the requests after the trace record `seen`, until the lab ends.
+    pub async fn follow(mut self, mut seen: RecordId) {
+        let trace = self.run.cluster.world().trace().clone();
+        loop {
+            trace.after(seen).await;
+            for record in trace.since(seen) {
+                seen = record.id;
+                self.add(&record);
+            }
+            self.forget_unanswered();
+        }
+    }
+
+    fn add(&mut self, record: &Record) {
+        let origin = if is_external(record) && !self.run.is_of_setup(record.id) {
+            let is_needed =
+                self.records_all || self.is_watched(record) || self.is_first_read_of_defaults(record);
+            self.pending.insert(record.id, Pending { request: record.clone(), is_needed });
+            Some(record.id)
+        } else {
+            record.cause.and_then(|cause| self.origins.get(&cause).copied())
+        };
+        let Some(mut pending) = origin.and_then(|origin| self.pending.remove(&origin)) else { return };
+        pending.is_needed |= self.patterns.iter().any(|pattern| pattern.matching_entry(record).is_some());
+        if !self.record_if_decided(&pending, record) {
+            self.origins.insert(record.id, pending.request.id);
+            self.pending.insert(pending.request.id, pending);
+        }
+    }
+
+    /// Records the step for a request, if it needs one. Returns `false` if that depends on records after `latest`.
+    fn record_if_decided(&self, pending: &Pending, latest: &Record) -> bool {
+        let Pending { request, is_needed } = pending;
+        let is_reply = latest.cause == Some(request.id) && latest.to == request.from;
+        let step = if let Some(sent) = request.payload_as::<HttpRequest>() {
+            let is_needed = |code| *is_needed || self.checks.iter().any(|check| check.counts(sent, code));
+            let code = match latest.payload_as::<HttpResponse>() {
+                Some(response) if is_reply => response.code,
+                _ if requests::has_no_response(sent) && is_needed(200) => 200,
+                _ => return false,
+            };
+            requests::step_of(sent, code, is_needed(code))
+        } else if is_reply || (*is_needed && is_etcd_watch(request)) {
+            Ok(etcd::step_of(&self.run, request, &latest.payload.fields(), *is_needed))
+        } else {
+            return false;
+        };
+        match step {
+            // The request directly follows this record in the trace.
+            Ok(Some(step)) => self.recorder.record_step(request.at, request.id - 1, step),
+            Ok(None) => {}
+            Err(action) => self.recorder.record_unsupported(&action),
+        }
+        true
+    }
+
+    /// Whether the request opens a watch whose events a check looks for.
+    fn is_watched(&self, record: &Record) -> bool {
+        let is_watch = match record.payload_as::<HttpRequest>() {
+            Some(sent) => RequestInfo::of(sent.method.as_str(), &sent.target).verb == "watch",
+            None => is_etcd_watch(record),
+        };
+        is_watch && self.patterns.iter().any(|pattern| pattern.expects_watch_events(&record.from))
+    }
+
+    /// The API server stores its default flow schemas, priority levels and priority classes when they are first read.
+    fn is_first_read_of_defaults(&mut self, record: &Record) -> bool {
+        let Some(sent) = record.payload_as::<HttpRequest>() else { return false };
+        let request = RequestInfo::of(sent.method.as_str(), &sent.target);
+        matches!(request.verb, "get" | "list" | "watch")
+            && matches!(request.plural, "flowschemas" | "prioritylevelconfigurations" | "priorityclasses")
+            && self.default_paths.insert(request.path.to_owned())
+    }
+
+    fn forget_unanswered(&mut self) {
+        let now = self.run.now();
+        while let Some(oldest) =
+            self.pending.first_entry().filter(|old| old.get().request.at + RESPONSE_TIMEOUT < now)
+        {
+            oldest.remove();
+        }
+        let oldest = self.pending.keys().next().copied().unwrap_or(RecordId::MAX);
+        self.origins = self.origins.split_off(&oldest);
+    }
+}
+
+/// Whether a record is a request of an external client, other than a dry run. The trace keeps the bodies only of
+/// external requests.
+fn is_external(record: &Record) -> bool {
+    match record.payload_as::<HttpRequest>() {
+        Some(sent) => sent.full_request.is_some() && !is_dry_run(sent),
+        None => &*record.from == ETCDCTL && (request_of(record).is_some() || is_etcd_watch(record)),
+    }
+}
+
+fn is_etcd_watch(record: &Record) -> bool {
+    record.payload.kind() == "Watch"
+}

@@ -1,0 +1,316 @@
+//! Records the actions in a live lab as steps that can be replayed. They include `labkit` commands, requests of
+//! external clients and input to containers, each with its time within the task.
+
+mod etcd;
+mod external;
+mod node;
+mod pauses;
+mod pods;
+mod requests;
+mod size;
+mod streams;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use labkit_sim::RecordId;
+use labkit_sim::watch;
+use serde::{Deserialize, Serialize};
+
+use crate::files::exam::ExamAttempt;
+use crate::files::lab::Lab;
+use crate::files::submission::PlayedTask;
+use crate::run::state::Run;
+use crate::run::steps::Step;
+use crate::syntax::duration::{LabDuration, millis};
+
+pub(crate) use node::record_session;
+
+/// Records steps and the start and end of tasks, with their times.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Recorder {
+    recording: Arc<Mutex<Recording>>,
+    /// Counts the changes that a snapshot has to include.
+    changes: watch::Sender<u64>,
+}
+
+/// Everything recorded so far.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Recording {
+    pub tasks: Vec<TaskRecord>,
+    /// Steps by start time.
+    pub steps: Vec<(Duration, Step)>,
+    /// For each step, its time and the trace record that preceded it.
+    pub order: Vec<(Duration, RecordId)>,
+    size: size::Size,
+    /// Actions that could not be recorded, in the order of their first occurrence.
+    pub omissions: Vec<Omission>,
+    /// The attempt at an exam, and the function that returns the real date.
+    exam: Option<(ExamAttempt, fn() -> Timestamp)>,
+}
+
+/// An action that could not be recorded.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Omission {
+    /// The command or the request.
+    pub action: String,
+    /// Whether the step did not fit into the submission. Otherwise no step can express the action.
+    pub is_too_large: bool,
+    pub count: usize,
+    /// Index of the task in which the action first occurred.
+    pub task: usize,
+}
+
+/// Maximum number of different omissions that are listed, and of the characters that describe each.
+const OMISSIONS_MAX: usize = 100;
+const ACTION_LENGTH_MAX: usize = 100;
+
+/// A task that has started.
+#[derive(Debug, Clone)]
+pub(crate) struct TaskRecord {
+    pub id: String,
+    pub began: Duration,
+    /// `None` if the task has no setup.
+    pub setup_began: Option<Duration>,
+    /// The trace record that preceded the task.
+    pub after: RecordId,
+    pub end: Option<TaskEnd>,
+}
+
+/// The end of a task, and whether all its checks had passed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct TaskEnd {
+    pub at: Duration,
+    pub done: bool,
+}
+
+impl Recorder {
+    /// Starts to record the requests and sessions of external clients.
+    pub fn follow_clients(&self, run: &Arc<Run>, lab: &Lab) {
+        let follower = external::Follower::new(run.clone(), self.clone(), lab);
+        run.component().spawn(follower.follow(run.cluster.world().trace().last_id()));
+        run.cluster.observe_sessions(Box::new(pods::PodSessions::new(run, self.clone())));
+    }
+
+    /// Stops the recording when the time of an exam is up.
+    pub fn limit_time(&self, attempt: ExamAttempt, now: fn() -> Timestamp) {
+        self.locked().exam = Some((attempt, now));
+    }
+
+    /// The attempt at an exam, and the time that is left.
+    pub fn exam(&self) -> Option<(ExamAttempt, Duration)> {
+        self.locked().exam.map(|(attempt, now)| (attempt, attempt.time_left(now())))
+    }
+
+    pub fn begin_task(&self, id: &str, setup_began: Option<Duration>, (began, after): (Duration, RecordId)) {
+        self.locked().tasks.push(TaskRecord { id: id.to_owned(), began, setup_began, after, end: None });
+        self.changed();
+    }
+
+    /// Ends the current task.
+    pub fn end_task(&self, at: Duration, done: bool) {
+        if let Some(task) = self.locked().tasks.last_mut() {
+            task.end = Some(TaskEnd { at, done });
+        }
+        self.changed();
+    }
+
+    /// Records a step. `after` is the id of the trace record that preceded the step. It decides the order while the
+    /// clock is stopped, because requests are recorded only when their response arrives.
+    pub fn record_step(&self, at: Duration, after: RecordId, step: Step) {
+        if self.exam().is_some_and(|(_, left)| left.is_zero()) {
+            return;
+        }
+        if !self.locked().size.add(&step) {
+            let action = match step.input {
+                Some(_) => "input to a container".to_owned(),
+                None => step.command().lines().next().unwrap_or_default().to_owned(),
+            };
+            return self.omit(&action, true);
+        }
+        {
+            let mut recording = self.locked();
+            let place = recording.order.partition_point(|before| *before <= (at, after));
+            recording.order.insert(place, (at, after));
+            recording.steps.insert(place, (at, step));
+        }
+        self.changed();
+    }
+
+    /// Counts an action that cannot be expressed as a step.
+    fn record_unsupported(&self, action: &str) {
+        self.omit(action, false);
+    }
+
+    fn omit(&self, action: &str, is_too_large: bool) {
+        let (action, task) =
+            (action.chars().take(ACTION_LENGTH_MAX).collect(), self.locked().tasks.len().saturating_sub(1));
+        self.record_omission(Omission { action, is_too_large, count: 1, task });
+    }
+
+    pub fn record_omission(&self, new: Omission) {
+        {
+            let omissions = &mut self.locked().omissions;
+            match omissions.iter().position(|known| known.action == new.action) {
+                Some(index) => omissions[index].count += new.count,
+                None if omissions.len() < OMISSIONS_MAX => omissions.push(new),
+                None => {}
+            }
+        }
+        self.changed();
+    }
+
+    pub fn omissions(&self) -> Vec<Omission> {
+        self.locked().omissions.clone()
+    }
+
+    /// Increments the change count.
+    pub fn changed(&self) {
+        self.changes.send_modify(|changes| *changes += 1);
+    }
+
+    pub fn changes(&self) -> watch::Receiver<u64> {
+        self.changes.subscribe()
+    }
+
+    /// A copy of everything recorded so far, in order.
+    pub fn recording(&self) -> Recording {
+        self.locked().clone()
+    }
+
+    /// Returns the steps that the lab allows in a submission, and the duration of each task. Steps after the end of the
+    /// last task are left out.
+    pub fn steps_and_tasks(&self, allowed: &[String], now: Duration) -> (Vec<Step>, Vec<PlayedTask>) {
+        let recording = self.locked();
+        let mut recorded = recording.order.iter().zip(&recording.steps).peekable();
+        let (mut steps, mut tasks) = (Vec::new(), Vec::new());
+        for (index, task) in recording.tasks.iter().enumerate() {
+            let end = task.end.unwrap_or(TaskEnd { at: now, done: false });
+            let next = recording.tasks.get(index + 1).map(|next| (next.began, next.after));
+            let since_start = |at: Duration| LabDuration(whole_millis(at.saturating_sub(task.began)));
+            while let Some((_, (at, step))) =
+                recorded.next_if(|(order, _)| next.is_none_or(|next| **order < next))
+            {
+                if *at <= end.at && step.is_allowed(allowed) {
+                    steps.push(Step {
+                        task: Some(task.id.clone()),
+                        at: Some(since_start(*at)),
+                        ..step.clone()
+                    });
+                }
+            }
+            let next_setup = recording.tasks.get(index + 1).and_then(|next| next.setup_began);
+            let pause = next_setup.map(|setup| LabDuration(whole_millis(setup.saturating_sub(end.at))));
+            tasks.push(PlayedTask {
+                id: task.id.clone(),
+                lasted: since_start(end.at),
+                done: end.done,
+                pause,
+            });
+        }
+        pauses::shorten(&mut steps, &mut tasks, pauses::REPLAY_MAX);
+        (steps, tasks)
+    }
+
+    /// Counts the actions that the submission leaves out, by verb or description.
+    pub fn left_out(&self, allowed: &[String]) -> BTreeMap<String, usize> {
+        let recording = self.locked();
+        let mut left_out: BTreeMap<String, usize> =
+            recording.omissions.iter().map(|omission| (omission.action.clone(), omission.count)).collect();
+        for (_, step) in recording.steps.iter().filter(|(_, step)| !step.is_allowed(allowed)) {
+            *left_out.entry(step.verb().0.to_owned()).or_default() += 1;
+        }
+        left_out
+    }
+
+    fn locked(&self) -> MutexGuard<'_, Recording> {
+        self.recording.lock().expect("the lock is not poisoned")
+    }
+}
+
+fn whole_millis(duration: Duration) -> Duration {
+    Duration::from_millis(millis(duration))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn recorder(tasks: &[(&str, u64, Option<u64>)], steps: &[(u64, &str)]) -> Recorder {
+        let seconds = Duration::from_secs;
+        let recorder = Recorder::default();
+        for (id, began, end) in tasks {
+            recorder.begin_task(id, None, (seconds(*began), 1));
+            end.iter().for_each(|end| recorder.end_task(seconds(*end), true));
+        }
+        for (at, step) in steps {
+            recorder.record_step(seconds(*at), 0, serde_yaml::from_str(step).unwrap());
+        }
+        recorder
+    }
+
+    #[track_caller]
+    fn check(recorder: &Recorder, allowed: &[&str], now: u64, expected: &[&str], lasted: &[&str]) {
+        let allowed: Vec<String> = allowed.iter().map(|verb| (*verb).to_owned()).collect();
+        let (steps, tasks) = recorder.steps_and_tasks(&allowed, Duration::from_secs(now));
+        let exported = steps.iter().map(|step| {
+            let (task, at) = (step.task.as_deref().unwrap_or_default(), step.at.unwrap());
+            format!("{task} {at}: {}", step.verb().1.command())
+        });
+        assert_eq!(exported.collect::<Vec<_>>(), expected);
+        let tasks = tasks.iter().map(|task| format!("{} {}", task.id, task.lasted));
+        assert_eq!(tasks.collect::<Vec<_>>(), lasted);
+    }
+
+    #[test]
+    fn steps_and_tasks_have_their_times() {
+        let recorder = recorder(
+            &[("one", 10, Some(100)), ("two", 100, Some(160)), ("three", 160, Some(165))],
+            &[(20, "etcdctl: put a b"), (30, "fastForward: 40s"), (130, "stop: scheduler"), (170, "stop: x")],
+        );
+        let expected = [
+            "one 10s: etcdctl put a b",
+            "one 20s: labkit clock +40s",
+            "two 30s: labkit fault stop scheduler",
+        ];
+        let lasted = ["one 1m30s", "two 1m0s", "three 5s"];
+        check(&recorder, &["etcdctl", "fastForward", "stop"], 200, &expected, &lasted);
+        check(&recorder, &["stop"], 200, &["two 30s: labkit fault stop scheduler"], &lasted);
+        let left_out = recorder.left_out(&["stop".to_owned()]);
+        assert_eq!(left_out, BTreeMap::from([("etcdctl".to_owned(), 1), ("fastForward".to_owned(), 1)]));
+    }
+
+    #[test]
+    fn a_step_belongs_to_the_task_that_it_ends_while_the_clock_is_stopped() {
+        let recorder = recorder(&[("one", 0, Some(5)), ("two", 5, None)], &[(5, "etcdctl: put a b")]);
+        recorder.record_step(Duration::from_secs(5), 1, serde_yaml::from_str("etcdctl: put c d").unwrap());
+        let expected = ["one 5s: etcdctl put a b", "two 0s: etcdctl put c d"];
+        check(&recorder, &["etcdctl"], 5, &expected, &["one 5s", "two 0s"]);
+    }
+
+    #[test]
+    fn a_fast_forward_ends_with_its_task() {
+        let recorder = recorder(&[("one", 0, Some(15)), ("two", 15, None)], &[(10, "fastForward: 10m")]);
+        check(&recorder, &["fastForward"], 610, &["one 10s: labkit clock +5s"], &["one 15s", "two 9m55s"]);
+    }
+
+    #[test]
+    fn the_longest_pauses_and_fast_forwards_are_shortened() {
+        let steps = [(3600, "fastForward: 366d"), (50_000, "fastForward: 8h"), (78_800, "etcdctl: put a b")];
+        let expected = [
+            "one 1h0m0s: labkit clock +366d",
+            "one 4h0m0s: labkit clock +3h0m0s",
+            "one 7h0m0s: etcdctl put a b",
+        ];
+        check(
+            &recorder(&[("one", 0, None)], &steps),
+            &["etcdctl", "fastForward"],
+            78_800,
+            &expected,
+            &["one 7h0m0s"],
+        );
+    }
+}

@@ -1,0 +1,148 @@
+//! Records a student's commands on a node with `labkit node`. A command becomes a step when it ends. The step gets the
+//! time of the command's last input, or of its start if there was no input, so that the replay changes the cluster at
+//! the same time. In a terminal, each line and each edit records a step.
+
+use std::fmt;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_cluster::client::{Input, Session};
+use labkit_cluster::node::SessionOptions;
+use labkit_cluster::shell::Editor;
+use labkit_sim::RecordId;
+
+use super::streams::{InputRecorder, has_final_key, lock, record_input, with_line_feeds};
+use super::{Recorder, whole_millis};
+use crate::files::source::FILE_BYTES_MAX;
+use crate::run::state::Run;
+use crate::run::steps::{Content, FileEdit, NodeCommand, Step};
+use crate::syntax::duration::{LAB_DURATION_MAX, LabDuration};
+
+/// A session on a node that is being recorded.
+struct NodeSession {
+    run: Arc<Run>,
+    recorder: Recorder,
+    /// The step without its input.
+    command: NodeCommand,
+    /// Time of the last input, and the trace record before it.
+    moment: (Duration, RecordId),
+    /// Input that has not been recorded in a step yet.
+    input: Vec<u8>,
+}
+
+/// The editor of a client, whose results are recorded.
+struct RecordedEditor {
+    editor: Arc<dyn Editor>,
+    session: Arc<Mutex<NodeSession>>,
+}
+
+/// Opens a session on a node, and records the client's input and edits. Returns `None` if the node is off or does not
+/// exist.
+pub(crate) fn record_session(
+    run: &Arc<Run>,
+    recorder: &Recorder,
+    (name, command): (String, Vec<String>),
+    options: SessionOptions,
+) -> Option<Session> {
+    let machine = run.cluster.machine(&name)?;
+    let terminal = options.tty.then(|| run.next_terminal());
+    let command = NodeCommand { name, command, terminal, ..NodeCommand::default() };
+    let (recorder, moment) = (recorder.clone(), run.moment());
+    let session =
+        Arc::new(Mutex::new(NodeSession { run: run.clone(), recorder, command, moment, input: Vec::new() }));
+    let recorded =
+        |editor| -> Arc<dyn Editor> { Arc::new(RecordedEditor { editor, session: session.clone() }) };
+    let process = machine.open_host_session(SessionOptions {
+        editor: options.editor.clone().map(recorded),
+        ..options.clone()
+    })?;
+    Some(record_input(run.component(), session, options.tty.then_some(&options.typed), process))
+}
+
+impl Editor for RecordedEditor {
+    fn edit<'a>(
+        &'a self,
+        program: &str,
+        file: &'a str,
+        content: &'a [u8],
+    ) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        let editing = self.editor.edit(program, file, content);
+        Box::pin(async move {
+            let edited = editing.await;
+            let mut session = lock(&self.session);
+            // The node does not save a file that has changed in the meantime. In a replay, the edit takes no time.
+            let saved = edited.as_deref().ok().filter(|_| !session.has_changed(file, content));
+            session.add_edit(FileEdit::between(file, content, saved));
+            edited
+        })
+    }
+
+    fn keep_copy(&self) {
+        self.editor.keep_copy();
+    }
+}
+
+impl fmt::Debug for RecordedEditor {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.editor.fmt(f)
+    }
+}
+
+impl InputRecorder for NodeSession {
+    fn receive(&mut self, input: &Input, _: bool) {
+        let bytes: &[u8] = match input {
+            Input::Resize { .. } => return,
+            Input::StdinEnd => &[],
+            Input::Stdin(bytes) => bytes,
+        };
+        // With more input, the step would be too large for a submission anyway.
+        if self.input.len() <= FILE_BYTES_MAX {
+            self.input.extend_from_slice(bytes);
+        }
+        self.moment = self.run.moment();
+        if self.command.terminal.is_some() && has_final_key(bytes) {
+            self.record(self.command.clone());
+        }
+    }
+
+    fn end(&mut self, is_interrupted: bool) {
+        if self.command.terminal.is_none() {
+            let lasted = whole_millis(self.run.now().saturating_sub(self.moment.0)).min(LAB_DURATION_MAX);
+            let interrupt_after = is_interrupted.then_some(LabDuration(lasted));
+            self.record(NodeCommand { interrupt_after, ..self.command.clone() });
+            return;
+        }
+        if !self.input.is_empty() {
+            self.record(self.command.clone());
+        }
+        if is_interrupted {
+            self.moment = self.run.moment();
+            self.record(self.command.clone());
+        }
+    }
+}
+
+impl NodeSession {
+    fn has_changed(&self, file: &str, content: &[u8]) -> bool {
+        let current = self.run.cluster.machine(&self.command.name).map(|machine| machine.read_file(file));
+        matches!(current, Some(Ok(current)) if current != String::from_utf8_lossy(content))
+    }
+
+    fn add_edit(&mut self, edit: FileEdit) {
+        self.moment = self.run.moment();
+        match self.command.terminal {
+            Some(_) => self.record(NodeCommand { edits: vec![edit], ..self.command.clone() }),
+            None => self.command.edits.push(edit),
+        }
+    }
+
+    /// Records a step with the input so far.
+    fn record(&mut self, command: NodeCommand) {
+        let input = std::mem::take(&mut self.input);
+        let input = if command.terminal.is_some() { with_line_feeds(input) } else { input };
+        let command = NodeCommand { stdin: (!input.is_empty()).then_some(Content(input)), ..command };
+        let (at, after) = self.moment;
+        self.recorder.record_step(at, after, Step { node: Some(command), ..Step::default() });
+    }
+}

@@ -1,0 +1,115 @@
+//! Records sessions with containers, which `kubectl exec`, `attach`, `cp` and `debug` open. A session becomes an `exec`
+//! step, and its input becomes `input` steps at the times when the process received it.
+
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex, Weak};
+use std::time::Duration;
+
+use labkit_cluster::client::{HttpRequest, Input, Session};
+use labkit_cluster::shell::TypedInput;
+use labkit_cluster::{SessionObserver, SessionRequest};
+use labkit_sim::RecordId;
+
+use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
+use super::{Recorder, requests};
+use crate::run::state::Run;
+use crate::run::steps::{Content, ExecStep, InputStep, SessionPart, Step};
+
+/// Size in bytes at which input is recorded even though more has arrived.
+const STEP_INPUT_MAX: usize = 256 * 1024;
+
+/// Records all sessions of external clients.
+#[derive(Debug)]
+pub(super) struct PodSessions {
+    /// A weak reference, because the run owns the cluster that owns this value.
+    run: Weak<Run>,
+    recorder: Recorder,
+    last_number: AtomicU32,
+}
+
+impl PodSessions {
+    pub fn new(run: &Arc<Run>, recorder: Recorder) -> PodSessions {
+        PodSessions { run: Arc::downgrade(run), recorder, last_number: AtomicU32::new(0) }
+    }
+
+    /// Records the step that opens a session, if the current request is that of an external client.
+    fn begin(&self, request: &SessionRequest) -> Option<RecordedSession> {
+        let (run, id) = (self.run.upgrade()?, labkit_sim::current_cause()?);
+        let record =
+            run.cluster.world().trace().since(id - 1).into_iter().next().filter(|_| !run.is_of_setup(id))?;
+        let sent = record.payload_as::<HttpRequest>()?;
+        let identity = requests::identity(sent, sent.full_request.as_ref()?);
+        let number = self.last_number.fetch_add(1, Ordering::Relaxed) + 1;
+        let exec = ExecStep {
+            pod: request.pod.clone(),
+            namespace: Some(request.namespace.clone()).filter(|namespace| namespace != "default"),
+            container: Some(request.container.clone()),
+            command: request.command.clone().unwrap_or_default(),
+            stdin: request.stdin.then(Content::default),
+            tty: request.tty,
+            session: Some(number),
+        };
+        self.recorder.record_step(record.at, id - 1, Step { exec: Some(exec), identity, ..Step::default() });
+        let (recorder, moment) = (self.recorder.clone(), run.moment());
+        Some(RecordedSession { run, recorder, number, tty: request.tty, moment, input: Vec::new() })
+    }
+}
+
+impl SessionObserver for PodSessions {
+    fn observe(&self, request: &SessionRequest, session: Session, typed: &TypedInput) -> Session {
+        let Some(recorded) = self.begin(request) else { return session };
+        let component = recorded.run.component().clone();
+        record_input(&component, Arc::new(Mutex::new(recorded)), request.tty.then_some(typed), session)
+    }
+}
+
+struct RecordedSession {
+    run: Arc<Run>,
+    recorder: Recorder,
+    number: u32,
+    tty: bool,
+    /// The time of the next step, and the trace record before it.
+    moment: (Duration, RecordId),
+    /// Input that has not been recorded in a step yet.
+    input: Vec<u8>,
+}
+
+impl InputRecorder for RecordedSession {
+    fn receive(&mut self, input: &Input, has_more: bool) {
+        // A terminal passes on a line at its end. Other input takes effect from its first byte.
+        if self.tty || self.input.is_empty() {
+            self.moment = self.run.moment();
+        }
+        let bytes: &[u8] = match input {
+            Input::StdinEnd => return self.record(Some(SessionPart::Stdin)),
+            Input::Resize { .. } => &[],
+            Input::Stdin(bytes) => bytes,
+        };
+        self.input.extend_from_slice(bytes);
+        let is_complete = if self.tty { has_final_key(bytes) } else { !has_more };
+        if is_complete || self.input.len() >= STEP_INPUT_MAX {
+            self.record(None);
+        }
+    }
+
+    fn end(&mut self, is_interrupted: bool) {
+        self.record(None);
+        if is_interrupted {
+            self.moment = self.run.moment();
+            self.record(Some(SessionPart::Connection));
+        }
+    }
+}
+
+impl RecordedSession {
+    /// Records a step with the input so far, unless it would do nothing.
+    fn record(&mut self, close: Option<SessionPart>) {
+        let input = std::mem::take(&mut self.input);
+        let stdin =
+            (!input.is_empty()).then(|| Content(if self.tty { with_line_feeds(input) } else { input }));
+        if stdin.is_some() || close.is_some() {
+            let (input, (at, after)) = (InputStep { session: self.number, stdin, close }, self.moment);
+            self.recorder.record_step(at, after, Step { input: Some(input), ..Step::default() });
+        }
+    }
+}

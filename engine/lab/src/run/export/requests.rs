@@ -1,0 +1,129 @@
+//! Converts API requests to steps.
+
+use http::Method;
+use labkit_cluster::client::{FullRequest, HttpRequest};
+use serde_json::Value;
+
+use crate::run::checks::request_info::{RequestInfo, parse_body};
+use crate::run::clients::KUBECTL;
+use crate::run::steps::{CURRENT, Identity, Request, RequestMethod, RequestPatch, STALE, Step};
+
+/// The student's default user.
+const ADMIN: &str = "kubernetes-admin";
+
+/// Status code of a request that opens a stream.
+const SWITCHING_PROTOCOLS: u16 = 101;
+
+/// Review resources. They are requested with POST but change no objects.
+const REVIEWS: [&str; 5] = [
+    "localsubjectaccessreviews",
+    "selfsubjectaccessreviews",
+    "selfsubjectreviews",
+    "selfsubjectrulesreviews",
+    "subjectaccessreviews",
+];
+
+/// Whether the trace has no response to this request if it succeeds.
+pub(super) fn has_no_response(sent: &HttpRequest) -> bool {
+    let subresource = RequestInfo::of(sent.method.as_str(), &sent.target).subresource;
+    sent.method == Method::GET && !matches!(subresource, Some("attach" | "exec" | "portforward"))
+}
+
+/// Converts a request to a step if it changed an object, or if it `is_needed` for a check. `Err` describes an action
+/// that cannot be expressed as a step.
+pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<Option<Step>, String> {
+    let Some(whole) = &sent.full_request else { return Ok(None) };
+    let info = RequestInfo::of(sent.method.as_str(), &sent.target);
+    match (code, info.subresource) {
+        // The session is recorded with its input.
+        (SWITCHING_PROTOCOLS, Some("attach" | "exec")) => return Ok(None),
+        (SWITCHING_PROTOCOLS, Some("portforward")) if !is_needed => {
+            return Err(format!("kubectl port-forward {}", info.name));
+        }
+        _ => {}
+    }
+    let is_change =
+        !sent.method.is_safe() && info.subresource != Some("token") && !REVIEWS.contains(&info.plural);
+    if !(is_needed || (is_change && (200..300).contains(&code))) {
+        return Ok(None);
+    }
+    let action = || format!("{} {}", sent.method, info.path);
+    let method = RequestMethod::of(&sent.method).ok_or_else(action)?;
+    let patch_type = match method {
+        RequestMethod::Patch => Some(RequestPatch::of(&whole.content_type).ok_or_else(action)?),
+        _ => None,
+    };
+    let mut body =
+        if whole.body.is_empty() { None } else { Some(parse_body(&whole.body).ok_or_else(action)?) };
+    if let Some(body) = &mut body {
+        prepare_for_replay(body, if code == 409 { STALE } else { CURRENT });
+    }
+    let is_printable = |agent: &String| agent.bytes().all(|byte| matches!(byte, b' '..=b'~'));
+    let user_agent =
+        Some(sent.user_agent.to_string()).filter(|agent| agent != KUBECTL && is_printable(agent));
+    let may_fail = code >= 300 || has_no_response(sent);
+    let request = Request { method, path: sent.target.to_string(), patch_type, body, user_agent, may_fail };
+    Ok(Some(Step { request: Some(request), identity: identity(sent, whole), ..Step::default() }))
+}
+
+/// The identity of the sender, unless it is the lab's administrator.
+pub(super) fn identity(sent: &HttpRequest, whole: &FullRequest) -> Option<Identity> {
+    let named = |header: &'static str| {
+        let headers = whole.impersonation.iter().filter(move |(name, _)| name.eq_ignore_ascii_case(header));
+        headers.map(|(_, value)| value.clone())
+    };
+    if let Some(user) = named("impersonate-user").next() {
+        return Some(Identity { user, groups: named("impersonate-group").collect() });
+    }
+    match &whole.user {
+        Some(user) if user.name == ADMIN => None,
+        Some(user) => Some(Identity { user: user.name.clone(), groups: user.groups.clone() }),
+        None => Some(Identity { user: sent.user_name().to_owned(), groups: Vec::new() }),
+    }
+}
+
+/// Replaces resource versions, which are different in the replay, and removes managedFields, which the API server
+/// maintains itself.
+fn prepare_for_replay(body: &mut Value, version: &str) {
+    for place in ["/metadata/resourceVersion", "/preconditions/resourceVersion"] {
+        if let Some(found) =
+            body.pointer_mut(place).filter(|found| found.as_str().is_some_and(|v| !v.is_empty()))
+        {
+            *found = Value::from(version);
+        }
+    }
+    if let Some(metadata) = body.get_mut("metadata").and_then(Value::as_object_mut) {
+        metadata.shift_remove("managedFields");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    fn recorded(method: &str, target: &str, body: &'static str) -> Result<Option<Request>, String> {
+        let request = http::Request::builder().method(method).uri(target).body(body.into()).unwrap();
+        let sent = HttpRequest::of(&request, ADMIN).with_full_request(&request);
+        step_of(&sent, 200, false).map(|step| step?.request)
+    }
+
+    #[test]
+    fn bodies_are_parsed_and_resource_versions_replaced() {
+        let body = |body| recorded("PUT", "/api/v1/nodes/a", body).map(|request| request.unwrap().body);
+        let json = r#"{"metadata": {"name": "a", "resourceVersion": "7", "managedFields": []}}"#;
+        assert_eq!(body(json), Ok(Some(json!({"metadata": {"name": "a", "resourceVersion": "current"}}))));
+        assert_eq!(body("metadata:\n  name: a\n"), Ok(Some(json!({"metadata": {"name": "a"}}))));
+        assert_eq!(body(""), Ok(None));
+        assert_eq!(body("hello"), Err("PUT /api/v1/nodes/a".to_owned()));
+    }
+
+    #[test]
+    fn an_object_may_have_the_name_of_a_subresource() {
+        let is_recorded = |method, path: &str| {
+            recorded(method, &format!("/api/v1/namespaces/default/{path}"), "").unwrap().is_some()
+        };
+        assert!(is_recorded("DELETE", "secrets/token") && is_recorded("DELETE", "pods/proxy"));
+        assert!(!is_recorded("POST", "serviceaccounts/robot/token"));
+    }
+}

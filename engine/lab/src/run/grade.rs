@@ -1,0 +1,468 @@
+//! Grading: boots a new cluster in virtual time, runs the setup, replays the submission task by task and evaluates the
+//! checks.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use labkit_cluster::{Cluster, RequestReport, StateChange};
+use labkit_sim::{Pace, Record, RecordId, Seed, World};
+use serde_json::{Value, json};
+use tokio::time::Instant;
+
+use crate::files::lab::{Lab, Task, YOUR_TURN};
+use crate::files::load::LabFolder;
+use crate::files::submission::{Played, PlayedTask, Submission};
+use crate::files::variants::{Secrets, student_seed};
+use crate::results::picture::{Excerpt, Extractor, Sources, Writes, is_pictured_key};
+use crate::results::report::{CheckReport, ComponentRow, Report, Tables, TaskReport, timeline_excerpt};
+use crate::results::store_history::{self, READ_TIMEOUT, StoreHistory};
+use crate::run::checks::Check;
+use crate::run::faults::schedule::schedule_faults;
+use crate::run::play::{follow_trace, run_setup, run_step, run_task_setup};
+use crate::run::state::Run;
+use crate::run::steps::Step;
+use crate::run::verdicts::{failed_check, judge_at_end, judge_now, verdicts, watch_throughout};
+use crate::syntax::duration::{LabDuration, millis};
+use crate::text::{Text, text};
+
+/// Deadline for the steps of a submission, in virtual time. Steps that start or finish later fail.
+pub(crate) const STEPS_MAX: Duration = Duration::from_secs(8 * 3600);
+/// Maximum duration of a graded run, in virtual time.
+const RUN_MAX: Duration = Duration::from_secs(12 * 3600);
+
+/// Extra time for a task that was completed live: background work takes slightly longer or shorter in each run.
+const REPLAY_GRACE: Duration = Duration::from_secs(5);
+
+/// The longest pause before the setup of a task that is replayed.
+const SETUP_PAUSE_MAX: Duration = Duration::from_secs(600);
+
+/// Options for grading.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct GradeOptions {
+    pub seed: u64,
+    /// The submission belongs to the course itself, so its `${...}` templates are evaluated.
+    pub trusted: bool,
+    /// Name of the submission in the report.
+    pub submission: String,
+    /// Name of the student, if known.
+    pub student: Option<String>,
+    /// The report includes the correct answers.
+    pub reveal_answers: bool,
+}
+
+/// Options for one of the course's own submissions. Only the lab's author sees the report.
+pub(crate) fn trusted(name: &str, seed: u64) -> GradeOptions {
+    GradeOptions {
+        seed,
+        trusted: true,
+        reveal_answers: true,
+        submission: name.to_owned(),
+        ..GradeOptions::default()
+    }
+}
+
+/// Grades a submission on a new cluster. The same lab, submission and seed give the same bytes of [`Report::to_json`].
+/// Starts its own async runtime, so it must not be called from within one.
+pub fn grade(lab: &LabFolder, submission: &Submission, options: &GradeOptions) -> Report {
+    grade_until(lab, submission, options, STEPS_MAX)
+}
+
+/// Grades a submission and also returns the etcd history at the end, for `labkit timeline --at`.
+pub fn grade_with_history(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+) -> (Report, Option<StoreHistory>) {
+    let (report, recording) = grade_and_record(lab, submission, options);
+    (report, recording.store)
+}
+
+/// The messages and writes of a graded run.
+#[derive(Debug, Default)]
+pub struct Recording {
+    pub trace: Vec<Record>,
+    /// `None` if etcd could not be read at the end.
+    pub store: Option<StoreHistory>,
+    /// Whether `store` is limited to the keys that a picture shows.
+    is_for_picture: bool,
+    states: Vec<StateChange>,
+    requests: Vec<RequestReport>,
+    loads: BTreeSet<String>,
+    task_setups: Vec<(RecordId, RecordId)>,
+    /// The last record before the grader healed the remaining faults.
+    end: RecordId,
+}
+
+/// Grades a submission and also returns the content for pictures of the run. The report is the same as that of [`grade`].
+pub fn grade_with_excerpt(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+) -> (Report, Excerpt) {
+    let kept = Mutex::new(Recording { is_for_picture: true, ..Recording::default() });
+    let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
+    let Recording { trace, store, states, requests, loads, task_setups, end, .. } =
+        kept.into_inner().expect("the lock is not poisoned");
+    let sources = Sources {
+        trace: &trace[..trace.partition_point(|record| record.id <= end)],
+        states: &states,
+        store: store.as_ref(),
+        faults: &report.faults,
+        loads: &loads,
+        start: task_setups.first().map_or(end, |(_, after)| *after),
+    };
+    let mut excerpt = Extractor::read_run(sources, &report, &task_setups);
+    excerpt.hidden_task = lab.lab.tasks.iter().position(|task| task.id == YOUR_TURN && options.trusted);
+    if options.trusted {
+        excerpt.writes = Writes::of(sources.trace, requests);
+    }
+    (report, excerpt)
+}
+
+/// Grades a submission and also returns the recording of the run.
+pub fn grade_and_record(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+) -> (Report, Recording) {
+    let kept = Mutex::default();
+    let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
+    (report, kept.into_inner().expect("the lock is not poisoned"))
+}
+
+/// Grades with a different deadline for the submission's steps.
+pub fn grade_until(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+    until: Duration,
+) -> Report {
+    grade_with(lab, submission, options, until, None)
+}
+
+fn grade_with(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+    until: Duration,
+    recording: Option<&Mutex<Recording>>,
+) -> Report {
+    let (mut drawn, variants) = lab.draw_variants(Seed(options.seed));
+    if options.reveal_answers {
+        drawn
+            .tasks
+            .iter_mut()
+            .flat_map(|task| &mut task.checks)
+            .for_each(|check| check.secrets = Secrets::default());
+    }
+    let own = options.trusted.then(|| submission.with_variants(&variants));
+    let submission = own.as_ref().unwrap_or(submission);
+    // The live run's random seed is used again, so that generated names refer to the same objects.
+    let chance = submission.played.as_ref().map_or(options.seed, |played| played.chance);
+    let graded = catch_unwind(AssertUnwindSafe(|| {
+        labkit_sim::run(Pace::Virtual, chance, |world| {
+            let (drawn, variants) = (drawn.clone(), variants.clone());
+            async move { play(world, drawn, variants, submission, options, until, recording).await }
+        })
+    }));
+    let graded = if options.trusted { graded } else { graded.map(Report::shortened) };
+    let mut report = graded.unwrap_or_else(|panic| {
+        let message = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
+        let message =
+            message.or_else(|| panic.downcast_ref::<String>().cloned()).unwrap_or_else(|| "panic".to_owned());
+        Report {
+            bugs: vec![format!("the grader: {message}")],
+            ..empty(&drawn, options.seed, &options.submission)
+        }
+    });
+    if let Some(played) = &submission.played {
+        report.warnings.extend(difference_warnings(lab, played, options.student.as_deref()));
+    }
+    report
+}
+
+/// Warnings about differences between the live run and this one. They explain missing points but never change the
+/// score.
+fn difference_warnings(lab: &LabFolder, played: &Played, student: Option<&str>) -> Vec<Text> {
+    let name = &lab.lab.metadata.name;
+    let mut warnings = Vec::new();
+    if !played.lab_version.is_empty() && played.lab_version != lab.version() {
+        warnings.push(Text::new(
+            "the submission was created with a different version of this lab; the student may have seen different checks",
+            "이 실습의 다른 버전에서 만든 제출물입니다. 학생이 본 검사와 다를 수 있습니다",
+        ));
+    }
+    if let Some(attempt) = played.exam.map(|exam| exam.attempt).filter(|attempt| *attempt > 1) {
+        warnings.push(text!(
+            "this is attempt {attempt} at the exam: the student started it again after the time was up",
+            "{attempt}번째 응시입니다. 제한 시간이 끝난 뒤 시험을 다시 시작했습니다"
+        ));
+    }
+    let (Some(own), Some(student)) = (&played.student, student) else { return warnings };
+    if student_seed(name, own) != student_seed(name, student) {
+        warnings.push(text!(
+            "the submission was created by `{own}` but is being graded for `{student}`",
+            "`{own}`이(가) 실습한 제출물을 `{student}`의 것으로 채점합니다"
+        ));
+    }
+    warnings
+}
+
+/// A report of a run in which nothing happened: every check has failed.
+pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
+    let not_reached =
+        Text::new("the run ended before this check was evaluated", "실행이 여기까지 오지 못했습니다");
+    let check = |check: &Check| failed_check(check).with_values(&Text::default(), &not_reached);
+    let task = |task: &Task| task_report(task, task.checks.iter().map(check).collect());
+    Report {
+        lab: lab.metadata.name.clone(),
+        title: lab.title.clone(),
+        seed,
+        submission: submission.to_owned(),
+        points_max: lab.points_max(),
+        tasks: lab.tasks.iter().map(task).collect(),
+        ..Report::default()
+    }
+}
+
+async fn play(
+    world: World,
+    lab: Lab,
+    variants: BTreeMap<String, Value>,
+    submission: &Submission,
+    options: &GradeOptions,
+    until: Duration,
+    recording: Option<&Mutex<Recording>>,
+) -> Report {
+    let mut report = empty(&lab, options.seed, &options.submission);
+    if let Some(played) = &submission.played {
+        world.reproduce_winners(played.winners.clone());
+    }
+    let cluster = match Cluster::boot(&world, &lab.cluster).await {
+        Ok(cluster) => cluster,
+        Err(error) => {
+            report.bugs.push(format!("boot: {error}"));
+            return report;
+        }
+    };
+    let run = Run::new(cluster, options.trusted, options.reveal_answers, until);
+    let played = tokio::time::timeout(RUN_MAX, replay(&run, &lab, submission, &mut report)).await;
+    if played.is_err() {
+        report.bugs.push(format!("the run exceeded {RUN_MAX:?} of virtual time"));
+    }
+    complete_report(&run, &mut report, json!(variants));
+    let (end, states) = (run.last_message(), run.cluster.state_changes(0));
+    report.bugs.extend(run.heal_all().await);
+    if let Some(kept) = recording {
+        let (trace, loads, task_setups) = (world.trace().records(), run.load_ids(), run.task_setups());
+        let requests = run.cluster.request_reports().all();
+        let is_for_picture = kept.lock().expect("the lock is not poisoned").is_for_picture;
+        // The history is read after all faults are healed: etcd cannot answer without a majority.
+        let store = if is_for_picture {
+            store_history::history_since(&run, 0, is_pictured_key, READ_TIMEOUT).await
+        } else {
+            store_history::history(&run).await
+        };
+        *kept.lock().expect("the lock is not poisoned") =
+            Recording { trace, store, is_for_picture, states, requests, loads, task_setups, end };
+    }
+    report
+}
+
+async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut Report) {
+    let live = |id: &String| {
+        let mut checks = lab.tasks.iter().flat_map(|task| &task.checks).filter(|check| check.live);
+        checks.any(|check| check.answer.as_ref().is_some_and(|answer| answer.id == *id))
+    };
+    run.observe(
+        submission
+            .observed
+            .iter()
+            .filter(|(id, _)| live(id))
+            .map(|(id, v)| (id.clone(), v.clone()))
+            .collect(),
+        submission.played.is_some(),
+    );
+    run_setup(run, lab, &mut report.bugs).await;
+    let mut steps = steps_by_task(lab, &submission.steps);
+    if is_for_earlier_version(lab, submission) {
+        steps.entry(0).or_default().splice(0..0, lab.submission.earlier.clone());
+    }
+    for (index, task) in lab.tasks.iter().enumerate() {
+        let own = steps.get(&index).map(Vec::as_slice).unwrap_or_default();
+        let end = match &submission.played {
+            None => LiveEnd::Unknown,
+            Some(played) => match played.tasks.get(index) {
+                None => {
+                    report.tasks[index] = unreached_task(task);
+                    continue;
+                }
+                // Without verdicts, the student could not know when the checks had passed.
+                Some(task) if played.exam.is_some() => LiveEnd::Left(task.lasted),
+                Some(task) if task.done => LiveEnd::Done(task.lasted),
+                Some(task) if index + 1 < played.tasks.len() => LiveEnd::Left(task.lasted),
+                Some(task) => LiveEnd::HandedIn(task.lasted),
+            },
+        };
+        if index > 0
+            && let Some(failure) = run_task_setup(run, lab, index).await
+        {
+            if run.trusted { report.bugs.push(failure.en) } else { report.warnings.push(failure) }
+        }
+        report.tasks[index] = play_task(run, task, own, &submission.answers, end).await;
+        if let Some(PlayedTask { lasted, pause: Some(pause), .. }) =
+            submission.played.as_ref().and_then(|played| played.tasks.get(index))
+        {
+            sleep_until(run, (run.task_start().at + lasted.0 + pause.0.min(SETUP_PAUSE_MAX)).min(run.until))
+                .await;
+        }
+    }
+}
+
+/// Whether a submission was made for an earlier version of the lab. Such a submission has no `played`. It either has
+/// `observed` values from an older `labkit submit`, or refers to a fault that the earlier version injected.
+fn is_for_earlier_version(lab: &Lab, submission: &Submission) -> bool {
+    if submission.played.is_some() {
+        return false;
+    }
+    let faults = |steps: &[Step]| -> Vec<String> {
+        steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect()
+    };
+    let made = faults(&submission.steps);
+    let text = serde_json::to_string(&submission.steps).expect("steps are plain data");
+    let refers_to = |fault: &String| !made.contains(fault) && text.contains(&format!("faults.{fault}"));
+    !submission.observed.is_empty() || faults(&lab.submission.earlier).iter().any(refers_to)
+}
+
+fn task_report(task: &Task, checks: Vec<CheckReport>) -> TaskReport {
+    TaskReport { id: task.id.clone(), title: task.title.clone(), checks }
+}
+
+/// Report of a task that had not started when the lab was submitted. All its checks fail, as they did live.
+fn unreached_task(task: &Task) -> TaskReport {
+    let why = Text::new(
+        "this task had not started when the lab was submitted",
+        "제출할 때 아직 시작하지 않은 과제입니다",
+    );
+    let checks = task.checks.iter().map(|check| failed_check(check).with_values(&Text::default(), &why));
+    task_report(task, checks.collect())
+}
+
+/// Groups the steps by task. A step that names no task belongs to the same task as the step before it.
+pub(crate) fn steps_by_task(lab: &Lab, steps: &[Step]) -> BTreeMap<usize, Vec<Step>> {
+    let mut by_task: BTreeMap<usize, Vec<Step>> = BTreeMap::new();
+    let mut current = 0;
+    for step in steps {
+        let named = step.task.as_ref().and_then(|id| lab.tasks.iter().position(|task| task.id == *id));
+        // Steps are in the order they were done, so a later step never belongs to an earlier task.
+        current = named.unwrap_or(current).max(current);
+        by_task.entry(current).or_default().push(step.clone());
+    }
+    by_task
+}
+
+/// How a task ended in the live run, and when, measured from its start.
+#[derive(Debug, Clone, Copy)]
+enum LiveEnd {
+    /// There was no live run. The task ends when its steps are done and the time windows of its checks have elapsed.
+    Unknown,
+    /// All checks passed.
+    Done(LabDuration),
+    /// The student moved on to the next task. The checks get their full time windows.
+    Left(LabDuration),
+    /// The student submitted the lab. The checks count as they were at that moment.
+    HandedIn(LabDuration),
+}
+
+impl LiveEnd {
+    fn lasted(self) -> Option<LabDuration> {
+        match self {
+            LiveEnd::Unknown => None,
+            LiveEnd::Done(lasted) | LiveEnd::Left(lasted) | LiveEnd::HandedIn(lasted) => Some(lasted),
+        }
+    }
+}
+
+async fn play_task(
+    run: &Arc<Run>,
+    task: &Task,
+    steps: &[Step],
+    answers: &BTreeMap<String, Value>,
+    ended: LiveEnd,
+) -> TaskReport {
+    run.begin_task();
+    let began = run.now();
+    follow_trace(run, task, Duration::MAX);
+    let watches = watch_throughout(run, task);
+    let faults = schedule_faults(run, &task.faults);
+    let moment = |at: LabDuration| (began + at.0).min(run.until);
+    let end = ended.lasted().map(moment);
+    for (index, step) in steps.iter().enumerate() {
+        if let Some(at) = step.at {
+            sleep_until(run, moment(at)).await;
+        }
+        // Do not wait for a request that was still unanswered when the next step ran live: it may be waiting for that
+        // step.
+        let next = steps.get(index + 1).map_or(end, |next| next.at.map(moment));
+        let timeout = next.filter(|_| step.at.is_some()).map(|next| next.saturating_sub(run.now()));
+        // A failed step is not an error of the grader. The report lists it, and the checks show its effect.
+        let _ = run_step(run, step, run.trusted, timeout).await;
+    }
+    if let Some(end) = end {
+        sleep_until(run, end).await;
+    }
+    for fault in faults {
+        // This always ends, because every trigger has a time limit.
+        let _ = fault.await;
+    }
+    if let Some(lasts) = task.lasts {
+        sleep_until(run, began + lasts.0).await;
+    }
+    // Answers are given last, because they are about the run.
+    for check in task.checks.iter().filter_map(|check| check.answer.as_ref()) {
+        if let Some(answer) = answers.get(&check.id).filter(|_| run.answered(&check.id).is_none()) {
+            let _ = run_step(run, &Step::answer(&check.id, answer.clone()), run.trusted, None).await;
+        }
+    }
+    let mut judged = match ended {
+        LiveEnd::HandedIn(_) => judge_now(run, task, &watches).await,
+        _ => judge_at_end(run, task, &watches).await,
+    };
+    if let LiveEnd::Done(_) = ended {
+        let deadline = Instant::now() + REPLAY_GRACE;
+        while judged.iter().any(|judged| !judged.passed) && Instant::now() < deadline {
+            run.wait_for_change_until(run.change_count(), deadline, true).await;
+            judged = judge_at_end(run, task, &watches).await;
+        }
+    }
+    task_report(task, verdicts(task, judged))
+}
+
+async fn sleep_until(run: &Run, at: Duration) {
+    tokio::time::sleep(at.saturating_sub(run.now())).await;
+}
+
+/// Fills in the parts of the report that describe the whole run: points, steps, faults, timeline and tables.
+pub(crate) fn complete_report(run: &Run, report: &mut Report, variants: Value) {
+    let world = run.cluster.world();
+    report.points = report.checks().map(|(_, check)| check.points).sum();
+    report.steps = run.steps();
+    report.faults = run.fault_reports();
+    report.virtual_ms = millis(run.now());
+    report.bugs.extend(world.bugs());
+
+    (report.timeline, report.left_out) = timeline_excerpt(&world.trace().records(), &run.load_ids(), report);
+    let row = |info: labkit_cluster::ComponentInfo| ComponentRow {
+        target: info.target.to_string(),
+        state: format!("{:?}", info.state),
+        role: info.role.map(str::to_owned),
+    };
+    report.tables = Tables {
+        variants,
+        answers: json!(run.answers()),
+        loads: run.load_table(),
+        components: run.cluster.components().into_iter().map(row).collect(),
+    };
+}

@@ -1,0 +1,59 @@
+//! Runs the setup of a lab, and that of each task.
+
+use std::sync::Arc;
+
+use super::steps::{StepProgress, perform, run_step, with_templates_evaluated};
+use crate::files::lab::Lab;
+use crate::run::checks::Check;
+use crate::run::state::Run;
+use crate::run::steps::Step;
+use crate::text::{Text, text};
+
+/// Runs the lab's setup. A step that fails is reported as a bug of the lab.
+pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
+    // The recorder needs the bodies of external requests, and so do checks, which ignore dry runs.
+    run.cluster.world().trace().keep_bodies();
+    run.begin_task();
+    let events: Vec<_> = lab.tasks.iter().flat_map(|task| &task.checks).flat_map(Check::events).collect();
+    if !events.is_empty() {
+        run.keep_events(events);
+    }
+    for (index, step) in lab.setup.iter().enumerate() {
+        if let Err(error) = run_step(run, step, true, None).await {
+            bugs.push(format!("setup step {}: {}: {error}", index + 1, step.verb().0));
+        }
+    }
+    if lab.has_tasks() {
+        bugs.extend(run_task_setup(run, lab, 0).await.map(|failure| failure.en));
+    }
+}
+
+/// Runs the setup of a task, and returns its first failure, which the student's earlier work may have caused. The report
+/// does not list these steps, because they would reveal the task's solution.
+pub(crate) async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> Option<Text> {
+    let (id, steps) = (&lab.tasks[index].id, &lab.tasks[index].setup);
+    run.as_setup(async {
+        if index > 0 && !steps.is_empty() {
+            run.recover().await;
+        }
+        let mut failure = None;
+        for step in steps {
+            if let (Err(error), None) = (run_unlisted(run, step).await, &failure) {
+                let verb = step.verb().0;
+                failure = Some(text!(
+                    "the setup of task {id} failed: {verb}: {error}",
+                    "과제 {id}의 준비 단계가 실패했습니다: {verb}: {error}"
+                ));
+            }
+        }
+        failure
+    })
+    .await
+}
+
+async fn run_unlisted(run: &Arc<Run>, step: &Step) -> Result<(), String> {
+    match perform(run, &with_templates_evaluated(run, step).await?, None).await {
+        StepProgress::Done(Err(failure)) => Err(failure.error),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,163 @@
+//! Runs steps and adds them to the report.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_api::duration::format_duration;
+use serde_json::Value;
+use tokio::task::{JoinError, JoinHandle};
+
+use crate::results::report::{StepReport, shortened};
+use crate::run::state::Run;
+use crate::run::steps::Step;
+use crate::run::verbs::{RequestTarget, StepResult};
+use crate::syntax::cel::{Cel, Condition};
+use crate::syntax::duration::millis;
+use crate::syntax::template;
+
+/// Output of a step that has not finished.
+const PENDING_OUTPUT: &str = "(no response yet)";
+
+/// Minimum time to wait for a step, so that steps in quick succession run in order.
+const STEP_TIMEOUT_MIN: Duration = Duration::from_secs(1);
+
+/// Progress of a step.
+pub(crate) enum StepProgress {
+    Done(StepResult),
+    /// The step has to wait for a later event, such as the release of held messages.
+    Waiting(JoinHandle<StepResult>),
+}
+
+/// Runs a step and adds it to the report. Its templates are evaluated if `templates` is set. If the step sends a
+/// request to the cluster, the function waits for at most `timeout`.
+pub(crate) async fn run_step(
+    run: &Arc<Run>,
+    step: &Step,
+    templates: bool,
+    timeout: Option<Duration>,
+) -> Result<(), String> {
+    let (at, after) = (run.now(), run.last_message());
+    let mut waits = None;
+    let evaluated = if templates {
+        with_templates_evaluated(run, step).await
+    } else if step.only.is_empty() {
+        Ok(step.clone())
+    } else {
+        Err("a student's submission cannot use `only`".to_owned())
+    };
+    let (command, outcome) = match evaluated {
+        Ok(step) => {
+            let left = run.until.saturating_sub(at);
+            let outcome = match tokio::time::timeout(left, perform(run, &step, timeout)).await {
+                Ok(StepProgress::Done(outcome)) => outcome,
+                Ok(StepProgress::Waiting(answer)) => {
+                    waits = Some(answer);
+                    Ok(PENDING_OUTPUT.to_owned())
+                }
+                Err(_elapsed) => {
+                    Err(format!("the run has reached its time limit of {}", format_duration(run.until))
+                        .into())
+                }
+            };
+            (step.command(), outcome)
+        }
+        Err(error) => (step.command(), Err(error.into())),
+    };
+    let (output, error) = output_and_error(outcome);
+    let report = StepReport {
+        command: shortened(command),
+        at_ms: millis(at),
+        after,
+        output: shortened(output),
+        error: error.clone().map(shortened),
+    };
+    let index = run.record_step(report);
+    if let Some(answer) = waits {
+        let run = run.clone();
+        run.component().clone().spawn(async move { complete(&run, index, answer).await });
+    }
+    error.map_or(Ok(()), Err)
+}
+
+/// Runs a step. If Raft messages are held, a request to the cluster cannot finish before later steps release them, so
+/// it continues in the background. The same applies to a request that takes longer than `timeout`.
+pub(crate) async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duration>) -> StepProgress {
+    let (_, verb) = step.verb();
+    let is_held = run.cluster.holds_messages();
+    if verb.request_target() == RequestTarget::None || (!is_held && timeout.is_none()) {
+        return StepProgress::Done(step.run(run).await);
+    }
+    let mut answer = {
+        let (run, step) = (run.clone(), step.clone());
+        run.component().clone().spawn(async move { step.run(&run).await })
+    };
+    match timeout.filter(|_| !is_held) {
+        None => run.cluster.world().settle().await,
+        Some(timeout) => {
+            tokio::select! {
+                biased;
+                done = &mut answer => return StepProgress::Done(done.unwrap_or_else(panicked)),
+                () = tokio::time::sleep(timeout.max(STEP_TIMEOUT_MIN)) => {}
+            }
+        }
+    }
+    if answer.is_finished() {
+        StepProgress::Done(answer.await.unwrap_or_else(panicked))
+    } else {
+        StepProgress::Waiting(answer)
+    }
+}
+
+/// Adds the result of a background step to its report.
+async fn complete(run: &Run, index: usize, answer: JoinHandle<StepResult>) {
+    // The world already reports a panic as a bug.
+    let Ok(outcome) = answer.await else { return };
+    let (output, error) = output_and_error(outcome);
+    run.complete_step(index, shortened(output), error.map(shortened));
+}
+
+fn output_and_error(outcome: StepResult) -> (String, Option<String>) {
+    match outcome {
+        Ok(output) => (output, None),
+        Err(failure) => (failure.output, Some(failure.error)),
+    }
+}
+
+fn panicked(_: JoinError) -> StepResult {
+    Err("the step stopped unexpectedly".into())
+}
+
+/// Evaluates the templates of a step. `${n}` is left for the load generator.
+pub(super) async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<Step, String> {
+    let mut value = serde_json::to_value(step).expect("a step is plain data");
+    if !template::contains_template(&value) && value.get("answer").is_none() {
+        // Skip deserialization, which would compile all expressions again.
+        return Ok(step.clone());
+    }
+    evaluate_templates(run, &mut value).await?;
+    if let Some(answer) = value.pointer_mut("/answer/value") {
+        // An answer may also be an expression with objects or histories: `{cel: ..., history: ...}`.
+        if let Some(condition) = Condition::from_answer(answer) {
+            *answer = run.evaluate(&condition).await?;
+        }
+    }
+    serde_json::from_value(value).map_err(|error| error.to_string())
+}
+
+/// Evaluates all templates in a value.
+async fn evaluate_templates(run: &Run, value: &mut Value) -> Result<(), String> {
+    let mut found = Vec::new();
+    template::expressions(value, "", &mut found);
+    let mut known = BTreeMap::new();
+    for (_, expression) in found {
+        if expression != "n" && !known.contains_key(&expression) {
+            let cel = Cel::compile(&expression).map_err(|error| error.to_string())?;
+            let result = run.evaluate(&Condition::alone(cel)).await;
+            let result = result.map_err(|error| format!("${{{expression}}}: {error}"))?;
+            known.insert(expression, result);
+        }
+    }
+    template::substitute(value, &known, template::Pass::Second);
+    Ok(())
+}

@@ -1,0 +1,166 @@
+//! Evaluates checks over time. A check is evaluated again after every change in the cluster, and once more at its
+//! deadline.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use labkit_sim::Component;
+use tokio::time::Instant;
+
+use crate::files::lab::Task;
+use crate::run::checks::{Check, Timing};
+use crate::run::state::Run;
+use crate::run::verbs::CheckResult;
+use crate::text::text;
+
+/// How often [`follow_trace`] looks at the trace, and the number of new records after which it evaluates the checks. The
+/// trace keeps 200,000.
+const FOLLOW_INTERVAL: Duration = Duration::from_secs(2);
+const UNREAD_RECORDS_MAX: u64 = 50_000;
+
+/// A live lab drops routine messages by their age, so its checks also read the trace this often.
+pub(crate) const LIVE_READ_INTERVAL: Duration = Duration::from_secs(60);
+
+/// Result of a check with the time when it was final.
+#[derive(Debug, Clone)]
+pub(crate) struct Judgement {
+    pub result: CheckResult,
+    pub passed: bool,
+    pub at: Duration,
+}
+
+/// Evaluates a check in the background until it is violated. Used for `throughout`, and for `always` and `never` in
+/// live labs.
+#[derive(Debug, Clone)]
+pub(crate) struct Watch {
+    /// The first violation.
+    violation: Arc<Mutex<Option<Judgement>>>,
+    _component: Component,
+}
+
+/// Evaluates a check by its timing, starting at this moment.
+pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
+    let (_, verb) = check.verb();
+    match check.timing() {
+        Timing::AtTheEnd | Timing::Throughout => judgement(run, verb.evaluate(run).await, |holds| holds),
+        Timing::Eventually(span) => evaluate_until_wanted(run, check, span.0, |holds| holds).await,
+        Timing::Always(span) => evaluate_during(run, check, span.0, |holds| !holds).await,
+        Timing::Never(span) => {
+            let judged = evaluate_during(run, check, span.0, |holds| holds).await;
+            negated(judged)
+        }
+    }
+}
+
+/// Evaluates a check once.
+pub(crate) async fn evaluate_once(run: &Arc<Run>, check: &Check) -> Judgement {
+    let (_, verb) = check.verb();
+    let result = verb.evaluate(run).await;
+    match check.timing() {
+        Timing::Never(_) => negated(judgement(run, result, |holds| !holds)),
+        _ => judgement(run, result, |holds| holds),
+    }
+}
+
+/// Starts to watch a check for violations.
+pub(crate) fn watch(run: &Arc<Run>, check: &Check) -> Watch {
+    let violation = Arc::new(Mutex::new(None));
+    let component = run.component().clone();
+    let (run, check, slot) = (run.clone(), check.clone(), violation.clone());
+    let breaks_when_it_holds = matches!(check.timing(), Timing::Never(_));
+    component.spawn(async move {
+        let judged =
+            evaluate_during(&run, &check, Duration::MAX, |holds| holds == breaks_when_it_holds).await;
+        *slot.lock().expect("the lock is not poisoned") = Some(judged);
+    });
+    Watch { violation, _component: component }
+}
+
+/// Lets the checks of the task that has just begun read each message before the trace drops it.
+pub(crate) fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
+    let checks: Vec<Check> = task.checks.iter().filter(|check| check.reads_trace()).cloned().collect();
+    if checks.is_empty() {
+        return;
+    }
+    let (run, folds, trace) = (run.clone(), run.trace_folds(), run.cluster.world().trace().clone());
+    let (mut read, mut read_at) = (trace.last_id(), run.now());
+    run.component().clone().spawn(async move {
+        // The next task has its own folds.
+        while Arc::ptr_eq(&folds, &run.trace_folds()) {
+            if trace.last_id() - read > UNREAD_RECORDS_MAX
+                || run.now().saturating_sub(read_at) > unread_time_max
+            {
+                (read, read_at) = (trace.last_id(), run.now());
+                for check in &checks {
+                    evaluate_once(&run, check).await;
+                }
+            }
+            tokio::time::sleep(FOLLOW_INTERVAL).await;
+        }
+    });
+}
+
+/// Evaluates a check until the result is as wanted. Fails after `at_most`.
+async fn evaluate_until_wanted(
+    run: &Arc<Run>,
+    check: &Check,
+    at_most: Duration,
+    wanted: fn(bool) -> bool,
+) -> Judgement {
+    let judged = evaluate_until(run, check, at_most, wanted).await;
+    let passed = wanted(judged.result.holds());
+    Judgement { passed, ..judged }
+}
+
+/// Evaluates a check for the whole period. Fails at the first unwanted result.
+async fn evaluate_during(
+    run: &Arc<Run>,
+    check: &Check,
+    during: Duration,
+    unwanted: impl Fn(bool) -> bool,
+) -> Judgement {
+    let judged = evaluate_until(run, check, during, &unwanted).await;
+    let passed = !unwanted(judged.result.holds());
+    Judgement { passed, ..judged }
+}
+
+/// Evaluates a check until `stop` accepts the result or the time is over. Returns the last result.
+async fn evaluate_until(
+    run: &Arc<Run>,
+    check: &Check,
+    at_most: Duration,
+    stop: impl Fn(bool) -> bool,
+) -> Judgement {
+    let (_, verb) = check.verb();
+    // Longer than any run, but small enough for tokio's timer.
+    const FOREVER: Duration = Duration::from_secs(365 * 24 * 3600);
+    let deadline = Instant::now() + at_most.min(FOREVER);
+    loop {
+        let seen = run.change_count();
+        let result = verb.evaluate(run).await;
+        if stop(result.holds()) || Instant::now() >= deadline {
+            return judgement(run, result, |holds| holds);
+        }
+        let next = check.poll_interval().map_or(deadline, |interval| deadline.min(Instant::now() + interval));
+        run.wait_for_change_until(seen, next, false).await;
+    }
+}
+
+fn judgement(run: &Run, result: CheckResult, passes: fn(bool) -> bool) -> Judgement {
+    Judgement { passed: passes(result.holds()), at: run.now(), result }
+}
+
+impl Watch {
+    /// Returns the first violation, if there is one.
+    pub fn violation(&self) -> Option<Judgement> {
+        self.violation.lock().expect("the lock is not poisoned").clone()
+    }
+}
+
+/// Changes the expected value of a `never` check, which must not hold.
+fn negated(judged: Judgement) -> Judgement {
+    let expected = &judged.result.expected;
+    let expected = text!("never: {expected}", "한 번도 없어야 함: {expected}", expected);
+    let result = CheckResult { expected, ..judged.result };
+    Judgement { result, ..judged }
+}

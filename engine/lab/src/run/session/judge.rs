@@ -1,0 +1,388 @@
+//! Evaluates the tasks of a live lab. The rules are those of a graded run: a task ends when its faults were injected,
+//! its minimum time has passed, all questions are answered, and all checks pass, including those with a time window.
+//! The checks are evaluated after every change in the cluster, so the result does not depend on when the student asks
+//! for it. Students who cannot finish a task can skip it with [`Session::next`]. In an exam, which has no checks, that is
+//! the only way to end a task.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use serde_json::{Value, json};
+
+use super::{AcceptedAnswer, Session, Window};
+use crate::files::lab::Task;
+use crate::results::report::{CheckReport, Report, Verdict};
+use crate::run::checks::{AnswerCheck, Check, Timing};
+use crate::run::faults::schedule::schedule_faults;
+use crate::run::grade::{complete_report, empty};
+use crate::run::play::{LIVE_READ_INTERVAL, follow_trace, watch};
+use crate::run::verdicts::{judge_at_end, judge_now, judge_once, verdicts, watch_throughout};
+use crate::syntax::document::list_of;
+use crate::text::{Text, text};
+
+/// Minimum and maximum time between two evaluations.
+const PAUSE: Duration = Duration::from_millis(20);
+const PAUSE_MAX: Duration = Duration::from_secs(1);
+
+/// Polling interval for a task that only waits for time to pass.
+const TICK: Duration = Duration::from_millis(100);
+
+impl Session {
+    /// Evaluates the current task after every change in the cluster, until the last task is done.
+    pub(super) async fn judge(self) {
+        let run = &self.inner.run;
+        let clock = run.cluster.world().clock().clone();
+        while !self.is_complete() {
+            let (seen, began) = (run.change_count(), run.now());
+            // Checks send requests to etcd. While Raft messages are held, only the student's requests may be in flight.
+            if run.cluster.holds_messages() {
+                run.wait_for_change(seen).await;
+                continue;
+            }
+            while self.lock_and_advance().await {}
+            // After a slow check the loop waits longer, so that checks use a small share of the time.
+            let pause = (run.now().saturating_sub(began) * 10).clamp(PAUSE, PAUSE_MAX);
+            tokio::select! {
+                biased;
+                () = clock.frozen() => {}
+                () = tokio::time::sleep(pause) => {}
+            }
+            let interval = self.poll_interval();
+            tokio::select! {
+                biased;
+                () = run.wait_for_change(seen) => {}
+                () = tokio::time::sleep(interval.unwrap_or(TICK)), if interval.is_some() => {}
+            }
+        }
+    }
+
+    /// Whether the last task is done.
+    pub(super) fn is_complete(&self) -> bool {
+        let state = self.locked();
+        state.done.contains_key(&state.task) && state.task + 1 == self.lab().tasks.len()
+    }
+
+    /// How often to evaluate the current task, if it may end without any change in the cluster.
+    fn poll_interval(&self) -> Option<Duration> {
+        let (index, has_window) = {
+            let state = self.locked();
+            (state.task, state.window.is_some())
+        };
+        let task = &self.lab().tasks[index];
+        let of_task = (has_window || self.is_in_progress(task)).then_some(TICK);
+        of_task.or_else(|| task.checks.iter().filter_map(Check::poll_interval).min())
+    }
+
+    pub(super) fn begin(&self, index: usize, setup_began: Option<Duration>) {
+        let run = &self.inner.run;
+        run.begin_task();
+        let task = &self.lab().tasks[index];
+        self.inner.recorder.begin_task(&task.id, setup_began, self.moment());
+        follow_trace(run, task, LIVE_READ_INTERVAL);
+        let watches = watch_throughout(run, task);
+        {
+            let mut state = self.locked();
+            state.task = index;
+            state.window = None;
+            state.watches = watches;
+            state.failed.clear();
+            state.passed.clear();
+            state.hints.clear();
+            state.hints_in_checks.clear();
+        }
+        // The handles are not needed: faults are injected in the background.
+        drop(schedule_faults(run, &task.faults));
+    }
+
+    async fn lock_and_advance(&self) -> bool {
+        let _guard = self.lock_judging().await;
+        self.advance().await
+    }
+
+    /// Ends the current task if all its checks pass, and returns whether it did. The caller must hold the `judging`
+    /// lock: otherwise two callers could end the same task twice.
+    async fn advance(&self) -> bool {
+        let run = &self.inner.run;
+        let (index, is_over, is_restoring) = {
+            let state = self.locked();
+            (state.task, state.done.contains_key(&state.task), state.is_restoring)
+        };
+        // The work was saved during the setup of the next task, or before the lab had that task.
+        if is_over && !is_restoring && index + 1 < self.lab().tasks.len() {
+            self.move_on_to(index + 1).await;
+            return true;
+        }
+        if is_over || is_restoring || self.lab().exam.is_some() {
+            return false;
+        }
+        let task = &self.lab().tasks[index];
+        let mut answers = task.checks.iter().filter_map(|check| check.answer.as_ref());
+        if answers.any(|answer| run.answered(&answer.id).is_none()) || self.is_in_progress(task) {
+            return false;
+        }
+        let watches = self.locked().watches.clone();
+        let mut judged = Vec::new();
+        for check in &task.checks {
+            let found = judge_once(run, check, &watches).await;
+            if !found.passed {
+                self.locked().window = None;
+                return false;
+            }
+            judged.push(found);
+        }
+        if !self.has_held(task) {
+            return false;
+        }
+        self.finish_task(index, verdicts(task, judged), run.now(), true).await;
+        true
+    }
+
+    /// Whether the `always` and `never` checks have held for their full time since all other checks passed.
+    fn has_held(&self, task: &Task) -> bool {
+        let lasting: Vec<(&Check, Duration)> = task
+            .checks
+            .iter()
+            .filter_map(|check| match check.timing() {
+                Timing::Always(span) | Timing::Never(span) => Some((check, span.0)),
+                _ => None,
+            })
+            .collect();
+        let Some(longest) = lasting.iter().map(|(_, span)| *span).max() else { return true };
+        let run = &self.inner.run;
+        let window = self.locked().window.clone();
+        match window {
+            Some(window) if window.watches.values().all(|watch| watch.violation().is_none()) => {
+                run.now().saturating_sub(window.since) >= longest
+            }
+            _ => {
+                let watches =
+                    lasting.iter().map(|(check, _)| (check.id.clone(), watch(run, check))).collect();
+                self.locked().window = Some(Window { since: run.now(), watches });
+                false
+            }
+        }
+    }
+
+    /// Stores the results of a task and begins the next one, if there is one.
+    pub(super) async fn finish_task(&self, index: usize, checks: Vec<CheckReport>, at: Duration, done: bool) {
+        let answered = self.answered(&self.lab().tasks[index]).await;
+        {
+            let mut state = self.locked();
+            state.answered.extend(answered);
+            state.effort.note_wrong_answers(&self.lab().tasks[index], &checks, &self.inner.run.answers());
+            state.done.insert(index, checks);
+        }
+        self.inner.recorder.end_task(at, done);
+        if index + 1 < self.lab().tasks.len() {
+            self.move_on_to(index + 1).await;
+        }
+    }
+
+    /// Evaluates the current task like at the end of a graded run, without waiting in real time.
+    pub(super) async fn judge_as_graded(&self, index: usize) -> Vec<CheckReport> {
+        let (run, task, watches) = (&self.inner.run, &self.lab().tasks[index], self.locked().watches.clone());
+        let rest = async {
+            while self.is_in_progress(task) {
+                tokio::time::sleep(TICK).await;
+            }
+            judge_at_end(run, task, &watches).await
+        };
+        verdicts(task, run.cluster.world().clock().run_accelerated(rest).await)
+    }
+
+    /// Skips the current task and begins the next one. The current task is evaluated like at the end of a graded run.
+    /// If its checks pass, it counts as done.
+    pub fn next(&self) -> BoxFuture<'_, Result<Report, Text>> {
+        Box::pin(async move {
+            let run = &self.inner.run;
+            {
+                let _guard = self.lock_judging().await;
+                if !self.advance().await {
+                    let index = self.locked().task;
+                    if index + 1 == self.lab().tasks.len() {
+                        return Err(Text::new(
+                            "this is the last task",
+                            "마지막 과제입니다. 다음 과제가 없습니다",
+                        ));
+                    }
+                    let left_at = run.now();
+                    self.finish_task(index, self.judge_as_graded(index).await, left_at, false).await;
+                }
+            }
+            Ok(self.check().await)
+        })
+    }
+
+    /// Reports the current results. This does not affect the score, because the lab is evaluated in the background.
+    pub fn check(&self) -> BoxFuture<'_, Report> {
+        Box::pin(async move {
+            let run = &self.inner.run;
+            let _guard = self.lock_judging().await;
+            while self.advance().await {}
+            let (index, done) = {
+                let state = self.locked();
+                (state.task, state.done.get(&state.task).cloned())
+            };
+            if let Some(checks) = done {
+                return self.report(index, checks);
+            }
+            let task = &self.lab().tasks[index];
+            let watches = self.locked().watches.clone();
+            let judged = judge_now(run, task, &watches).await;
+            let mut checks = verdicts(task, judged);
+            for (check, report) in task.checks.iter().zip(&mut checks) {
+                report.verdict = self.live_verdict(task, check, report);
+            }
+            let with = |is_wanted: fn(Verdict) -> bool| {
+                checks.iter().filter(|check| is_wanted(check.verdict)).map(|check| check.id.clone()).collect()
+            };
+            {
+                let mut state = self.locked();
+                state.failed = with(|verdict| verdict == Verdict::Failed);
+                state.passed = with(Verdict::is_good);
+                state.effort.note_wrong_answers(task, &checks, &run.answers());
+            }
+            self.report(index, checks)
+        })
+    }
+
+    /// Answers a question of the current task. Returns whether the task is done now.
+    pub fn answer<'a>(&'a self, id: &'a str, value: Value) -> BoxFuture<'a, Result<bool, Text>> {
+        Box::pin(async move {
+            let tasks = &self.lab().tasks;
+            let Some(asking) = tasks.iter().position(|task| self.lab().asks(task, id)) else {
+                let ids = list_of(self.lab().answer_ids());
+                return Err(text!(
+                    "this lab has no question `{id}`; available: {ids}",
+                    "이 실습에 질문 `{id}`은(는) 없습니다. 있는 것: {ids}",
+                    ids
+                ));
+            };
+            // The last action may have completed the task before this question.
+            while self.lock_and_advance().await {}
+            let (present, is_over) = {
+                let state = self.locked();
+                (state.task, state.done.contains_key(&asking))
+            };
+            if is_over {
+                return Err(text!(
+                    "the task with the question `{id}` has ended, so your answer can no longer be changed",
+                    "`{id}`은(는) 이미 끝난 과제의 질문이라 답을 바꿀 수 없습니다"
+                ));
+            }
+            if asking > present {
+                return Err(self.not_open_yet(id, asking, present));
+            }
+            if !self.has_answer(id, &value) {
+                self.locked().effort.count_try(id);
+            }
+            self.inner.run.answer(id, value);
+            self.inner.recorder.changed();
+            while self.lock_and_advance().await {}
+            Ok(self.locked().done.contains_key(&asking))
+        })
+    }
+
+    /// Whether this is the recorded answer to a question.
+    pub fn has_answer(&self, id: &str, value: &Value) -> bool {
+        self.inner.run.answers().get(id) == Some(value)
+    }
+
+    fn not_open_yet(&self, id: &str, asking: usize, present: usize) -> Text {
+        let title = |index: usize| {
+            let task = &self.lab().tasks[index];
+            task.title.clone().unwrap_or_else(|| Text::plain(task.id.clone()))
+        };
+        let (theirs, ours) = (title(asking), title(present));
+        let (asking, present) = (asking + 1, present + 1);
+        text!(
+            "the question `{id}` belongs to task {asking}, \"{theirs}\"; finish task {present}, \"{ours}\", first",
+            "`{id}`은(는) 과제 {asking} \"{theirs}\"의 질문입니다. 먼저 과제 {present} \"{ours}\"을(를) 끝내세요",
+            theirs,
+            ours
+        )
+    }
+
+    /// The answers given in a task, with the correct values for checks that are evaluated live.
+    async fn answered(&self, task: &Task) -> BTreeMap<String, AcceptedAnswer> {
+        let mut answered = BTreeMap::new();
+        for check in &task.checks {
+            let Some(answer) = &check.answer else { continue };
+            let Some(given) = self.inner.run.answered(&answer.id) else { continue };
+            let right = if check.live { self.observed(answer, &given).await } else { None };
+            answered.insert(answer.id.clone(), AcceptedAnswer { given, right });
+        }
+        answered
+    }
+
+    /// The correct answers at this moment, for tests.
+    #[doc(hidden)]
+    pub fn correct_answers<'a>(&'a self, id: &'a str) -> BoxFuture<'a, Vec<Value>> {
+        Box::pin(async move {
+            let checks = self.lab().tasks.iter().flat_map(|task| &task.checks);
+            let mut answers = checks.filter_map(|check| check.answer.as_ref());
+            match answers.find(|answer| answer.id == id) {
+                Some(answer) => answer.correct_answers(&self.inner.run).await.unwrap_or_default(),
+                None => Vec::new(),
+            }
+        })
+    }
+
+    /// The correct value, if the given answer matches it.
+    pub(super) async fn observed(&self, answer: &AnswerCheck, given: &Value) -> Option<Value> {
+        let right = answer.correct_answers(&self.inner.run).await.unwrap_or_default();
+        right.into_iter().find(|right| answer.accepts(right, given))
+    }
+
+    fn live_verdict(&self, task: &Task, check: &Check, report: &CheckReport) -> Verdict {
+        let run = &self.inner.run;
+        let answered = check.answer.as_ref().map(|answer| run.answered(&answer.id).is_some());
+        match (check.timing(), report.verdict) {
+            // The check could not be evaluated, for example because the API server is down. This is not the student's
+            // mistake.
+            (Timing::AtTheEnd, Verdict::Failed) if report.error.is_some() => Verdict::NotYet,
+            (Timing::Always(_) | Timing::Never(_) | Timing::Throughout, Verdict::Passed) => Verdict::SoFar,
+            (Timing::Eventually(_), Verdict::Failed) => Verdict::NotYet,
+            (Timing::AtTheEnd, Verdict::Failed) if answered == Some(false) => Verdict::NotYet,
+            // The check may depend on a fault or on time that has yet to pass.
+            (Timing::AtTheEnd, Verdict::Failed) if answered.is_none() && self.is_in_progress(task) => {
+                Verdict::NotYet
+            }
+            (_, verdict) => verdict,
+        }
+    }
+
+    /// Whether some faults of the task are still to be injected, or its minimum time has not passed.
+    fn is_in_progress(&self, task: &Task) -> bool {
+        let run = &self.inner.run;
+        let running = task.lasts.is_some_and(|lasts| run.now() < run.task_start().at + lasts.0);
+        running || task.faults.iter().any(|fault| !run.was_attempted(&fault.id))
+    }
+
+    /// Creates a report with the given results for the current task.
+    fn report(&self, index: usize, present: Vec<CheckReport>) -> Report {
+        let mut report = empty(self.lab(), self.inner.seed, "live");
+        {
+            let state = self.locked();
+            for (number, task) in report.tasks.iter_mut().enumerate() {
+                match state.done.get(&number) {
+                    _ if number == index => task.checks = present.clone(),
+                    Some(checks) => task.checks = checks.clone(),
+                    None => {
+                        let not_begun =
+                            Text::new("this task has not started", "아직 시작하지 않은 과제입니다");
+                        let waiting = |check: CheckReport| {
+                            CheckReport { verdict: Verdict::NotYet, ..check }
+                                .with_values(&Text::default(), &not_begun)
+                        };
+                        task.checks = task.checks.drain(..).map(waiting).collect();
+                    }
+                }
+            }
+            report.bugs.extend(state.setup_errors.iter().cloned());
+        }
+        complete_report(&self.inner.run, &mut report, json!(self.inner.variants));
+        report
+    }
+}

@@ -1,0 +1,483 @@
+//! A live lab, on a cluster that runs in real time. The session evaluates the tasks in the background: see
+//! [`judge`](self::judge).
+
+mod effort;
+mod judge;
+mod next_task;
+mod picture;
+mod reset;
+pub(crate) mod snapshot;
+mod thinning;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use jiff::Timestamp;
+use labkit_cluster::client::Session as ProcessSession;
+use labkit_cluster::node::SessionOptions;
+use labkit_cluster::shell::Editor;
+use labkit_cluster::{Cluster, RaftView};
+use labkit_sim::{RecordId, Seed};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::files::exam::ExamAttempt;
+use crate::files::lab::{Lab, Task};
+use crate::files::load::LabFolder;
+use crate::files::submission::{Played, Submission};
+use crate::results::query::{ObjectOrKey, Query};
+use crate::results::report::{CheckReport, FaultReport, Report};
+use crate::results::store_history::{self, StoreAtRevision, StoreHistory};
+use crate::run::export::{self, Omission, Recorder};
+use crate::run::faults::FaultSpec;
+use crate::run::grade::{complete_report, empty};
+use crate::run::play::{Watch, run_setup};
+use crate::run::state::Run;
+use crate::run::steps::{Raft, Step};
+use crate::syntax::duration::{SkippedTime, millis};
+use crate::text::Text;
+use effort::Effort;
+use picture::LivePicture;
+pub use picture::NewFrames;
+
+/// A live lab. Clones share the same session.
+#[derive(Debug, Clone)]
+pub struct Session {
+    inner: Arc<Inner>,
+}
+
+#[derive(Debug)]
+struct Inner {
+    lab: Lab,
+    run: Arc<Run>,
+    seed: u64,
+    /// Version of the lab.
+    version: String,
+    variants: BTreeMap<String, Value>,
+    recorder: Recorder,
+    state: Mutex<State>,
+    /// Held while the checks are evaluated. Two evaluations at the same time could both end the task and skip the next
+    /// one.
+    judging: tokio::sync::Mutex<()>,
+    /// Held during the setup of a task.
+    setting_up: Arc<tokio::sync::Mutex<()>>,
+    picture: tokio::sync::Mutex<LivePicture>,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    /// Index of the current task.
+    task: usize,
+    /// Watches for the `throughout` checks of the current task, by check id.
+    watches: BTreeMap<String, Watch>,
+    /// The period in which the `always` and `never` checks have to hold.
+    window: Option<Window>,
+    /// Results of the finished tasks.
+    done: BTreeMap<usize, Vec<CheckReport>>,
+    /// Checks of the current task that failed when they were last evaluated.
+    failed: BTreeSet<String>,
+    /// Checks of the current task that passed when they were last evaluated.
+    passed: BTreeSet<String>,
+    /// Indexes of the hints given for the current task, in order.
+    hints: Vec<usize>,
+    effort: Effort,
+    /// Indexes of the hints of the current task that the student has seen below a failed check.
+    hints_in_checks: BTreeSet<usize>,
+    setup_errors: Vec<String>,
+    faults: u32,
+    /// Accepted answers of finished tasks, by question.
+    answered: BTreeMap<String, AcceptedAnswer>,
+    /// A snapshot is being restored. The snapshot decides when tasks begin.
+    is_restoring: bool,
+    /// The clock was stopped because Raft messages are held.
+    frozen_for_messages: bool,
+    /// The work in tasks that follow a task that was reset, by task.
+    later: BTreeMap<usize, reset::LaterWork>,
+    /// Warnings that the student has not seen yet.
+    warnings: Vec<Text>,
+}
+
+/// A period in which all other checks pass. The watches report whether `always` and `never` hold.
+#[derive(Debug, Clone)]
+struct Window {
+    since: Duration,
+    watches: BTreeMap<String, Watch>,
+}
+
+/// An accepted answer. It stays accepted even if the cluster changes later.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+struct AcceptedAnswer {
+    given: Value,
+    /// The correct value at that time, for checks that are evaluated live.
+    right: Option<Value>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct GivenHint {
+    pub task: String,
+    pub text: Text,
+}
+
+/// The hints given so far, and the number left for the current task.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Hints {
+    pub given: Vec<GivenHint>,
+    pub left: usize,
+    /// The last task has ended, so no further hints are given.
+    pub is_complete: bool,
+}
+
+impl Session {
+    /// Runs the setup in virtual time and begins the first task. A lab without tasks evaluates nothing, and does not
+    /// record its clients.
+    pub fn start(lab: LabFolder, cluster: Cluster, seed: u64) -> BoxFuture<'static, Session> {
+        Box::pin(async move {
+            let version = lab.version();
+            let (drawn, variants) = lab.draw_variants(Seed(seed));
+            let run = Run::new(cluster, false, false, Duration::MAX);
+            run.component().spawn(thinning::thin_out_trace(run.cluster.world().clone()));
+            let (recorder, mut trouble) = (Recorder::default(), Vec::new());
+            if drawn.has_tasks() {
+                run.cluster.world().clock().run_accelerated(run_setup(&run, &drawn, &mut trouble)).await;
+                recorder.follow_clients(&run, &drawn);
+            }
+            let state = Mutex::new(State { setup_errors: trouble, ..State::default() });
+            let session = Session {
+                inner: Arc::new(Inner {
+                    picture: LivePicture::new(drawn.hides_faults).into(),
+                    lab: drawn,
+                    run,
+                    seed,
+                    version,
+                    variants,
+                    recorder,
+                    state,
+                    judging: Default::default(),
+                    setting_up: Default::default(),
+                }),
+            };
+            if session.lab().has_tasks() {
+                session.begin(0, None);
+                session.inner.run.component().spawn(session.clone().judge());
+            }
+            session
+        })
+    }
+
+    /// The lab with its variants filled in.
+    pub fn lab(&self) -> &Lab {
+        &self.inner.lab
+    }
+
+    /// Fills in the variants in a part of the lab's README.
+    pub fn fill_in_variants(&self, text: &str) -> String {
+        crate::files::variants::fill_in(text, &self.inner.variants)
+    }
+
+    pub fn cluster(&self) -> &Cluster {
+        &self.inner.run.cluster
+    }
+
+    /// The current task. Panics if the lab has none.
+    pub fn task(&self) -> &Task {
+        let index = self.locked().task;
+        &self.lab().tasks[index]
+    }
+
+    /// Sets the time limit of an exam. `now` returns the real date, which the lab's own clock does not affect. Later
+    /// steps still run, but they are not recorded, so a snapshot must be restored first.
+    pub fn limit_time(&self, attempt: ExamAttempt, now: fn() -> Timestamp) {
+        self.inner.recorder.limit_time(attempt, now);
+    }
+
+    /// The attempt at an exam, and the time that is left.
+    pub fn exam(&self) -> Option<(ExamAttempt, Duration)> {
+        self.inner.recorder.exam()
+    }
+
+    /// Whether the student has checked the current task at least once.
+    pub fn was_checked(&self) -> bool {
+        let state = self.locked();
+        !(state.failed.is_empty() && state.passed.is_empty())
+    }
+
+    /// Records that a report has shown this hint of the current task below its check, so that it is not given again.
+    pub fn mark_hint_shown(&self, hint: &Text) {
+        let index = self.task().hints.iter().position(|own| own.text() == *hint);
+        self.locked().hints_in_checks.extend(index);
+    }
+
+    /// Gives the next hint for the current task: first hints for failed checks, then the others in order. Those for
+    /// checks that have passed are left out.
+    pub fn hint(&self) -> Hints {
+        let (task, is_complete) = (self.task(), self.is_complete());
+        let mut state = self.locked();
+        let has_passed = |index: usize| {
+            let mut checks = [&task.hints[index].after_failed, &task.hints[index].until_passed].into_iter();
+            checks.any(|check| check.as_ref().is_some_and(|check| state.passed.contains(check)))
+        };
+        let is_known = |index: &usize| state.hints.contains(index) || state.hints_in_checks.contains(index);
+        let is_open = |index: &usize| !is_complete && !is_known(index) && !has_passed(*index);
+        let open: Vec<usize> = (0..task.hints.len()).filter(is_open).collect();
+        let has_failed = |index: &&usize| {
+            task.hints[**index].after_failed.as_ref().is_some_and(|check| state.failed.contains(check))
+        };
+        let next = open.iter().find(has_failed).or(open.first()).copied();
+        let left = open.len() - usize::from(next.is_some());
+        self.inner.recorder.changed();
+        if let Some(next) = next {
+            state.hints.push(next);
+            state.effort.count_hint(&task.id);
+        }
+        let given = state
+            .hints
+            .iter()
+            .map(|index| GivenHint { task: task.id.clone(), text: task.hints[*index].text() });
+        Hints { given: given.collect(), left, is_complete }
+    }
+
+    /// Injects a fault that the student asked for. Generates an id if the fault has none.
+    pub async fn fault(&self, mut spec: FaultSpec) -> Result<String, String> {
+        if spec.id.is_empty() {
+            let mut state = self.locked();
+            state.faults += 1;
+            spec.id = format!("live-{}", state.faults);
+        }
+        let id = spec.id.clone();
+        let outcome = self.run_step(Step { fault: Some(spec), ..Step::default() }).await;
+        // A refused step is not recorded, so the report must not have its fault either.
+        outcome.inspect_err(|_| self.inner.run.forget_failed_fault(&id))
+    }
+
+    /// Heals a fault.
+    pub async fn heal(&self, id: &str) -> Result<String, String> {
+        self.run_step(Step { heal: Some(crate::run::steps::Heal(id.to_owned())), ..Step::default() }).await
+    }
+
+    pub async fn stop(&self, target: &str) -> Result<String, String> {
+        self.run_step(Step { stop: Some(crate::run::steps::Stop(target.to_owned())), ..Step::default() })
+            .await
+    }
+
+    /// Starts a stopped component.
+    pub async fn start_component(&self, target: &str) -> Result<String, String> {
+        self.run_step(Step { start: Some(crate::run::steps::Start(target.to_owned())), ..Step::default() })
+            .await
+    }
+
+    /// Advances the lab's clock by `by`.
+    pub async fn fast_forward(&self, by: impl Into<SkippedTime>) -> Result<String, String> {
+        self.run_step(Step { fast_forward: Some(by.into()), ..Step::default() }).await
+    }
+
+    /// Opens a session on a node, and records it for the export. Returns `None` if the node is off or does not exist.
+    pub fn open_on_node(
+        &self,
+        name: String,
+        command: Vec<String>,
+        tty: bool,
+        editor: Option<Arc<dyn Editor>>,
+    ) -> Option<ProcessSession> {
+        let options = SessionOptions { editor, ..SessionOptions::on_machine(command.clone(), tty) };
+        if !self.lab().has_tasks() {
+            return self.cluster().machine(&name)?.open_host_session(options);
+        }
+        export::record_session(&self.inner.run, &self.inner.recorder, (name, command), options)
+    }
+
+    /// Runs a step, records it for the export, and returns its output.
+    fn run_step(&self, step: Step) -> BoxFuture<'_, Result<String, String>> {
+        Box::pin(async move {
+            self.wait_for_setup().await;
+            let (at, after) = self.moment();
+            let printed = step.run(&self.inner.run).await.map_err(|failure| failure.error)?;
+            self.inner.recorder.record_step(at, after, step);
+            Ok(printed)
+        })
+    }
+
+    /// The current time and the latest trace record.
+    fn moment(&self) -> (Duration, RecordId) {
+        self.inner.run.moment()
+    }
+
+    /// Controls the delivery of Raft messages. The lab's clock is stopped while messages are held.
+    pub async fn raft(&self, raft: Raft) -> Result<RaftView, String> {
+        // Wait for a running evaluation: its requests must not be held.
+        let _guard = if raft == Raft::Hold { Some(self.lock_judging().await) } else { None };
+        if raft == Raft::Hold && !self.cluster().holds_messages() {
+            self.freeze_for_messages().await;
+        }
+        let (at, after) = self.moment();
+        let view = raft.perform(&self.inner.run).await;
+        if view.is_ok() {
+            self.inner.recorder.record_step(at, after, Step { raft: Some(raft), ..Step::default() });
+        }
+        let stopped_for_them = !self.cluster().holds_messages() && {
+            let mut state = self.locked();
+            std::mem::take(&mut state.frozen_for_messages)
+        };
+        if stopped_for_them {
+            self.thaw().await;
+        }
+        self.inner.run.notify();
+        view
+    }
+
+    /// The etcd members and the messages in flight between them.
+    pub fn raft_view(&self) -> Result<RaftView, String> {
+        self.cluster().raft_view().map_err(|error| error.to_string())
+    }
+
+    /// Stops the lab's clock until the held messages are released, unless the clock is stopped already.
+    async fn freeze_for_messages(&self) {
+        let stopped = self.freeze().await;
+        self.locked().frozen_for_messages = stopped;
+    }
+
+    /// Exports all steps and answers so far as a submission that gets the same marks when it is graded.
+    pub fn export(&self) -> BoxFuture<'_, Submission> {
+        Box::pin(async move {
+            let (run, lab) = (&self.inner.run, self.lab());
+            let mut submission = Submission::new(&lab.metadata.name);
+            let (present, answered) = {
+                let state = self.locked();
+                (state.task, state.answered.clone())
+            };
+            let (steps, tasks) = self.inner.recorder.steps_and_tasks(&lab.submission.allow, run.now());
+            submission.steps = steps;
+            let Effort { hints, tries } = self.locked().effort.clone();
+            submission.played = Some(Played {
+                student: None,
+                lab_version: self.inner.version.clone(),
+                chance: self.cluster().world().seed().0,
+                winners: self.cluster().world().winners(),
+                tasks,
+                hints,
+                tries,
+                exam: self.exam().map(|(attempt, _)| attempt),
+            });
+            submission.answers = run.answers();
+            for (index, task) in lab.tasks.iter().enumerate() {
+                for check in &task.checks {
+                    let Some(answer) = &check.answer else { continue };
+                    let Some(given) = submission.answers.get_mut(&answer.id) else { continue };
+                    let then = answered.get(&answer.id);
+                    if let Some(then) = then {
+                        given.clone_from(&then.given);
+                    }
+                    // Export only correct answers: the file must not reveal the correct answer to a wrong one.
+                    let right = match then {
+                        Some(then) => then.right.clone(),
+                        None if check.live && index == present => self.observed(answer, given).await,
+                        None => None,
+                    };
+                    submission.observed.extend(right.map(|right| (answer.id.clone(), right)));
+                }
+            }
+            submission
+        })
+    }
+
+    /// Actions that could not be recorded.
+    pub fn omissions(&self) -> Vec<Omission> {
+        self.inner.recorder.omissions()
+    }
+
+    /// Actions that the export leaves out, with the number of each: omissions, and verbs that the lab does not allow.
+    pub fn left_out(&self) -> BTreeMap<String, usize> {
+        self.inner.recorder.left_out(&self.lab().submission.allow)
+    }
+
+    /// All faults injected so far, by the lab or by the student. A lab may hide its own.
+    pub fn faults(&self) -> Vec<FaultReport> {
+        let mut faults = self.inner.run.fault_reports();
+        if self.lab().hides_faults {
+            faults.retain(|fault| self.lab().faults().all(|hidden| hidden.id != fault.id));
+        }
+        faults
+    }
+
+    /// A report of the run so far: steps, faults and the messages that match `query`. It evaluates no checks.
+    pub fn timeline_report(&self, query: &Query) -> Report {
+        let mut report = empty(self.lab(), self.inner.seed, "live");
+        complete_report(&self.inner.run, &mut report, json!(self.inner.variants));
+        if self.lab().hides_faults {
+            let began = self.inner.recorder.recording().tasks.first().map_or(0, |task| millis(task.began));
+            report.steps.retain(|step| step.at_ms >= began);
+            report.faults = self.faults();
+            report.tables.components.clear();
+        }
+        report.timeline = query.select_from_run(&self.inner.run, &report.faults);
+        report
+    }
+
+    /// Reads an object, a key or the whole store at a revision. Revision 0 is the latest.
+    pub async fn at_revision(
+        &self,
+        revision: i64,
+        object: Option<&ObjectOrKey>,
+    ) -> Result<StoreAtRevision, String> {
+        store_history::read_revision(&self.inner.run, revision, object).await
+    }
+
+    /// Reads all writes that etcd still has, when the lab ends. If etcd is not ready, the lab's clock is advanced until
+    /// it is.
+    pub async fn history(&self) -> Option<StoreHistory> {
+        self.thaw().await;
+        self.cluster().world().clock().run_accelerated(store_history::history(&self.inner.run)).await
+    }
+
+    /// Counts the changes that a snapshot has to include: steps, answers, hints, and tasks that began or ended.
+    pub fn snapshot_changes(&self) -> u64 {
+        *self.inner.recorder.changes().borrow()
+    }
+
+    /// Waits until the change count exceeds `count`.
+    pub async fn wait_for_snapshot_change(&self, count: u64) {
+        let mut changes = self.inner.recorder.changes();
+        changes.wait_for(|changes| *changes > count).await.map(drop).expect("the recorder holds the sender");
+    }
+
+    /// Counts the events that may change a verdict.
+    pub fn change_count(&self) -> u64 {
+        self.inner.run.change_count()
+    }
+
+    /// Waits until the event count exceeds `count`.
+    pub async fn wait_for_change(&self, count: u64) {
+        self.inner.run.wait_for_change(count).await;
+    }
+
+    /// Stops the lab's clock. Returns `false` if it was stopped already.
+    pub async fn freeze(&self) -> bool {
+        self.cluster().world().clock().freeze().await
+    }
+
+    /// Restarts the lab's clock. Returns `false` if it was running.
+    pub async fn thaw(&self) -> bool {
+        let thawed = self.cluster().world().clock().thaw().await;
+        self.inner.run.notify();
+        thawed
+    }
+
+    /// Keeps a warning until the student's next command.
+    pub fn warn(&self, warning: Text) {
+        let mut state = self.locked();
+        if !state.warnings.contains(&warning) {
+            state.warnings.push(warning);
+        }
+    }
+
+    pub fn take_warnings(&self) -> Vec<Text> {
+        std::mem::take(&mut self.locked().warnings)
+    }
+
+    fn locked(&self) -> MutexGuard<'_, State> {
+        self.inner.state.lock().expect("the lock is not poisoned")
+    }
+}

@@ -1,0 +1,152 @@
+//! Resets one task of a live lab. Each task builds on the cluster that the earlier ones leave, so the lab returns to the
+//! moment at which the task began. The work in later tasks is set aside, and repeated when they begin again. It is
+//! recorded and evaluated like new work, so a submission still describes a single run.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::Session;
+use super::snapshot::{RecordedStep, Snapshot};
+use crate::files::lab::Lab;
+use crate::results::report::CheckReport;
+use crate::run::steps::Step;
+use crate::text::text;
+
+/// The work in a task that follows a task that was reset.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct LaterWork {
+    /// Their times are measured from the start of the task.
+    steps: Vec<RecordedStep>,
+    answers: BTreeMap<String, Value>,
+    /// `None` if the student was still working on the task.
+    end: Option<LaterEnd>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct LaterEnd {
+    lasted_ms: u64,
+    points: u32,
+}
+
+impl Snapshot {
+    /// The steps that were set aside by the reset of a task.
+    pub fn later_steps(&self) -> impl Iterator<Item = &Step> {
+        self.later.values().flat_map(|work| &work.steps).map(|recorded| &recorded.step)
+    }
+
+    /// Removes the work in the last task that has begun, and returns it.
+    fn take_work(&mut self, lab: &Lab) -> LaterWork {
+        let index = self.tasks.len() - 1;
+        let (began, end) = (self.tasks[index], self.ends.get(index).copied().flatten());
+        self.ends.truncate(index);
+        self.at_ms = began;
+        let mut steps = self.steps.split_off(self.steps.partition_point(|step| step.task < Some(index)));
+        self.omissions.retain(|omission| omission.task < index);
+        steps.retain(|step| end.is_none_or(|end| step.at_ms <= end.at_ms));
+        steps.iter_mut().for_each(|step| step.at_ms -= began);
+        let is_earlier = |id: &String| lab.tasks[..index].iter().any(|task| lab.asks(task, id));
+        let (earlier, answers) =
+            std::mem::take(&mut self.answers).into_iter().partition(|(id, _)| is_earlier(id));
+        self.answers = earlier;
+        self.answered.retain(|id, _| is_earlier(id));
+        let points = points(&self.done.remove(&index).unwrap_or_default());
+        LaterWork { steps, answers, end: end.map(|end| LaterEnd { lasted_ms: end.at_ms - began, points }) }
+    }
+}
+
+fn points(checks: &[CheckReport]) -> u32 {
+    checks.iter().map(|check| check.points).sum()
+}
+
+impl Session {
+    /// Returns a snapshot that restores the lab to the start of a task, or `None` if the task has not begun.
+    pub fn snapshot_before_task(&self, digest: u64, index: usize) -> Option<Snapshot> {
+        let mut snapshot = self.snapshot(digest);
+        snapshot.tasks.get(index)?;
+        for later in (index + 1..snapshot.tasks.len()).rev() {
+            let work = snapshot.take_work(self.lab());
+            if work.end.is_some() || !work.steps.is_empty() || !work.answers.is_empty() {
+                snapshot.later.insert(later, work);
+            }
+            snapshot.tasks.pop();
+            // These are indexes into the hints of the current task.
+            snapshot.hints.clear();
+        }
+        snapshot.take_work(self.lab());
+        snapshot.failed.clear();
+        Some(snapshot)
+    }
+
+    /// The number of tasks whose work is repeated when they begin.
+    pub fn later_tasks(&self) -> usize {
+        self.locked().later.len()
+    }
+
+    /// Repeats the work that was set aside for the current task, if there is any.
+    pub(super) fn repeat_later_work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (index, work) = {
+                let mut state = self.locked();
+                let index = state.task;
+                let Some(work) = state.later.remove(&index) else { return };
+                state.is_restoring = true;
+                (index, work)
+            };
+            let session = self.clone();
+            // A task of its own completes the work even if the request that has ended the previous task is cancelled.
+            let repeated = self.inner.run.component().spawn(async move {
+                let was_paused = session.thaw().await;
+                session.repeat_task(index, work).await;
+                session.locked().is_restoring = false;
+                session.pause_again(was_paused).await;
+            });
+            // The world reports a panic as a bug.
+            let _ = repeated.await;
+        })
+    }
+
+    /// Ends the task again if it earns as many points as before. Otherwise the student continues with it.
+    async fn repeat_task(&self, index: usize, work: LaterWork) {
+        let (run, number) = (&self.inner.run, index + 1);
+        self.cluster().world().clock().run_accelerated(self.repeat_steps(number, &work)).await;
+        work.answers.into_iter().for_each(|(id, answer)| run.answer(&id, answer));
+        self.inner.recorder.changed();
+        let Some(LaterEnd { points: before, .. }) = work.end else { return };
+        let ended = run.now();
+        let checks = self.judge_as_graded(index).await;
+        let now = points(&checks);
+        let is_done = self.lab().exam.is_none() && checks.iter().all(|check| check.verdict.is_good());
+        if now < before {
+            self.warn(text!(
+                "your earlier work in task {number} was repeated, but now earns {now} points instead of {before}. Complete the task, or run labkit reset --task to start it over",
+                "과제 {number}에서 전에 한 일을 다시 실행했지만 {before}점이 아니라 {now}점입니다. 과제를 마저 끝내거나 labkit reset --task로 다시 시작하세요"
+            ));
+        } else if is_done || number < self.lab().tasks.len() {
+            self.finish_task(index, checks, ended, is_done).await;
+        }
+    }
+
+    async fn repeat_steps(&self, number: usize, work: &LaterWork) {
+        let began = self.inner.run.now();
+        let at = |at_ms: u64| began + Duration::from_millis(at_ms);
+        let end_ms = work.end.map(|end| end.lasted_ms);
+        for (index, done @ RecordedStep { at_ms, step, .. }) in work.steps.iter().enumerate() {
+            self.sleep_until(at(*at_ms)).await;
+            let next_ms = work.steps.get(index + 1).map(|next| next.at_ms).or(end_ms).unwrap_or(*at_ms);
+            if let Err(error) = self.repeat(done, Duration::from_millis(next_ms - at_ms)).await {
+                let command = step.command();
+                self.warn(text!(
+                    "a step of task {number} failed when it was repeated: {command}: {error}",
+                    "과제 {number}의 단계를 다시 실행하다 실패했습니다: {command}: {error}"
+                ));
+            }
+        }
+        self.sleep_until(at(end_ms.unwrap_or(0))).await;
+    }
+}

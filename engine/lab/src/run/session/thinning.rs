@@ -1,0 +1,31 @@
+//! Limits the trace of a live lab. Most messages are heartbeats and lease renewals, which would fill the memory and
+//! displace the student's own work from the timeline.
+
+use std::time::Duration;
+
+use labkit_cluster::client::HttpResponse;
+use labkit_sim::{Record, World};
+
+use crate::results::report::is_commit_update;
+use crate::run::clients::GRADER;
+use crate::run::play::LIVE_READ_INTERVAL;
+
+/// The trace has all messages of this time, so that checks read each of them.
+const COMPLETE: Duration = LIVE_READ_INTERVAL.saturating_mul(3);
+
+pub(super) async fn thin_out_trace(world: World) {
+    loop {
+        tokio::time::sleep(LIVE_READ_INTERVAL).await;
+        world.trace().thin_out(world.clock().elapsed().saturating_sub(COMPLETE), keeps);
+    }
+}
+
+fn keeps(record: &Record, is_cause_dropped: bool) -> bool {
+    // Faults find the last leader by these, even after a long outage of the API server.
+    let shows_leader = record
+        .payload_as::<HttpResponse>()
+        .is_some_and(|response| &*response.user_agent == "leader-election");
+    let is_graders = &*record.from == GRADER || &*record.to == GRADER;
+    shows_leader
+        || !(is_cause_dropped || is_graders || record.payload.is_routine() || is_commit_update(record))
+}

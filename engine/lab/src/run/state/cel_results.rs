@@ -1,0 +1,30 @@
+//! The last result of each `cel` check. Checks are evaluated after every change in the cluster, and most changes, such
+//! as the renewal of a lease, do not affect their variables.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
+use super::variables::{SharedVariables, Variables};
+use crate::run::verbs::CheckResult;
+
+/// Results with the variables that led to them, by the source of their expression.
+#[derive(Debug, Default)]
+pub(crate) struct CelResults(Mutex<BTreeMap<String, (SharedVariables, CheckResult)>>);
+
+impl CelResults {
+    /// Returns the last result of an expression if its variables are unchanged. Otherwise calls `judge`.
+    pub fn get_or_judge(
+        &self,
+        source: &str,
+        variables: SharedVariables,
+        judge: impl FnOnce(Variables) -> CheckResult,
+    ) -> CheckResult {
+        let results = || self.0.lock().expect("the lock is not poisoned");
+        if let Some((_, result)) = results().get(source).filter(|(before, _)| *before == variables) {
+            return result.clone();
+        }
+        let result = judge(variables.copied());
+        results().insert(source.to_owned(), (variables, result.clone()));
+        result
+    }
+}

@@ -1,0 +1,80 @@
+//! Notifies waiting checks and conditions about changes in the cluster. Requests of the grader and Raft replication are
+//! ignored, so that a check cannot trigger itself.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use labkit_sim::watch;
+use labkit_sim::{Component, Record, RecordId};
+
+use crate::run::clients::GRADER;
+
+/// Time to wait after a message. Further messages within this time belong to the same change.
+const SETTLE_TIME: Duration = Duration::from_millis(1);
+
+/// Maximum number of the grader's trace records to remember. Older records cause no new messages.
+const GRADER_RECORDS_MAX: usize = 20_000;
+
+/// Counts the changes in the cluster and notifies waiting tasks.
+#[derive(Debug, Clone)]
+pub(super) struct ChangeNotifier {
+    changes: watch::Sender<u64>,
+}
+
+impl ChangeNotifier {
+    pub fn start(grader: &Component) -> ChangeNotifier {
+        let changes = watch::Sender::new(0);
+        let sender = changes.clone();
+        let (trace, clock) = (grader.world().trace().clone(), grader.world().clock().clone());
+        let mut seen = trace.last_id();
+        grader.spawn(async move {
+            let mut own = BTreeSet::new();
+            loop {
+                trace.after(seen).await;
+                tokio::select! {
+                    biased;
+                    () = clock.frozen() => {}
+                    () = tokio::time::sleep(SETTLE_TIME) => {}
+                }
+                let mut is_changed = false;
+                for record in trace.since(seen) {
+                    seen = record.id;
+                    is_changed |= is_relevant(&record, &mut own);
+                }
+                if own.len() > GRADER_RECORDS_MAX {
+                    own = own.split_off(&seen.saturating_sub(GRADER_RECORDS_MAX as u64 / 2));
+                }
+                if is_changed {
+                    sender.send_modify(|count| *count += 1);
+                }
+            }
+        });
+        ChangeNotifier { changes }
+    }
+
+    /// Reports a change that causes no message, such as a killed process.
+    pub fn notify(&self) {
+        self.changes.send_modify(|count| *count += 1);
+    }
+
+    pub fn count(&self) -> u64 {
+        *self.changes.borrow()
+    }
+
+    /// Waits until the number of changes exceeds `count`.
+    pub async fn wait_for_change(&self, count: u64) {
+        let mut changes = self.changes.subscribe();
+        changes.wait_for(|changes| *changes > count).await.map(drop).expect("the notifier holds the sender");
+    }
+}
+
+fn is_relevant(record: &Record, own: &mut BTreeSet<RecordId>) -> bool {
+    let is_own = &*record.from == GRADER
+        || &*record.to == GRADER
+        || record.cause.is_some_and(|cause| own.contains(&cause));
+    if is_own {
+        own.insert(record.id);
+        return false;
+    }
+    !matches!(record.payload.kind(), "AppendEntries" | "AppendEntriesResponse")
+}

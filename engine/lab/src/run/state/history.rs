@@ -1,0 +1,34 @@
+//! Reads all writes to a key since it was last created, one revision at a time.
+
+use labkit_cluster::etcd::RangeRequest;
+use serde_json::{Value, json};
+
+use super::Run;
+use crate::run::clients::GRADER;
+
+/// Maximum number of writes to read.
+const WRITES_MAX: usize = 1000;
+
+impl Run {
+    /// Returns the writes, oldest first, with `revision`, `version` and `value`. A value that is not JSON is returned
+    /// as text.
+    pub(crate) async fn history(&self, key: &str) -> Result<Value, String> {
+        let client = self.cluster.etcd_client(GRADER);
+        let mut writes = Vec::new();
+        let mut revision = 0;
+        while writes.len() < WRITES_MAX {
+            let request = RangeRequest { revision, ..RangeRequest::key(key.to_owned()) };
+            let found = client.range(request).await.map_err(|error| format!("history of {key}: {error}"))?;
+            let Some(kv) = found.kvs.first() else { break };
+            let text = String::from_utf8_lossy(&kv.value);
+            let value = serde_json::from_str(&text).unwrap_or_else(|_| Value::from(text.into_owned()));
+            writes.push(json!({"revision": kv.mod_revision, "version": kv.version, "value": value}));
+            if kv.version <= 1 {
+                break;
+            }
+            revision = kv.mod_revision - 1;
+        }
+        writes.reverse();
+        Ok(Value::Array(writes))
+    }
+}

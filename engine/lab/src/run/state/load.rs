@@ -1,0 +1,186 @@
+//! A load generator that writes in the background and records the result of every write: acknowledged, failed
+//! (definitely not applied) or unknown (it may have been applied, or may still be).
+
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use labkit_cluster::Cluster;
+use labkit_cluster::etcd::{self, EtcdError, PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest};
+use labkit_sim::{Clock, Component};
+use tokio::time::{Instant, MissedTickBehavior};
+
+use crate::syntax::duration::millis;
+
+/// Number of reads in one transaction. etcd allows at most 128 operations.
+const READS_PER_TXN: usize = 100;
+
+/// A load generator. Clones share the same writer.
+#[derive(Debug, Clone)]
+pub(crate) struct Load {
+    log: Arc<Mutex<WriteLog>>,
+    writer: Component,
+}
+
+#[derive(Debug, Default)]
+struct WriteLog {
+    writes: Vec<Write>,
+    began: Duration,
+    /// Time when the writer stopped.
+    ended: Option<Duration>,
+    stopping: bool,
+}
+
+#[derive(Debug)]
+struct Write {
+    key: String,
+    value: String,
+    outcome: Outcome,
+    done: Duration,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Acknowledged { revision: i64 },
+    Failed,
+    Unknown,
+}
+
+/// Number of writes by result.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Counts {
+    pub acknowledged: u64,
+    pub failed: u64,
+    pub unknown: u64,
+    /// Longest period without an acknowledged write.
+    pub outage_ms: u64,
+}
+
+impl Load {
+    /// Starts to write. `writes` are the keys and values. `interval` is the minimum time from one write to the next,
+    /// and `timeout` the time after which the result of a write is unknown.
+    pub fn start(
+        cluster: &Cluster,
+        id: &str,
+        interval: Duration,
+        timeout: Duration,
+        writes: impl Iterator<Item = (String, String)> + Send + 'static,
+    ) -> Load {
+        let clock = cluster.world().clock().clone();
+        let log = Arc::new(Mutex::new(WriteLog { began: clock.elapsed(), ..WriteLog::default() }));
+        let writer = cluster.world().component(id);
+        let load = Load { log, writer };
+        let client = cluster.etcd_client(id).with_deadline(timeout);
+        load.writer.spawn(load.clone().write_loop(client, clock, interval, writes));
+        load
+    }
+
+    async fn write_loop(
+        self,
+        client: etcd::Client,
+        clock: Clock,
+        interval: Duration,
+        writes: impl Iterator<Item = (String, String)>,
+    ) {
+        let mut ticks = tokio::time::interval_at(Instant::now(), interval);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        for (key, value) in writes {
+            ticks.tick().await;
+            if self.locked().stopping {
+                break;
+            }
+            let put = client.put(PutRequest::new(key.clone(), value.clone())).await;
+            let outcome = match put {
+                Ok(response) => Outcome::Acknowledged { revision: response.header.revision },
+                Err(error) if error.is_ambiguous() => Outcome::Unknown,
+                Err(_) => Outcome::Failed,
+            };
+            self.locked().writes.push(Write { key, value, outcome, done: clock.elapsed() });
+        }
+        self.locked().ended = Some(clock.elapsed());
+    }
+
+    /// Stops the load after the current write.
+    pub fn stop(&self) {
+        self.locked().stopping = true;
+    }
+
+    pub fn counts(&self, now: Duration) -> Counts {
+        let log = self.locked();
+        let mut counts = Counts::default();
+        let mut last = log.began;
+        let mut outage = Duration::ZERO;
+        for write in &log.writes {
+            match write.outcome {
+                Outcome::Acknowledged { .. } => {
+                    counts.acknowledged += 1;
+                    outage = outage.max(write.done.saturating_sub(last));
+                    last = write.done;
+                }
+                Outcome::Failed => counts.failed += 1,
+                Outcome::Unknown => counts.unknown += 1,
+            }
+        }
+        outage = outage.max(log.ended.unwrap_or(now).saturating_sub(last));
+        counts.outage_ms = millis(outage);
+        counts
+    }
+
+    /// Returns the acknowledged writes that are missing in etcd, as `key=value`. Each key is read at the revision of
+    /// its write, so later writes do not matter.
+    pub async fn lost(&self, client: &etcd::Client) -> Result<Vec<String>, String> {
+        let acknowledged: Vec<(String, String, i64)> = {
+            let log = self.locked();
+            let of = |write: &Write| match write.outcome {
+                Outcome::Acknowledged { revision } => {
+                    Some((write.key.clone(), write.value.clone(), revision))
+                }
+                Outcome::Failed | Outcome::Unknown => None,
+            };
+            log.writes.iter().filter_map(of).collect()
+        };
+        let mut lost = Vec::new();
+        for batch in acknowledged.chunks(READS_PER_TXN) {
+            lost.extend(missing_writes(client, batch).await?);
+        }
+        Ok(lost)
+    }
+
+    fn locked(&self) -> MutexGuard<'_, WriteLog> {
+        self.log.lock().expect("the lock is not poisoned")
+    }
+}
+
+async fn missing_writes(
+    client: &etcd::Client,
+    batch: &[(String, String, i64)],
+) -> Result<Vec<String>, String> {
+    let read = |(key, _, revision): &(String, String, i64)| {
+        RequestOp::Range(RangeRequest { revision: *revision, ..RangeRequest::key(key.clone()) })
+    };
+    let txn = TxnRequest { success: batch.iter().map(read).collect(), ..TxnRequest::default() };
+    match client.txn(txn).await {
+        Ok(found) => {
+            let is_lost =
+                |((_, value, revision), response): &(&(String, String, i64), &ResponseOp)| match response {
+                    ResponseOp::Range(range) => !range
+                        .kvs
+                        .first()
+                        .is_some_and(|kv| kv.mod_revision == *revision && kv.value == value.as_bytes()),
+                    _ => true,
+                };
+            let pairs = batch.iter().zip(&found.responses);
+            Ok(pairs.filter(is_lost).map(|((key, value, _), _)| format!("{key}={value}")).collect())
+        }
+        // etcd has not reached a revision that it acknowledged. Split the batch to find the missing writes.
+        Err(EtcdError::FutureRevision) if batch.len() > 1 => {
+            let (first, second) = batch.split_at(batch.len() / 2);
+            let mut lost = Box::pin(missing_writes(client, first)).await?;
+            lost.extend(Box::pin(missing_writes(client, second)).await?);
+            Ok(lost)
+        }
+        Err(EtcdError::FutureRevision) => {
+            Ok(batch.iter().map(|(key, value, _)| format!("{key}={value}")).collect())
+        }
+        Err(error) => Err(format!("reading the acknowledged writes: {error}")),
+    }
+}

@@ -1,0 +1,333 @@
+//! The state of a running lab: its cluster, faults, loads and answers. Grading and live sessions both use it. Steps and
+//! checks import this module, which imports none of them.
+
+mod cel_results;
+mod change_notifier;
+mod fault_state;
+mod faults;
+mod history;
+mod load;
+mod pod_sessions;
+mod reads;
+mod removed_events;
+mod terminals;
+mod trace_folds;
+mod variables;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use labkit_cluster::Cluster;
+use labkit_cluster::client::Client;
+use labkit_sim::{Component, RecordId};
+use serde_json::{Value, json};
+
+use crate::results::report::{FaultReport, StepReport};
+use crate::run::clients::{ETCDCTL, GRADER, KUBECTL};
+use crate::syntax::objects::ObjectRef;
+
+use cel_results::CelResults;
+use change_notifier::ChangeNotifier;
+use fault_state::FaultState;
+pub(crate) use load::Load;
+pub(crate) use pod_sessions::PodSession;
+use reads::Reads;
+pub(crate) use reads::objects_of;
+use removed_events::RemovedEvents;
+use terminals::Terminals;
+use trace_folds::TraceFolds;
+pub(crate) use variables::Variables;
+
+/// The cluster of a running lab, and its history so far.
+#[derive(Debug)]
+pub(crate) struct Run {
+    pub cluster: Cluster,
+    /// Whether templates in submissions are evaluated. This is only allowed for the course's own submissions.
+    pub trusted: bool,
+    /// Whether reports may include the correct answers.
+    pub reveal_answers: bool,
+    /// Deadline for the steps of a submission.
+    pub until: Duration,
+    pub cel_results: CelResults,
+    grader: Component,
+    changes: ChangeNotifier,
+    reads: Reads,
+    removed_events: RemovedEvents,
+    state: Mutex<State>,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    began: TaskStart,
+    /// The last record of the boot.
+    booted: RecordId,
+    /// The records of each task's setup.
+    setups: Vec<Range<RecordId>>,
+    /// Components that a step has stopped, and that no step has started again.
+    stopped: BTreeSet<String>,
+    faults: BTreeMap<String, FaultState>,
+    loads: BTreeMap<String, Load>,
+    answers: BTreeMap<String, Value>,
+    observed: BTreeMap<String, Value>,
+    is_replay: bool,
+    steps: Vec<StepReport>,
+    terminals: Terminals,
+    /// The sessions that `input` steps refer to, by number.
+    pod_sessions: BTreeMap<u32, PodSession>,
+    /// `None` until a task has begun.
+    trace_folds: Option<Arc<TraceFolds>>,
+}
+
+/// State of the cluster at the start of the current task.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct TaskStart {
+    pub at: Duration,
+    pub term: u64,
+    pub leader: Option<String>,
+}
+
+impl Run {
+    /// Creates a run on a booted cluster. `until` is the deadline for steps.
+    pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
+        let grader = cluster.world().component(GRADER);
+        let changes = ChangeNotifier::start(&grader);
+        let state = Mutex::new(State { booted: cluster.world().trace().last_id(), ..State::default() });
+        let (cel_results, reads, removed_events) = Default::default();
+        Arc::new(Run {
+            cluster,
+            trusted,
+            reveal_answers,
+            until,
+            cel_results,
+            grader,
+            changes,
+            reads,
+            removed_events,
+            state,
+        })
+    }
+
+    /// The component that runs the engine's tasks. They are cancelled when the lab ends.
+    pub fn component(&self) -> &Component {
+        &self.grader
+    }
+
+    pub fn now(&self) -> Duration {
+        self.cluster.world().clock().elapsed()
+    }
+
+    /// The current time and the latest trace record, which orders events while the clock is stopped.
+    pub fn moment(&self) -> (Duration, RecordId) {
+        (self.now(), self.cluster.world().trace().last_id())
+    }
+
+    /// Runs the setup of a task, and notes which records belong to it.
+    pub async fn as_setup<T>(&self, setup: impl Future<Output = T>) -> T {
+        self.locked().setups.push(self.last_message() + 1..RecordId::MAX);
+        let result = setup.await;
+        self.locked().setups.last_mut().expect("it was just added").end = self.last_message() + 1;
+        result
+    }
+
+    /// Whether a record was written during the setup of a task.
+    pub fn is_of_setup(&self, record: RecordId) -> bool {
+        self.locked().setups.iter().any(|setup| setup.contains(&record))
+    }
+
+    /// For each task, the last record before its setup and the last one of its setup.
+    pub fn task_setups(&self) -> Vec<(RecordId, RecordId)> {
+        self.locked().setups.iter().map(|setup| (setup.start - 1, setup.end - 1)).collect()
+    }
+
+    /// Records the start of a task.
+    pub fn begin_task(&self) {
+        let members = self.cluster.etcd().members();
+        let began = TaskStart {
+            at: self.now(),
+            term: members.iter().map(|member| member.term).max().unwrap_or_default(),
+            leader: self.cluster.etcd().leader(),
+        };
+        let mut state = self.locked();
+        state.began = began;
+        state.trace_folds = Some(Arc::new(TraceFolds::start(self.cluster.world().trace())));
+    }
+
+    /// The last record before the first task, or the last one of the boot if there are no tasks.
+    pub fn picture_start(&self) -> RecordId {
+        let state = self.locked();
+        state.setups.first().map_or(state.booted, |setup| setup.end - 1)
+    }
+
+    /// The values that checks compute from the messages since the start of the task.
+    pub fn trace_folds(&self) -> Arc<TraceFolds> {
+        self.locked().trace_folds.clone().expect("checks are evaluated within a task")
+    }
+
+    /// Keeps the Events that these references may select after the cluster has removed them.
+    pub fn keep_events(&self, wanted: Vec<ObjectRef>) {
+        self.grader.spawn(self.removed_events.clone().collect(self.cluster.etcd_client(GRADER), wanted));
+    }
+
+    /// Number of relevant changes so far.
+    pub fn change_count(&self) -> u64 {
+        self.changes.count()
+    }
+
+    /// Waits until the number of changes exceeds `count`.
+    pub async fn wait_for_change(&self, count: u64) {
+        self.changes.wait_for_change(count).await;
+    }
+
+    /// Reports a change that causes no message in the trace.
+    pub fn notify(&self) {
+        self.changes.notify();
+    }
+
+    pub fn task_start(&self) -> TaskStart {
+        self.locked().began.clone()
+    }
+
+    /// API client for steps. It appears as `kubectl` in the trace.
+    pub fn kubectl(&self) -> Result<Client, String> {
+        self.cluster.kubectl(KUBECTL).ok_or_else(no_api_server)
+    }
+
+    /// etcd client for steps. Like the student's `etcdctl`, it has a certificate for the user `root`.
+    pub fn etcdctl(&self) -> labkit_cluster::etcd::Client {
+        self.cluster.etcd_client(ETCDCTL).with_common_name("root")
+    }
+
+    /// API client for checks. It has a short timeout, so that a check quickly detects an unavailable API server.
+    pub fn grader(&self) -> Result<Client, String> {
+        let client = self.cluster.client(GRADER).ok_or_else(no_api_server)?;
+        Ok(client.with_timeout(Duration::from_secs(2)))
+    }
+
+    /// Keeps a session open for later steps.
+    pub fn add_pod_session(&self, number: u32, session: PodSession) {
+        self.locked().pod_sessions.insert(number, session);
+    }
+
+    pub fn pod_session(&self, number: u32) -> Option<PodSession> {
+        self.locked().pod_sessions.get(&number).cloned()
+    }
+
+    pub fn disconnect_pod_sessions(&self) {
+        std::mem::take(&mut self.locked().pod_sessions).values().for_each(PodSession::disconnect);
+    }
+
+    /// Adds a step to the report. Returns its index.
+    pub fn record_step(&self, report: StepReport) -> usize {
+        let mut state = self.locked();
+        state.steps.push(report);
+        state.steps.len() - 1
+    }
+
+    /// Sets the result of a step that was recorded before it finished.
+    pub fn complete_step(&self, index: usize, output: String, error: Option<String>) {
+        let report = &mut self.locked().steps[index];
+        report.output = output;
+        report.error = error;
+    }
+
+    pub fn answer(&self, id: &str, value: Value) {
+        self.locked().answers.insert(id.to_owned(), value);
+        self.changes.notify();
+    }
+
+    pub fn answered(&self, id: &str) -> Option<Value> {
+        self.locked().answers.get(id).cloned()
+    }
+
+    /// Sets the values that the live run reported.
+    pub fn observe(&self, observed: BTreeMap<String, Value>, is_replay: bool) {
+        let mut state = self.locked();
+        state.observed = observed;
+        state.is_replay = is_replay;
+    }
+
+    /// Whether this run replays a live lab with its random seed and times.
+    pub fn is_replay(&self) -> bool {
+        self.locked().is_replay
+    }
+
+    pub fn observed(&self, id: &str) -> Option<Value> {
+        self.locked().observed.get(id).cloned()
+    }
+
+    pub fn answers(&self) -> BTreeMap<String, Value> {
+        self.locked().answers.clone()
+    }
+
+    /// Starts a load generator: see [`Load::start`].
+    pub fn start_load(
+        &self,
+        id: &str,
+        interval: Duration,
+        timeout: Duration,
+        writes: impl Iterator<Item = (String, String)> + Send + 'static,
+    ) -> Result<(), String> {
+        if self.locked().loads.contains_key(id) {
+            return Err(format!("the load {id} already exists"));
+        }
+        let load = Load::start(&self.cluster, id, interval, timeout, writes);
+        self.locked().loads.insert(id.to_owned(), load);
+        Ok(())
+    }
+
+    pub fn stop_load(&self, id: &str) -> Result<(), String> {
+        let load = self.load(id).ok_or_else(|| format!("there is no load {id}"))?;
+        load.stop();
+        Ok(())
+    }
+
+    pub fn load(&self, id: &str) -> Option<Load> {
+        self.locked().loads.get(id).cloned()
+    }
+
+    pub fn steps(&self) -> Vec<StepReport> {
+        self.locked().steps.clone()
+    }
+
+    pub fn fault_reports(&self) -> Vec<FaultReport> {
+        let state = self.locked();
+        let mut reports: Vec<FaultReport> = state.faults.iter().map(|(id, fault)| fault.report(id)).collect();
+        reports.sort_by_key(|report| (report.at_ms, report.id.clone()));
+        reports
+    }
+
+    pub fn load_ids(&self) -> BTreeSet<String> {
+        self.locked().loads.keys().cloned().collect()
+    }
+
+    /// Results of all loads, by id.
+    pub fn load_table(&self) -> Value {
+        let now = self.now();
+        let table = self
+            .locked()
+            .loads
+            .iter()
+            .map(|(id, load)| {
+                let counts = load.counts(now);
+                (
+                    id.clone(),
+                    json!({
+                        "acknowledged": counts.acknowledged, "failed": counts.failed,
+                        "unknown": counts.unknown, "outageMs": counts.outage_ms, "outage": counts.outage_ms as f64 / 1000.0,
+                    }),
+                )
+            })
+            .collect();
+        Value::Object(table)
+    }
+
+    fn locked(&self) -> MutexGuard<'_, State> {
+        self.state.lock().expect("the lock is not poisoned")
+    }
+}
+
+fn no_api_server() -> String {
+    "this lab has no API server".to_owned()
+}

@@ -1,0 +1,189 @@
+//! Variables for CEL expressions about a run. Only the variables that an expression uses are computed.
+
+use std::collections::BTreeMap;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_api::json::Fields;
+use labkit_cluster::etcd::MemberStatus;
+use labkit_expr::Expression;
+use labkit_sim::ComponentState;
+use serde_json::{Map, Value, json};
+use tokio::time::Instant;
+
+use super::Run;
+use crate::syntax::cel::Condition;
+
+/// Polling interval for conditions on `elapsed`, which change without any event.
+const TICK: Duration = Duration::from_millis(100);
+
+/// The values of an expression's variables, by name.
+pub(crate) type Variables = BTreeMap<String, Value>;
+
+/// The same, with objects that are shared with earlier reads. They are copied only if the expression must be evaluated.
+#[derive(Debug)]
+pub(crate) struct SharedVariables(BTreeMap<String, Arc<Value>>);
+
+impl SharedVariables {
+    pub fn copied(&self) -> Variables {
+        self.0.iter().map(|(name, value)| (name.clone(), Value::clone(value))).collect()
+    }
+}
+
+impl PartialEq for SharedVariables {
+    fn eq(&self, other: &SharedVariables) -> bool {
+        let is_same = |(one, other): (&Arc<Value>, &Arc<Value>)| Arc::ptr_eq(one, other) || one.equals(other);
+        self.0.keys().eq(other.0.keys()) && self.0.values().zip(other.0.values()).all(is_same)
+    }
+}
+
+impl Run {
+    /// Computes the variables that an expression uses.
+    pub(crate) async fn variables(&self, condition: &Condition) -> Result<SharedVariables, String> {
+        let mut variables = BTreeMap::new();
+        for name in condition.cel.expression().variables() {
+            if let Some(key) = condition.history.get(name) {
+                variables.insert(name.clone(), self.history(key).await?.into());
+                continue;
+            }
+            if let Some(objects) = condition.objects.get(name) {
+                variables.insert(name.clone(), self.read(objects).await?);
+                continue;
+            }
+            let value = match name.as_str() {
+                "answers" => json!(self.answers()),
+                "elapsed" => json!(self.since_task_began(self.now())),
+                "etcd" => self.etcd_value(condition.cel.expression()),
+                "faults" => self.faults_value(),
+                "load" => self.load_table(),
+                "requests" => json!(self.cluster.request_reports().all()),
+                _ => continue,
+            };
+            variables.insert(name.clone(), value.into());
+        }
+        Ok(SharedVariables(variables))
+    }
+
+    pub(crate) async fn evaluate(&self, condition: &Condition) -> Result<Value, String> {
+        evaluate(condition, &self.variables(condition).await?)
+    }
+
+    /// Waits until a condition holds. After `at_most`, returns the reason why it does not.
+    pub(crate) async fn wait_for_condition(
+        &self,
+        condition: &Condition,
+        at_most: Duration,
+    ) -> Result<(), String> {
+        let deadline = Instant::now() + at_most;
+        let ticks = condition.depends_on_time();
+        let mut last = None;
+        loop {
+            let seen = self.changes.count();
+            // Evaluate the expression again only if its variables have changed.
+            let variables = self.variables(condition).await;
+            let held = match last.take() {
+                Some((before, held)) if before == variables => held,
+                _ => variables
+                    .as_ref()
+                    .map_err(String::clone)
+                    .and_then(|variables| judge(condition, variables)),
+            };
+            if held == Ok(true) {
+                return Ok(());
+            }
+            if Instant::now() >= deadline {
+                return Err(held.err().unwrap_or_else(|| "the condition is false".to_owned()));
+            }
+            last = Some((variables, held));
+            self.wait_for_change_until(seen, deadline, ticks).await;
+        }
+    }
+
+    /// Waits until the number of changes exceeds `seen`, or until the deadline.
+    pub(crate) async fn wait_for_change_until(&self, seen: u64, deadline: Instant, ticks: bool) {
+        let until = if ticks { deadline.min(Instant::now() + TICK) } else { deadline };
+        tokio::select! {
+            biased;
+            () = self.changes.wait_for_change(seen) => {}
+            () = tokio::time::sleep_until(until) => {}
+        }
+    }
+
+    fn since_task_began(&self, at: Duration) -> f64 {
+        let millis = at.saturating_sub(self.task_start().at).as_millis();
+        millis as f64 / 1000.0
+    }
+
+    /// The `etcd` variable, with only the fields that the expression reads.
+    fn etcd_value(&self, expression: &Expression) -> Value {
+        let members = self.cluster.etcd().members();
+        let leader = self.cluster.etcd().leader();
+        let running = || members.iter().filter(|member| member.state == ComponentState::Running);
+        let leader_id = leader.as_ref().and_then(|name| members.iter().find(|member| member.name == *name));
+        let mut fields = Map::new();
+        let mut put = |name: &str, value: &dyn Fn() -> Value| {
+            if expression.reads("etcd", name) {
+                fields.insert(name.to_owned(), value());
+            }
+        };
+        put("leader", &|| {
+            let id = leader_id.map(|member| hexadecimal(member.id)).unwrap_or_default();
+            json!({"name": leader.clone().unwrap_or_default(), "id": id})
+        });
+        let shown = |member: &MemberStatus| {
+            json!({
+                "name": member.name,
+                "id": hexadecimal(member.id),
+                "running": member.state == ComponentState::Running,
+                "isLeader": member.is_leader,
+                "role": member.role,
+                "term": member.term,
+                "lastIndex": member.raft_index,
+                "commitIndex": member.commit_index,
+                "appliedIndex": member.applied_index,
+                "revision": member.revision,
+            })
+        };
+        put("members", &|| members.iter().map(shown).collect());
+        put("term", &|| json!(running().map(|member| member.term).max().unwrap_or_default()));
+        put("revision", &|| json!(running().map(|member| member.revision).max().unwrap_or_default()));
+        put("termAtTaskStart", &|| json!(self.task_start().term));
+        put("leaderAtTaskStart", &|| json!(self.task_start().leader.unwrap_or_default()));
+        Value::Object(fields)
+    }
+
+    fn faults_value(&self) -> Value {
+        let faults: Map<String, Value> = self
+            .fault_reports()
+            .into_iter()
+            .filter(|fault| fault.error.is_none())
+            .map(|fault| {
+                let at = self.since_task_began(Duration::from_millis(fault.at_ms));
+                let healed =
+                    fault.healed_ms.map(|healed| self.since_task_began(Duration::from_millis(healed)));
+                // The name without its kind, as used by etcdctl and kubectl.
+                let name = fault.target.rsplit('/').next().unwrap_or_default().to_owned();
+                (fault.id, json!({"target": fault.target, "name": name, "at": at, "healedAt": healed}))
+            })
+            .collect();
+        Value::Object(faults)
+    }
+}
+
+fn evaluate(condition: &Condition, variables: &SharedVariables) -> Result<Value, String> {
+    condition.cel.eval(&variables.copied()).map_err(|error| error.to_string())
+}
+
+/// Evaluates a condition. Fails if the result is not a boolean.
+fn judge(condition: &Condition, variables: &SharedVariables) -> Result<bool, String> {
+    match evaluate(condition, variables)? {
+        Value::Bool(holds) => Ok(holds),
+        other => Err(format!("the expression evaluates to {other}, not true or false")),
+    }
+}
+
+/// Formats an id like etcdctl.
+fn hexadecimal(id: u64) -> String {
+    format!("{id:x}")
+}

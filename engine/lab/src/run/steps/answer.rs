@@ -1,0 +1,41 @@
+//! `answer`: answers a question of the lab.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::run::state::Run;
+use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
+use crate::syntax::template::plain_text;
+
+/// `answer: {id: leader, value: etcd2}`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct AnswerStep {
+    /// The question's id, as in the lab's check.
+    pub id: String,
+    /// The answer.
+    pub value: Value,
+}
+
+impl StepVerb for AnswerStep {
+    fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
+        Box::pin(async move {
+            run.answer(&self.id, self.value.clone());
+            Ok(String::new())
+        })
+    }
+
+    fn command(&self) -> String {
+        format!("labkit answer {} {}", self.id, plain_text(&self.value))
+    }
+
+    fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
+        if validator.in_submission {
+            validator.one_of(&format!("{at}/id"), "answer", &self.id, &validator.names.answers.clone());
+        }
+    }
+}

@@ -1,0 +1,39 @@
+//! `create`: like `kubectl create -f`.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::manifest::{Manifest, kubectl_name};
+use crate::run::state::Run;
+use crate::run::verbs::{RequestTarget, StepContext, StepResult, StepVerb};
+
+/// `create: {file: web.yaml}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(transparent)]
+pub struct Create(pub Manifest);
+
+impl StepVerb for Create {
+    fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
+        Box::pin(async move {
+            let client = step.client(run)?;
+            let mut lines = Vec::new();
+            for item in self.0.items()? {
+                let item = item.resolve(&client).await?;
+                let created = client.create(&item.resource, &item.object).await?;
+                lines.push(format!("{} created", kubectl_name(&item.resource, &created.metadata.name)));
+            }
+            Ok(lines.join("\n"))
+        })
+    }
+
+    fn command(&self) -> String {
+        self.0.command("create")
+    }
+
+    fn request_target(&self) -> RequestTarget {
+        RequestTarget::ApiServer
+    }
+}

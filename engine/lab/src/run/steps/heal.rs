@@ -1,0 +1,23 @@
+//! `heal`: heals a fault.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+
+use crate::run::state::Run;
+use crate::run::verbs::{StepContext, StepResult, StepVerb, text_verb};
+
+text_verb! {
+    /// `heal: crash`
+    Heal, {"type": "string", "minLength": 1}
+}
+
+impl StepVerb for Heal {
+    fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
+        Box::pin(async move { Ok(format!("healed {}", run.heal(&self.0).await?)) })
+    }
+
+    fn command(&self) -> String {
+        format!("labkit fault heal {}", self.0)
+    }
+}

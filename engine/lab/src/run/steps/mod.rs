@@ -1,0 +1,204 @@
+//! Steps are the actions of a lab's setup or of a submission. Each verb has its own file and one line in the list.
+
+mod answer;
+mod apply;
+mod content;
+mod create;
+mod delete;
+mod etcd_request;
+mod etcdctl;
+mod exec;
+mod fast_forward;
+mod fault;
+pub(crate) mod file_edit;
+mod heal;
+mod kubectl;
+mod load;
+mod lock_and_elect;
+mod manifest;
+mod node;
+mod patch;
+mod raft;
+mod replace;
+mod request;
+mod scale;
+mod start;
+mod stop;
+mod wait;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use serde_json::Value;
+
+use crate::run::faults::FaultSpec;
+use crate::run::state::Run;
+use crate::run::verbs::{StepContext, StepResult, StepVerb, verbs};
+use crate::syntax::duration::{LabDuration, SkippedTime};
+use crate::syntax::template::plain_text;
+
+pub use crate::syntax::identity::Identity;
+pub use answer::AnswerStep;
+pub use apply::Apply;
+pub use content::Content;
+pub use create::Create;
+pub use delete::{Delete, Propagation};
+pub use etcd_request::EtcdRequest;
+pub use etcdctl::Etcdctl;
+pub use exec::{ExecStep, InputStep, SessionPart};
+pub use file_edit::FileEdit;
+pub use heal::Heal;
+pub use kubectl::Kubectl;
+pub use load::LoadStep;
+pub use manifest::Manifest;
+pub(crate) use manifest::documents;
+pub use node::NodeCommand;
+pub use patch::{Patch, PatchType};
+pub use raft::Raft;
+pub use replace::Replace;
+pub(crate) use request::{CURRENT, STALE};
+pub use request::{Request, RequestMethod, RequestPatch};
+pub use scale::Scale;
+pub use start::Start;
+pub use stop::Stop;
+pub use wait::Wait;
+
+verbs! {
+    /// A step has exactly one verb.
+    pub struct Step ("step") does StepVerb {
+        /// The name by which later steps and expressions refer to the step: `load.writer` is the load of the step
+        /// `writer`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[schemars(regex(pattern = "^[a-z][a-z0-9-]*$"))]
+        pub id: Option<String>,
+        /// The task that the step belongs to. By default it is the task of the previous step, or the first task.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub task: Option<String>,
+        /// The user that the step acts as, like `kubectl --as`: bob, or {user: bob, groups: [dev]}. Only for steps that
+        /// correspond to kubectl commands.
+        #[serde(default, rename = "as", skip_serializing_if = "Option::is_none")]
+        pub identity: Option<Identity>,
+        /// The earliest time at which the step runs, measured from the start of its task. `labkit submit` writes it, so
+        /// that a replay has the same timing.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub at: Option<LabDuration>,
+        /// Runs the step only if the variants have these values: {cause: taint} or {cause: [taint, quota]}. Students
+        /// cannot use this field.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        pub only: BTreeMap<String, Value>,
+    }
+    verbs {
+        /// Applies objects like `kubectl apply -f`, using a three-way merge that includes the last applied
+        /// configuration.
+        "apply" apply: apply::Apply,
+        /// Creates objects like `kubectl create -f`.
+        "create" create: create::Create,
+        /// Replaces objects like `kubectl replace -f`.
+        "replace" replace: replace::Replace,
+        /// Patches an object like `kubectl patch`.
+        "patch" patch: Patch,
+        /// Deletes an object, or all objects that match a selector, like `kubectl delete`.
+        "delete" delete: Delete,
+        /// Scales a Deployment or ReplicaSet like `kubectl scale`.
+        "scale" scale: Scale,
+        /// Sends a request to the API server.
+        "request" request: request::Request,
+        /// Runs the built-in kubectl with these arguments: create deployment web --image=nginx. The lines after the first
+        /// are its standard input, for example a manifest for apply -f -.
+        "kubectl" kubectl: Kubectl,
+        /// Runs etcdctl with these arguments: put foo bar. For txn, the lines after the first are its standard input.
+        /// lock and elect run in the background until `stop: etcdctl/ID`, where ID is the step's id. snapshot restore
+        /// restores all members at once from a file written by snapshot save; stop them first. lease grant also accepts
+        /// --id=HEX, the id of the new lease.
+        "etcdctl" etcdctl: etcdctl::Etcdctl,
+        /// Runs a command on a node, like `labkit node`. `labkit submit` writes these steps.
+        "node" node: node::NodeCommand,
+        /// Injects a fault.
+        "fault" fault: FaultSpec,
+        /// Heals the fault with this id, for example by starting a killed process again.
+        "heal" heal: heal::Heal,
+        /// Stops a component, such as scheduler/0 or scheduler/leader; a load, as load/ID; or an etcdctl lock or elect,
+        /// as etcdctl/ID.
+        "stop" stop: stop::Stop,
+        /// Starts a stopped component.
+        "start" start: start::Start,
+        /// Waits for a duration or a condition.
+        "wait" wait: Wait,
+        /// Advances the clock by this duration immediately: 40s, 366d. If the duration exceeds one day, all machines
+        /// are suspended for most of it.
+        "fastForward" fast_forward: SkippedTime,
+        /// Starts a load generator, which writes to etcd in the background and records the result of every write.
+        "load" load: LoadStep,
+        /// Delivers Raft messages one at a time. hold stops the delivery between etcd members. {deliver: 1} delivers
+        /// the oldest message and prints term, last index, commit index and applied index of each member. release
+        /// resumes normal delivery. While messages are held, steps do not wait for responses from the cluster.
+        "raft" raft: Raft,
+        /// Answers one of the lab's questions.
+        "answer" answer: AnswerStep,
+        /// Runs a command in a container like `kubectl exec`, or attaches to it like `kubectl attach`.
+        "exec" exec: ExecStep,
+        /// Sends input to the session of an earlier `exec` step. `labkit submit` writes these steps.
+        "input" input: InputStep,
+        /// Sends a request to etcd, such as a transaction. `labkit submit` writes these steps.
+        "etcdRequest" etcd_request: EtcdRequest,
+    }
+}
+
+impl Step {
+    /// Creates a step that answers a question.
+    pub(crate) fn answer(id: &str, value: Value) -> Step {
+        Step { answer: Some(AnswerStep { id: id.to_owned(), value }), ..Step::default() }
+    }
+
+    /// Whether the step runs with these variants.
+    pub(crate) fn applies_to(&self, variants: &BTreeMap<String, Value>) -> bool {
+        self.conditions()
+            .all(|(name, values)| variants.get(name).is_some_and(|own| values.contains(&plain_text(own))))
+    }
+
+    /// The variants in `only`, each with its values as text.
+    pub(crate) fn conditions(&self) -> impl Iterator<Item = (&String, Vec<String>)> {
+        self.only.iter().map(|(name, value)| match value {
+            Value::Array(values) => (name, values.iter().map(plain_text).collect()),
+            value => (name, vec![plain_text(value)]),
+        })
+    }
+
+    pub(crate) fn context(&self) -> StepContext<'_> {
+        StepContext { id: self.id.as_deref(), identity: self.identity.as_ref() }
+    }
+
+    /// Runs the step's verb.
+    pub(crate) fn run<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, StepResult> {
+        let (_, verb) = self.verb();
+        verb.run(run, self.context())
+    }
+
+    /// Equivalent command line, including the identity.
+    pub fn command(&self) -> String {
+        let mut command = self.verb().1.command();
+        if let Some(Identity { user, groups }) = &self.identity {
+            command.push_str(&format!(" --as={user}"));
+            groups.iter().for_each(|group| command.push_str(&format!(" --as-group={group}")));
+        }
+        command
+    }
+
+    /// Whether a lab that allows these verbs accepts the step in a submission.
+    pub(crate) fn is_allowed<T: AsRef<str>>(&self, allowed: &[T]) -> bool {
+        let allowed: Vec<&str> = allowed.iter().map(AsRef::as_ref).collect();
+        let (name, verb) = self.verb();
+        allowed.contains(&name) || verb.is_equivalent_to(&allowed)
+    }
+}
+
+/// Names the task of every step, so that removing one step does not move the next one to another task.
+pub(crate) fn with_tasks(steps: &[Step]) -> Vec<Step> {
+    let mut task = None;
+    let named = steps.iter().map(|step| {
+        task = step.task.clone().or(task.take());
+        Step { task: task.clone(), ..step.clone() }
+    });
+    named.collect()
+}

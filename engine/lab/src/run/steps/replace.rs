@@ -1,0 +1,39 @@
+//! `replace`: like `kubectl replace -f`.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::manifest::Manifest;
+use crate::run::state::Run;
+use crate::run::verbs::{RequestTarget, StepContext, StepResult, StepVerb};
+
+/// `replace: {file: web.yaml}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(transparent)]
+pub struct Replace(pub Manifest);
+
+impl StepVerb for Replace {
+    fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
+        Box::pin(async move {
+            let client = step.client(run)?;
+            let mut lines = Vec::new();
+            for item in self.0.items()? {
+                let item = item.resolve(&client).await?;
+                client.replace(&item.resource, &item.object).await?;
+                lines.push(format!("{} replaced", item.kubectl_name()));
+            }
+            Ok(lines.join("\n"))
+        })
+    }
+
+    fn command(&self) -> String {
+        self.0.command("replace")
+    }
+
+    fn request_target(&self) -> RequestTarget {
+        RequestTarget::ApiServer
+    }
+}

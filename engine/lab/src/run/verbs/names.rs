@@ -1,0 +1,83 @@
+//! Names that are available in a lab's expressions, and validation of expressions against them.
+
+use std::sync::LazyLock;
+
+use regex::Regex;
+
+use crate::syntax::cel::{Cel, VARIABLES};
+use crate::syntax::document::suggestion;
+use crate::text::{Text, text};
+
+/// Names that are available in a lab's expressions.
+pub(crate) struct KnownNames {
+    pub faults: Vec<String>,
+    /// Faults that an earlier version of the lab injected. Submissions for that version may refer to them.
+    pub earlier_faults: Vec<String>,
+    pub loads: Vec<String>,
+    pub answers: Vec<String>,
+    pub variants: Vec<String>,
+}
+
+impl KnownNames {
+    /// Returns the problem of an expression that does not compile or uses an unknown name.
+    pub fn check_expression(&self, source: &str, bound: &[&String], more_faults: &[String]) -> Option<Text> {
+        let cel = match Cel::compile(source) {
+            Ok(cel) => cel,
+            Err(error) => return Some(Text::plain(error.to_string())),
+        };
+        let known = || VARIABLES.iter().copied().chain(bound.iter().map(|name| name.as_str()));
+        for name in cel.expression().variables() {
+            if !known().any(|known| known == name) {
+                if self.variants.iter().any(|variant| variant == name) {
+                    return Some(variant_message(name));
+                }
+                let known: Vec<&str> = known().chain(self.variants.iter().map(String::as_str)).collect();
+                let help = suggestion(name, known.iter().copied());
+                return Some(text!(
+                    "unknown variable `{name}`; {help}",
+                    "변수 `{name}`은(는) 없습니다. {help}",
+                    help
+                ));
+            }
+        }
+        // Compiling the pattern is a twentieth of a short run.
+        if !["faults", "load", "answers"].iter().any(|name| source.contains(name)) {
+            return None;
+        }
+        let faults = self.faults.iter().chain(&self.earlier_faults).chain(more_faults);
+        let faults: Vec<&str> = faults.map(String::as_str).collect();
+        let loads: Vec<&str> = self.loads.iter().map(String::as_str).collect();
+        let answers: Vec<&str> = self.answers.iter().map(String::as_str).collect();
+        for member in MEMBER.captures_iter(source) {
+            let (of, name) = (&member[1], member.get(2).or(member.get(3)).map_or("", |name| name.as_str()));
+            let known = match of {
+                "faults" => &faults,
+                "load" => &loads,
+                _ => &answers,
+            };
+            if !known.contains(&name) {
+                let help = suggestion(name, known.iter().copied());
+                return Some(text!(
+                    "`{of}.{name}` is not defined; {help}",
+                    "`{of}.{name}`은(는) 없습니다. {help}",
+                    help
+                ));
+            }
+        }
+        None
+    }
+}
+
+/// Message for a variant that is used as a variable. Variants are filled in before an expression is evaluated.
+fn variant_message(name: &str) -> Text {
+    text!(
+        "`{name}` is a variant, not a variable; write it as a template of its own: ${{{name}}}",
+        "`{name}`은(는) 변수가 아니라 변형 값입니다. 별도의 템플릿으로 쓰세요: ${{{name}}}"
+    )
+}
+
+/// Matches `faults.crash` and `faults["crash-2"]`.
+static MEMBER: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"(?:^|[^.[:word:]])(faults|load|answers)(?:\.([A-Za-z_][[:word:]]*)|\[["']([^"']+)["']\])"#)
+        .expect("the pattern is valid")
+});

@@ -1,0 +1,96 @@
+//! The interface of steps.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_cluster::client::Client;
+
+use super::validator::Validator;
+use crate::run::state::Run;
+use crate::syntax::identity::Identity;
+use crate::text::Text;
+
+/// Output of a step, or its error. Both have the wording of the tool that the step replaces.
+pub(crate) type StepResult = Result<String, StepFailure>;
+
+/// The error of a failed step, and its output before the error.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct StepFailure {
+    pub output: String,
+    pub error: String,
+}
+
+impl From<String> for StepFailure {
+    fn from(error: String) -> StepFailure {
+        StepFailure { output: String::new(), error }
+    }
+}
+
+impl From<&str> for StepFailure {
+    fn from(error: &str) -> StepFailure {
+        error.to_owned().into()
+    }
+}
+
+impl From<Text> for StepFailure {
+    fn from(error: Text) -> StepFailure {
+        error.en.into()
+    }
+}
+
+impl From<labkit_cluster::client::Error> for StepFailure {
+    fn from(error: labkit_cluster::client::Error) -> StepFailure {
+        error.to_string().into()
+    }
+}
+
+/// The server that a step sends requests to. Such steps may have to wait while Raft messages are held.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RequestTarget {
+    None,
+    ApiServer,
+    Etcd,
+    /// A program on a node, which may send requests itself.
+    Node,
+}
+
+/// The fields of a step that its verb uses.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct StepContext<'a> {
+    /// The step's name.
+    pub id: Option<&'a str>,
+    /// The user that the step acts as.
+    pub identity: Option<&'a Identity>,
+}
+
+impl StepContext<'_> {
+    /// API client with the step's identity.
+    pub fn client(self, run: &Run) -> Result<Client, String> {
+        let client = run.kubectl()?;
+        Ok(match self.identity {
+            Some(identity) => client.with_user(identity.user_info()),
+            None => client,
+        })
+    }
+}
+
+/// A kind of step, such as `apply`.
+pub(crate) trait StepVerb: Send + Sync {
+    fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult>;
+
+    /// Equivalent command line.
+    fn command(&self) -> String;
+
+    /// Reports mistakes in the step that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.
+    fn validate(&self, _at: &str, _step: StepContext<'_>, _validator: &mut Validator<'_>) {}
+
+    /// Whether the step is equivalent to one of these verbs, and therefore allowed together with them.
+    fn is_equivalent_to(&self, _verbs: &[&str]) -> bool {
+        false
+    }
+
+    /// The server that the step sends requests to.
+    fn request_target(&self) -> RequestTarget {
+        RequestTarget::None
+    }
+}

@@ -1,0 +1,224 @@
+//! CEL expressions in lab files. They are compiled when the file is read.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::sync::{LazyLock, Mutex};
+
+use labkit_expr::{Environment, ExprError, Expression};
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::Value;
+
+use crate::syntax::objects::ObjectRef;
+
+/// Variables that are available in every expression.
+pub(crate) const VARIABLES: &[&str] = &["answers", "elapsed", "etcd", "faults", "load", "requests"];
+
+static ENVIRONMENT: LazyLock<Environment> = LazyLock::new(Environment::new);
+
+/// Compiled expressions by their source. Reading a lab compiles each expression several times, and the parser is slow.
+static COMPILED: Mutex<BTreeMap<String, Cel>> = Mutex::new(BTreeMap::new());
+/// Maximum number of expressions in [`COMPILED`]. Submissions can contain any number of them.
+const COMPILED_MAX: usize = 256;
+
+/// A compiled CEL expression.
+#[derive(Debug, Clone)]
+pub struct Cel(Expression);
+
+impl Cel {
+    pub fn compile(source: &str) -> Result<Cel, ExprError> {
+        let compiled = || COMPILED.lock().expect("the lock is not poisoned");
+        if let Some(cel) = compiled().get(source) {
+            return Ok(cel.clone());
+        }
+        let cel = Cel(ENVIRONMENT.compile(source)?);
+        let mut compiled = compiled();
+        if compiled.len() == COMPILED_MAX {
+            compiled.clear();
+        }
+        compiled.insert(source.to_owned(), cel.clone());
+        Ok(cel)
+    }
+
+    pub fn source(&self) -> &str {
+        self.0.source()
+    }
+
+    pub(crate) fn expression(&self) -> &Expression {
+        &self.0
+    }
+
+    /// Evaluates the expression. An answer such as `2.50` is text, but an expression may expect a number. If the
+    /// expression fails or is false, it is therefore evaluated again with such answers as numbers.
+    pub(crate) fn eval(&self, variables: &BTreeMap<String, Value>) -> Result<Value, ExprError> {
+        let result = self.0.eval(variables);
+        let may_need_numbers = matches!(result, Err(_) | Ok(Value::Bool(false)));
+        let Some(answers) = variables.get("answers").filter(|_| may_need_numbers) else { return result };
+        let numbers = with_numbers(answers);
+        if numbers == *answers {
+            return result;
+        }
+        let mut variables = variables.clone();
+        variables.insert("answers".to_owned(), numbers);
+        self.0.eval(&variables).or(result)
+    }
+}
+
+fn with_numbers(value: &Value) -> Value {
+    match value {
+        Value::String(text) => text.parse().map_or_else(|_| value.clone(), Value::Number),
+        Value::Array(items) => items.iter().map(with_numbers).collect(),
+        Value::Object(fields) => {
+            fields.iter().map(|(name, field)| (name.clone(), with_numbers(field))).collect()
+        }
+        _ => value.clone(),
+    }
+}
+
+impl PartialEq for Cel {
+    fn eq(&self, other: &Cel) -> bool {
+        self.source() == other.source()
+    }
+}
+
+impl Serialize for Cel {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.source())
+    }
+}
+
+impl<'de> Deserialize<'de> for Cel {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Cel, D::Error> {
+        let source = Cow::<'_, str>::deserialize(deserializer)?;
+        Cel::compile(&source).map_err(serde::de::Error::custom)
+    }
+}
+
+impl JsonSchema for Cel {
+    fn schema_name() -> Cow<'static, str> {
+        "Cel".into()
+    }
+
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        json_schema!({"type": "string", "format": "cel"})
+    }
+}
+
+/// Schema description of [`Condition`].
+const DESCRIPTION: &str = "A CEL expression, optionally with cluster objects or key histories bound to \
+    names. Variables: etcd {leader {name, id}, members [{name, id, running, isLeader, term, revision}], term, \
+    revision, termAtTaskStart, leaderAtTaskStart}; faults.ID {target, name, at, healedAt}; load.ID {acknowledged, \
+    failed, unknown, outageMs, outage}; requests [{auditID, verb, requestURI, user, code, writes [{key, revision}]}], \
+    as selected by the audit policy; answers.ID; elapsed. Times are in seconds since the start of the task.";
+
+/// A CEL expression, with cluster objects or key histories bound to names if it needs them.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Condition {
+    pub cel: Cel,
+    pub objects: BTreeMap<String, ObjectRef>,
+    /// etcd keys by the name that the expression uses.
+    pub history: BTreeMap<String, String>,
+}
+
+/// `{cel: "pod.spec.nodeName != ''", objects: {pod: {kind: Pod, name: web}}}`
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct WithObjects {
+    /// The expression.
+    cel: Cel,
+    /// Objects that the expression may use, by name; null if the object does not exist. Without `name`, the list of all
+    /// objects that match the selectors.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    objects: BTreeMap<String, ObjectRef>,
+    /// Histories of etcd keys, by name: the list of all writes to a key since it was last created, each with
+    /// `revision`, `version` and `value`. Empty if the key does not exist.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    history: BTreeMap<String, String>,
+}
+
+impl Condition {
+    pub(crate) fn alone(cel: Cel) -> Condition {
+        Condition { cel, objects: BTreeMap::new(), history: BTreeMap::new() }
+    }
+
+    /// Parses an answer that is an expression. Only the course's own submissions use such answers.
+    pub(crate) fn from_answer(answer: &Value) -> Option<Condition> {
+        answer.get("cel")?;
+        serde_json::from_value(answer.clone()).ok()
+    }
+
+    /// Whether the expression reads `elapsed`.
+    pub(crate) fn depends_on_time(&self) -> bool {
+        self.cel.expression().variables().iter().any(|name| name == "elapsed")
+    }
+
+    /// Names that the condition binds.
+    pub(crate) fn bound_names(&self) -> Vec<&String> {
+        self.objects.keys().chain(self.history.keys()).collect()
+    }
+}
+
+impl Serialize for Condition {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if self.bound_names().is_empty() {
+            self.cel.serialize(serializer)
+        } else {
+            let Condition { cel, objects, history } = self.clone();
+            WithObjects { cel, objects, history }.serialize(serializer)
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Condition {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Condition, D::Error> {
+        let value = Value::deserialize(deserializer)?;
+        let parsed = if value.is_string() {
+            serde_json::from_value(value).map(Condition::alone)
+        } else {
+            serde_json::from_value(value).map(|WithObjects { cel, objects, history }| Condition {
+                cel,
+                objects,
+                history,
+            })
+        };
+        parsed.map_err(serde::de::Error::custom)
+    }
+}
+
+impl JsonSchema for Condition {
+    fn schema_name() -> Cow<'static, str> {
+        "Condition".into()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        let cel = generator.subschema_for::<Cel>();
+        let with_objects = generator.subschema_for::<WithObjects>();
+        json_schema!({
+            "description": DESCRIPTION,
+            "anyOf": [cel, with_objects]
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn an_answer_is_text_or_a_number_as_the_expression_requires() {
+        let variables = BTreeMap::from([("answers".to_owned(), json!({"a": "2.50"}))]);
+        let eval = |source| Cel::compile(source).unwrap().eval(&variables).unwrap();
+        for source in
+            ["answers.a == '2.50'", "answers.a == 2.5", "answers.a > 2.0", "double(answers.a) == 2.5"]
+        {
+            assert_eq!(eval(source), true, "{source}");
+        }
+        assert_eq!([eval("answers.a == '2.5'"), eval("answers.a * 2.0")], [json!(false), json!(5.0)]);
+    }
+}

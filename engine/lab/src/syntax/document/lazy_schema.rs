@@ -1,0 +1,101 @@
+//! Decides whether a value is valid, and compiles only those definitions of the schema that the value uses.
+//!
+//! A lab uses a few of its schema's hundred definitions. Compiling all of them would take a fifth of a short run.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock, Weak};
+
+use jsonschema::{Keyword, ValidationError, Validator};
+use serde_json::Value;
+
+use super::schema::options;
+
+/// Replaces `$ref`, which `jsonschema` would follow while it compiles.
+const LAZY_REF: &str = "x-lazy-ref";
+/// The reference to the schema itself.
+const ROOT: &str = "#";
+
+/// The parts of a schema by their reference, each with its validator.
+pub(super) struct LazySchema(BTreeMap<String, (Value, OnceLock<Validator>)>);
+
+impl LazySchema {
+    pub fn new(mut schema: Value) -> Arc<LazySchema> {
+        rename_references(&mut schema);
+        let definitions = match schema.as_object_mut().and_then(|fields| fields.shift_remove("$defs")) {
+            Some(Value::Object(definitions)) => definitions,
+            _ => Default::default(),
+        };
+        let parts = definitions.into_iter().map(|(name, part)| (format!("#/$defs/{name}"), part));
+        let parts = parts.chain([(ROOT.to_owned(), schema)]);
+        Arc::new(LazySchema(parts.map(|(reference, part)| (reference, (part, OnceLock::new()))).collect()))
+    }
+
+    pub fn is_valid(self: &Arc<Self>, value: &Value) -> bool {
+        self.validator(ROOT).is_valid(value)
+    }
+
+    fn validator(self: &Arc<Self>, reference: &str) -> &Validator {
+        let (part, validator) = &self.0[reference];
+        validator.get_or_init(|| {
+            let schema = Arc::downgrade(self);
+            let options = options().with_keyword(LAZY_REF, move |_parent, target, _path| {
+                Ok(Box::new(Reference(schema.clone(), target.as_str().unwrap_or_default().to_owned())))
+            });
+            options.build(part).expect("the schemas are generated from the Rust types")
+        })
+    }
+}
+
+fn rename_references(schema: &mut Value) {
+    match schema {
+        Value::Object(fields) => {
+            fields.values_mut().for_each(rename_references);
+            if let Some(target) = fields.shift_remove("$ref") {
+                fields.insert(LAZY_REF.to_owned(), target);
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(rename_references),
+        _ => {}
+    }
+}
+
+struct Reference(Weak<LazySchema>, String);
+
+impl Keyword for Reference {
+    fn validate<'i>(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
+        self.is_valid(instance).then_some(()).ok_or_else(|| ValidationError::custom(&self.1))
+    }
+
+    fn is_valid(&self, instance: &Value) -> bool {
+        self.0.upgrade().is_some_and(|schema| schema.validator(&self.1).is_valid(instance))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_the_definitions_in_use_are_compiled() {
+        let schema = LazySchema::new(json!({
+            "properties": {"size": {"$ref": "#/$defs/Size"}, "name": {"$ref": "#/$defs/Name"}, "next": {"$ref": "#"}},
+            "$defs": {"Size": {"minimum": 1}, "Name": {"type": "string"}},
+        }));
+        assert!(schema.is_valid(&json!({"size": 1, "next": {"size": 2}})));
+        assert!(!schema.is_valid(&json!({"size": 1, "next": {"size": 0}})));
+        assert!(schema.0["#/$defs/Name"].1.get().is_none());
+    }
+
+    #[test]
+    fn every_reference_of_the_real_schemas_has_a_definition_that_compiles() {
+        let target = regex::Regex::new(r#""\$ref":"([^"]*)""#).unwrap();
+        for schema in crate::schemas().into_values().chain([crate::files::schema::images()]) {
+            let (text, lazy) = (schema.to_string(), LazySchema::new(schema));
+            for found in target.captures_iter(&text) {
+                lazy.validator(&found[1]);
+            }
+        }
+    }
+}

@@ -1,0 +1,444 @@
+//! Validates a document against its JSON schema and explains every violation at its position.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
+
+use jsonschema::error::{TypeKind, ValidationErrorKind};
+use jsonschema::{Draft, Keyword, ValidationError, ValidationOptions, Validator};
+use serde_json::{Map, Value};
+
+use super::korean::{korean, noun};
+use super::lazy_schema::LazySchema;
+use super::suggest::{did_you_mean, list_of};
+use super::tree::{Document, PROBLEMS_MAX, Part};
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::template::escaped;
+use crate::text::{Text, text};
+
+/// Custom schema keyword: exactly one of these fields must be set.
+const ONE_OF_FIELDS: &str = "x-one-of-fields";
+
+type Check = fn(&str) -> Result<(), Text>;
+
+/// Custom string formats and their parsers.
+const FORMATS: &[(&str, Check)] = &[
+    ("duration", |text| {
+        if text.starts_with("${") {
+            Err(text!("`{text}` is not a variant of this lab", "`{text}`: 이 실습에 그런 변형이 없습니다"))
+        } else {
+            crate::syntax::duration::LabDuration::parse(text).map(drop)
+        }
+    }),
+    ("skippedTime", |text| crate::syntax::duration::SkippedTime::parse(text).map(drop)),
+    ("offset", |text| crate::syntax::duration::Offset::parse(text).map(drop)),
+    ("rate", |text| crate::syntax::duration::Rate::parse(text).map(drop)),
+    ("cel", |text| {
+        crate::syntax::cel::Cel::compile(text).map(drop).map_err(|error| Text::plain(error.to_string()))
+    }),
+    ("command", |text| crate::syntax::shell_words::split(text).map(drop)),
+];
+
+pub(super) fn options() -> ValidationOptions<'static> {
+    // The schemas use no newer keywords, as a test checks. This draft has a much smaller meta-schema to compile.
+    let mut options = jsonschema::options().with_draft(Draft::Draft7).should_validate_formats(true);
+    for (name, check) in FORMATS {
+        options = options.with_format(*name, move |text| check(text).is_ok());
+    }
+    options.with_keyword(ONE_OF_FIELDS, |parent, names, _path| Ok(Box::new(OneOfFields::new(parent, names))))
+}
+
+pub(crate) struct SchemaValidator {
+    lazy: Arc<LazySchema>,
+    /// Needed only for an invalid document.
+    explainer: OnceLock<Explainer>,
+    schema: fn() -> Value,
+}
+
+impl SchemaValidator {
+    pub fn new(schema: fn() -> Value) -> SchemaValidator {
+        SchemaValidator { lazy: LazySchema::new(schema()), explainer: OnceLock::new(), schema }
+    }
+
+    /// Returns the violations in file order, up to a maximum number.
+    pub fn check(&self, document: &Document, value: &Value) -> Vec<Diagnostic> {
+        if self.lazy.is_valid(value) {
+            return Vec::new();
+        }
+        self.explainer.get_or_init(|| Explainer::new((self.schema)())).problems(document, value)
+    }
+}
+
+struct Explainer {
+    schema: Value,
+    validator: Validator,
+}
+
+impl Explainer {
+    fn new(schema: Value) -> Explainer {
+        let validator = options().build(&schema).expect("the schemas are generated from the Rust types");
+        Explainer { schema, validator }
+    }
+
+    fn problems(&self, document: &Document, value: &Value) -> Vec<Diagnostic> {
+        let mut problems = Vec::new();
+        let errors: Vec<ValidationError<'_>> = self.validator.iter_errors(value).take(PROBLEMS_MAX).collect();
+        let misspelt: BTreeSet<(&str, &str)> = errors.iter().flat_map(|error| self.misspelt(error)).collect();
+        for error in &errors {
+            let is_reported = match error.kind() {
+                ValidationErrorKind::Required { property } => misspelt
+                    .contains(&(error.instance_path().as_str(), property.as_str().unwrap_or_default())),
+                _ => false,
+            };
+            if !is_reported {
+                self.explain(document, error, &mut problems);
+            }
+        }
+        problems.sort_by_key(|problem| problem.span.start);
+        problems
+    }
+
+    fn explain(&self, document: &Document, error: &ValidationError<'_>, problems: &mut Vec<Diagnostic>) {
+        let pointer = error.instance_path().as_str();
+        let name = field_name(pointer);
+        let found = describe_value(error.instance());
+        let at = |part, message: Text| document.problem(pointer, part, message);
+        let problem = match error.kind() {
+            ValidationErrorKind::AnyOf { context } | ValidationErrorKind::OneOfNotValid { context } => {
+                return self.explain_branches(document, error, context, problems);
+            }
+            ValidationErrorKind::AdditionalProperties { unexpected } => {
+                return problems
+                    .extend(unexpected.iter().map(|field| self.unknown_field(document, error, field)));
+            }
+            ValidationErrorKind::Required { property } => {
+                let property = property.as_str().unwrap_or_default();
+                let description = self.sibling(error, &["properties", property, "description"]);
+                let problem = at(Part::Key, text!("`{property}` is missing", "`{property}`이(가) 없습니다"));
+                match description.and_then(Value::as_str).map(translated) {
+                    Some(words) => {
+                        problem.with_help(text!("`{property}`: {words}", "`{property}`: {words}", words))
+                    }
+                    None => problem,
+                }
+            }
+            ValidationErrorKind::Type { kind } => {
+                let problem = at(Part::Value, mismatch(&name, self.expected_type(error, kind), found));
+                match kind {
+                    // YAML reads True, without quotes, as a boolean.
+                    TypeKind::Single(kind)
+                        if error.instance().is_boolean() && kind.to_string() == "string" =>
+                    {
+                        problem.with_help(Text::new("put it in quotes", "따옴표로 묶으세요"))
+                    }
+                    _ => problem,
+                }
+            }
+            // The type of the value is wrong, too, and is reported.
+            ValidationErrorKind::Enum { .. }
+                if !error.instance().is_string()
+                    && self.sibling(error, &["type"]).is_some_and(|kind| kind == "string") =>
+            {
+                return;
+            }
+            ValidationErrorKind::Constant { expected_value } => {
+                at(Part::Value, mismatch(&name, describe_value(expected_value), found))
+            }
+            ValidationErrorKind::Enum { options } => {
+                if let Some([only]) = options.as_array().map(Vec::as_slice) {
+                    return problems.push(at(Part::Value, mismatch(&name, describe_value(only), found)));
+                }
+                let options = options.as_array().into_iter().flatten().filter_map(Value::as_str);
+                invalid_option(document, error, options.collect())
+            }
+            ValidationErrorKind::Format { format } => {
+                let text = error.instance().as_str().unwrap_or_default();
+                let why =
+                    FORMATS.iter().find(|(name, _)| name == format).and_then(|(_, check)| check(text).err());
+                let why = why.unwrap_or_else(|| {
+                    text!("{found} is not a valid {format}", "{found}은(는) {format}이(가) 아닙니다", found)
+                });
+                at(Part::Value, text!("{name}{why}", "{name}{why}", why))
+            }
+            ValidationErrorKind::Pattern { .. } => {
+                let hint = self.sibling(error, &["description"]).and_then(Value::as_str).unwrap_or_default();
+                let problem = at(
+                    Part::Value,
+                    text!(
+                        "{name}{found} does not match the required format",
+                        "{name}{found}은(는) 정해진 형식이 아닙니다",
+                        found
+                    ),
+                );
+                if hint.is_empty() { problem } else { problem.with_help(translated(hint)) }
+            }
+            ValidationErrorKind::MinItems { .. } => at(
+                Part::Key,
+                text!("{name}the list must not be empty", "{name}목록이 비어 있습니다. 하나 이상 필요합니다"),
+            ),
+            ValidationErrorKind::MinProperties { .. } => {
+                let fields = list_of(self.known_fields(error));
+                at(
+                    Part::Value,
+                    text!(
+                        "{name}no field is set; add at least one of {fields}",
+                        "{name}비어 있습니다. 다음 중 하나 이상을 넣으세요: {fields}",
+                        fields
+                    ),
+                )
+            }
+            ValidationErrorKind::Minimum { limit } => {
+                at(Part::Value, text!("{name}{error}", "{name}{limit} 이상이어야 합니다"))
+            }
+            ValidationErrorKind::Maximum { limit } => {
+                at(Part::Value, text!("{name}{error}", "{name}{limit} 이하여야 합니다"))
+            }
+            ValidationErrorKind::MinLength { .. } => {
+                at(Part::Value, text!("{name}the string must not be empty", "{name}텍스트가 비어 있습니다"))
+            }
+            ValidationErrorKind::Custom { message, .. } => {
+                let problem = self.sibling(error, &[]).and_then(Value::as_object).and_then(|parent| {
+                    OneOfFields::new(parent, parent.get(ONE_OF_FIELDS)?).problem(error.instance())
+                });
+                at(Part::Key, problem.unwrap_or_else(|| Text::plain(message.clone())))
+            }
+            _ => at(Part::Value, Text::plain(format!("{name}{error}"))),
+        };
+        problems.push(problem);
+    }
+
+    /// Explains why no branch of `anyOf` or `oneOf` matches. Picks the branch that matches the value's type.
+    fn explain_branches(
+        &self,
+        document: &Document,
+        error: &ValidationError<'_>,
+        branches: &[Vec<ValidationError<'static>>],
+        problems: &mut Vec<Diagnostic>,
+    ) {
+        let here = error.instance_path().as_str();
+        let constants: Option<Vec<&str>> = branches.iter().map(|branch| constant(branch)).collect();
+        if let Some(constants) = constants.filter(|constants| constants.len() > 1) {
+            return problems.push(invalid_option(document, error, constants));
+        }
+        let type_here = |error: &&ValidationError<'_>| {
+            error.instance_path().as_str() == here && matches!(error.kind(), ValidationErrorKind::Type { .. })
+        };
+        let intended = branches
+            .iter()
+            .filter(|branch| !branch.iter().any(|error| type_here(&error)))
+            .min_by_key(|b| b.len());
+        match intended {
+            Some(branch) => branch.iter().for_each(|error| self.explain(document, error, problems)),
+            None => {
+                let types =
+                    branches.iter().flatten().filter(type_here).filter_map(|error| match error.kind() {
+                        ValidationErrorKind::Type { kind } => Some(self.expected_type(error, kind)),
+                        _ => None,
+                    });
+                let mut types: Vec<Text> = types.collect();
+                types.dedup();
+                let message =
+                    mismatch(&field_name(here), join_with_or(&types), describe_value(error.instance()));
+                problems.push(document.problem(here, Part::Value, message));
+            }
+        }
+    }
+
+    /// Known fields that unknown fields probably refer to, each with the JSON pointer of its mapping.
+    fn misspelt<'a>(&'a self, error: &'a ValidationError<'_>) -> Vec<(&'a str, &'a str)> {
+        let ValidationErrorKind::AdditionalProperties { unexpected } = error.kind() else {
+            return Vec::new();
+        };
+        let known = self.known_fields(error);
+        let intended = unexpected.iter().filter_map(|field| did_you_mean(field, known.iter().copied()));
+        intended.map(|field| (error.instance_path().as_str(), field)).collect()
+    }
+
+    fn known_fields(&self, error: &ValidationError<'_>) -> Vec<&str> {
+        let known = self.sibling(error, &["properties"]).and_then(Value::as_object);
+        known.into_iter().flat_map(|known| known.keys()).map(String::as_str).collect()
+    }
+
+    fn unknown_field(&self, document: &Document, error: &ValidationError<'_>, field: &str) -> Diagnostic {
+        let known = self.known_fields(error);
+        let help = match did_you_mean(field, known.iter().copied()) {
+            Some(near) => text!("did you mean `{near}`?", "`{near}`인가요?"),
+            None => {
+                let known = list_of(known);
+                text!("valid fields: {known}", "여기에 쓸 수 있는 것: {known}", known)
+            }
+        };
+        let pointer = format!("{}/{}", error.instance_path().as_str(), escaped(field));
+        let message = text!("unknown field `{field}`", "모르는 필드 `{field}`");
+        document.problem(&pointer, Part::Key, message).with_help(help)
+    }
+
+    fn expected_type(&self, error: &ValidationError<'_>, kind: &TypeKind) -> Text {
+        let names: Vec<String> = match kind {
+            TypeKind::Single(kind) => vec![kind.to_string()],
+            TypeKind::Multiple(kinds) => kinds.iter().map(|kind| kind.to_string()).collect(),
+        };
+        let names = names.iter().map(|name| match name.as_str() {
+            "object" => {
+                let fields = self.sibling(error, &["properties"]).and_then(Value::as_object);
+                match fields.filter(|fields| fields.len() <= 8) {
+                    Some(fields) => {
+                        let fields = list_of(fields.keys().map(String::as_str));
+                        text!("a mapping with {fields}", "매핑({fields})", fields)
+                    }
+                    None => Text::new("a mapping", "매핑"),
+                }
+            }
+            "array" => Text::new("a list", "목록"),
+            "string" => Text::new("a string", "텍스트"),
+            "integer" => Text::new("an integer", "정수"),
+            "number" => Text::new("a number", "수"),
+            "boolean" => Text::new("true or false", "true 또는 false"),
+            other => Text::plain(other),
+        });
+        join_with_or(&names.collect::<Vec<_>>())
+    }
+
+    /// Looks up a keyword next to the one that failed.
+    fn sibling(&self, error: &ValidationError<'_>, path: &[&str]) -> Option<&Value> {
+        let (parent, _keyword) = error.schema_path().as_str().rsplit_once('/')?;
+        path.iter().try_fold(self.schema.pointer(parent)?, |value, field| value.get(field))
+    }
+}
+
+/// The constant that a branch expects, if the branch is a string constant.
+fn constant<'a>(branch: &'a [ValidationError<'static>]) -> Option<&'a str> {
+    match branch {
+        [error] => match error.kind() {
+            ValidationErrorKind::Constant { expected_value } => expected_value.as_str(),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Reports a value that is not one of the allowed options.
+fn invalid_option(document: &Document, error: &ValidationError<'_>, options: Vec<&str>) -> Diagnostic {
+    let pointer = error.instance_path().as_str();
+    let (name, found, known) =
+        (field_name(pointer), describe_value(error.instance()), list_of(options.clone()));
+    let message = text!(
+        "{name}found {found}; expected one of {known}",
+        "{name}현재 값은 {found}. 다음 중 하나여야 합니다: {known}",
+        found,
+        known
+    );
+    let problem = document.problem(pointer, Part::Value, message);
+    match error.instance().as_str().and_then(|text| did_you_mean(text, options)) {
+        Some(near) => problem.with_help(text!("did you mean `{near}`?", "`{near}`인가요?")),
+        None => problem,
+    }
+}
+
+/// Name of the field for the start of a message, such as "`points`: ". For a list item it is the list's name and the
+/// index.
+fn field_name(pointer: &str) -> String {
+    let mut segments = pointer.rsplit('/').filter(|segment| !segment.is_empty());
+    match (segments.next(), segments.next()) {
+        (None, _) => String::new(),
+        (Some(index), Some(list)) if index.parse::<usize>().is_ok() => format!("`{list}[{index}]`: "),
+        (Some(name), _) => format!("`{name}`: "),
+    }
+}
+
+fn mismatch(name: &str, expected: Text, found: Text) -> Text {
+    text!(
+        "{name}expected {expected}, found {found}",
+        "{name}필요한 값은 {expected}, 현재 값은 {found}",
+        expected,
+        found
+    )
+}
+
+fn join_with_or(texts: &[Text]) -> Text {
+    let joined = |separator: &str| Text::joined(texts, separator);
+    Text { en: joined(" or ").en, ko: joined(" 또는 ").ko }
+}
+
+fn describe_value(value: &Value) -> Text {
+    match value {
+        Value::Null => Text::new("an empty value", "빈 값"),
+        Value::Bool(value) => Text::plain(format!("`{value}`")),
+        Value::Number(number) => text!("the number {number}", "수 {number}"),
+        Value::String(text) if text.chars().count() > 40 => {
+            Text::plain(format!("`{}…`", text.chars().take(40).collect::<String>()))
+        }
+        Value::String(text) => Text::plain(format!("`{text}`")),
+        Value::Array(_) => Text::new("a list", "목록"),
+        Value::Object(_) => Text::new("a mapping", "매핑"),
+    }
+}
+
+/// A schema description on one line, in English and Korean.
+fn translated(description: &str) -> Text {
+    let line = description.split_whitespace().collect::<Vec<_>>().join(" ");
+    Text::new(&line, korean(&line).unwrap_or(&line))
+}
+
+/// Validates that exactly one field of a group is set. Reports nothing if an unknown field is set instead, because that
+/// error is reported separately.
+struct OneOfFields {
+    what: String,
+    names: Vec<String>,
+    known: Vec<String>,
+}
+
+impl OneOfFields {
+    fn new(parent: &Map<String, Value>, keyword: &Value) -> OneOfFields {
+        let names =
+            keyword["fields"].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned);
+        let known = parent
+            .get("properties")
+            .and_then(Value::as_object)
+            .into_iter()
+            .flat_map(|fields| fields.keys().cloned());
+        OneOfFields {
+            what: keyword["what"].as_str().unwrap_or("entry").to_owned(),
+            names: names.collect(),
+            known: known.collect(),
+        }
+    }
+
+    fn problem(&self, instance: &Value) -> Option<Text> {
+        let fields = instance.as_object()?;
+        let set: Vec<&str> =
+            self.names.iter().map(String::as_str).filter(|name| fields.contains_key(*name)).collect();
+        let what = noun(&self.what);
+        match set.as_slice() {
+            [_] => None,
+            [] if fields.keys().any(|field| !self.known.contains(field)) => None,
+            [] => {
+                let names = list_of(self.names.iter().map(String::as_str));
+                Some(text!(
+                    "this {what} is incomplete; add one of {names}",
+                    "하는 일이 없는 {what}입니다. 다음 중 하나가 필요합니다: {names}",
+                    what,
+                    names
+                ))
+            }
+            several => {
+                let (count, names) = (several.len(), list_of(several.iter().copied()));
+                Some(text!(
+                    "this {what} has {count} verbs ({names}), but only one is allowed",
+                    "{what} 하나에 동사가 {count}개 있습니다: {names}. 하나만 써야 합니다",
+                    what,
+                    names
+                ))
+            }
+        }
+    }
+}
+
+impl Keyword for OneOfFields {
+    fn validate<'i>(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
+        self.problem(instance).map_or(Ok(()), |message| Err(ValidationError::custom(message.en)))
+    }
+
+    fn is_valid(&self, instance: &Value) -> bool {
+        self.problem(instance).is_none()
+    }
+}
