@@ -25,7 +25,7 @@ test *FILTER:
 
 # The tests that need neither real time nor other programs. Requires cargo-nextest.
 test-fast *FILTER:
-    LABKIT_SEEDS=1 RUSTC_WRAPPER="$PWD/tests/rustc" cargo nextest run --release --workspace -E 'group(computing)' {{FILTER}}
+    LABKIT_SEEDS=1 cargo nextest run --workspace -E 'group(computing)' {{FILTER}}
 
 # Plays every lab in its page from a plain web server, with storage and network faults, and runs axe-core. Requires Firefox.
 test-pages: site
@@ -34,28 +34,28 @@ test-pages: site
 
 # Rewrites golden files. Read the diff.
 bless:
-    LABKIT_BLESS=1 cargo test --release --workspace
+    LABKIT_BLESS=1 cargo test --workspace
 
 # Grades one lab's solution.
 lab NAME:
-    cargo run --release -- run {{NAME}} --solution
+    cargo run -- run {{NAME}} --solution
 
 # Proves every lab: start fails, solution passes, wrong ones fail exactly.
 labs:
-    cargo run --release -- lint
+    cargo run -- lint
 
 # Starts a lab for your own kubectl and etcdctl.
 start NAME:
-    cargo run --release -- start {{NAME}}
+    cargo run -- start {{NAME}}
 
 # Grades the course and builds the book.
 book:
-    cargo run --release -- book build
+    cargo run -- book build
 
 # Builds the engine for browsers, and the book with labs that run on any web server. FLAGS go to `labkit book build`.
 site *FLAGS:
     .ci/wasm build
-    cargo run --release -- book build --engine "${CARGO_TARGET_DIR:-target}/engine.wasm.gz" {{FLAGS}}
+    cargo run -- book build --engine "${CARGO_TARGET_DIR:-target}/engine.wasm.gz" {{FLAGS}}
 
 # Compares the reports of the engine for browsers with the native ones, and tests and measures it in Chromium.
 test-engine: site
@@ -76,8 +76,8 @@ bench *NAMES:
 
 # Compares labkit's answers with those of the kube-apiserver at SERVER. `--help` lists the FLAGS.
 differential SERVER *FLAGS:
-    cargo build --release -p labkit-cli
-    "$(.ci/pypi PyYAML)/python" -B tests/differential/compare.py "${CARGO_TARGET_DIR:-target}/release/labkit" {{SERVER}} {{FLAGS}}
+    cargo build -p labkit-cli
+    "$(.ci/pypi PyYAML)/python" -B tests/differential/compare.py "${CARGO_TARGET_DIR:-target}/debug/labkit" {{SERVER}} {{FLAGS}}
 
 # Fuzzes one of the targets in tests/fuzz/fuzz_targets for a while. Requires cargo-fuzz and a C++ compiler.
 # RUSTC_BOOTSTRAP makes the stable compiler accept the flags of a nightly one.
@@ -88,18 +88,18 @@ fuzz TARGET SECONDS="60":
 # Random faults in a whole cluster, on all cores. `just heal 1 1000 17` repeats seed 17.
 heal SEEDS="200" MINUTES="1000" FIRST="1":
     LABKIT_SEEDS={{SEEDS}} LABKIT_MINUTES={{MINUTES}} LABKIT_FIRST_SEED={{FIRST}} \
-        cargo test --release --workspace --test suite -- invariant_the_cluster_heals --nocapture
+        cargo test --workspace --test suite -- invariant_the_cluster_heals --nocapture
 
 # The full seed counts, a thousand rounds of kill -9, an installation from git, and `heal`: takes hours.
 soak: && heal
-    LABKIT_SEEDS=1000 cargo test --release --workspace --test suite -- invariant_ --skip the_cluster_heals
-    LABKIT_SEEDS=1000 cargo test --release --package labkit-scheduler --lib -- random_clusters
-    LABKIT_SEEDS=200 cargo test --release --workspace --test suite -- short_runs
-    LABKIT_SEEDS=200 cargo test --release --workspace --test suite -- labs::
-    LABKIT_SEEDS=1000 cargo test --release --workspace --test it -- a_class
-    LABKIT_SEEDS=5 cargo test --release --workspace --test it -- a_new_lab_passes_lint
-    LABKIT_PAGES=all cargo test --release --workspace --test it -- own_kubectl:: readmes::
-    LABKIT_SEEDS=200 cargo test --release --package labkit-lab -- copies::
-    LABKIT_PLAYS=300 cargo test --release --package labkit-lab --test it -- random_play
-    LABKIT_SEEDS=1000 cargo test --release --workspace --test it -- etcd::invariant_
+    LABKIT_SEEDS=1000 cargo test --workspace --test suite -- invariant_ --skip the_cluster_heals
+    LABKIT_SEEDS=1000 cargo test --package labkit-scheduler --lib -- random_clusters
+    LABKIT_SEEDS=200 cargo test --workspace --test suite -- short_runs
+    LABKIT_SEEDS=200 cargo test --workspace --test suite -- labs::
+    LABKIT_SEEDS=1000 cargo test --workspace --test it -- a_class
+    LABKIT_SEEDS=5 cargo test --workspace --test it -- a_new_lab_passes_lint
+    LABKIT_PAGES=all cargo test --workspace --test it -- own_kubectl:: readmes::
+    LABKIT_SEEDS=200 cargo test --package labkit-lab -- copies::
+    LABKIT_PLAYS=300 cargo test --package labkit-lab --test it -- random_play
+    LABKIT_SEEDS=1000 cargo test --workspace --test it -- etcd::invariant_
     .ci/install

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 
 const target = process.env.CARGO_TARGET_DIR ?? "target";
-const labkit = resolve(process.env.LABKIT ?? `${target}/release/labkit`);
+const labkit = resolve(process.env.LABKIT ?? `${target}/debug/labkit`);
 export const SITE = process.env.LABKIT_SITE ?? `${target}/book`;
 
 /**

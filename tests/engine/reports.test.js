@@ -10,7 +10,7 @@ import { gunzipSync } from "node:zlib";
 import { instantiate } from "../../book/theme/engine/wasi.js";
 
 const target = process.env.CARGO_TARGET_DIR ?? "target";
-const labkit = process.env.LABKIT ?? `${target}/release/labkit`;
+const labkit = process.env.LABKIT ?? `${target}/debug/labkit`;
 const seeds = Number(process.env.LABKIT_SEEDS ?? 3);
 const compressed = fs.readFileSync(`${target}/engine.wasm.gz`);
 const module = await WebAssembly.compile(gunzipSync(compressed));
