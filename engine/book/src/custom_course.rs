@@ -12,10 +12,10 @@ use crate::templates::Templates;
 /// The chapters that students of any course need: installation, the student guide and references.
 const STUDENT_CHAPTERS: [&str; 8] = [
     "playground.md",
-    "using/install.md",
-    "using/browser.md",
-    "using/student.md",
-    "using/kubectl.md",
+    "students/install.md",
+    "students/browser.md",
+    "students/lab.md",
+    "students/kubectl.md",
     "labs/index.md",
     "reference/submission.md",
     "reference/kubectl.md",

@@ -37,9 +37,9 @@ fn a_new_course_has_one_language_and_its_own_book() {
         );
         let lab = text(&home, &format!("site/{language}/labs/two-replicas/index.html"));
         assert!(lab.contains("labkit shell two-replicas") && !lab.contains("class=\"absent\""), "{lab}");
-        let guide = text(&home, &format!("site/{language}/using/student.html"));
+        let guide = text(&home, &format!("site/{language}/students/lab.html"));
         assert!(guide.contains("labkit submit") && guide.contains("labkit shell two-replicas"));
-        for labkits in ["contributing", "images", "using/instructor.html", "reference/lab.html"] {
+        for labkits in ["contributors", "images", "instructors/write-a-lab.html", "reference/lab.html"] {
             assert!(!home.path().join("site").join(language).join(labkits).exists(), "{labkits}");
         }
     }

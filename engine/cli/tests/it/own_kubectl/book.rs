@@ -48,7 +48,8 @@ pub fn repository() -> PathBuf {
 /// Returns the name and the script of each English page and of each table.
 pub fn scripts() -> Vec<(String, String)> {
     let read = |folder: &str, ending| files(&repository().join(folder), ending);
-    let mut pages = [read("book/src/en", ".md"), read("book/src/en/using", ".md")].concat();
+    let parts = ["", "students", "instructors", "publishers", "reference"];
+    let mut pages = parts.map(|part| read(&format!("book/src/en/{part}"), ".md")).concat();
     let mut scripts = Vec::new();
     for (session, labs) in crate::readmes::sessions() {
         pages.extend(
