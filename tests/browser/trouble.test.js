@@ -168,13 +168,18 @@ check("the terminal takes a large paste, and text from an input method", async (
   await student.waitForPrompt();
   await student.paste("echo $(wc -c < large) ");
   const devtools = await student.page.context().newCDPSession(student.page);
-  for (const steps of ["ㅎ하한", "ㄱ그글"]) {
-    for (const text of steps)
-      await devtools.send("Input.imeSetComposition", { text, selectionStart: 1, selectionEnd: 1 });
-    await devtools.send("Input.insertText", { text: steps.slice(-1) });
-  }
-  // xterm.js sends each syllable from a timer. If Enter overtakes two of these timers, it drops the first syllable.
-  await student.reads(/large\) 한글/);
-  await student.run();
+  // While the page is busy, the events queue up, and Enter overtakes the timers from which xterm.js sends syllables.
+  await student.page.evaluate(() => {
+    const work = () => {
+      for (const end = Date.now() + 200; Date.now() < end; );
+    };
+    document.addEventListener("compositionstart", work, { once: true });
+  });
+  const typed = ["ㅎ하한", "ㄱ그글"].flatMap((steps) => [
+    ...[...steps].map((text) => devtools.send("Input.imeSetComposition", { text, selectionStart: 1, selectionEnd: 1 })),
+    devtools.send("Input.insertText", { text: steps.slice(-1) }),
+  ]);
+  const enter = devtools.send("Input.dispatchKeyEvent", { type: "keyDown", key: "Enter", windowsVirtualKeyCode: 13 });
+  await Promise.all([...typed, enter]);
   await student.reads(/^1000000 한글/);
 });

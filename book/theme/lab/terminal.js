@@ -98,6 +98,7 @@ export class Terminal {
     this.#xterm.textarea?.setAttribute("aria-label", `${this.title}. ${help}`);
     this.#resizes.observe(this.element);
     scrollByTouch(this.#viewport, this.#xterm);
+    keepComposedText(this.#viewport, this.#xterm);
   }
 
   /** Opens a shell. The output of the previous one stays on the screen. */
@@ -264,4 +265,36 @@ function scrollByTouch(viewport, xterm) {
     const rows = ((start.y - clientY) * xterm.rows) / viewport.clientHeight;
     if (pointerType === "touch") xterm.scrollToLine(Math.max(0, Math.round(start.row + rows)));
   });
+}
+
+/** The key codes that do not end a composition: Shift, Ctrl, Alt, Caps Lock, and any key that the input method takes. */
+const COMPOSING_KEYS = [16, 17, 18, 20, 229];
+
+/**
+ * xterm.js sends each composed syllable from a timer, and drops it if another key overtakes the timer, as it does on a
+ * busy computer. This sends the waiting text before xterm.js sees that key.
+ * @param {HTMLElement} viewport @param {Xterm} xterm
+ */
+function keepComposedText(viewport, xterm) {
+  const field = /** @type {HTMLTextAreaElement} */ (xterm.textarea);
+  let start = 0;
+  /** Where the text begins that is composed but not sent. @type {number | undefined} */
+  let waiting;
+  field.addEventListener("compositionstart", () => {
+    start = field.value.length;
+  });
+  field.addEventListener("compositionend", () => {
+    waiting ??= start;
+  });
+  xterm.onData(() => {
+    waiting = undefined;
+  });
+  /** @param {KeyboardEvent} event */
+  const flush = ({ isComposing, keyCode }) => {
+    if (waiting === undefined || isComposing || COMPOSING_KEYS.includes(keyCode)) return;
+    const text = field.value.slice(waiting);
+    field.value = "";
+    xterm.input(text);
+  };
+  viewport.addEventListener("keydown", flush, { capture: true });
 }
