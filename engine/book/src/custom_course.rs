@@ -10,11 +10,17 @@ use crate::page::{AuthorPage, CoursePage};
 use crate::templates::Templates;
 
 /// The chapters that students of any course need: installation, the student guide and references.
-const STUDENT_CHAPTERS: [&str; 8] = [
+const STUDENT_CHAPTERS: &[&str] = &[
     "playground.md",
     "students/install.md",
     "students/browser.md",
     "students/lab.md",
+    "students/resume.md",
+    "students/faults.md",
+    "students/inspect.md",
+    "students/nodes.md",
+    "students/serve.md",
+    "students/up.md",
     "students/kubectl.md",
     "labs/index.md",
     "reference/submission.md",

@@ -13,7 +13,8 @@ use crate::live::has;
 /// Returns the code block that contains `marker`, for a lab of the test. Both languages must have the same one.
 fn recipe(marker: &str) -> String {
     let [english, korean] = ["en", "ko"].map(|language| {
-        let page = format!("{}/../../book/src/{language}/instructors/grading.md", env!("CARGO_MANIFEST_DIR"));
+        let page =
+            format!("{}/../../book/src/{language}/instructors/autograders.md", env!("CARGO_MANIFEST_DIR"));
         let page = fs::read_to_string(page).unwrap();
         let block = page.split("```").skip(1).step_by(2).find(|block| block.contains(marker)).unwrap();
         block.split_once('\n').unwrap().1.replace("kill-the-leader", "lab-0")
