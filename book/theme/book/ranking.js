@@ -33,7 +33,7 @@ const PARTICLE = /(?<=[가-힣]{2}|\w)(?:이란|으로|에서|[은는이가을�
 const ENDING = /(?<=[a-z]{3})(?:ies|(?<=ch|sh|ss|x)es|(?<![su])s)$|(?<=[a-z]{4})(?:ing|ed|y)$/;
 
 /** These pages repeat the words of the labs, so they rank lower. */
-const REFERENCE = /^(?:reference|contributing)\//;
+const REFERENCE = /^(?:reference|contributors)\//;
 
 /**
  * Returns a pattern for each word of a query. A word matches at the start of a Latin word, and anywhere in a Korean one.
