@@ -27,7 +27,7 @@ sessions:
       - session-2/leases-and-locks
       - session-2/replace-a-member
   - id: session-3
-    title: {en: API server, ko: API 서버와 선언적 모델}
+    title: {en: API server, ko: API 서버와 선언형 모델}
     labs:
       - session-3/rest-by-curl
       - session-3/apply-twice

@@ -41,6 +41,8 @@ fn files(path: PathBuf) -> Vec<PathBuf> {
 /// The Korean parts of a line: all of it in Markdown, the text after `ko:` in YAML, strings in JSON and Rust.
 fn korean_parts<'a>(file: &Path, line: &'a str) -> Vec<&'a str> {
     let mut parts: Vec<&str> = match file.extension().and_then(OsStr::to_str) {
+        // The glossary names the terms that the textbook and Kubernetes' documentation use instead.
+        Some("md") if line.starts_with("다른 표현:") => Vec::new(),
         Some("md") => vec![line],
         Some("yaml") => line.split("ko:").skip(1).collect(),
         Some("json" | "rs") => line.split('"').collect(),
