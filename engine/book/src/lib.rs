@@ -11,6 +11,7 @@
 //! - `links`: copies the files that pages link to.
 //! - `chapters`: completes the book in one language. `custom_course` adapts it to a course other than labkit's own.
 //! - `site`: writes the books of all languages, and `assets` the scripts that they share.
+//! - `redirects`: keeps the addresses of released books working.
 //! - `playable`: adds the engine, with which labs run in a browser.
 //! - `preprocess`: the preprocessor for plain mdBook.
 //!
@@ -34,6 +35,7 @@ mod plain;
 mod playable;
 mod preprocess;
 mod quiz;
+mod redirects;
 #[cfg(test)]
 mod sample;
 mod schema;

@@ -17,7 +17,7 @@ use crate::error::BookError;
 use crate::playable::{self, Engine};
 use crate::templates::Templates;
 use crate::words::Words;
-use crate::{assets, custom_course, search};
+use crate::{assets, custom_course, redirects, search};
 
 /// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
 const PREPROCESSOR: &str = "labkit";
@@ -155,6 +155,10 @@ fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Conf
         config.book.description = None;
     }
     config.build.build_dir = fresh.join(tag);
+    let source = root.join(&config.book.src);
+    let is_kept =
+        |chapter: &str| contents.pages.is_none() || custom_course::has_student_chapters(chapter.as_ref());
+    redirects::select(&mut config, |chapter| is_kept(chapter) && source.join(chapter).is_file())?;
     Ok(config)
 }
 
@@ -239,10 +243,32 @@ mod tests {
         assert!(out.join("ko/labs/session-2/kill-the-leader/index.html").is_file());
         needs_no_network(&out);
         every_link_leads_somewhere(&out);
+        released_addresses_lead_somewhere(&out);
         assert!(out.join("assets/book/main.js").is_file() && !out.join("assets/css").exists());
         let left: Vec<_> =
             fs::read_dir(folder.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
         assert_eq!(left, ["book"], "nothing is left beside the book");
+    }
+
+    #[track_caller]
+    fn released_addresses_lead_somewhere(out: &Path) {
+        let read = |tag: &str, page: &str| fs::read_to_string(out.join(tag).join(page)).expect(page);
+        for page in include_str!("../testdata/released-pages.txt").lines() {
+            assert!(["en", "ko"].iter().all(|tag| !read(tag, page).is_empty()));
+        }
+        let config = Config::from_disk(book().join("book.toml")).unwrap();
+        let table: std::collections::BTreeMap<String, String> =
+            config.get(redirects::TABLE).unwrap().unwrap();
+        for (old, new) in table {
+            let (page, id) = new
+                .trim_start_matches("../")
+                .split_once('#')
+                .unwrap_or((new.trim_start_matches("../"), "book-text"));
+            assert!(
+                ["en", "ko"].iter().any(|tag| read(tag, page).contains(&format!(" id=\"{id}\""))),
+                "{old}"
+            );
+        }
     }
 
     #[track_caller]

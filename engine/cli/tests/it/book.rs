@@ -44,13 +44,19 @@ fn a_book_of_an_earlier_version_keeps_its_chapters_and_gets_the_current_theme() 
     small_course(&home);
     home.write("book/book.toml", "[output.html]\nadditional-js = [\"theme/labkit.js\"]\n");
     home.write("book/theme/labkit.js", "");
-    home.write("book/src/en/SUMMARY.md", "[Welcome](index.md)\n\n- [The course](labs/index.md)\n");
+    home.write(
+        "book/src/en/SUMMARY.md",
+        "[Welcome](index.md)\n\n- [The course](labs/index.md)\n- [Guide](using/student.md)\n",
+    );
+    home.write("book/src/en/using/student.md", "# Our guide\n");
     home.write("book/src/en/index.md", "# Welcome to room 101\n");
     home.write("book/src/en/labs/index.md", "# The course\n\n{{labs}}\n");
     let built = home.run(&["book", "build", "--course", "notes"]).exits_with(0);
     assert!(built.err.contains("labkit's own theme"), "{}", built.err);
     let read = |path: &str| std::fs::read_to_string(home.path().join("target/book").join(path)).unwrap();
     assert!(read("en/index.html").contains("room 101"));
+    assert!(read("en/using/student.html").contains("Our guide"));
+    assert!(read("en/students/lab.html").contains("../using/student.html"));
     assert!(read("en/labs/two-replicas/index.html").contains("assets/book/main.js"));
     assert!(home.path().join("book/src/en/index.md").is_file());
 }

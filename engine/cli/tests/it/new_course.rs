@@ -39,7 +39,15 @@ fn a_new_course_has_one_language_and_its_own_book() {
         assert!(lab.contains("labkit shell two-replicas") && !lab.contains("class=\"absent\""), "{lab}");
         let guide = text(&home, &format!("site/{language}/students/lab.html"));
         assert!(guide.contains("labkit submit") && guide.contains("labkit shell two-replicas"));
-        for labkits in ["contributors", "images", "instructors/write-a-lab.html", "reference/lab.html"] {
+        assert!(text(&home, &format!("site/{language}/using/student.html")).contains("../students/lab.html"));
+        for labkits in [
+            "contributors",
+            "contributing",
+            "images",
+            "instructors",
+            "using/instructor.html",
+            "reference/lab.html",
+        ] {
             assert!(!home.path().join("site").join(language).join(labkits).exists(), "{labkits}");
         }
     }
