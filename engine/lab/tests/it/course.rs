@@ -58,3 +58,18 @@ fn work_on_a_released_lab_can_be_continued() {
     let today = lab("session-1/the-first-pod");
     assert!(today.continues(released) && !today.continues(released + 1));
 }
+
+#[test]
+fn the_page_on_teaching_has_the_labs_and_minutes_of_each_session() {
+    let course = labkit_lab::load_course(&crate::course_files()).unwrap();
+    for language in ["en", "ko"] {
+        let path =
+            format!("{}/../../book/src/{language}/instructors/teaching.md", env!("CARGO_MANIFEST_DIR"));
+        let page = std::fs::read_to_string(path).unwrap();
+        for (number, session) in (1..).zip(&course.course.sessions) {
+            let minutes: u32 = session.labs.iter().map(|path| course.labs[path].lab.minutes).sum();
+            let row = page.lines().find(|line| line.starts_with(&format!("| {number} |"))).unwrap();
+            assert!(row.ends_with(&format!("| {} | {minutes} |", session.labs.len())), "{minutes}: {row}");
+        }
+    }
+}
