@@ -20,7 +20,7 @@ impl LabFolder {
                 .tasks
                 .iter()
                 .flat_map(|task| &task.checks)
-                .any(|check| check.requests.is_some() || check.trace.is_some()),
+                .any(|check| check.expects_messages()),
         };
         for (task, written) in self.lab.tasks.iter().zip(items(&mut lab, "tasks")) {
             // The titles are read from the file, because they may contain variants.

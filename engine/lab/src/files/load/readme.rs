@@ -159,7 +159,8 @@ fn check(path: &str, text: &str, lab: &Lab) -> Vec<Diagnostic> {
 
 fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text> {
     let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
-    let checks = lab.tasks.iter().flat_map(|task| &task.checks).filter(|check| check.trace.is_some());
+    let checks =
+        lab.tasks.iter().flat_map(|task| &task.checks).filter(|check| !check.verb().1.patterns().is_empty());
     let Figure::Messages(selection) = Figure::parse(directive, options)? else { return Ok(()) };
     // An exam's handout has no checks.
     let check = selection.check.filter(|_| lab.exam.is_none());

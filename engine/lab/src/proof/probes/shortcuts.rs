@@ -112,18 +112,9 @@ fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
 /// The objects that checks look at, each once.
 fn references(checks: &[Check]) -> Vec<ObjectRef> {
     let mut references = Vec::new();
-    for check in checks {
-        let single = [
-            check.resource.as_ref().map(|check| &check.of),
-            check.condition.as_ref().map(|check| &check.of),
-            check.count.as_ref().map(|check| &check.of),
-        ];
-        for reference in
-            single.into_iter().flatten().chain(check.cel.iter().flat_map(|check| check.0.objects.values()))
-        {
-            if !references.contains(reference) {
-                references.push(reference.clone());
-            }
+    for reference in checks.iter().flat_map(|check| check.verb().1.objects()) {
+        if !references.contains(reference) {
+            references.push(reference.clone());
         }
     }
     references

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::run::state::{Run, objects_of};
 use crate::run::steps::Identity;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
 use crate::syntax::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
 use crate::text::{Text, text};
 
@@ -82,6 +82,10 @@ const VERBS: &[&str] = &[
 const REVIEWS: &str = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
 
 impl CheckVerb for CanCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let groups = if self.groups.is_empty() {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::run::state::{Run, objects_of};
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
@@ -55,6 +55,14 @@ impl ConditionStatus {
 }
 
 impl CheckVerb for ConditionCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        vec![&self.of]
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let found = run.read(&self.of).await;

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::run::state::{Run, objects_of};
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
@@ -30,6 +30,14 @@ pub struct Count {
 }
 
 impl CheckVerb for Count {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        vec![&self.of]
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let expected =

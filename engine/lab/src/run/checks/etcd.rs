@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::count::{expected, within};
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb};
+use crate::run::verbs::{CheckResult, CheckVerb, Input};
 use crate::text::{Text, text};
 
 /// `etcd: {members: 3, leader: true, termGrew: true}`: all conditions must hold.
@@ -61,6 +61,10 @@ pub struct KeysCheck {
 }
 
 impl CheckVerb for EtcdCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let began = run.task_start();

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::run::state::{Run, objects_of};
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::ObjectRef;
 use crate::text::Text;
 
@@ -30,6 +30,14 @@ pub struct EventCheck {
 }
 
 impl CheckVerb for EventCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn events(&self) -> Option<ObjectRef> {
+        Some(ObjectRef { field_selector: Some(format!("reason={}", self.reason)), ..ObjectRef::all_events() })
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let expected = self.description();
@@ -71,11 +79,6 @@ impl CheckVerb for EventCheck {
 }
 
 impl EventCheck {
-    /// Selects the Events with this check's reason.
-    pub(super) fn events(&self) -> ObjectRef {
-        ObjectRef { field_selector: Some(format!("reason={}", self.reason)), ..ObjectRef::all_events() }
-    }
-
     fn matches(&self, event: &Value) -> bool {
         let about = &event["involvedObject"];
         let regards = |object: &ObjectRef| {

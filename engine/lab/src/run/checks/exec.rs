@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::pod_or_node::PodOrNode;
 use super::text_match::{TextMatch, excerpt};
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
 /// `exec: {in: {pod: web}, command: cat /etc/app/mode, output: {equals: fast}}`
@@ -32,6 +32,14 @@ pub struct ExecCheck {
 }
 
 impl CheckVerb for ExecCheck {
+    fn input(&self) -> Input {
+        Input::Containers
+    }
+
+    fn expects_code(&self) -> bool {
+        true
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         let preview = move |host: &PreviewHost| {
             run.cluster.preview_command(host, ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec())

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::duration::LabDuration;
 use crate::text::text;
 
@@ -33,6 +33,10 @@ pub struct LoadCheck {
 }
 
 impl CheckVerb for LoadCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let Some(load) = run.load(&self.id) else {

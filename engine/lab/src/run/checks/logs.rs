@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::pod_or_node::PodOrNode;
 use super::text_match::{TextMatch, excerpt};
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
 /// `logs: {of: {pod: web}, output: {contains: started}}`
@@ -27,6 +27,10 @@ pub struct LogsCheck {
 }
 
 impl CheckVerb for LogsCheck {
+    fn input(&self) -> Input {
+        Input::Containers
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let (place, conditions) = (self.of.description(), self.output.description());

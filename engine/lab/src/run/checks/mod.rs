@@ -26,28 +26,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::files::variants::Secrets;
-use crate::run::verbs::{CheckVerb, verbs};
+use crate::run::verbs::{CheckVerb, Input, verbs};
 use crate::syntax::duration::LabDuration;
 use crate::syntax::objects::{ObjectRef, collect_events};
 use crate::text::Text;
 
 pub use answer::AnswerCheck;
-pub use can::CanCheck;
 pub use cel::CelCheck;
-pub use condition::{ConditionCheck, ConditionStatus};
-pub use count::Count;
-pub use etcd::{EtcdCheck, KeysCheck};
-pub use event::EventCheck;
-pub use exec::ExecCheck;
-pub use load::LoadCheck;
-pub use logs::LogsCheck;
-pub use pod_or_node::PodOrNode;
-pub use reach::ReachCheck;
-pub use requests::RequestsCheck;
-pub use resource::ResourceCheck;
-pub use text_match::TextMatch;
-pub use trace::{MessagePattern, TraceCheck};
-pub use wrote::WroteCheck;
+pub use trace::MessagePattern;
 
 /// The period that `throughout` covers: the whole task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -100,35 +86,35 @@ verbs! {
     }
     verbs {
         /// Checks the fields of an object, or that it does not exist.
-        "resource" resource: ResourceCheck,
+        "resource" resource: resource::ResourceCheck,
         /// Checks a condition of an object, such as Ready or Available.
-        "condition" condition: ConditionCheck,
+        "condition" condition: condition::ConditionCheck,
         /// Evaluates a CEL expression, which must be true.
-        "cel" cel: CelCheck,
+        "cel" cel: cel::CelCheck,
         /// Counts objects.
-        "count" count: Count,
+        "count" count: count::Count,
         /// Checks the log of a container.
-        "logs" logs: LogsCheck,
+        "logs" logs: logs::LogsCheck,
         /// Checks that a pod or a node can reach a URL or a port, or that the connection is blocked.
-        "reach" reach: ReachCheck,
+        "reach" reach: reach::ReachCheck,
         /// Runs a command in a container or on a node, and checks its exit code and output.
-        "exec" exec: ExecCheck,
+        "exec" exec: exec::ExecCheck,
         /// Checks the members, leader, term and keys of etcd.
-        "etcd" etcd: EtcdCheck,
+        "etcd" etcd: etcd::EtcdCheck,
         /// Checks that the cluster recorded an Event.
-        "event" event: EventCheck,
+        "event" event: event::EventCheck,
         /// Checks that messages were sent in a given order.
-        "trace" trace: TraceCheck,
+        "trace" trace: trace::TraceCheck,
         /// Counts the API requests since the start of the task.
-        "requests" requests: RequestsCheck,
+        "requests" requests: requests::RequestsCheck,
         /// Counts the API writes of a component.
-        "wrote" wrote: WroteCheck,
+        "wrote" wrote: wrote::WroteCheck,
         /// Checks the permissions of a user or service account.
-        "can" can: CanCheck,
+        "can" can: can::CanCheck,
         /// Checks the writes of a load generator.
-        "load" load: LoadCheck,
+        "load" load: load::LoadCheck,
         /// Compares the student's answer with the result of the run.
-        "answer" answer: AnswerCheck,
+        "answer" answer: answer::AnswerCheck,
     }
 }
 
@@ -151,20 +137,31 @@ impl Check {
 
     /// How often to evaluate a check whose result can change without a message in the cluster, as a log or a file can.
     pub(crate) fn poll_interval(&self) -> Option<Duration> {
-        if self.cel.as_ref().is_some_and(|check| check.0.depends_on_time()) {
-            return Some(Duration::from_millis(100));
+        match self.verb().1.input() {
+            Input::Clock => Some(Duration::from_millis(100)),
+            Input::Containers => Some(Duration::from_secs(1)),
+            Input::State | Input::ComponentMessages | Input::AllMessages => None,
         }
-        (self.logs.is_some() || self.reach.is_some() || self.exec.is_some()).then_some(Duration::from_secs(1))
     }
 
     /// Whether the check looks at the messages of its task.
     pub(crate) fn reads_trace(&self) -> bool {
-        self.trace.is_some() || self.requests.is_some() || self.wrote.is_some()
+        matches!(self.verb().1.input(), Input::ComponentMessages | Input::AllMessages)
+    }
+
+    /// Whether the check looks for messages that the student's requests may be among.
+    pub fn expects_messages(&self) -> bool {
+        self.verb().1.input() == Input::AllMessages
+    }
+
+    /// Whether the expected value is an expression or a command.
+    pub fn expects_code(&self) -> bool {
+        self.verb().1.expects_code()
     }
 
     /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.
     pub(crate) fn events(&self) -> Vec<ObjectRef> {
-        let mut events = Vec::from_iter(self.event.as_ref().map(EventCheck::events));
+        let mut events = Vec::from_iter(self.verb().1.events());
         collect_events(&serde_json::json!(self), &mut events);
         events
     }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::pod_or_node::PodOrNode;
 use super::text_match::{TextMatch, excerpt};
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
 use crate::text::{Text, text};
 
 /// `reach: {from: {pod: client}, to: "http://web/healthz", code: 200}`. If the target is a Service, the check must hold
@@ -38,6 +38,10 @@ pub struct ReachCheck {
 }
 
 impl CheckVerb for ReachCheck {
+    fn input(&self) -> Input {
+        Input::Containers
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let Some((server, message)) = parse_target(&self.to) else {

@@ -15,7 +15,7 @@ use super::count::{expected, within};
 use super::request_info::{METHODS, RequestInfo, VERBS, is_dry_run};
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::RbacTarget;
 use crate::text::{Text, text};
 
@@ -80,6 +80,15 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
 const SHOWN_MAX: usize = 5;
 
 impl CheckVerb for RequestsCheck {
+    fn input(&self) -> Input {
+        Input::AllMessages
+    }
+
+    /// The trace has no responses to successful reads, so their code is assumed to be 200.
+    fn counts(&self, request: &HttpRequest, code: u16) -> bool {
+        self.selects(request) && self.accepts(request, code)
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let add = |exchanges: &mut Exchanges, record: &Record| self.add(exchanges, record);
@@ -105,12 +114,6 @@ impl CheckVerb for RequestsCheck {
 }
 
 impl RequestsCheck {
-    /// Whether the check counts a request, given the status code of its response. The trace has no responses to
-    /// successful reads, so their code is assumed to be 200.
-    pub(crate) fn counts(&self, request: &HttpRequest, code: u16) -> bool {
-        self.selects(request) && self.accepts(request, code)
-    }
-
     /// Compares the fields that are known when the request is sent.
     fn selects(&self, sent: &HttpRequest) -> bool {
         let method = sent.method.as_str();

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::compare::{compare, summary};
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator, exclusive_fields};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
 use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
@@ -29,6 +29,14 @@ pub struct ResourceCheck {
 }
 
 impl CheckVerb for ResourceCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        vec![&self.of]
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let description = self.of.description();

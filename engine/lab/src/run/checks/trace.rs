@@ -18,7 +18,7 @@ use super::compare::compare;
 use super::request_info::is_dry_run;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb};
+use crate::run::verbs::{CheckResult, CheckVerb, Input};
 use crate::text::{Text, text};
 
 /// `trace: {order: [{from: scheduler/0, kind: POST, text: /binding}, {to: kubelet/worker1, kind: MODIFIED}]}`
@@ -107,6 +107,14 @@ impl TraceCheck {
 }
 
 impl CheckVerb for TraceCheck {
+    fn input(&self) -> Input {
+        Input::AllMessages
+    }
+
+    fn patterns(&self) -> &[MessagePattern] {
+        &self.order
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let add = |messages: &mut Messages, record: &Record| self.add(messages, record);

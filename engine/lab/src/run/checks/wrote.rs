@@ -14,7 +14,7 @@ use super::count::{expected, missing_number, within};
 use super::request_info::RequestInfo;
 use crate::results::report::FaultReport;
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
 /// `wrote: {by: scheduler/0, since: faults.crash, is: 0}`: counts the writes that the API server accepted. Leases,
@@ -65,6 +65,10 @@ struct Write {
 const SHOWN_MAX: usize = 5;
 
 impl CheckVerb for WroteCheck {
+    fn input(&self) -> Input {
+        Input::ComponentMessages
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let description = expected(self.is, self.at_least, self.at_most, &self.description());

@@ -12,7 +12,7 @@ use labkit_sim::{Record, RecordId};
 use super::{Recorder, etcd, requests};
 use crate::files::lab::Lab;
 use crate::run::checks::request_info::{RequestInfo, is_dry_run};
-use crate::run::checks::{MessagePattern, RequestsCheck};
+use crate::run::checks::{Check, MessagePattern};
 use crate::run::clients::ETCDCTL;
 use crate::run::state::Run;
 
@@ -24,9 +24,9 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) struct Follower {
     run: Arc<Run>,
     recorder: Recorder,
-    /// The `requests` checks of the lab.
-    checks: Vec<RequestsCheck>,
-    /// The patterns of the lab's `trace` checks.
+    /// The checks that may see external requests.
+    checks: Vec<Check>,
+    /// The messages that these checks look for.
     patterns: Vec<MessagePattern>,
     /// An exam handout must not reveal which requests its checks look for.
     records_all: bool,
@@ -47,8 +47,8 @@ struct Pending {
 impl Follower {
     pub fn new(run: Arc<Run>, recorder: Recorder, lab: &Lab) -> Follower {
         let all = || lab.tasks.iter().flat_map(|task| &task.checks);
-        let checks = all().filter_map(|check| check.requests.clone()).collect();
-        let patterns = all().flat_map(|check| &check.trace).flat_map(|trace| trace.order.clone()).collect();
+        let checks = all().filter(|check| check.expects_messages()).cloned().collect();
+        let patterns = all().flat_map(|check| check.verb().1.patterns()).cloned().collect();
         let records_all = lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests);
         let (pending, origins, default_paths) = Default::default();
         Follower { run, recorder, checks, patterns, records_all, pending, origins, default_paths }
@@ -89,7 +89,8 @@ impl Follower {
         let Pending { request, is_needed } = pending;
         let is_reply = latest.cause == Some(request.id) && latest.to == request.from;
         let step = if let Some(sent) = request.payload_as::<HttpRequest>() {
-            let is_needed = |code| *is_needed || self.checks.iter().any(|check| check.counts(sent, code));
+            let is_needed =
+                |code| *is_needed || self.checks.iter().any(|check| check.verb().1.counts(sent, code));
             let code = match latest.payload_as::<HttpResponse>() {
                 Some(response) if is_reply => response.code,
                 _ if requests::has_no_response(sent) && is_needed(200) => 200,

@@ -3,10 +3,13 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_cluster::client::HttpRequest;
 use serde_json::Value;
 
 use super::validator::Validator;
+use crate::run::checks::MessagePattern;
 use crate::run::state::Run;
+use crate::syntax::objects::ObjectRef;
 use crate::text::Text;
 
 /// Result of evaluating a check once.
@@ -68,8 +71,25 @@ impl CheckResult {
     }
 }
 
-/// A kind of check, such as `count`.
+/// What a check reads. It decides when the check is evaluated, and what a live lab records for it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Input {
+    /// State that changes only with a message or a step, such as objects, keys and answers.
+    State,
+    /// State and the time since the start of the task.
+    Clock,
+    /// The inside of containers and nodes, such as logs and files. It changes without a message.
+    Containers,
+    /// The messages of components in the trace.
+    ComponentMessages,
+    /// All messages in the trace, including the student's requests.
+    AllMessages,
+}
+
+/// A kind of check, such as `count`. The rest of labkit learns the properties of a kind only from this trait.
 pub(crate) trait CheckVerb: Send + Sync {
+    fn input(&self) -> Input;
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult>;
 
     /// Returns a more detailed `actual` for a result that fails the check. It is computed only for a report, whereas
@@ -80,4 +100,30 @@ pub(crate) trait CheckVerb: Send + Sync {
 
     /// Reports mistakes in the check that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.
     fn validate(&self, _at: &str, _validator: &mut Validator<'_>) {}
+
+    /// Whether the expected value is an expression or a command. Students see the check's title instead.
+    fn expects_code(&self) -> bool {
+        false
+    }
+
+    /// The objects that the check reads. `lint` observes them to find shortcuts.
+    fn objects(&self) -> Vec<&ObjectRef> {
+        Vec::new()
+    }
+
+    /// The Events that the check reads without naming their kind. They are kept after they expire.
+    fn events(&self) -> Option<ObjectRef> {
+        None
+    }
+
+    /// Whether the check counts a student's request with this status code. A live lab then records it even if it changes
+    /// nothing.
+    fn counts(&self, _request: &HttpRequest, _code: u16) -> bool {
+        false
+    }
+
+    /// The messages that the check looks for. A live lab records the requests that cause them.
+    fn patterns(&self) -> &[MessagePattern] {
+        &[]
+    }
 }

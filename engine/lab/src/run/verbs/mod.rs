@@ -8,7 +8,7 @@ mod names;
 mod step;
 mod validator;
 
-pub(crate) use check::{CheckResult, CheckVerb};
+pub(crate) use check::{CheckResult, CheckVerb, Input};
 pub(crate) use fault::FaultVerb;
 pub(crate) use macros::{text_verb, verbs};
 pub(crate) use names::KnownNames;

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::cel::Condition;
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
@@ -47,6 +47,10 @@ const REPLAY_TOLERANCE: f64 = 0.1;
 const REPLAY_TOLERANCE_MIN: f64 = 10.0;
 
 impl CheckVerb for AnswerCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let id = &self.id;

@@ -17,8 +17,9 @@ use serde_json::Value;
 pub(super) use self::values::condition;
 use self::values::name_values;
 use crate::run::state::{Run, Variables};
-use crate::run::verbs::{CheckResult, CheckVerb, Validator};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::cel::Condition;
+use crate::syntax::objects::ObjectRef;
 use crate::text::Text;
 
 /// `cel: "size(etcd.members) == 3"`
@@ -27,6 +28,18 @@ use crate::text::Text;
 pub struct CelCheck(pub Condition);
 
 impl CheckVerb for CelCheck {
+    fn input(&self) -> Input {
+        if self.0.depends_on_time() { Input::Clock } else { Input::State }
+    }
+
+    fn expects_code(&self) -> bool {
+        true
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        self.0.objects.values().collect()
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let expected = self.0.cel.source();
