@@ -1,23 +1,7 @@
-//! Faults in lab files. `labkit_cluster` implements them. Each verb has its own file and one line in the list.
+//! Faults in lab files. `labkit_cluster` implements them. Each verb has a type in `kinds` and one line in the list.
 
-mod clock_skew;
-mod corrupt_byte;
-mod delay;
-mod drop;
-mod expire_certificate;
-mod full_disk;
-mod full_memory;
-mod kill;
-mod partition;
-mod pause;
-mod power_loss;
-mod power_off;
+mod kinds;
 pub(crate) mod schedule;
-mod shut_down;
-mod slow_disk;
-mod swap_authority;
-mod wipe_disk;
-mod wrong_names;
 
 use crate::run::verbs::{FaultVerb, Validator, exclusive_fields, verbs};
 use crate::syntax::cel::Condition;
@@ -46,48 +30,48 @@ verbs! {
     }
     verbs {
         /// Kills a process with SIGKILL. Its disk is kept. Healing the fault restarts the process.
-        "kill" kill: kill::Kill,
+        "kill" kill: kinds::Kill,
         /// Stops a process with SIGSTOP: its connections stay open but it does not respond.
-        "pause" pause: pause::Pause,
+        "pause" pause: kinds::Pause,
         /// Cuts a machine's power, which stops its kubelet and all containers.
-        "powerOff" power_off: power_off::PowerOff,
+        "powerOff" power_off: kinds::PowerOff,
         /// Shuts a machine down. Its kubelet first terminates the pods, within 30 seconds. Healing the fault powers the
         /// machine on again.
-        "shutDown" shut_down: shut_down::ShutDown,
+        "shutDown" shut_down: kinds::ShutDown,
         /// Kills an etcd member and discards the writes that it had not synced to disk.
-        "powerLoss" power_loss: power_loss::PowerLoss,
+        "powerLoss" power_loss: kinds::PowerLoss,
         /// Drops all messages between the groups: etcd1 | etcd2, etcd3.
-        "partition" partition: partition::Partition,
+        "partition" partition: kinds::Partition,
         /// Delays messages between the groups.
-        "delay" delay: delay::Delay,
+        "delay" delay: kinds::Delay,
         /// Drops messages between the groups with a given probability.
-        "drop" drop: drop::Drop,
+        "drop" drop: kinds::Drop,
         /// Slows down every disk sync of an etcd member.
-        "slowDisk" slow_disk: slow_disk::SlowDisk,
+        "slowDisk" slow_disk: kinds::SlowDisk,
         /// Fills an etcd member's disk, or fills a machine's disk to 95% so that its kubelet evicts pods.
-        "fullDisk" full_disk: full_disk::FullDisk,
+        "fullDisk" full_disk: kinds::FullDisk,
         /// Consumes all but 50 MiB of a machine's available memory, so that its kubelet evicts pods.
-        "fullMemory" full_memory: full_memory::FullMemory,
+        "fullMemory" full_memory: kinds::FullMemory,
         /// Flips a byte in the middle of a member's log on disk. The member detects the corruption on its next start
         /// and exits. Healing the fault restores the byte.
-        "corruptByte" corrupt_byte: corrupt_byte::CorruptByte,
+        "corruptByte" corrupt_byte: kinds::CorruptByte,
         /// Kills an etcd member and erases its disk. Healing does not restore the data. The member cannot start while
         /// the others still list it: remove it, add it again, then start it.
-        "wipeDisk" wipe_disk: wipe_disk::WipeDisk,
+        "wipeDisk" wipe_disk: kinds::WipeDisk,
         /// Sets the clock of a component's machine ahead or behind. Timers are not affected, so leases and elections
         /// keep their timing: only the dates that the machine writes are wrong, and etcd members log a warning.
-        "clockSkew" clock_skew: clock_skew::ClockSkew,
+        "clockSkew" clock_skew: kinds::ClockSkew,
         /// Replaces a certificate with one that expired a day ago, and restarts the component that presents it:
         /// apiserver, apiserver-etcd-client, apiserver-kubelet-client, etcd-server, etcd-peer, controller-manager.conf or
         /// scheduler.conf. Only for clusters with `controlPlane`.
-        "expireCertificate" expire_certificate: expire_certificate::ExpireCertificate,
+        "expireCertificate" expire_certificate: kinds::ExpireCertificate,
         /// Replaces a certificate authority of the control plane (ca or etcd-ca) with another one of the same name, and
         /// restarts the servers that use it. They then reject the certificates of their clients. Only for clusters with
         /// `controlPlane`.
-        "swapAuthority" swap_authority: swap_authority::SwapAuthority,
+        "swapAuthority" swap_authority: kinds::SwapAuthority,
         /// Replaces a server certificate (apiserver, etcd-server or etcd-peer) with one issued for other names, and
         /// restarts the server. Its clients then reject the certificate. Only for clusters with `controlPlane`.
-        "wrongNames" wrong_names: wrong_names::WrongNames,
+        "wrongNames" wrong_names: kinds::WrongNames,
     }
 }
 
