@@ -1,6 +1,9 @@
 //! The grades in the forms that Canvas and Moodle import. They list only the students of the current roster, because an
-//! unknown student stops an import. A lab that was not submitted has an empty cell, so that the platform's own rule for
-//! missing work applies.
+//! unknown student stops an import.
+//!
+//! Both gradebooks remove the grade of a cell that is empty, which may be one that the instructor entered by hand. So
+//! their tables have no empty cell, and labs in which different students have grades cannot share a table. Moodle skips
+//! an empty cell of a worksheet.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,8 +11,22 @@ use labkit_lab::Language;
 use labkit_lab::report::csv::line;
 use labkit_lab::report::{Platform, Source};
 
-use super::{Gradebook, GradedLab, Row, Rules};
+use super::{Grade, Gradebook, GradedLab, Row, Rules, Status};
 use crate::roster::{Enrollment, Roster, Student, canvas_assignment};
+
+/// A file for a platform's gradebook, in which each student has a grade for each lab.
+struct Table<'a> {
+    file_name: String,
+    /// Indexes in [`Gradebook::labs`].
+    labs: Vec<usize>,
+    rows: Vec<&'a Row>,
+}
+
+/// Whether a file has the name of a [`Table`].
+pub(super) fn is_table(file_name: &str) -> bool {
+    let platform = file_name.strip_suffix(".csv").and_then(|stem| stem.split('-').next());
+    matches!(platform, Some("canvas" | "moodle"))
+}
 
 impl Gradebook {
     /// Returns the name and the content of each file that the course's platforms can import.
@@ -32,11 +49,16 @@ impl Gradebook {
         let titles: Vec<&str> = titles.collect();
         let mut files = Vec::new();
         if rows.iter().any(|row| !row.student.canvas_id.is_empty()) {
-            files.push(("canvas.csv".to_owned(), self.canvas(&rows, &titles, roster)));
+            let has_cell = |grade: &Grade| grade.score.is_some() || grade.status == Status::Excused;
+            for table in self.tables("canvas", &rows, has_cell) {
+                files.push((table.file_name.clone(), self.canvas(&table, &titles, roster)));
+            }
         }
         let participants: Vec<BTreeSet<&str>> = self.labs.iter().map(moodle_participants).collect();
         if participants.iter().any(|numbers| !numbers.is_empty()) && has_roster {
-            files.push(("moodle.csv".to_owned(), moodle(&rows, &titles)));
+            for table in self.tables("moodle", &rows, |grade| grade.score.is_some()) {
+                files.push((table.file_name.clone(), moodle(&table, &titles)));
+            }
         }
         let by_id: BTreeMap<&str, &Row> = rows.iter().map(|row| (row.student.id.as_str(), *row)).collect();
         for worksheet in &roster.worksheets {
@@ -59,6 +81,30 @@ impl Gradebook {
         files
     }
 
+    /// Distributes the labs over tables. `PLATFORM.csv` has the first lab and those with the same students, and any other
+    /// lab has the file `PLATFORM-LAB.csv`.
+    fn tables<'a>(&self, platform: &str, rows: &[&'a Row], has_cell: fn(&Grade) -> bool) -> Vec<Table<'a>> {
+        let mut tables: Vec<Table<'a>> = Vec::new();
+        for (index, lab) in self.labs.iter().enumerate() {
+            let is_listed = |row: &Row, lab: usize| has_cell(&row.grades[lab]);
+            let fits = |table: &Table<'_>| {
+                rows.iter().all(|row| is_listed(row, index) == is_listed(row, table.labs[0]))
+            };
+            let rows: Vec<&Row> = rows.iter().copied().filter(|row| is_listed(row, index)).collect();
+            let file_name = match tables.first_mut() {
+                _ if rows.is_empty() => continue,
+                Some(first) if fits(first) => {
+                    first.labs.push(index);
+                    continue;
+                }
+                Some(_) => format!("{platform}-{}.csv", lab.class.lab),
+                None => format!("{platform}.csv"),
+            };
+            tables.push(Table { file_name, labs: vec![index], rows });
+        }
+        tables
+    }
+
     /// Returns the students who have submitted a lab, by the platform's number.
     fn submitters<'a>(&'a self, rows: &[&'a Row], lab: usize) -> BTreeMap<&'a str, &'a Row> {
         let submissions = &self.labs[lab].class.submissions;
@@ -68,12 +114,12 @@ impl Gradebook {
 
     /// Canvas requires these five columns in this order. It finds a student by the id, else by the SIS ids, else by the
     /// name. `Points Possible` overwrites the maximum of an assignment, so an existing maximum is kept.
-    fn canvas(&self, rows: &[&Row], titles: &[&str], roster: &Roster) -> String {
+    fn canvas(&self, table: &Table<'_>, titles: &[&str], roster: &Roster) -> String {
         let mut header =
             ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"].map(str::to_owned).to_vec();
         let mut maximums = ["Points Possible", "", "", "", ""].map(str::to_owned).to_vec();
         let mut scales = Vec::new();
-        for (lab, title) in self.labs.iter().zip(titles) {
+        for (lab, title) in table.labs.iter().map(|index| (&self.labs[*index], &titles[*index])) {
             let is_own = |header: &str| {
                 let own = canvas_assignment(header).unwrap_or(header);
                 header == *title
@@ -87,9 +133,10 @@ impl Gradebook {
             maximums.push(points_max.to_string());
             scales.push(points_max / own_max);
         }
-        let students = rows.iter().map(|row| {
+        let students = table.rows.iter().map(|row| {
             let Student { name, canvas_id, number, login, section, .. } = &row.student;
-            let grades = row.grades.iter().zip(&scales).map(|(grade, scale)| grade.cell(*scale, "EX"));
+            let grades =
+                table.labs.iter().zip(&scales).map(|(lab, scale)| row.grades[*lab].cell(*scale, "EX"));
             [name, canvas_id, number, login, section].into_iter().cloned().chain(grades).collect::<Vec<_>>()
         });
         [header, maximums].into_iter().chain(students).map(|cells| line(&cells)).collect()
@@ -102,17 +149,13 @@ fn moodle_participants(lab: &GradedLab) -> BTreeSet<&str> {
     sources.filter(of_moodle).filter_map(|source| source.number.as_deref()).collect()
 }
 
-/// The file for Moodle's gradebook, where the instructor chooses the column that identifies the students. `-` means no
-/// grade, also for a new grade item, where an empty cell is an error.
-fn moodle(rows: &[&Row], titles: &[&str]) -> String {
-    let header =
-        ["Email address", "ID number", "Username"].iter().chain(titles).map(|cell| (*cell).to_owned());
-    let students = rows.iter().map(|row| {
+/// The file for Moodle's gradebook, where the instructor chooses the column that identifies the students.
+fn moodle(table: &Table<'_>, titles: &[&str]) -> String {
+    let titles = table.labs.iter().map(|lab| titles[*lab]);
+    let header = ["Email address", "ID number", "Username"].into_iter().chain(titles).map(str::to_owned);
+    let students = table.rows.iter().map(|row| {
         let Student { email, number, login, .. } = &row.student;
-        let grades = row
-            .grades
-            .iter()
-            .map(|grade| grade.score.map_or_else(|| "-".to_owned(), |score| score.to_string()));
+        let grades = table.labs.iter().map(|lab| row.grades[*lab].cell(1.0, ""));
         [email, number, login].into_iter().cloned().chain(grades).collect::<Vec<_>>()
     });
     [header.collect()].into_iter().chain(students).map(|cells: Vec<String>| line(&cells)).collect()

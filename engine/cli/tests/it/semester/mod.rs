@@ -151,17 +151,45 @@ fn lines(home: &Home, path: &str) -> Vec<String> {
     fs::read_to_string(home.path().join(path)).unwrap().lines().map(str::to_owned).collect()
 }
 
+/// Checks that a platform's tables have every grade once, and no cell without a grade, which an import would remove.
+#[track_caller]
+fn check_tables(home: &Home, platform: Platform, name: &str) {
+    let (mut found, people) = (Vec::new(), people());
+    for entry in fs::read_dir(home.path().join("grades/import")).unwrap() {
+        let file = entry.unwrap().file_name().into_string().unwrap();
+        let table = lines(home, &format!("grades/import/{file}"));
+        let labs: Vec<&str> = table[0].split(",Lab ").skip(1).map(|title| &title[..1]).collect();
+        for row in table[1..].iter().filter(|row| file.starts_with(name) && !row.starts_with("Points")) {
+            let student = people.iter().position(|person| row.contains(&person.number)).unwrap();
+            for (lab, cell) in labs.iter().rev().zip(row.rsplit(',')) {
+                assert!(cell == "EX" || cell.parse::<f64>().is_ok(), "{file}: {row}");
+                found.push((student, lab.parse::<usize>().unwrap()));
+            }
+        }
+    }
+    found.sort_unstable();
+    let has_grade = |&(student, lab): &(usize, usize)| match (student, lab) {
+        (EXCUSED, 3) => platform == Platform::Canvas,
+        _ => score(platform, student, lab, true).is_some(),
+    };
+    let all = (0..people.len()).flat_map(|student| (0..LABS).map(move |lab| (student, lab)));
+    assert_eq!(found, all.filter(has_grade).collect::<Vec<_>>());
+}
+
 #[test]
 fn a_class_on_canvas_gets_its_grades_for_a_semester() {
-    let import = lines(&semester(Platform::Canvas), "grades/import/canvas.csv");
+    let home = semester(Platform::Canvas);
+    check_tables(&home, Platform::Canvas, "canvas");
     // The first lab exists in Canvas, with 100 points. The others become new assignments.
-    assert_eq!(import[0], "Student,ID,SIS User ID,SIS Login ID,Section,Lab 0 (4711),Lab 1,Lab 2,Lab 3,Lab 4");
-    assert_eq!(import[1], "Points Possible,,,,,100,11,12,13,14");
-    assert_eq!(import[2 + TWINS[1]], "\"Kim, Min\",7002,20260002,user-c,A,100,7,12,13,14");
-    assert!(
-        import[2 + EXCUSED].ends_with(",EX,14") && import[2 + STRAGGLER].ends_with(",A,,,,,12.6"),
-        "{import:#?}"
+    let first = lines(&home, "grades/import/canvas.csv");
+    assert_eq!(
+        first[..2],
+        ["Student,ID,SIS User ID,SIS Login ID,Section,Lab 0 (4711)", "Points Possible,,,,,100"]
     );
+    assert_eq!(first[2 + TWINS[1]], "\"Kim, Min\",7002,20260002,user-c,A,100");
+    let last = lines(&home, "grades/import/canvas-lab-4.csv");
+    assert_eq!(last[..2], ["Student,ID,SIS User ID,SIS Login ID,Section,Lab 4", "Points Possible,,,,,14"]);
+    assert!(last[2 + STRAGGLER].ends_with(",A,12.6"), "{last:#?}");
 }
 
 #[test]
@@ -171,9 +199,10 @@ fn a_class_on_moodle_gets_its_grades_for_a_semester() {
     assert_eq!(worksheet[0], "Identifier,Full name,Grade,Maximum grade,Last modified (grade)");
     assert_eq!(worksheet[1 + TWINS[1]], "Participant 50002,Min Kim,100,100.00,");
     assert_eq!(worksheet[1 + STRAGGLER], "Participant 50005,Student F,70,100.00,");
-    let import = lines(&home, "grades/import/moodle.csv");
-    assert_eq!(import[0], "Email address,ID number,Username,Lab 0,Lab 1,Lab 2,Lab 3,Lab 4");
-    assert_eq!(import[1 + STRAGGLER], "user-f@school.example,20260005,,-,-,-,-,9.8");
+    check_tables(&home, Platform::Moodle, "moodle");
+    let import = lines(&home, "grades/import/moodle-lab-4.csv");
+    assert_eq!(import[0], "Email address,ID number,Username,Lab 4");
+    assert_eq!(import[1 + STRAGGLER], "user-f@school.example,20260005,,9.8");
 }
 
 #[test]
