@@ -236,7 +236,7 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
 }
 
 /// An argument is a path if it contains a slash, names a folder with a lab.yaml, or is the path of a lab.yaml.
-fn as_path(word: &str) -> Option<PathBuf> {
+pub fn as_path(word: &str) -> Option<PathBuf> {
     let path = Path::new(word);
     let is_lab_file = path.file_name().is_some_and(|name| name == "lab.yaml");
     if is_lab_file {

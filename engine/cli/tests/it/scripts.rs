@@ -121,6 +121,27 @@ fn a_script_over_its_limits_affects_no_other() {
 }
 
 #[test]
+fn a_script_finds_only_the_files_that_students_have() {
+    if !has_bubblewrap() {
+        return;
+    }
+    let home = Home::new();
+    vault(&home);
+    let course = "kind: Course\ntitle: Mine\nsessions: [{id: one, title: One, labs: [vault]}]";
+    home.write("course.yaml", format!("apiVersion: labkit.dev/v1alpha1\n{course}\n"));
+    home.write("roster.csv", "id,name\nkim,Kim\nlee,Lee\n");
+    home.write("vault/notes.txt", "for the instructor");
+    home.write("class/lee/submission.yaml", HEAD);
+    home.write("class/kim/submission.yaml", format!("{HEAD}script: find . -type f | sort | xargs; exit 1\n"));
+    for (lab, folder) in [("1.1", "./labs/vault"), ("./vault", "./vault")] {
+        let grades = home.json(&["grade", lab, "class", "--allow-scripts", "--roster", "roster.csv"]);
+        let problem = row(&grades, "kim")["problems"][0].as_str().unwrap().replace(folder, "");
+        let files = "/README.ko.md /README.md /lab.yaml /start/submission.yaml";
+        assert_eq!(problem, format!("the script failed with exit code 1: {files}"));
+    }
+}
+
+#[test]
 fn a_script_can_use_the_lab_but_not_the_host() {
     if !has_bubblewrap() {
         return;

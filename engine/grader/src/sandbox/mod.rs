@@ -3,11 +3,15 @@
 //! result is a submission as `labkit submit` writes it, which is then graded like any other. A script that manipulates
 //! the result gains nothing: it could have submitted the same file.
 //!
+//! A script's output reaches the student's report. So the sandbox has only a copy of the files that the student has
+//! anyway, and none of the instructor's folders.
+//!
 //! [`usage`]: measures the resources that all processes of a sandbox use.
 
 mod usage;
 
-use std::io::{Read, Write};
+use std::fs;
+use std::io::{self, Read, Write};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -15,8 +19,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use labkit_lab::{Outcome, Text, text};
-use tempfile::NamedTempFile;
+use labkit_lab::{MemoryFiles, Outcome, Text, text};
+use tempfile::{NamedTempFile, TempDir};
 
 use crate::limits::Limits;
 use usage::Usage;
@@ -50,7 +54,7 @@ const NO_LAB: i32 = 91;
 /// submission on stdout. If the script fails, its steps until then still count, and its exit code and last output go to
 /// stderr.
 const RUN_SCRIPT: &str = r#"
-mkdir -p /tmp/home /tmp/work && cd /tmp/work || exit 90
+mkdir -p /tmp/home && cd /tmp/work || exit 90
 labkit start "$LAB" --student "$STUDENT" >/tmp/start.log 2>&1 || { tail -n 3 /tmp/start.log >&2; exit 91; }
 . /tmp/home/.local/state/labkit/*/env
 sh /opt/labkit/script </dev/null >/tmp/script.log 2>&1
@@ -85,8 +89,10 @@ pub struct Sandbox {
     program: PathBuf,
     /// Argument for `labkit start`.
     lab: String,
-    /// Folders to mount, and their paths in the sandbox: the course, and a lab that was selected by path.
-    folders: Vec<(PathBuf, String)>,
+    /// The files and folders of the script's working directory.
+    handout: TempDir,
+    /// The instructor's files and folders that lie in one of the [`SYSTEM_FOLDERS`], as in `/usr/src/app`.
+    hidden: Vec<PathBuf>,
     limits: Limits,
 }
 
@@ -115,10 +121,34 @@ fn system_mounts() -> Vec<&'static str> {
     bound.chain(["--clearenv", "--proc", "/proc"]).chain(devices).collect()
 }
 
+fn write_copy(files: &MemoryFiles) -> io::Result<TempDir> {
+    let folder = TempDir::new()?;
+    for (path, bytes) in &files.0 {
+        let path = folder.path().join(path);
+        fs::create_dir_all(path.parent().unwrap_or(folder.path()))?;
+        fs::write(path, bytes)?;
+    }
+    Ok(folder)
+}
+
+/// Returns the outermost of the paths that a sandbox would show.
+fn in_system_folders(mut paths: Vec<PathBuf>) -> Vec<PathBuf> {
+    paths.retain(|path| SYSTEM_FOLDERS.iter().any(|folder| path.starts_with(folder)));
+    paths.sort();
+    paths.dedup_by(|inner, outer| inner.starts_with(outer));
+    paths
+}
+
 impl Sandbox {
-    /// Creates a sandbox in which `program` starts a lab, given by its name in `course` or by its path. Fails with the reason
-    /// if bubblewrap does not work on this machine.
-    pub fn new(program: &Path, course: Option<&Path>, lab: &str, limits: Limits) -> Result<Sandbox, String> {
+    /// Creates a sandbox in which `program` starts `lab` from the files of `handout`. Scripts cannot read the `private`
+    /// paths. Fails with the reason if bubblewrap does not work on this machine.
+    pub fn new(
+        program: &Path,
+        lab: &str,
+        handout: &MemoryFiles,
+        private: &[&Path],
+        limits: Limits,
+    ) -> Result<Sandbox, String> {
         let tried = Command::new("bwrap").args(ISOLATION).args(system_mounts()).args(["--", "true"]).output();
         let tried = tried.map_err(|error| error.to_string())?;
         if !tried.status.success() {
@@ -131,17 +161,9 @@ impl Sandbox {
             };
             return Err(format!("{why}{version}"));
         }
-        let mut folders = Vec::new();
-        let course = course.and_then(|folder| folder.canonicalize().ok());
-        folders.extend(course.map(|folder| (folder, "/tmp/work/labs".to_owned())));
-        let mut lab = lab.to_owned();
-        let path = Path::new(&lab).canonicalize().ok().filter(|path| path.join("lab.yaml").is_file());
-        if let Some((name, path)) = path.and_then(|path| Some((path.file_name()?.to_str()?.to_owned(), path)))
-        {
-            folders.push((path, format!("/tmp/work/{name}")));
-            lab = format!("./{name}");
-        }
-        Ok(Sandbox { program: program.to_owned(), lab, folders, limits })
+        let handout = write_copy(handout).map_err(|error| error.to_string())?;
+        let hidden = in_system_folders(private.iter().filter_map(|path| path.canonicalize().ok()).collect());
+        Ok(Sandbox { program: program.to_owned(), lab: lab.to_owned(), handout, hidden, limits })
     }
 
     /// Runs a script and returns the resulting submission, or the reason if there is none. Returns `None` when
@@ -263,7 +285,7 @@ impl Sandbox {
         Duration::from_secs(self.limits.cpu_seconds.saturating_mul(4))
     }
 
-    fn start(&self, script: &str, student: &str) -> std::io::Result<(Child, NamedTempFile)> {
+    fn start(&self, script: &str, student: &str) -> io::Result<(Child, NamedTempFile)> {
         let mut file = NamedTempFile::new()?;
         file.write_all(script.as_bytes())?;
         let mut command = Command::new("bwrap");
@@ -273,8 +295,17 @@ impl Sandbox {
         command.args(["--size", &files.to_string(), "--tmpfs", "/tmp"]);
         command.arg("--ro-bind").arg(&self.program).arg(LABKIT);
         command.arg("--ro-bind").arg(file.path()).arg("/opt/labkit/script");
-        for (folder, within) in &self.folders {
-            command.arg("--ro-bind").arg(folder).arg(within);
+        command.args(["--dir", "/tmp/work"]);
+        for entry in fs::read_dir(&self.handout)? {
+            let entry = entry?;
+            command.arg("--ro-bind").arg(entry.path()).arg(Path::new("/tmp/work").join(entry.file_name()));
+        }
+        for path in &self.hidden {
+            if path.is_dir() {
+                command.arg("--tmpfs").arg(path).arg("--remount-ro").arg(path);
+            } else {
+                command.args(["--ro-bind", "/dev/null"]).arg(path);
+            }
         }
         command.args(["--remount-ro", "/"]);
         for (name, value) in [
@@ -304,4 +335,16 @@ fn script_error(stderr: &str) -> Option<Text> {
         "the script failed with exit code {code}: {last}",
         "스크립트가 종료 코드 {code}로 실패했습니다: {last}"
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_course_in_a_system_folder_is_hidden() {
+        let paths = ["/usr/src/app/labs/class", "/home/me/class", "/usr/src/roster.csv", "/usr/src/app/labs"];
+        let hidden = in_system_folders(paths.map(PathBuf::from).to_vec());
+        assert_eq!(hidden, ["/usr/src/app/labs", "/usr/src/roster.csv"].map(PathBuf::from));
+    }
 }

@@ -7,17 +7,16 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use labkit_grader::{
-    Event, GradedLab, Grading, Limits, Marks, Outdated, Pool, Results, ResultsOptions, Sandbox,
-    StudentSubmission,
+    Event, GradedLab, Grading, Limits, Marks, Outdated, Pool, Results, ResultsOptions, StudentSubmission,
 };
 use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome as GradeOutcome, text};
 use labkit_live::layout::truncate;
 use labkit_live::{Failure, Screen};
 
-use super::failures::{no_sandbox, no_worker};
+use super::failures::no_worker;
 use super::inputs::Inputs;
+use super::scripts::sandbox;
 use crate::arguments::{Global, GradeArguments, GradeFormat};
-use crate::course;
 use crate::files::{cannot_write, executable};
 use crate::progress_bar::Progress;
 
@@ -55,7 +54,7 @@ impl Run<'_> {
             let (own, mut number) = (own_shard(shards)?, 0..);
             submissions.retain(|_| number.next().is_some_and(|number: u64| number % shards == own));
         }
-        let pool = pool(screen, self.global, arguments, arguments.lab.as_deref().unwrap_or(lab.name()))?;
+        let pool = pool(screen, self.global, arguments, lab)?;
         let results = self.open(lab, &mut submissions)?;
         let mut grading = Grading::new(lab, &submissions, results.as_ref());
         if arguments.resume {
@@ -194,10 +193,15 @@ fn own_shard(shards: u64) -> Result<u64, Failure> {
 }
 
 /// Returns the options for the workers, which run this program as `labkit grade-worker`.
-fn pool(screen: &Screen, global: &Global, arguments: &GradeArguments, lab: &str) -> Result<Pool, Failure> {
-    let (program, course) = (executable()?, course::folder(global)?);
+fn pool(
+    screen: &Screen,
+    global: &Global,
+    arguments: &GradeArguments,
+    folder: &LabFolder,
+) -> Result<Pool, Failure> {
+    let (program, lab) = (executable()?, arguments.lab.as_deref().unwrap_or(folder.name()));
     let limits = Limits { cpu_seconds: arguments.time_limit, memory_mib: arguments.memory };
-    let sandbox = arguments.allow_scripts.then(|| Sandbox::new(&program, course.as_deref(), lab, limits));
+    let sandbox = arguments.allow_scripts.then(|| sandbox(global, arguments, folder, limits));
     let (memory, seconds) =
         (format!("--memory={}", arguments.memory), format!("--time-limit={}", arguments.time_limit));
     let words = ["--lang", screen.language.code(), "grade-worker", lab, &memory, &seconds];
@@ -217,7 +221,7 @@ fn pool(screen: &Screen, global: &Global, arguments: &GradeArguments, lab: &str)
         renewed_after: arguments.renewed_after,
         replay_only: arguments.replay_only,
         full_reports: arguments.full_reports,
-        sandbox: sandbox.transpose().map_err(|why| no_sandbox(&why))?,
+        sandbox: sandbox.transpose()?,
     })
 }
 

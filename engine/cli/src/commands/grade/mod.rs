@@ -6,6 +6,7 @@ mod gradebook;
 mod inputs;
 mod kubernetes;
 mod lab;
+mod scripts;
 mod summary;
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};

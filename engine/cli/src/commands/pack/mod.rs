@@ -88,6 +88,21 @@ pub fn pack_lab(
     Ok(files)
 }
 
+/// Returns a lab's folder as students get it, without the rest of its course.
+pub fn practice_copy(source: &dyn Files, lab: &LabFolder) -> Result<MemoryFiles, Failure> {
+    let mut files = of_lab(source, lab, Handout::Practice)?.files;
+    contents::resolve_links(source, lab, &[Path::new("")], &mut files);
+    let files = MemoryFiles(files);
+    require_loadable(&files, &[lab])?;
+    Ok(files)
+}
+
+fn of_lab(source: &dyn Files, lab: &LabFolder, handout: Handout) -> Result<Contents, Failure> {
+    let drill = drill_files(source, &lab.dir.to_string_lossy()).map_err(Failure::diagnostics)?;
+    let source = drill.as_ref().map_or(source, |drill| drill);
+    contents::collect(source, lab, own_files(source, lab, handout)?)
+}
+
 /// Returns the content of the handout's `labs/`.
 fn collect(
     source: &dyn Files,
@@ -98,9 +113,7 @@ fn collect(
     let mut all = Contents::default();
     all.files.insert("course.yaml".to_owned(), course_of(open_course, chosen));
     for lab in chosen {
-        let drill = drill_files(source, &lab.dir.to_string_lossy()).map_err(Failure::diagnostics)?;
-        let source = drill.as_ref().map_or(source, |drill| drill);
-        let Contents { files, left_out } = contents::collect(source, lab, own_files(source, lab, handout)?)?;
+        let Contents { files, left_out } = of_lab(source, lab, handout)?;
         all.files.extend(files);
         all.left_out.extend(left_out);
     }
