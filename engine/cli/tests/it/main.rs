@@ -36,6 +36,7 @@ mod raft;
 mod readmes;
 mod record;
 mod released;
+mod released_2718534;
 mod reports;
 mod resume;
 mod running_lab;

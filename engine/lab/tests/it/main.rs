@@ -13,6 +13,7 @@ mod nodes;
 mod picture;
 mod raft;
 mod random_play;
+mod released;
 mod replay;
 mod store;
 mod task_setup;

@@ -1,0 +1,4 @@
+apiVersion: labkit.dev/v1alpha1
+kind: Course
+title: {en: Notes, ko: 메모}
+sessions: [{id: one, title: {en: First session, ko: 첫 번째 시간}, labs: [note, secret, shop]}]

@@ -1,0 +1,31 @@
+//! Compares the built-in course with that of release 2718534. The files in `testdata/2718534` must never be regenerated.
+
+use labkit_lab::{load_drills, load_lab};
+
+use crate::{course_files, labs};
+
+fn rows(table: &str) -> impl Iterator<Item = (&str, &str)> {
+    table.lines().map(|line| line.split_once(' ').unwrap())
+}
+
+#[test]
+fn the_number_of_a_drill_keeps_its_causes() {
+    let catalogue = load_drills(&course_files()).unwrap().unwrap();
+    for (number, causes) in rows(include_str!("../../testdata/2718534/drills.txt")) {
+        let drill = catalogue.draw(number.parse().unwrap());
+        let names: Vec<&str> = drill.causes.iter().map(|(name, _)| name.as_str()).collect();
+        assert_eq!(names.join(" "), causes, "drill {number}");
+    }
+}
+
+/// If this fails after you changed a lab, and the saved work still fits it, add the digest to its `submission.continues`.
+#[test]
+fn saved_work_can_be_continued() {
+    let mut labs = labs();
+    labs.extend(["drill-1", "drill-33"].map(|name| load_lab(&course_files(), name).unwrap()));
+    let is_lost = |(name, digest): &(&str, &str)| {
+        !labs.iter().any(|lab| lab.name() == *name && lab.continues(digest.parse().unwrap()))
+    };
+    let lost: Vec<_> = rows(include_str!("../../testdata/2718534/saved.txt")).filter(is_lost).collect();
+    assert_eq!(lost, []);
+}
