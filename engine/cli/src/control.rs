@@ -10,7 +10,7 @@ use labkit_lab::{shell_quoted, text};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::status::UP_FOLDER;
 use labkit_live::layout::format_duration;
-use labkit_live::protocol::{Reply, Request, parse_result};
+use labkit_live::protocol::{Reply, Request, TypedRequest, parse_result};
 use labkit_live::{Client, Failure, Screen};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -80,17 +80,21 @@ fn not_responding(lab: &LabState, error: &io::Error) -> Failure {
 }
 
 /// Sends a request to a running lab and waits for its result.
-pub fn ask<T: DeserializeOwned>(screen: &Screen, lab: &LabState, request: Request) -> Result<T, Failure> {
-    parse_result(block_on(Connection { screen, lab: Ok(lab.clone()) }.send(request))?)
+pub fn ask<R: TypedRequest<Reply: DeserializeOwned>>(
+    screen: &Screen,
+    lab: &LabState,
+    request: R,
+) -> Result<R::Reply, Failure> {
+    parse_result(block_on(Connection { screen, lab: Ok(lab.clone()) }.send(request.into()))?)
 }
 
 /// Sends a request and returns its result, or `None` if the lab has ended or is restarting. Warnings are dropped: the lab
 /// repeats them for the next command.
-pub async fn ask_if_running<T: DeserializeOwned>(
+pub async fn ask_if_running<R: TypedRequest<Reply: DeserializeOwned>>(
     lab: &LabState,
-    request: Request,
-) -> Result<Option<T>, Failure> {
-    exchange(lab, &request, drop).await.ok().map(|result| parse_result(result?)).transpose()
+    request: R,
+) -> Result<Option<R::Reply>, Failure> {
+    exchange(lab, &request.into(), drop).await.ok().map(|result| parse_result(result?)).transpose()
 }
 
 /// Sends a request, and passes the replies before the last one to `on_event`.

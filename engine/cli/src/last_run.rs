@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
 use labkit_lab::{Report, StoreHistory, Text, text};
-use labkit_live::protocol::Request;
+use labkit_live::protocol::{Request, TypedRequest};
 use labkit_live::{Client, Failure};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::files::{cannot_read, write_atomically};
 use crate::state::State;
@@ -36,15 +36,15 @@ impl Client for LastRun {
     async fn send(&self, request: Request) -> Result<Value, Failure> {
         let state = State::open()?;
         match request {
-            Request::Timeline { query } => {
+            Request::Timeline(it) => {
                 let missing = text!(
                     "no lab is running, and there is no previous run",
                     "실행 중인 실습도, 전에 실행한 실습도 없습니다"
                 );
                 let report = read(&state.last_run_file(), |json| Ok(Report::from_json(json)?), missing)?;
-                Ok(json!(Report { timeline: query.filter(report.timeline), ..report }))
+                Ok(it.reply(Report { timeline: it.query.filter(report.timeline), ..report }))
             }
-            Request::Past { revision, object } => {
+            Request::Past(it) => {
                 let missing = text!(
                     "no lab is running, and the last run did not record its store",
                     "실행 중인 실습이 없고, 마지막 실행의 저장소도 남아 있지 않습니다"
@@ -52,8 +52,8 @@ impl Client for LastRun {
                 let [file, earlier] = store_files(&state);
                 let past =
                     read(if earlier.exists() { &earlier } else { &file }, StoreHistory::decode, missing)?
-                        .at_revision(revision, object.as_ref());
-                Ok(json!(past.map_err(|error| Failure::usage(error).next("labkit timeline --last"))?))
+                        .at_revision(it.revision, it.object.as_ref());
+                Ok(it.reply(past.map_err(|error| Failure::usage(error).next("labkit timeline --last"))?))
             }
             request => Err(Failure::bug(format!("the last run cannot answer {request:?}"))),
         }

@@ -2,7 +2,7 @@
 //! `labkit node`.
 
 use labkit_lab::text;
-use labkit_live::protocol::{NodeRequest, Request};
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::{Value, json};
 
@@ -50,7 +50,7 @@ pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
 
 /// Returns the nodes of the control plane, or the wanted one of them.
 fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<String>, Failure> {
-    let all: Vec<String> = ask(screen, place, Request::ControlPlaneNodes {})?;
+    let all = ask(screen, place, requests::ControlPlaneNodes {})?;
     let known = all.join(", ");
     match wanted {
         _ if all.is_empty() => {
@@ -73,7 +73,7 @@ fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<
 /// Runs `kubeadm certs` on a node. Returns what it prints.
 fn kubeadm(place: &LabState, node: &str, words: &[&str]) -> Result<String, Failure> {
     let command = ["kubeadm", "certs"].iter().chain(words).map(|word| (*word).to_owned()).collect();
-    let stream = node::open(place, NodeRequest { node: node.to_owned(), command, tty: false })?;
+    let stream = node::open(place, requests::Node { node: node.to_owned(), command, tty: false })?;
     let (mut printed, mut errors) = (Vec::new(), Vec::new());
     if node::receive(stream, &mut printed, &mut errors, |_| ())? == 0 {
         return Ok(String::from_utf8_lossy(&printed).into_owned());

@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use labkit_lab::text;
 use labkit_live::arguments::NodeArguments;
 use labkit_live::commands::node::{note_after_failure, note_before};
-use labkit_live::protocol::{NodeRequest, Request};
+use labkit_live::protocol::{Request, requests};
 use labkit_live::{Failure, Outcome, Screen};
 
 use crate::control::{block_on, connect, json_line, select_cluster};
@@ -20,7 +20,7 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     let place = select_cluster(&arguments.selector)?;
     let tty = arguments.node_command.is_empty() && stdin().is_terminal() && stdout().is_terminal();
     let command = arguments.node_command;
-    let request = NodeRequest { node: arguments.node, command: command.clone(), tty };
+    let request = requests::Node { node: arguments.node, command: command.clone(), tty };
     let stream = open(&place, request)?;
     note_before(&command).into_iter().for_each(|note| screen.print_error(note));
     let mut console = Console::start(screen, stream.try_clone().map_err(|error| lost(&error))?, tty);
@@ -35,7 +35,7 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
 }
 
 /// Starts a session on a node.
-pub(super) fn open(place: &LabState, request: NodeRequest) -> Result<UnixStream, Failure> {
+pub(super) fn open(place: &LabState, request: requests::Node) -> Result<UnixStream, Failure> {
     let mut stream = block_on(async { connect(place).await.map_err(|error| lost(&error)) })?;
     stream.write_all(&json_line(&Request::Node(request))).map_err(|error| lost(&error))?;
     Ok(stream)

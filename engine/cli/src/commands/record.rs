@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{MemoryFiles, Recorded, Snapshot, Text, load_submission, record, text};
+use labkit_lab::{MemoryFiles, Recorded, Text, load_submission, record, text};
 use labkit_live::layout::counted;
-use labkit_live::protocol::Request;
 use labkit_live::protocol::replies::ExportedSubmission;
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
@@ -36,8 +36,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         return Err(Failure::usage(message).next(text!("replace it with --force", "--force로 덮어쓰세요")));
     }
     let progress = Progress::spinning(screen);
-    let submitted: ExportedSubmission = ask(screen, &running, Request::Submit {})?;
-    let snapshot: Snapshot = ask(screen, &running, Request::Snapshot {})?;
+    let submitted = ask(screen, &running, requests::Submit {})?;
+    let snapshot = ask(screen, &running, requests::Snapshot {})?;
     let files = MemoryFiles(
         submitted.files.iter().map(|(name, text)| (name.clone(), text.clone().into_bytes())).collect(),
     );

@@ -3,15 +3,20 @@
 use labkit_lab::text;
 use labkit_live::arguments::ResetArguments;
 use labkit_live::commands::exam;
+use labkit_live::protocol::replies::Ready;
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Outcome, Screen};
 
 use super::restore::print_differences;
 use crate::control::{ask, select_lab};
-use crate::daemon::Ready;
 
 pub fn run(screen: &Screen, arguments: &ResetArguments) -> Outcome {
     let lab = select_lab(&arguments.selector)?;
-    let ready: Ready = ask(screen, &lab, arguments.request())?;
+    let ready = match arguments.task.clone() {
+        Some(task) => ask(screen, &lab, requests::ResetTask { task })?,
+        None => ask(screen, &lab, requests::Reset {})?,
+    };
+    let Some(ready) = ready else { return Ok(Exit::Passed) };
     if screen.json {
         screen.print_json(&ready);
     } else if arguments.task.is_some() {

@@ -6,12 +6,12 @@ use std::path::Path;
 use labkit_lab::{Snapshot, text};
 use labkit_live::arguments::RestoreArguments;
 use labkit_live::commands::snapshot::{not_found, print_list};
-use labkit_live::protocol::Request;
+use labkit_live::protocol::replies::Ready;
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, LiveLab, Outcome, Screen, Style};
 
 use crate::commands::snapshot;
 use crate::control::{ask, select_lab};
-use crate::daemon::Ready;
 use crate::journal::Journals;
 use crate::state::State;
 use crate::unfinished::describe_end;
@@ -22,7 +22,8 @@ pub fn run(screen: &Screen, arguments: &RestoreArguments) -> Outcome {
         return list(screen, &lab.name);
     }
     let file = find_snapshot(&lab.name, &arguments.snapshot)?;
-    let ready: Ready = ask(screen, &lab, Request::Restore { file: file.display().to_string() })?;
+    let ready = ask(screen, &lab, requests::Restore { file: file.display().to_string() })?;
+    let Some(ready) = ready else { return Ok(Exit::Passed) };
     if screen.json {
         screen.print_json(&ready);
         return Ok(Exit::Passed);

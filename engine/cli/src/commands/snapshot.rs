@@ -2,10 +2,9 @@
 
 use std::path::PathBuf;
 
-use labkit_lab::Snapshot;
 use labkit_live::arguments::SnapshotArguments;
 use labkit_live::commands::snapshot::{check_name, print_saved};
-use labkit_live::protocol::Request;
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen};
 
 use crate::control::{ask, select_lab};
@@ -15,7 +14,7 @@ use crate::state::State;
 pub fn run(screen: &Screen, arguments: &SnapshotArguments) -> Outcome {
     let lab = select_lab(&arguments.selector)?;
     let path = file(&lab.name, &arguments.snapshot)?;
-    let snapshot: Snapshot = ask(screen, &lab, Request::Snapshot {})?;
+    let snapshot = ask(screen, &lab, requests::Snapshot {})?;
     let bytes = serde_json::to_vec(&snapshot).expect("a snapshot is plain data");
     create_parent(&path)
         .and_then(|()| write_atomically(&path, &bytes, 0o600))

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use labkit_lab::{shell_quoted, text};
-use labkit_live::protocol::Request;
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -58,7 +58,7 @@ fn print_saved_work(screen: &Screen, labs: &[LabState]) -> Result<(), Failure> {
 fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Failure> {
     // A suspended lab must continue in order to save its work.
     send(lab, Signal::SIGCONT);
-    match ask::<()>(screen, lab, Request::Stop {}) {
+    match ask(screen, lab, requests::Stop {}) {
         Ok(()) if lab.wait_until_ended(END_TIMEOUT) => return Ok(()),
         Err(refusal) if refusal.exit == Exit::Usage && !force => return Err(refusal),
         Err(refusal) if refusal.exit == Exit::Usage => screen.warn(refusal.message),

@@ -4,8 +4,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_live::arguments::SubmitArguments;
 use labkit_live::commands::submit;
-use labkit_live::protocol::Request;
-use labkit_live::protocol::replies::ExportedSubmission;
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Outcome, Screen};
 
 use super::new::schema;
@@ -20,7 +19,7 @@ pub fn run(screen: &Screen, arguments: &SubmitArguments) -> Outcome {
     if path.exists() && !arguments.force {
         return Err(submit::already_exists(&shown));
     }
-    let submitted: ExportedSubmission = ask(screen, &lab, Request::Submit {})?;
+    let submitted = ask(screen, &lab, requests::Submit {})?;
     for (file, text) in &submitted.files {
         let target = out.join(file);
         let schema = schema("submission", &target).filter(|_| file == submit::FILE);

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use labkit_lab::text;
+use labkit_live::protocol::requests::Page;
 use labkit_live::protocol::{Reply, Request};
 use labkit_live::{Ending, Failure, LiveLab};
 use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines, Take};
@@ -64,10 +65,10 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
             Ok((Request::Node(request), _)) => {
                 return node_session::server::serve(&daemon.lab, request, without_limit(lines), write).await;
             }
-            Ok((Request::Page { language, notes }, _)) => {
+            Ok((Request::Page(Page { language, notes }), _)) => {
                 return page::serve(&daemon, language, notes, without_limit(lines), write).await;
             }
-            Ok((request @ Request::CheckOnChange { .. }, _)) => tokio::select! {
+            Ok((request @ Request::CheckOnChange(_), _)) => tokio::select! {
                 biased;
                 // A client sends nothing while it waits for a change, so a finished read means that it has
                 // disconnected.
@@ -99,11 +100,8 @@ async fn plan(lab: &LiveLab, line: &str) -> Result<(Request, Option<Ending>), Fa
             "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
         ))
     })?;
-    let mut ending = lab.plan_ending(&request).await?;
-    if let Request::Restore { file } = &request {
-        let bytes = std::fs::read(file).map_err(|error| cannot_read(Path::new(file), &error))?;
-        ending = Some(lab.plan_restore(file, &bytes).await?);
-    }
+    let read = |file: &str| std::fs::read(file).map_err(|error| cannot_read(Path::new(file), &error));
+    let ending = lab.plan_ending(&request, &read).await?;
     Ok((request, ending))
 }
 

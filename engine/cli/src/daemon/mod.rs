@@ -20,7 +20,7 @@ use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
 use labkit_lab::{Query, Snapshot, Text};
 use labkit_live::journal::{EndReason, Work};
 use labkit_live::layout::millis;
-use labkit_live::protocol::replies::ExamView;
+use labkit_live::protocol::replies::{ExamView, Ready};
 use labkit_live::protocol::{ErrorReply, Reply};
 use labkit_live::{Ending, Exit, Failure, LiveLab, LiveOptions, Outcome};
 use labkit_sim::{ComponentState, Pace, World};
@@ -47,52 +47,6 @@ pub use without_tasks::serve_without_tasks;
 pub enum Announcement {
     Ready(Ready),
     Failed(ErrorReply),
-}
-
-/// A lab that is ready to be used.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Ready {
-    pub lab: String,
-    pub title: Text,
-    pub pid: u32,
-    /// Time from the start of the first component until all ports are open.
-    pub boot_ms: u64,
-    /// `etcd × 3`
-    pub components: Vec<String>,
-    /// Environment variables for kubectl and etcdctl.
-    pub env: Vec<(String, String)>,
-    /// Path of a shell script that exports them.
-    pub env_file: String,
-    /// Steps of a restored snapshot that had another result this time.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub trouble: Vec<String>,
-    /// Set if the lab continues an earlier one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub resumed: Option<Resumed>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub exam: Option<ExamView>,
-    /// Number of the current task, from 1.
-    #[serde(default)]
-    pub task: usize,
-    /// Number of later tasks whose work is repeated when they begin, after the reset of a task.
-    #[serde(default)]
-    pub later_tasks: usize,
-    /// Seed of the variants. It is a string, because JavaScript and jq round large numbers.
-    #[serde(default)]
-    pub seed_text: String,
-}
-
-/// The point at which an earlier lab continues.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Resumed {
-    /// Date of the last journal.
-    pub at: String,
-    /// Number of the current task, from 1.
-    pub task: usize,
-    pub steps: usize,
-    pub answers: usize,
 }
 
 /// Which lab to run, and how.

@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use labkit_cluster::client::{Input, Output};
 use labkit_live::LiveLab;
-use labkit_live::protocol::{ErrorReply, NodeRequest};
+use labkit_live::protocol::{ErrorReply, requests};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt};
 use tokio::net::unix::OwnedWriteHalf;
 use tokio::sync::mpsc;
@@ -18,7 +18,7 @@ use crate::control::json_line;
 /// Runs a session until the command ends or the client disconnects.
 pub async fn serve(
     lab: &Arc<LiveLab>,
-    request: NodeRequest,
+    request: requests::Node,
     input: impl tokio::io::AsyncBufRead + Unpin,
     mut output: OwnedWriteHalf,
 ) {

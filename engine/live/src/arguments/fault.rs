@@ -6,7 +6,6 @@ use serde_json::{Value, json};
 
 use super::LabSelector;
 use crate::failure::Failure;
-use crate::protocol::Request;
 
 #[derive(Debug, Args)]
 #[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
@@ -17,9 +16,30 @@ pub struct FaultArguments {
     pub selector: LabSelector,
 }
 
-/// The faults have the same names as in lab files, but in kebab case.
 #[derive(Debug, Clone, PartialEq, Subcommand)]
 pub enum FaultVerb {
+    #[command(flatten)]
+    Inject(Injection),
+    /// Heal the fault with the given ID, or all faults if no ID is given.
+    Heal {
+        /// ID of the fault, as listed by `labkit fault` [default: all faults].
+        id: Option<String>,
+    },
+    /// Stop a component gracefully. Use `labkit fault start` to start it again.
+    Stop {
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        target: String,
+    },
+    /// Start a component that was stopped or killed.
+    Start {
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        target: String,
+    },
+}
+
+// The faults have the same names as in lab files, but in kebab case.
+#[derive(Debug, Clone, PartialEq, Subcommand)]
+pub enum Injection {
     /// Kill a process immediately, like SIGKILL. Its disk is preserved.
     Kill {
         /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
@@ -115,59 +135,40 @@ pub enum FaultVerb {
         /// The certificate to replace. One of: apiserver, etcd-server, etcd-peer.
         certificate: String,
     },
-    /// Heal the fault with the given ID, or all faults if no ID is given.
-    Heal {
-        /// ID of the fault, as listed by `labkit fault` [default: all faults].
-        id: Option<String>,
-    },
-    /// Stop a component gracefully. Use `labkit fault start` to start it again.
-    Stop {
-        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
-        target: String,
-    },
-    /// Start a component that was stopped or killed.
-    Start {
-        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
-        target: String,
-    },
 }
 
-impl FaultVerb {
-    /// Converts a verb into a request. Faults have the form of lab files.
-    pub(crate) fn request(&self) -> Result<Request, Failure> {
+impl Injection {
+    /// Returns the fault in the form of a lab file.
+    pub(crate) fn to_json(&self) -> Result<Value, Failure> {
         let by = |text: &str| LabDuration::parse(text).map(|span| span.to_string()).map_err(Failure::usage);
-        let fault = |fault: Value| Ok(Request::Fault { fault });
-        match self {
-            FaultVerb::Kill { target } => fault(json!({ "kill": target })),
-            FaultVerb::Pause { target } => fault(json!({ "pause": target })),
-            FaultVerb::PowerOff { target } => fault(json!({ "powerOff": target })),
-            FaultVerb::ShutDown { target } => fault(json!({ "shutDown": target })),
-            FaultVerb::PowerLoss { target } => fault(json!({ "powerLoss": target })),
-            FaultVerb::Partition { link } => fault(json!({ "partition": link })),
-            FaultVerb::Delay { link, by: text } => fault(json!({ "delay": {"link": link, "by": by(text)?} })),
-            FaultVerb::Drop { link, probability } => {
-                fault(json!({ "drop": {"link": link, "probability": probability} }))
+        Ok(match self {
+            Injection::Kill { target } => json!({ "kill": target }),
+            Injection::Pause { target } => json!({ "pause": target }),
+            Injection::PowerOff { target } => json!({ "powerOff": target }),
+            Injection::ShutDown { target } => json!({ "shutDown": target }),
+            Injection::PowerLoss { target } => json!({ "powerLoss": target }),
+            Injection::Partition { link } => json!({ "partition": link }),
+            Injection::Delay { link, by: text } => json!({ "delay": {"link": link, "by": by(text)?} }),
+            Injection::Drop { link, probability } => {
+                json!({ "drop": {"link": link, "probability": probability} })
             }
-            FaultVerb::SlowDisk { target, by: text } => {
-                fault(json!({ "slowDisk": {"target": target, "by": by(text)?} }))
+            Injection::SlowDisk { target, by: text } => {
+                json!({ "slowDisk": {"target": target, "by": by(text)?} })
             }
-            FaultVerb::FullDisk { target } => fault(json!({ "fullDisk": target })),
-            FaultVerb::FullMemory { target } => fault(json!({ "fullMemory": target })),
-            FaultVerb::CorruptByte { target } => fault(json!({ "corruptByte": target })),
-            FaultVerb::WipeDisk { target } => fault(json!({ "wipeDisk": target })),
-            FaultVerb::ClockSkew { target, by: text } => {
+            Injection::FullDisk { target } => json!({ "fullDisk": target }),
+            Injection::FullMemory { target } => json!({ "fullMemory": target }),
+            Injection::CorruptByte { target } => json!({ "corruptByte": target }),
+            Injection::WipeDisk { target } => json!({ "wipeDisk": target }),
+            Injection::ClockSkew { target, by: text } => {
                 let by = Offset::parse(text).map_err(Failure::usage)?;
-                fault(json!({ "clockSkew": {"target": target, "by": by.to_string()} }))
+                json!({ "clockSkew": {"target": target, "by": by.to_string()} })
             }
-            FaultVerb::ExpireCertificate { certificate } => {
-                fault(json!({ "expireCertificate": certificate }))
+            Injection::ExpireCertificate { certificate } => {
+                json!({ "expireCertificate": certificate })
             }
-            FaultVerb::SwapAuthority { certificate } => fault(json!({ "swapAuthority": certificate })),
-            FaultVerb::WrongNames { certificate } => fault(json!({ "wrongNames": certificate })),
-            FaultVerb::Heal { id } => Ok(Request::Heal { id: id.clone() }),
-            FaultVerb::Stop { target } => Ok(Request::StopComponent { target: target.clone() }),
-            FaultVerb::Start { target } => Ok(Request::StartComponent { target: target.clone() }),
-        }
+            Injection::SwapAuthority { certificate } => json!({ "swapAuthority": certificate }),
+            Injection::WrongNames { certificate } => json!({ "wrongNames": certificate }),
+        })
     }
 }
 
@@ -178,12 +179,9 @@ mod tests {
     #[test]
     fn faults_are_sent_in_the_form_of_lab_files() {
         let link = || "etcd1 | etcd2".to_owned();
-        let delay = FaultVerb::Delay { link: link(), by: "0.2s".to_owned() }.request().unwrap();
-        assert_eq!(
-            delay,
-            Request::Fault { fault: json!({"delay": {"link": "etcd1 | etcd2", "by": "200ms"}}) }
-        );
-        let wrong = FaultVerb::Delay { link: link(), by: "soon".to_owned() }.request().unwrap_err();
+        let delay = Injection::Delay { link: link(), by: "0.2s".to_owned() }.to_json().unwrap();
+        assert_eq!(delay, json!({"delay": {"link": "etcd1 | etcd2", "by": "200ms"}}));
+        let wrong = Injection::Delay { link: link(), by: "soon".to_owned() }.to_json().unwrap_err();
         assert!(wrong.exit == crate::Exit::Usage && wrong.message.en.contains("`soon` is not a duration"));
     }
 }

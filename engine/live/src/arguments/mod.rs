@@ -11,11 +11,9 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, ValueEnum};
 
 pub use explain::{ExplainArguments, ExplainVerb};
-pub use fault::{FaultArguments, FaultVerb};
+pub use fault::{FaultArguments, FaultVerb, Injection};
 pub use node::NodeArguments;
 pub use raft::{RaftArguments, RaftVerb};
-
-use crate::protocol::Request;
 
 // The commands that only send requests to a running lab. A doc comment would replace the help of `labkit`.
 #[derive(Debug, Subcommand)]
@@ -234,12 +232,6 @@ pub struct ResetArguments {
     pub task: Option<Option<String>>,
     #[command(flatten)]
     pub selector: LabSelector,
-}
-
-impl ResetArguments {
-    pub fn request(&self) -> Request {
-        self.task.clone().map_or(Request::Reset {}, |task| Request::ResetTask { task })
-    }
 }
 
 #[derive(Debug, Args)]

@@ -5,8 +5,8 @@ use serde_json::json;
 
 use super::check::questions;
 use crate::failure::{Exit, Failure, Outcome};
-use crate::protocol::replies::{CheckResults, CheckUpdate};
-use crate::protocol::{Client, Request};
+use crate::protocol::replies::CheckResults;
+use crate::protocol::{Client, requests};
 use crate::screen::Screen;
 
 /// Answers a question. `words` are the rest of the command line.
@@ -20,8 +20,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
         )));
     }
     let value = parse_answer(&value);
-    let request = Request::Answer { id: id.to_owned(), value: value.clone() };
-    let is_task_done: Option<bool> = lab.ask(request).await?;
+    let request = requests::Answer { id: id.to_owned(), value: value.clone() };
+    let is_task_done = lab.ask(request).await?;
     // The lab notes a wrong answer when it is checked, so this is needed for JSON output, too.
     let checked = if is_task_done == Some(false) { results(lab).await } else { None };
     if screen.json {
@@ -60,9 +60,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
 
 /// Returns the current results, if the lab can be checked now.
 async fn results(lab: &dyn Client) -> Option<CheckResults> {
-    // `Request::Check` would count as if the student had seen the current task.
-    let update: Result<CheckUpdate, Failure> = lab.ask(Request::CheckOnChange { after: None }).await;
-    update.ok().map(|update| update.checked)
+    // `requests::Check` would count as if the student had seen the current task.
+    lab.ask(requests::CheckOnChange { after: None }).await.ok().map(|update| update.checked)
 }
 
 /// Returns the question's id and the answer. Accepts `ID=VALUE` and answers of several words, such as `ID a, b`.
@@ -75,7 +74,7 @@ fn question_and_answer<'a>(id: &'a str, words: &[String]) -> (&'a str, String) {
 
 /// Lists the open questions.
 pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
-    let checked: CheckResults = lab.ask(Request::Check {}).await?;
+    let checked = lab.ask(requests::Check {}).await?;
     if screen.json {
         screen.print_json(&checked.questions);
     } else if checked.questions.is_empty() {

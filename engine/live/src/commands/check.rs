@@ -6,7 +6,7 @@ use super::exam;
 use crate::failure::Outcome;
 use crate::layout::{NO_BREAK, pad};
 use crate::protocol::replies::{CheckResults, CheckView, LostPoints, Question};
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Localize, Screen, Style};
 
 /// How much to print. Each level omits more than the one before it.
@@ -22,7 +22,7 @@ pub enum Detail {
 }
 
 pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
-    let checked: CheckResults = lab.ask(Request::Check {}).await?;
+    let checked = lab.ask(requests::Check {}).await?;
     if screen.json {
         screen.print_json(&checked);
     } else {

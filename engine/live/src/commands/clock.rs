@@ -6,7 +6,7 @@ use labkit_lab::text;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::{format_duration, millis};
 use crate::protocol::replies::Clock;
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::Screen;
 
 /// Default length of a step.
@@ -15,7 +15,7 @@ const STEP_MS: u64 = 1_000;
 /// Fast-forwards the lab. Without a duration, prints its time.
 pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome {
     let by = by.map(forward).transpose()?;
-    let clock: Clock = lab.ask(Request::Clock { forward_ms: by.unwrap_or(0) }).await?;
+    let clock = lab.ask(requests::Clock { forward_ms: by.unwrap_or(0) }).await?;
     if screen.json {
         screen.print_json(&clock);
         return Ok(Exit::Passed);
@@ -42,21 +42,21 @@ fn forward(text: &str) -> Result<u64, Failure> {
 }
 
 pub async fn pause(screen: &Screen, lab: &dyn Client) -> Outcome {
-    print_clock(screen, &lab.ask(Request::Pause {}).await?)
+    print_clock(screen, &lab.ask(requests::Pause {}).await?)
 }
 
 pub async fn resume(screen: &Screen, lab: &dyn Client) -> Outcome {
-    print_clock(screen, &lab.ask(Request::Resume {}).await?)
+    print_clock(screen, &lab.ask(requests::Resume {}).await?)
 }
 
 pub async fn step(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome {
     let by_ms = by.map(step_ms).transpose()?.unwrap_or(STEP_MS);
-    let clock: Clock = lab.ask(Request::Clock { forward_ms: 0 }).await?;
+    let clock = lab.ask(requests::Clock { forward_ms: 0 }).await?;
     // The lab checks this, too, but answers in its own language.
     if !clock.paused {
         return Err(not_paused());
     }
-    print_clock(screen, &lab.ask(Request::Step { by_ms }).await?)
+    print_clock(screen, &lab.ask(requests::Step { by_ms }).await?)
 }
 
 pub(crate) fn not_paused() -> Failure {

@@ -32,8 +32,8 @@ pub async fn run<C: Client>(
         }
         LabCommand::Fault(arguments) => {
             let cluster = cluster(&arguments.selector);
-            match &arguments.verb {
-                Some(verb) => fault::run(screen, &cluster, verb.request()?).await,
+            match arguments.verb {
+                Some(verb) => fault::run(screen, &cluster, verb).await,
                 None => fault::list(screen, &cluster).await,
             }
         }

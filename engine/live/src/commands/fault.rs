@@ -3,29 +3,34 @@
 use labkit_lab::{Text, text};
 
 use super::status::{hides_faults, print_components, print_faults};
+use crate::arguments::FaultVerb;
 use crate::failure::{Exit, Outcome};
-use crate::protocol::replies::{AffectedTargets, Faults};
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::Screen;
 
-/// Sends a request that injects or heals a fault, or that stops or starts a component.
-pub async fn run(screen: &Screen, lab: &dyn Client, request: Request) -> Outcome {
-    let affected: AffectedTargets = lab.ask(request.clone()).await?;
+/// Injects or heals a fault, or stops or starts a component.
+pub async fn run(screen: &Screen, lab: &dyn Client, verb: FaultVerb) -> Outcome {
+    let affected = match verb.clone() {
+        FaultVerb::Inject(fault) => lab.ask(requests::Fault { fault: fault.to_json()? }).await?,
+        FaultVerb::Heal { id } => lab.ask(requests::Heal { id }).await?,
+        FaultVerb::Stop { target } => lab.ask(requests::StopComponent { target }).await?,
+        FaultVerb::Start { target } => lab.ask(requests::StartComponent { target }).await?,
+    };
     if screen.json {
         screen.print_json(&affected);
         return Ok(Exit::Passed);
     }
     let targets = affected.targets.join(", ");
-    let text = match (request, affected.id) {
-        (Request::Heal { .. }, _) if affected.targets.is_empty() => {
+    let text = match (verb, affected.id) {
+        (FaultVerb::Heal { .. }, _) if affected.targets.is_empty() => {
             text!("There is no fault to heal.", "복구할 장애가 없습니다.")
         }
-        (Request::Heal { .. }, _) => text!("Healed: {targets}", "{targets}: 복구했습니다."),
-        (Request::StopComponent { .. }, _) => text!(
+        (FaultVerb::Heal { .. }, _) => text!("Healed: {targets}", "{targets}: 복구했습니다."),
+        (FaultVerb::Stop { .. }, _) => text!(
             "Stopped {targets}. To start it again: labkit fault start {targets}",
             "{targets}: 멈췄습니다. 다시 시작: labkit fault start {targets}"
         ),
-        (Request::StartComponent { .. }, _) => {
+        (FaultVerb::Start { .. }, _) => {
             text!("Started {targets}.", "{targets}: 시작했습니다.")
         }
         (_, Some(id)) => text!(
@@ -40,7 +45,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, request: Request) -> Outcome
 
 /// Lists the faults and the components.
 pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
-    let faults: Faults = lab.ask(Request::Faults {}).await?;
+    let faults = lab.ask(requests::Faults {}).await?;
     if screen.json {
         screen.print_json(&faults);
         return Ok(Exit::Passed);

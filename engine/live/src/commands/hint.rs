@@ -5,11 +5,11 @@ use labkit_lab::text;
 use super::check::all_done;
 use crate::failure::{Exit, Outcome};
 use crate::protocol::replies::Hints;
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
-    let hints: Hints = lab.ask(Request::Hint {}).await?;
+    let hints = lab.ask(requests::Hint {}).await?;
     if screen.json {
         screen.print_json(&hints);
         return Ok(Exit::Passed);

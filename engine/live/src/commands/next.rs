@@ -5,11 +5,11 @@ use labkit_lab::{Text, text};
 use super::check;
 use crate::failure::{Exit, Outcome};
 use crate::protocol::replies::CheckResults;
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
-    let checked: CheckResults = lab.ask(Request::Next {}).await?;
+    let checked = lab.ask(requests::Next {}).await?;
     if screen.json {
         screen.print_json(&checked)
     } else {

@@ -8,7 +8,7 @@ use labkit_cluster::shell::Editor;
 use labkit_lab::{Text, text};
 
 use crate::failure::Failure;
-use crate::protocol::NodeRequest;
+use crate::protocol::requests;
 
 /// The commands of etcdctl that only version 2 of the API had.
 const VERSION_2: [&str; 5] = ["backup", "cluster-health", "mk", "mkdir", "set"];
@@ -16,10 +16,10 @@ const VERSION_2: [&str; 5] = ["backup", "cluster-health", "mk", "mkdir", "set"];
 /// Opens a session on a node. The lab records it.
 pub fn open(
     lab: &labkit_lab::Session,
-    request: NodeRequest,
+    request: requests::Node,
     editor: Option<Arc<dyn Editor>>,
 ) -> Result<Session, Failure> {
-    let (cluster, NodeRequest { node, command, tty }) = (lab.cluster(), request);
+    let (cluster, requests::Node { node, command, tty }) = (lab.cluster(), request);
     if cluster.machine(&node).is_none() {
         let known = cluster.node_names().join(", ");
         let failure = Failure::usage(text!("there is no node {node}", "{node}라는 노드는 없습니다"));

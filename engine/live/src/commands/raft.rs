@@ -6,7 +6,7 @@ use labkit_lab::{Text, text};
 
 use crate::failure::{Exit, Outcome};
 use crate::layout::{columns, pad, truncate};
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 /// Maximum number of waiting messages that are listed.
@@ -14,7 +14,7 @@ const LISTED: usize = 8;
 
 /// Executes `raft` if it is given, and shows the members and the waiting messages.
 pub async fn run(screen: &Screen, lab: &dyn Client, raft: Option<Raft>) -> Outcome {
-    let view: RaftView = lab.ask(Request::Raft { raft }).await?;
+    let view = lab.ask(requests::Raft { raft }).await?;
     if screen.json {
         screen.print_json(&view);
         return Ok(Exit::Passed);

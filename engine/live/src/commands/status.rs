@@ -7,7 +7,7 @@ use crate::failure::{Exit, Outcome};
 use crate::host::BestScores;
 use crate::layout::{counted, format_duration, pad};
 use crate::protocol::replies::{ComponentState, ComponentView, FaultView, HostStatus, Status};
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 /// Environment variable with the folder of a cluster that `labkit up` runs.
@@ -15,7 +15,7 @@ pub const UP_FOLDER: &str = "LABKIT_UP";
 
 /// `best_scores` looks up the student's scores in the lab's course.
 pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus) -> BestScores) -> Outcome {
-    let status: Status = lab.ask(Request::Status {}).await?;
+    let status = lab.ask(requests::Status {}).await?;
     if screen.json {
         screen.print_json(&status);
         return Ok(Exit::Passed);

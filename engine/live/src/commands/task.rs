@@ -3,13 +3,12 @@
 use labkit_lab::text;
 
 use crate::failure::{Exit, Outcome};
-use crate::protocol::replies::TaskText;
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Localize, Screen, Style};
 
 /// `wanted` is the number or id of a task. The default is the current one.
 pub async fn run(screen: &Screen, lab: &dyn Client, wanted: Option<String>, commands: bool) -> Outcome {
-    let task: TaskText = lab.ask(Request::Task { task: wanted, commands }).await?;
+    let task = lab.ask(requests::Task { task: wanted, commands }).await?;
     if screen.json {
         screen.print_json(&task);
         return Ok(Exit::Passed);

@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::arguments::{TimelineArguments, TimelineFormat};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::{pad, truncate};
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 /// Default number of messages on a terminal.
@@ -49,7 +49,7 @@ pub async fn report(
 ) -> Result<(Report, usize), Failure> {
     let object = filter.object.as_deref().map(parse_object).transpose()?;
     let query = Query { object, component: filter.component.clone() };
-    let mut report: Report = lab.ask(Request::Timeline { query }).await?;
+    let mut report = lab.ask(requests::Timeline { query }).await?;
     let limit = filter.limit.unwrap_or(if screen.is_terminal { MESSAGES_ON_TERMINAL } else { usize::MAX });
     let left_out = report.timeline.len().saturating_sub(limit);
     report.timeline.drain(..left_out);
@@ -208,7 +208,7 @@ pub async fn at(screen: &Screen, lab: &dyn Client, revision: i64, name: Option<&
         );
         return Err(Failure::usage(message).next(next));
     }
-    let past: StoreAtRevision = lab.ask(Request::Past { revision, object }).await?;
+    let past = lab.ask(requests::Past { revision, object }).await?;
     if screen.json {
         screen.print_json(&past);
         return Ok(Exit::Passed);

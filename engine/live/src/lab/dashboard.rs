@@ -1,9 +1,11 @@
 //! The dashboard's view of objects: the API server's own tables, and single objects as YAML.
 
 use labkit_lab::{Session, text, to_yaml};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::protocol::replies::{ObjectRow, Objects};
+use crate::protocol::requests;
 
 /// Maximum number of rows in a table.
 const ROWS_MAX: usize = 300;
@@ -20,13 +22,9 @@ const RESOURCES: [(&str, &[&str]); 3] = [
 
 const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
-/// Returns `{columns, rows, isComplete}` for a resource in one namespace or in all, or `{yaml}` for an object.
-pub(super) async fn read(
-    session: &Session,
-    resource: &str,
-    namespace: Option<String>,
-    name: Option<String>,
-) -> Result<Value, Failure> {
+/// Returns the table of a resource in one namespace or in all, or one object.
+pub(super) async fn read(session: &Session, request: &requests::Objects) -> Result<Objects, Failure> {
+    let requests::Objects { resource, namespace, name } = request;
     let path = path(resource, namespace.as_deref(), name.as_deref())?;
     // The read would add to the messages that the student delivers one by one.
     if session.cluster().holds_messages() {
@@ -46,7 +44,7 @@ pub(super) async fn read(
     if let Some(metadata) = body["metadata"].as_object_mut() {
         metadata.shift_remove("managedFields");
     }
-    Ok(json!({"yaml": to_yaml(&body)}))
+    Ok(Objects::Object { yaml: to_yaml(&body) })
 }
 
 fn path(plural: &str, namespace: Option<&str>, name: Option<&str>) -> Result<String, Failure> {
@@ -70,18 +68,22 @@ fn path(plural: &str, namespace: Option<&str>, name: Option<&str>) -> Result<Str
 }
 
 /// Keeps the columns of `kubectl get`, and the node of a pod.
-fn table(table: &Value) -> Value {
+fn table(table: &Value) -> Objects {
+    let text = |value: &Value| value.as_str().map(str::to_owned);
     let items = |list: &Value| list.as_array().cloned().unwrap_or_default();
     let columns = items(&table["columnDefinitions"]).into_iter().enumerate();
     let shown = columns
         .filter(|(_, column)| column["priority"].as_i64().unwrap_or(0) == 0 || column["name"] == "Node");
-    let (indexes, columns): (Vec<usize>, Vec<Value>) =
-        shown.map(|(index, column)| (index, column["name"].clone())).unzip();
+    let (indexes, columns): (Vec<usize>, Vec<String>) =
+        shown.map(|(index, column)| (index, text(&column["name"]).unwrap_or_default())).unzip();
     let rows = items(&table["rows"]).into_iter().map(|row| {
         let metadata = &row["object"]["metadata"];
-        let cells: Vec<&Value> = indexes.iter().map(|index| &row["cells"][index]).collect();
-        json!({"namespace": metadata["namespace"], "name": metadata["name"], "cells": cells})
+        ObjectRow {
+            namespace: text(&metadata["namespace"]),
+            name: text(&metadata["name"]).unwrap_or_default(),
+            cells: indexes.iter().map(|index| row["cells"][index].clone()).collect(),
+        }
     });
     let is_complete = table["metadata"]["continue"].as_str().is_none_or(str::is_empty);
-    json!({"columns": columns, "rows": rows.collect::<Vec<_>>(), "isComplete": is_complete})
+    Objects::Table { columns, rows: rows.collect(), is_complete }
 }

@@ -8,6 +8,7 @@ use super::LiveLab;
 use crate::failure::Failure;
 use crate::journal::{EndReason, Work};
 use crate::protocol::Request;
+use crate::protocol::requests::{Import, Restore};
 
 /// How a lab continues after its world has ended.
 #[derive(Debug, Clone)]
@@ -18,32 +19,28 @@ pub enum Ending {
 }
 
 impl LiveLab {
-    /// Saves the work and returns the ending that a request asks for. Returns `None` for all other requests.
-    pub fn plan_ending<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Option<Ending>, Failure>> {
+    /// Saves the work and returns the ending that a request asks for. Returns `None` for all other requests. `read` reads
+    /// a file of the client's computer.
+    pub fn plan_ending<'a>(
+        &'a self,
+        request: &'a Request,
+        read: &'a (dyn Fn(&str) -> Result<Vec<u8>, Failure> + Sync),
+    ) -> BoxFuture<'a, Result<Option<Ending>, Failure>> {
         Box::pin(async move {
             self.permit(request)?;
+            let (lab, from) = (&self.options.lab, |work| Ending::Restart(Some(Box::new(work))));
             let ending = match request {
-                Request::Stop {} => Ending::Stop,
-                Request::Reset {} => Ending::Restart(None),
-                Request::ResetTask { task } => {
-                    Ending::Restart(Some(Box::new(self.snapshot_before_task(task.as_deref())?.into())))
+                Request::Stop(_) => Ending::Stop,
+                Request::Reset(_) => Ending::Restart(None),
+                Request::ResetTask(reset) => from(self.snapshot_before_task(reset.task.as_deref())?.into()),
+                Request::Restore(Restore { file }) => from(Work::parse(file, &read(file)?, lab)?),
+                Request::Import(Import { work }) => {
+                    let name = text!("the file", "이 파일");
+                    from(Work::parse(name.for_language(self.options.language), work.as_bytes(), lab)?)
                 }
                 _ => return Ok(None),
             };
             self.save_before_end().await.map(|()| Some(ending))
-        })
-    }
-
-    /// Like [`LiveLab::plan_ending`], for the content of a journal or a snapshot. `file` is its name in errors.
-    pub fn plan_restore<'a>(
-        &'a self,
-        file: &'a str,
-        bytes: &'a [u8],
-    ) -> BoxFuture<'a, Result<Ending, Failure>> {
-        Box::pin(async move {
-            self.permit(&Request::Restore { file: file.to_owned() })?;
-            let work = Work::parse(file, bytes, &self.options.lab)?;
-            self.save_before_end().await.map(|()| Ending::Restart(Some(Box::new(work))))
         })
     }
 

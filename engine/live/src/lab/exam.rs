@@ -4,8 +4,8 @@ use labkit_lab::{Lab, Report, Session, Text, text};
 
 use super::LiveLab;
 use crate::failure::Failure;
-use crate::protocol::Request;
 use crate::protocol::replies::{ExamView, Question};
+use crate::protocol::{Property, Request};
 
 impl ExamView {
     /// Returns `None` if the lab is not an exam.
@@ -26,9 +26,9 @@ impl LiveLab {
 pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
     let Some(exam) = live.exam() else { return Ok(()) };
     match request {
-        Request::Hint {} => Err(Failure::usage(text!("an exam has no hints", "시험에는 힌트가 없습니다"))
+        Request::Hint(_) => Err(Failure::usage(text!("an exam has no hints", "시험에는 힌트가 없습니다"))
             .next(text!("labkit task shows the current task", "지금 과제 보기: labkit task"))),
-        Request::Answer { .. } | Request::Next {} | Request::ResetTask { .. } if exam.seconds_left == 0 => {
+        _ if request.has(Property::NeedsExamTime) && exam.seconds_left == 0 => {
             Err(Failure::failed(text!("the time for this exam is up", "시험 시간이 끝났습니다")).next(text!(
                 "to submit the work that you did in time, run labkit submit",
                 "제한 시간 안에 한 일을 제출하세요: labkit submit"

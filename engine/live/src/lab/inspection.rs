@@ -1,44 +1,44 @@
 //! Answers the requests that only look at a cluster.
 
-use labkit_cluster::{Cluster, ExplainError};
-use labkit_lab::text;
-use serde_json::{Value, json};
+use labkit_cluster::scheduler::Decision;
+use labkit_cluster::{Cluster, ExplainError, PacketReport, RequestReport};
+use labkit_lab::{Session, StoreAtRevision, text};
 
 use crate::failure::Failure;
-use crate::protocol::Request;
+use crate::protocol::requests::{ExplainPacket, ExplainSchedule, Past};
 
-/// Answers a request of `labkit explain` or `labkit certs`.
-pub(super) async fn answer(cluster: &Cluster, request: Request) -> Result<Value, Failure> {
-    match request {
-        Request::ExplainSchedule { namespace, name } => {
-            let decision = cluster.scheduler_decision(&namespace, &name);
-            Ok(json!(decision.ok_or_else(|| no_decision(&namespace, &name))?))
-        }
-        Request::ExplainPacket { from, host, port, protocol } => {
-            let report = cluster.explain_packet(&from, &host, port, protocol).await;
-            Ok(json!(report.map_err(packet_failure)?))
-        }
-        Request::ExplainApiCall { audit_id } => {
-            let report = cluster.request_reports().find(&audit_id);
-            Ok(json!(report.ok_or_else(|| no_request(&audit_id))?))
-        }
-        Request::RecordedRequests {} => {
-            let reports = cluster.request_reports().all();
-            // Only a lab with tasks keeps bodies, and with them a report on each request of its student.
-            if reports.is_empty() && !cluster.world().trace().keeps_bodies() {
-                let failure = Failure::usage(text!(
-                    "labkit up records only the changes that an audit policy selects",
-                    "labkit up은 감사 정책이 고른 변경 요청만 기록합니다"
-                ));
-                return Err(
-                    failure.next("labkit up --control-plane --audit-policy-file FILE --audit-log-path -")
-                );
-            }
-            Ok(json!(reports))
-        }
-        Request::ControlPlaneNodes {} => Ok(json!(cluster.spec().control_plane_nodes())),
-        request => Err(Failure::bug(format!("{request:?} does not inspect the cluster"))),
+pub(super) fn schedule(cluster: &Cluster, pod: &ExplainSchedule) -> Result<Decision, Failure> {
+    let ExplainSchedule { namespace, name } = pod;
+    cluster.scheduler_decision(namespace, name).ok_or_else(|| no_decision(namespace, name))
+}
+
+pub(super) async fn packet(cluster: &Cluster, packet: &ExplainPacket) -> Result<PacketReport, Failure> {
+    let ExplainPacket { from, host, port, protocol } = packet;
+    cluster.explain_packet(from, host, *port, *protocol).await.map_err(packet_failure)
+}
+
+pub(super) fn request(cluster: &Cluster, audit_id: &str) -> Result<RequestReport, Failure> {
+    cluster.request_reports().find(audit_id).ok_or_else(|| no_request(audit_id))
+}
+
+pub(super) fn requests(cluster: &Cluster) -> Result<Vec<RequestReport>, Failure> {
+    let reports = cluster.request_reports().all();
+    // Only a lab with tasks keeps bodies, and with them a report on each request of its student.
+    if reports.is_empty() && !cluster.world().trace().keeps_bodies() {
+        let failure = Failure::usage(text!(
+            "labkit up records only the changes that an audit policy selects",
+            "labkit up은 감사 정책이 고른 변경 요청만 기록합니다"
+        ));
+        return Err(failure.next("labkit up --control-plane --audit-policy-file FILE --audit-log-path -"));
     }
+    Ok(reports)
+}
+
+pub(super) async fn past(session: &Session, past: &Past) -> Result<StoreAtRevision, Failure> {
+    let next =
+        text!("labkit timeline shows the history of the run", "언제 무슨 일이 있었는지: labkit timeline");
+    let store = session.at_revision(past.revision, past.object.as_ref()).await;
+    store.map_err(|error| Failure::usage(error).next(next))
 }
 
 fn no_decision(namespace: &str, name: &str) -> Failure {

@@ -5,6 +5,7 @@ mod dashboard;
 mod ending;
 mod exam;
 mod faults;
+mod files;
 mod inspection;
 mod options;
 mod replay;
@@ -31,7 +32,7 @@ use serde_json::Value;
 use crate::failure::Failure;
 use crate::host::Host;
 use crate::journal::grading_digest;
-use crate::protocol::{Client, Reply, Request};
+use crate::protocol::{Client, Property, Reply, Request};
 
 pub use ending::Ending;
 pub use options::LiveOptions;
@@ -143,19 +144,10 @@ impl LiveLab {
         events: Events<'a>,
     ) -> BoxFuture<'a, Result<Value, Failure>> {
         Box::pin(async move {
-            let is_watching = matches!(request, Request::CheckOnChange { .. });
-            // Other requests may come from a page or from `labkit watch`, which show no warnings.
-            let shows_warnings = matches!(
-                request,
-                Request::Status {}
-                    | Request::Check {}
-                    | Request::Answer { .. }
-                    | Request::Next {}
-                    | Request::Submit {}
-            );
-            let result = verbs::execute(self, request, events).await;
-            let mut warnings = if shows_warnings { self.session.take_warnings() } else { Vec::new() };
-            if !is_watching && self.has_unsaved_work() {
+            let result = verbs::execute(self, &request, events).await;
+            let mut warnings =
+                if request.has(Property::ShowsWarnings) { self.session.take_warnings() } else { Vec::new() };
+            if !request.has(Property::DefersSaving) && self.has_unsaved_work() {
                 warnings.extend(self.save(None).await.err());
             }
             for warning in warnings {

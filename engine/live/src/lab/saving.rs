@@ -65,7 +65,7 @@ impl LiveLab {
     }
 
     /// Returns the journal as a file that the student may pass on, so without credentials for the running cluster.
-    pub(crate) fn export(&self) -> String {
+    pub(super) fn export(&self) -> String {
         let journal = self.journal(None);
         Journal { files: journal.files.without_kubeconfig(), ..journal }.to_json()
     }

@@ -2,92 +2,84 @@
 
 use std::time::Duration;
 
+use labkit_cluster::RaftView;
 use labkit_lab::duration::SkippedTime;
 use labkit_lab::steps::Raft;
 use labkit_lab::text;
-use serde_json::{Value, json};
+use serde_json::Value;
 
-use super::{Events, LiveLab, checks, dashboard, exam, faults, inspection, replay, submit, tasks};
+use super::{Events, LiveLab, checks, dashboard, exam, faults, files, inspection, replay, submit, tasks};
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
 use crate::layout::millis;
 use crate::protocol::replies::{Clock, Faults, Status};
-use crate::protocol::{Reply, Request};
+use crate::protocol::{Property, Reply, Request, TypedRequest};
 
 /// Number of progress messages in a fast-forward.
 const PROGRESS_MESSAGES: u32 = 50;
 
-pub(super) async fn execute(live: &LiveLab, request: Request, events: Events<'_>) -> Result<Value, Failure> {
-    let session = &live.session;
-    live.permit(&request)?;
-    if matches!(request, Request::Check {} | Request::Next {} | Request::Answer { .. }) {
+pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_>) -> Result<Value, Failure> {
+    let (session, cluster) = (&live.session, live.session.cluster());
+    live.permit(request)?;
+    if request.has(Property::ReportsOmissions) {
         for warning in replay::new_omissions(live).into_iter().chain(exam::new_disallowed_verbs(live)) {
             events(Reply::Warning(warning.for_language(live.options.language).to_owned()));
         }
     }
-    exam::permit(live, &request)?;
+    exam::permit(live, request)?;
     Ok(match request {
-        Request::Status {} => json!(status(live).await),
-        Request::Check {} => {
-            json!(replay::with_lost_points(live, checks::check_for_student(live).await?).await?)
+        Request::Status(it) => it.reply(status(live).await),
+        Request::Check(it) => {
+            it.reply(replay::with_lost_points(live, checks::check_for_student(live).await?).await?)
         }
-        Request::CheckOnChange { after } => json!(checks::check_on_change(live, after).await?),
-        Request::Task { task, commands } => json!(tasks::text(live, task.as_deref(), commands).await?),
-        Request::Hint {} => json!(checks::hint(live).await),
-        Request::Next {} => json!(replay::with_lost_points(live, checks::next(live).await?).await?),
-        Request::Answer { id, value } => json!(checks::answer(live, &id, value).await?),
-        Request::Fault { fault } => json!(faults::inject(live, fault).await?),
-        Request::Faults {} => {
-            json!(Faults { faults: faults::faults(live), components: faults::components(live) })
+        Request::CheckOnChange(it) => it.reply(checks::check_on_change(live, it.after).await?),
+        Request::Task(it) => it.reply(tasks::text(live, it.task.as_deref(), it.commands).await?),
+        Request::Hint(it) => it.reply(checks::hint(live).await),
+        Request::Next(it) => it.reply(replay::with_lost_points(live, checks::next(live).await?).await?),
+        Request::Answer(it) => it.reply(checks::answer(live, &it.id, it.value.clone()).await?),
+        Request::Submit(it) => it.reply(submit::submit(live).await?),
+        Request::Fault(it) => it.reply(faults::inject(live, it.fault.clone()).await?),
+        Request::Faults(it) => {
+            it.reply(Faults { faults: faults::faults(live), components: faults::components(live) })
         }
-        Request::Heal { id } => json!(faults::heal(live, id).await?),
-        Request::StopComponent { target } => json!(faults::stop(live, &target).await?),
-        Request::StartComponent { target } => json!(faults::start(live, &target).await?),
-        Request::Step { .. } if !live.clock().is_frozen() => return Err(not_paused()),
-        Request::Clock { forward_ms } | Request::Step { by_ms: forward_ms } => {
-            fast_forward(live, forward_ms, events).await?;
-            json!(clock(live))
-        }
-        Request::Pause {} => {
+        Request::Heal(it) => it.reply(faults::heal(live, it.id.clone()).await?),
+        Request::StopComponent(it) => it.reply(faults::stop(live, &it.target).await?),
+        Request::StartComponent(it) => it.reply(faults::start(live, &it.target).await?),
+        Request::Clock(it) => it.reply(fast_forward(live, it.forward_ms, events).await?),
+        Request::Step(_) if !live.clock().is_frozen() => return Err(not_paused()),
+        Request::Step(it) => it.reply(fast_forward(live, it.by_ms, events).await?),
+        Request::Pause(it) => {
             session.freeze().await;
-            json!(clock(live))
+            it.reply(clock(live))
         }
-        Request::Resume {} => {
+        Request::Resume(it) => {
             session.thaw().await;
-            json!(clock(live))
+            it.reply(clock(live))
         }
-        Request::Raft { raft: None } => json!(session.raft_view().map_err(Failure::usage)?),
-        Request::Raft { raft: Some(raft) } => {
-            json!(session.raft(raft).await.map_err(|error| raft_failure(live, raft, error))?)
+        Request::Raft(it) => it.reply(raft(live, it.raft).await?),
+        Request::ExplainSchedule(it) => it.reply(inspection::schedule(cluster, it)?),
+        Request::ExplainPacket(it) => {
+            it.reply(live.with_host_timeout(inspection::packet(cluster, it)).await??)
         }
-        Request::ExplainSchedule { .. }
-        | Request::ExplainPacket { .. }
-        | Request::ExplainApiCall { .. }
-        | Request::RecordedRequests {}
-        | Request::ControlPlaneNodes {} => {
-            live.with_host_timeout(inspection::answer(session.cluster(), request)).await??
-        }
-        Request::Timeline { query } => json!(session.timeline_report(&query)),
-        Request::Past { revision, object } => {
-            let past = live.with_host_timeout(session.at_revision(revision, object.as_ref())).await?;
-            let next = text!(
-                "labkit timeline shows the history of the run",
-                "언제 무슨 일이 있었는지: labkit timeline"
-            );
-            json!(past.map_err(|error| Failure::usage(error).next(next))?)
-        }
-        Request::Frames { since } => json!(live.with_host_timeout(session.frames(since)).await?),
-        Request::Objects { resource, namespace, name } => {
-            live.with_host_timeout(dashboard::read(session, &resource, namespace, name)).await??
-        }
-        Request::Submit {} => json!(submit::submit(live).await?),
-        Request::Snapshot {} => json!(session.snapshot(live.options.lab.digest())),
+        Request::ExplainApiCall(it) => it.reply(inspection::request(cluster, &it.audit_id)?),
+        Request::RecordedRequests(it) => it.reply(inspection::requests(cluster)?),
+        Request::ControlPlaneNodes(it) => it.reply(cluster.spec().control_plane_nodes()),
+        Request::Timeline(it) => it.reply(session.timeline_report(&it.query)),
+        Request::Past(it) => it.reply(live.with_host_timeout(inspection::past(session, it)).await??),
+        Request::Frames(it) => it.reply(live.with_host_timeout(session.frames(it.since)).await?),
+        Request::Objects(it) => it.reply(live.with_host_timeout(dashboard::read(session, it)).await??),
+        Request::ListFiles(it) => it.reply(files::list(live)),
+        Request::ReadFile(it) => it.reply(files::read(live, &it.path)?),
+        Request::WriteFile(it) => files::write(live, &it.path, &it.text).map(|done| it.reply(done))?,
+        Request::Snapshot(it) => it.reply(session.snapshot(live.options.lab.digest())),
+        Request::Export(it) => it.reply(live.export()),
         Request::Node(_)
-        | Request::Page { .. }
-        | Request::Restore { .. }
-        | Request::Reset {}
-        | Request::ResetTask { .. }
-        | Request::Stop {} => Value::Null,
+        | Request::Page(_)
+        | Request::Restore(_)
+        | Request::Import(_)
+        | Request::Reset(_)
+        | Request::ResetTask(_)
+        | Request::Stop(_) => Value::Null,
     })
 }
 
@@ -110,6 +102,13 @@ async fn status(live: &LiveLab) -> Status {
     }
 }
 
+async fn raft(live: &LiveLab, raft: Option<Raft>) -> Result<RaftView, Failure> {
+    match raft {
+        None => live.session.raft_view().map_err(Failure::usage),
+        Some(raft) => live.session.raft(raft).await.map_err(|error| raft_failure(live, raft, error)),
+    }
+}
+
 fn raft_failure(live: &LiveLab, raft: Raft, error: String) -> Failure {
     let is_idle = live.session.raft_view().is_ok_and(|view| view.held && view.waiting.is_empty());
     if matches!(raft, Raft::Deliver(_)) && is_idle {
@@ -123,9 +122,9 @@ fn raft_failure(live: &LiveLab, raft: Raft, error: String) -> Failure {
 }
 
 /// Fast-forwards the lab, and reports the progress.
-async fn fast_forward(live: &LiveLab, total: u64, events: Events<'_>) -> Result<(), Failure> {
+async fn fast_forward(live: &LiveLab, total: u64, events: Events<'_>) -> Result<Clock, Failure> {
     if total == 0 {
-        return Ok(());
+        return Ok(clock(live));
     }
     let by = Duration::from_millis(total);
     let mut forward = std::pin::pin!(live.session.fast_forward(SkippedTime(by)));
@@ -134,7 +133,7 @@ async fn fast_forward(live: &LiveLab, total: u64, events: Events<'_>) -> Result<
     loop {
         tokio::select! {
             biased;
-            outcome = &mut forward => return outcome.map(drop).map_err(Failure::failed),
+            outcome = &mut forward => return outcome.map(|_| clock(live)).map_err(Failure::failed),
             // This timer runs in lab time, like the fast-forward itself.
             () = tokio::time::sleep(part) => done = total.min(done + millis(part)),
         }

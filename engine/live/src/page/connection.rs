@@ -5,17 +5,16 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_lab::{Language, Text, text};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 
+use super::Channel;
 use super::editor::Edits;
-use super::messages::{FromPage, Outbox, PageRequest, ToPage, malformed};
+use super::messages::{FromPage, Outbox, ToPage, malformed};
 use super::terminal::{self, Event};
-use super::{Channel, files};
 use crate::failure::Failure;
 use crate::lab::{Ending, LiveLab};
-use crate::protocol::{Reply, Request};
+use crate::protocol::{Property, Reply, Request};
 use crate::workstation;
 
 const TERMINALS_MAX: usize = 16;
@@ -113,10 +112,7 @@ enum Answer {
 async fn answer(lab: Arc<LiveLab>, outbox: Outbox, id: u64, request: Value) {
     lab.note_request();
     let reply = |reply| outbox.send(&ToPage::Reply { id, reply });
-    let answer = match PageRequest::deserialize(&request) {
-        Ok(request) => execute_for_page(&lab, request).await,
-        Err(_) => execute(&lab, request, &reply).await,
-    };
+    let answer = execute(&lab, request, &reply).await;
     // A page may never send the requests that return these warnings.
     lab.session().take_warnings().iter().for_each(|warning| outbox.warn(warning));
     match answer {
@@ -130,27 +126,13 @@ async fn answer(lab: Arc<LiveLab>, outbox: Outbox, id: u64, request: Value) {
 }
 
 async fn execute(lab: &LiveLab, request: Value, events: &(dyn Fn(Reply) + Sync)) -> Result<Answer, Failure> {
-    match serde_json::from_value(request).map_err(|error| malformed(&error.to_string()))? {
-        Request::Node(_) | Request::Page { .. } | Request::Restore { .. } => {
-            Err(malformed("this verb is for the command line"))
-        }
-        request => match lab.plan_ending(&request).await? {
-            Some(ending) => Ok(Answer::Ends(ending)),
-            None => lab.execute(request, events).await.map(Answer::Done),
-        },
+    let request: Request = serde_json::from_value(request).map_err(|error| malformed(&error.to_string()))?;
+    let refusal = || malformed("this verb is for the command line");
+    if request.has(Property::NotForPages) {
+        return Err(refusal());
     }
-}
-
-async fn execute_for_page(lab: &LiveLab, request: PageRequest) -> Result<Answer, Failure> {
-    Ok(Answer::Done(match request {
-        PageRequest::ListFiles => files::list(lab),
-        PageRequest::ReadFile { path } => json!(files::read(lab, &path)?),
-        PageRequest::WriteFile { path, text } => files::write(lab, &path, &text).map(|()| Value::Null)?,
-        PageRequest::Export => json!(lab.export()),
-        PageRequest::Import { work } => {
-            let name = text!("the file", "이 파일");
-            let name = name.for_language(lab.options().language);
-            return lab.plan_restore(name, work.as_bytes()).await.map(Answer::Ends);
-        }
-    }))
+    match lab.plan_ending(&request, &|_| Err(refusal())).await? {
+        Some(ending) => Ok(Answer::Ends(ending)),
+        None => lab.execute(request, events).await.map(Answer::Done),
+    }
 }

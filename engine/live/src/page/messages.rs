@@ -36,7 +36,7 @@ impl Start {
 #[serde(tag = "type", rename_all = "camelCase")]
 pub(super) enum FromPage {
     Start(Start),
-    /// A [`PageRequest`] or a [`Request`](crate::protocol::Request).
+    /// A [`Request`](crate::protocol::Request). It is parsed later, so that a wrong one gets a reply.
     Request {
         id: u64,
         request: Value,
@@ -81,26 +81,6 @@ pub(super) fn malformed(why: &str) -> Failure {
         "이 페이지가 보낸 메시지를 실습에서 지원하지 않습니다: {why}"
     );
     Failure::usage(message).next(text!("reload the page", "페이지를 새로 고치세요"))
-}
-
-/// The requests that only a page sends. A path is absolute, or relative to the home folder.
-#[derive(Debug, Deserialize)]
-#[serde(tag = "verb", rename_all = "camelCase")]
-pub(super) enum PageRequest {
-    ListFiles,
-    ReadFile {
-        path: String,
-    },
-    WriteFile {
-        path: String,
-        text: String,
-    },
-    /// Returns the journal as a text.
-    Export,
-    /// Restarts the lab from the text of a journal or a snapshot.
-    Import {
-        work: String,
-    },
 }
 
 #[derive(Debug, Serialize)]

@@ -2,7 +2,6 @@
 //!
 //! - `messages`: the JSON messages. `connection`: answers them in a running lab.
 //! - `terminal`: a shell on the workstation. `editor`: the page's editor, for `vi` and `kubectl edit`.
-//! - `files`: the requests for the workstation's files.
 //! - `standalone`: runs a lab on a host without storage, so that the page stores the work.
 //!
 //! Invariants: a page reaches only the simulated workstation, never the host's files or shell. A terminal sends output
@@ -10,7 +9,6 @@
 
 mod connection;
 mod editor;
-mod files;
 mod messages;
 mod standalone;
 mod terminal;

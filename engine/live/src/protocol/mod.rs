@@ -3,16 +3,48 @@
 //! types must stay compatible.
 
 pub mod replies;
+pub mod requests;
 
 use async_trait::async_trait;
-use labkit_cluster::network::Protocol;
-use labkit_lab::steps::Raft;
-use labkit_lab::{Language, ObjectOrKey, Query, Text, text};
+use labkit_lab::{Language, Text, text};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::failure::{Exit, Failure};
+
+pub use requests::Request;
+
+/// A request, with the type of its result. [`requests`] declares them.
+pub trait TypedRequest: Into<Request> {
+    type Reply: Serialize;
+
+    /// Encodes the result, so that the compiler checks its type where the request is executed.
+    fn reply(&self, result: Self::Reply) -> Value {
+        json!(result)
+    }
+}
+
+/// What a request requires of the lab, and what the lab does in addition to executing it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Property {
+    /// A lab without tasks rejects it.
+    NeedsTasks,
+    /// A lab that does not record the student's work rejects it.
+    NeedsJournal,
+    /// An exam rejects it once the time is up.
+    NeedsExamTime,
+    /// A cluster with an external etcd rejects it.
+    NeedsOwnEtcd,
+    /// It uses a file or a stream of the host, which a page must not reach.
+    NotForPages,
+    /// The lab's pending warnings precede the result. Other requests may come from `labkit watch`, which shows none.
+    ShowsWarnings,
+    /// The lab first warns about actions that a submission cannot contain.
+    ReportsOmissions,
+    /// The result does not wait until the journal is stored, because clients send the request often.
+    DefersSaving,
+}
 
 /// A connection to a running lab.
 #[async_trait]
@@ -23,8 +55,11 @@ pub trait Client: Sync {
 
 impl dyn Client + '_ {
     /// Sends a request and parses its result.
-    pub async fn ask<T: DeserializeOwned>(&self, request: Request) -> Result<T, Failure> {
-        parse_result(self.send(request).await?)
+    pub async fn ask<R: TypedRequest<Reply: DeserializeOwned>>(
+        &self,
+        request: R,
+    ) -> Result<R::Reply, Failure> {
+        parse_result(self.send(request.into()).await?)
     }
 }
 
@@ -37,132 +72,6 @@ pub fn parse_result<T: DeserializeOwned>(result: Value) -> Result<T, Failure> {
         ))
         .next(text!("run labkit stop, then start the lab again", "labkit stop 다음에 다시 시작하세요"))
     })
-}
-
-/// A request from a terminal.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[serde(tag = "verb", rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
-pub enum Request {
-    Status {},
-    Check {},
-    /// Waits until the lab's change count exceeds `after`, then checks. Without `after` it checks at once.
-    #[serde(rename = "news")]
-    CheckOnChange {
-        after: Option<u64>,
-    },
-    /// Returns the text of the task with this number or id, or of the current one.
-    Task {
-        task: Option<String>,
-        /// Include the folded commands.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        commands: bool,
-    },
-    Hint {},
-    /// Ends the current task as it is and begins the next one. The reply is that of `Check`.
-    Next {},
-    Answer {
-        id: String,
-        value: Value,
-    },
-    /// Injects a fault, written as in a lab file: `{"kill": "etcd/leader"}`.
-    Fault {
-        fault: Value,
-    },
-    Faults {},
-    /// Heals one fault, or all without an id.
-    Heal {
-        id: Option<String>,
-    },
-    StopComponent {
-        target: String,
-    },
-    StartComponent {
-        target: String,
-    },
-    Clock {
-        forward_ms: u64,
-    },
-    Pause {},
-    Resume {},
-    /// Advances the paused time.
-    Step {
-        by_ms: u64,
-    },
-    /// Returns the store's members and the messages between them, after executing `raft` if it is given.
-    Raft {
-        raft: Option<Raft>,
-    },
-    /// Returns the scheduler's last decision about a pod.
-    ExplainSchedule {
-        namespace: String,
-        name: String,
-    },
-    /// Explains the route of the next packet from a pod.
-    ExplainPacket {
-        from: String,
-        host: String,
-        port: u16,
-        protocol: Protocol,
-    },
-    /// Returns what the API server decided about a request.
-    ExplainApiCall {
-        audit_id: String,
-    },
-    /// Returns the API server's decisions about all requests that are still recorded, oldest first.
-    RecordedRequests {},
-    /// Returns the names of the control-plane nodes.
-    ControlPlaneNodes {},
-    /// Returns the report so far, with the messages that match the query.
-    Timeline {
-        query: Query,
-    },
-    /// Returns the store, or one object, at a revision.
-    Past {
-        revision: i64,
-        object: Option<ObjectOrKey>,
-    },
-    /// Returns the frames of the cluster's picture after the position of an earlier reply, or all of them.
-    Frames {
-        since: Option<usize>,
-    },
-    /// Returns the dashboard's table for a resource such as `pods`, or the YAML of one of its objects.
-    Objects {
-        resource: String,
-        namespace: Option<String>,
-        name: Option<String>,
-    },
-    /// Starts a session on a node. The rest of the connection belongs to it.
-    Node(NodeRequest),
-    /// Connects a [page](crate::page). The rest of the connection carries its messages, one per line.
-    Page {
-        language: Language,
-        /// Messages about the start of the lab, for the page to show.
-        notes: Vec<Text>,
-    },
-    Submit {},
-    /// Returns everything that was done in the lab, as a snapshot.
-    Snapshot {},
-    /// Restores the snapshot in a file. The lab replies once it is ready again.
-    Restore {
-        file: String,
-    },
-    /// Restarts the lab. The lab replies once it is ready again.
-    Reset {},
-    /// Restarts the task with this number or id, or the current one. The lab replies once it is ready again.
-    ResetTask {
-        task: Option<String>,
-    },
-    Stop {},
-}
-
-/// Starts a session. Without a command, it is a shell.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct NodeRequest {
-    pub node: String,
-    pub command: Vec<String>,
-    /// Whether the client is a terminal.
-    pub tty: bool,
 }
 
 /// A line that the lab sends back.
@@ -214,24 +123,6 @@ impl From<ErrorReply> for Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
-
-    #[track_caller]
-    fn check(request: Request, expected: Value) {
-        assert_eq!(serde_json::to_value(&request).unwrap(), expected);
-        assert_eq!(serde_json::from_value::<Request>(expected).unwrap(), request);
-    }
-
-    #[test]
-    fn requests_are_serialized_with_their_verb() {
-        check(Request::Check {}, json!({"verb": "check"}));
-        check(Request::Clock { forward_ms: 300_000 }, json!({"verb": "clock", "forwardMs": 300_000}));
-        check(
-            Request::Fault { fault: json!({"kill": "etcd/leader"}) },
-            json!({"verb": "fault", "fault": {"kill": "etcd/leader"}}),
-        );
-        assert!(serde_json::from_value::<Request>(json!({"verb": "explode"})).is_err());
-    }
 
     #[test]
     fn a_failure_is_sent_in_one_language() {

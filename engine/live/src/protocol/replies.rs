@@ -9,7 +9,6 @@ use serde_json::Value;
 
 use crate::failure::Exit;
 
-/// Reply to `status`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
@@ -98,7 +97,6 @@ pub struct FaultView {
     pub error: Option<String>,
 }
 
-/// Reply to `faults`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Faults {
@@ -106,7 +104,6 @@ pub struct Faults {
     pub components: Vec<ComponentView>,
 }
 
-/// Reply to `check` and `next`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CheckResults {
@@ -142,7 +139,6 @@ impl CheckResults {
     }
 }
 
-/// Reply to `news`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CheckUpdate {
@@ -237,7 +233,6 @@ pub struct Question {
     pub is_over: bool,
 }
 
-/// Reply to `task`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct TaskText {
@@ -255,7 +250,6 @@ pub struct TaskText {
     pub text: Text,
 }
 
-/// Reply to `hint`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Hints {
@@ -278,7 +272,6 @@ pub struct HintView {
     pub text: Text,
 }
 
-/// Reply to `clock`, `pause`, `resume` and `step`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Clock {
@@ -290,7 +283,6 @@ pub struct Clock {
     pub paused: bool,
 }
 
-/// Reply to `fault` and `heal`, and to stopping or starting a component.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct AffectedTargets {
@@ -299,7 +291,6 @@ pub struct AffectedTargets {
     pub targets: Vec<String>,
 }
 
-/// Reply to `submit`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ExportedSubmission {
@@ -354,4 +345,78 @@ pub struct LostPoints {
     /// Verbs and actions that the submission leaves out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(untagged, rename_all_fields = "camelCase")]
+pub enum Objects {
+    /// The API server's table of a resource. It is incomplete if the resource has too many objects.
+    Table {
+        columns: Vec<String>,
+        rows: Vec<ObjectRow>,
+        is_complete: bool,
+    },
+    Object {
+        yaml: String,
+    },
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct ObjectRow {
+    pub namespace: Option<String>,
+    pub name: String,
+    pub cells: Vec<Value>,
+}
+
+/// A file in the workstation's home folder.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct FileView {
+    pub path: String,
+    pub size: usize,
+}
+
+/// A lab that is ready to be used.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Ready {
+    pub lab: String,
+    pub title: Text,
+    pub pid: u32,
+    /// Time from the start of the first component until all ports are open.
+    pub boot_ms: u64,
+    /// `etcd × 3`
+    pub components: Vec<String>,
+    /// Environment variables for kubectl and etcdctl.
+    pub env: Vec<(String, String)>,
+    /// Path of a shell script that exports them.
+    pub env_file: String,
+    /// Steps of a restored snapshot that had another result this time.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub trouble: Vec<String>,
+    /// Set if the lab continues an earlier one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resumed: Option<Resumed>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamView>,
+    /// Number of the current task, from 1.
+    #[serde(default)]
+    pub task: usize,
+    /// Number of later tasks whose work is repeated when they begin, after the reset of a task.
+    #[serde(default)]
+    pub later_tasks: usize,
+    /// Seed of the variants. It is a string, because JavaScript and jq round large numbers.
+    #[serde(default)]
+    pub seed_text: String,
+}
+
+/// The point at which an earlier lab continues.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Resumed {
+    /// Date of the last journal.
+    pub at: String,
+    /// Number of the current task, from 1.
+    pub task: usize,
+    pub steps: usize,
+    pub answers: usize,
 }

@@ -21,7 +21,7 @@ use crate::commands::{self, check, status, timeline};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::help::{self, EarlyOptions, Help};
 use crate::lab::LiveLab;
-use crate::protocol::NodeRequest;
+use crate::protocol::requests;
 use crate::screen::{Screen, Terminal};
 use own_lab::OwnLab;
 
@@ -63,7 +63,7 @@ impl LiveLab {
     /// Opens a session on a node or on the workstation.
     pub fn open_session(
         self: &Arc<Self>,
-        request: NodeRequest,
+        request: requests::Node,
         editor: Arc<dyn Editor>,
     ) -> Result<Session, Failure> {
         if request.node != WORKSTATION {

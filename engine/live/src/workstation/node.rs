@@ -8,7 +8,7 @@ use super::OwnLab;
 use crate::arguments::NodeArguments;
 use crate::commands::node::{self, note_after_failure, note_before};
 use crate::failure::Failure;
-use crate::protocol::NodeRequest;
+use crate::protocol::requests;
 use crate::screen::Screen;
 
 /// Opens a session on a node. Returns it, and whether it has a terminal.
@@ -20,7 +20,7 @@ pub(super) fn open(
     own.require_own_lab()?;
     let command = arguments.node_command.clone();
     let tty = command.is_empty() && call.io.stdin.is_terminal() && own.screen.is_terminal;
-    let request = NodeRequest { node: arguments.node.clone(), command, tty };
+    let request = requests::Node { node: arguments.node.clone(), command, tty };
     Ok((node::open(own.lab.session(), request, call.context.runtime.editor())?, tty))
 }
 

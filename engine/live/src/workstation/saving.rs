@@ -11,8 +11,7 @@ use crate::commands::{snapshot, submit};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::home;
 use crate::lab::{Ending, LiveLab};
-use crate::protocol::replies::ExportedSubmission;
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 
 fn snapshot_folder() -> String {
     format!("{HOME}/.labkit/snapshots")
@@ -43,7 +42,7 @@ impl Labkit {
         if call.files().size(&call.path(&shown)).is_some() && !arguments.force {
             return Err(submit::already_exists(&shown));
         }
-        let submitted: ExportedSubmission = <dyn Client>::ask(own, Request::Submit {}).await?;
+        let submitted = <dyn Client>::ask(own, requests::Submit {}).await?;
         for (name, text) in &submitted.files {
             home::write(call.files(), &call.path(&format!("{folder}/{name}")), text.as_bytes(), call.now())?;
             if let Some(download) = &self.download {
@@ -56,7 +55,7 @@ impl Labkit {
 
     pub(super) async fn snapshot(&self, own: &OwnLab, name: &str) -> Outcome {
         snapshot::check_name(name)?;
-        let saved: Snapshot = <dyn Client>::ask(own, Request::Snapshot {}).await?;
+        let saved = <dyn Client>::ask(own, requests::Snapshot {}).await?;
         snapshot::print_saved(&own.screen, name, &store(&self.lab, name, &saved)?, &saved);
         Ok(Exit::Passed)
     }
@@ -82,18 +81,24 @@ impl Labkit {
         }
         let bytes = files.read(&path(name)).or_else(|_| files.read(&call.path(name)));
         let bytes = bytes.map_err(|_| snapshot::not_found(lab, name, &names))?;
-        self.restart(own, self.lab.plan_restore(name, &bytes).await?)
+        let request = requests::Restore { file: name.clone() }.into();
+        let ending = self.lab.plan_ending(&request, &|_| Ok(bytes.clone())).await?;
+        self.restart(own, ending.expect("a restore ends the world"))
     }
 
     pub(super) async fn reset(&self, own: &OwnLab, arguments: &ResetArguments) -> Outcome {
         own.require_own_lab()?;
-        let ending = self.lab.plan_ending(&arguments.request()).await?;
+        let request = arguments
+            .task
+            .clone()
+            .map_or(requests::Reset {}.into(), |task| requests::ResetTask { task }.into());
+        let ending = self.lab.plan_ending(&request, &|_| Ok(Vec::new())).await?;
         self.restart(own, ending.expect("a reset ends the world"))
     }
 
     pub(super) async fn stop(&self, own: &OwnLab) -> Outcome {
         own.require_own_lab()?;
-        let ending = self.lab.plan_ending(&Request::Stop {}).await?;
+        let ending = self.lab.plan_ending(&requests::Stop {}.into(), &|_| Ok(Vec::new())).await?;
         end(&self.lab, ending.expect("a stop ends the world"));
         Ok(Exit::Passed)
     }

@@ -8,7 +8,7 @@ use labkit_cluster::etcd::PutRequest;
 use labkit_lab::ExamAttempt;
 use labkit_live::Exit::{Failed, Passed, Usage};
 use labkit_live::commands::{check, clock, hint, next};
-use labkit_live::protocol::{Reply, Request};
+use labkit_live::protocol::{Reply, requests};
 use serde_json::json;
 
 use crate::student::{Student, play};
@@ -33,7 +33,7 @@ fn now() -> Timestamp {
 async fn put(student: &Student, key: &str) {
     let etcdctl = student.lab.session().cluster().etcd_client("etcdctl");
     etcdctl.put(PutRequest::new(key.to_owned(), "v".to_owned())).await.unwrap();
-    student.send(Request::Clock { forward_ms: 100 }).await;
+    student.send(requests::Clock { forward_ms: 100 }).await;
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
         assert!(!page.contains("points"), "{page}");
         student.check(hint::run(screen, lab), Usage, &["no hints"]).await;
         student.check(student.answer("members", "1"), Usage, &["labkit next"]).await;
-        let submitted = student.send(Request::Submit {}).await;
+        let submitted = student.send(requests::Submit {}).await;
         assert_eq!((&submitted["tasksLeft"], &submitted["unanswered"]), (&json!(1), &json!(["members"])));
 
         MINUTE.set(29);
@@ -81,7 +81,7 @@ fn an_exam_warns_once_about_a_verb_that_is_not_allowed() {
         student.lab.session().limit_time(ExamAttempt::current(None, 30, now()), now);
         put(student, "a").await;
         let events = Mutex::new(Vec::new());
-        for request in [Request::Check {}, Request::Next {}] {
+        for request in [requests::Check {}.into(), requests::Next {}.into()] {
             student.lab.execute(request, &|event| events.lock().unwrap().push(event)).await.unwrap();
         }
         let events = events.into_inner().unwrap();
@@ -100,7 +100,7 @@ fn hints_and_tries_are_recorded_and_survive_a_restart() {
         }
         // The task has four hints.
         for _ in 0..6 {
-            student.send(Request::Hint {}).await;
+            student.send(requests::Hint {}).await;
         }
         student.memory.lock().unwrap().journal.take()
     });

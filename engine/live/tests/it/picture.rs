@@ -1,7 +1,7 @@
 //! Tests the picture and the dashboard of a live lab.
 
 use labkit_live::Client;
-use labkit_live::protocol::Request;
+use labkit_live::protocol::requests;
 use serde_json::{Value, json};
 
 use crate::student::play;
@@ -16,13 +16,13 @@ tasks:
     checks: [{id: read, title: Read, points: 1, trace: {order: [{kind: GET, text: /pods/gone}]}}]
 ";
 
-fn objects(resource: &str, name: Option<&str>) -> Request {
+fn objects(resource: &str, name: Option<&str>) -> requests::Objects {
     let namespace = name.map(|_| "default".to_owned());
-    Request::Objects { resource: resource.to_owned(), namespace, name: name.map(str::to_owned) }
+    requests::Objects { resource: resource.to_owned(), namespace, name: name.map(str::to_owned) }
 }
 
-fn frames(since: &Value) -> Request {
-    Request::Frames { since: serde_json::from_value(since.clone()).unwrap() }
+fn frames(since: &Value) -> requests::Frames {
+    requests::Frames { since: serde_json::from_value(since.clone()).unwrap() }
 }
 
 #[test]
@@ -31,8 +31,8 @@ fn frames_continue_at_a_position() {
         let first = student.send(frames(&Value::Null)).await;
         assert_eq!(first["scene"]["etcd1"]["role"], "leader");
         assert!(first["scene"]["pod/default/web"].is_object(), "{first}");
-        student.send(Request::Clock { forward_ms: 5_000 }).await;
-        student.send(Request::Fault { fault: json!({"kill": "scheduler"}) }).await;
+        student.send(requests::Clock { forward_ms: 5_000 }).await;
+        student.send(requests::Fault { fault: json!({"kill": "scheduler"}) }).await;
         let next = student.send(frames(&first["position"])).await;
         assert!(
             next["scene"].is_null() && next.to_string().contains(r#"{"status":"Running","on":"worker1"}"#),
@@ -61,7 +61,7 @@ fn a_lab_that_hides_its_faults_hides_them_in_the_picture() {
 #[test]
 fn the_dashboard_reads_objects_without_a_trace_in_the_lab() {
     play(LAB, None, async |student| {
-        student.send(Request::Clock { forward_ms: 5_000 }).await;
+        student.send(requests::Clock { forward_ms: 5_000 }).await;
         let session = student.lab.session();
         let recorded = async || {
             let revision = session.cluster().etcd().members()[0].revision;
@@ -81,8 +81,8 @@ fn the_dashboard_reads_objects_without_a_trace_in_the_lab() {
         for refused in
             [objects("secrets", None), objects("pods", Some("web/log")), objects("pods", Some("gone"))]
         {
-            assert!(student.lab.send(refused).await.is_err());
+            assert!(student.lab.send(refused.into()).await.is_err());
         }
-        assert_eq!(student.send(Request::Check {}).await["points"], 0);
+        assert_eq!(student.send(requests::Check {}).await["points"], 0);
     });
 }

@@ -5,7 +5,7 @@ use std::sync::Mutex;
 use labkit_cluster::etcd::PutRequest;
 use labkit_live::Exit::{Failed, Passed};
 use labkit_live::commands::{check, clock};
-use labkit_live::protocol::{Reply, Request};
+use labkit_live::protocol::{Reply, requests};
 
 use crate::student::{Student, play};
 
@@ -21,7 +21,7 @@ const HAS_KEY: &str = "etcd: {keys: [{prefix: a, count: 1}]}";
 async fn put(student: &Student, key: &'static str, value: Vec<u8>) {
     let etcdctl = student.lab.session().cluster().etcd_client("etcdctl");
     etcdctl.put(PutRequest::new(key, value)).await.unwrap();
-    student.send(Request::Clock { forward_ms: 10 }).await;
+    student.send(requests::Clock { forward_ms: 10 }).await;
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn check_warns_once_about_a_step_that_does_not_fit_into_the_submission() {
         for _ in 0..2 {
             student
                 .lab
-                .execute(Request::Check {}, &|event| events.lock().unwrap().push(event))
+                .execute(requests::Check {}.into(), &|event| events.lock().unwrap().push(event))
                 .await
                 .unwrap();
         }
@@ -66,7 +66,7 @@ fn a_long_pause_is_shortened_unless_a_check_depends_on_it() {
             etcdctl.put(PutRequest { lease, ..PutRequest::new("leased", "x") }).await.unwrap();
             student.check(clock::run(&student.screen, &student.lab, Some("+32m")), Passed, &[]).await;
             put(student, "a", vec![b'x']).await;
-            let submitted = student.send(Request::Submit {}).await;
+            let submitted = student.send(requests::Submit {}).await;
             assert_eq!(submitted["points"], 2);
             submitted["files"][0][1].as_str().unwrap().split_once("lasted: ").unwrap().1.to_owned()
         })

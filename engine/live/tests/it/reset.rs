@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use labkit_cluster::etcd::PutRequest;
 use labkit_lab::Snapshot;
-use labkit_live::protocol::Request;
+use labkit_live::protocol::requests;
 use serde_json::json;
 
 use crate::student::{Student, play};
@@ -38,19 +38,19 @@ async fn put(student: &Student, keys: &[&str]) {
 }
 
 async fn live_and_graded_points(student: &Student) -> [u64; 2] {
-    let (live, graded) = (student.send(Request::Check {}).await, student.send(Request::Submit {}).await);
+    let (live, graded) = (student.send(requests::Check {}).await, student.send(requests::Submit {}).await);
     [live, graded].map(|reply| reply["points"].as_u64().unwrap())
 }
 
 /// Skips the first task, completes the others, and resets a task.
 fn reset(task: Option<&str>) -> Snapshot {
     play(LAB, None, async |student| {
-        student.send(Request::Next {}).await;
-        student.send(Request::Hint {}).await;
+        student.send(requests::Next {}).await;
+        student.send(requests::Hint {}).await;
         student.answer("version", "1.2").await.unwrap();
         student.answer("version", "1.20").await.unwrap();
-        student.send(Request::Fault { fault: json!({"kill": "etcd/etcd3"}) }).await;
-        student.send(Request::Heal { id: None }).await;
+        student.send(requests::Fault { fault: json!({"kill": "etcd/etcd3"}) }).await;
+        student.send(requests::Heal { id: None }).await;
         put(student, &["b"]).await;
         put(student, &["c"]).await;
         assert_eq!(live_and_graded_points(student).await, [30, 30]);
@@ -63,9 +63,9 @@ fn reset(task: Option<&str>) -> Snapshot {
 fn resetting_the_current_task_keeps_the_earlier_ones() {
     play(LAB, Some(&reset(None)), async |student| {
         assert_eq!(live_and_graded_points(student).await, [22, 22]);
-        let fault = student.send(Request::Fault { fault: json!({"kill": "etcd/etcd3"}) }).await;
+        let fault = student.send(requests::Fault { fault: json!({"kill": "etcd/etcd3"}) }).await;
         assert_eq!(fault["id"], "fault-2");
-        student.send(Request::Heal { id: None }).await;
+        student.send(requests::Heal { id: None }).await;
         put(student, &["c"]).await;
         assert_eq!(live_and_graded_points(student).await, [30, 30]);
     });

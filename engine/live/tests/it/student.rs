@@ -149,7 +149,7 @@ impl Student {
         answer::run(&self.screen, &self.lab, id, &[value.to_owned()]).await
     }
 
-    pub async fn send(&self, request: Request) -> Value {
-        self.lab.send(request).await.unwrap()
+    pub async fn send(&self, request: impl Into<Request>) -> Value {
+        self.lab.send(request.into()).await.unwrap()
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Mutex;
 use labkit_cluster::etcd::PutRequest;
 use labkit_live::Exit::{Failed, Passed, Usage};
 use labkit_live::commands::{check, clock, hint, next, status, task, timeline};
-use labkit_live::protocol::{Reply, Request};
+use labkit_live::protocol::{Reply, requests};
 use labkit_live::{BestScore, BestScores};
 
 use crate::student::play;
@@ -53,7 +53,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         student
             .check(status::run(screen, lab, |_| BestScores::new()), Passed, &["6 of 6 points", "leader"])
             .await;
-        let submitted = student.send(Request::Submit {}).await;
+        let submitted = student.send(requests::Submit {}).await;
         assert_eq!((&submitted["points"], submitted.get("lost")), (&6.into(), None), "{submitted}");
 
         let mut memory = student.memory.lock().unwrap();
@@ -75,7 +75,7 @@ fn next_makes_the_points_of_a_task_final() {
         student.check(next::run(screen, lab), Usage, &["last task"]).await;
         student.check(check::run(screen, lab), Failed, &["There 0/2 not done", "member 0/1 not yet"]).await;
         student.check(student.answer("first", "etcd1"), Passed, &[]).await;
-        assert_eq!(student.send(Request::Submit {}).await["points"], 2);
+        assert_eq!(student.send(requests::Submit {}).await["points"], 2);
     });
 }
 
@@ -85,7 +85,7 @@ fn the_text_of_a_task_can_be_read_again_without_using_a_hint() {
         let (screen, lab) = (&student.screen, &student.lab);
         let task = |wanted: Option<&str>| task::run(screen, lab, wanted.map(str::to_owned), false);
         assert_eq!(student.check(task(None), Passed, &[]).await, "Welcome. Task 1 of 3: count Do count.");
-        student.send(Request::Next {}).await;
+        student.send(requests::Next {}).await;
         assert_eq!(student.check(task(None), Passed, &[]).await, "Task 2 of 3: put Do put.");
         student.check(task(Some("1")), Passed, &["Do count. You are working on task 2."]).await;
         student.check(task(Some("name")), Passed, &["Task 3 of 3"]).await;
@@ -97,7 +97,7 @@ fn the_text_of_a_task_can_be_read_again_without_using_a_hint() {
 #[test]
 fn hints_follow_the_checks_and_keep_their_numbers() {
     play(LAB, None, async |student| {
-        student.send(Request::Next {}).await;
+        student.send(requests::Next {}).await;
         for expected in
             ["Hint 1, task 2 For the failed check", "Hint 2, task 2 First", "Hint 3, task 2 Second"]
         {
@@ -110,7 +110,7 @@ fn hints_follow_the_checks_and_keep_their_numbers() {
 fn a_hint_that_check_has_shown_is_not_repeated() {
     play(LAB, None, async |student| {
         let (screen, lab) = (&student.screen, &student.lab);
-        student.send(Request::Next {}).await;
+        student.send(requests::Next {}).await;
         student.check(check::run(screen, lab), Failed, &["look at For the failed check"]).await;
         student.check(hint::run(screen, lab), Passed, &["Hint 1, task 2 First", "1 more hint"]).await;
     });
@@ -122,7 +122,7 @@ fn progress_and_a_failed_write_of_the_journal_are_events() {
         student.memory.lock().unwrap().is_full = true;
         let events = Mutex::new(Vec::new());
         let record = |event| events.lock().unwrap().push(event);
-        student.lab.execute(Request::Clock { forward_ms: 1500 }, &record).await.unwrap();
+        student.lab.execute(requests::Clock { forward_ms: 1500 }.into(), &record).await.unwrap();
         let events = events.into_inner().unwrap();
         let [Reply::Progress { done: 1000, total: 1500 }, Reply::Warning(warning)] = &events[..] else {
             panic!("{events:?}")
@@ -136,10 +136,14 @@ fn a_score_that_could_not_be_recorded_is_recorded_later() {
     play(LAB, None, async |student| {
         student.memory.lock().unwrap().is_full = true;
         let events = Mutex::new(Vec::new());
-        student.lab.execute(Request::Check {}, &|event| events.lock().unwrap().push(event)).await.unwrap();
+        student
+            .lab
+            .execute(requests::Check {}.into(), &|event| events.lock().unwrap().push(event))
+            .await
+            .unwrap();
         assert_eq!(events.into_inner().unwrap()[0], Reply::Warning("no space for the score".to_owned()));
         student.memory.lock().unwrap().is_full = false;
-        student.send(Request::Check {}).await;
+        student.send(requests::Check {}).await;
         assert_eq!(student.memory.lock().unwrap().score, Some(BestScore { points: 0, points_max: 6 }));
     });
 }

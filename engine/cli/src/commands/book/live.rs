@@ -7,9 +7,8 @@ use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
 
-use labkit_lab::{Language, Query, Report};
-use labkit_live::protocol::Request;
-use labkit_live::protocol::replies::CheckUpdate;
+use labkit_lab::{Language, Query};
+use labkit_live::protocol::requests;
 use serde_json::{Value, json};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 use warp::sse::Event;
@@ -85,11 +84,11 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
     let (mut after, mut checks, mut diagram) = (None, Value::Null, String::new());
     let mut drawn: Option<tokio::time::Instant> = None;
     loop {
-        let request = Request::CheckOnChange { after };
+        let request = requests::CheckOnChange { after };
         let update = tokio::select! {
             biased;
             () = sender.closed() => return Err(Closed),
-            update = ask_if_running::<CheckUpdate>(lab, request) => update,
+            update = ask_if_running(lab, request) => update,
         };
         let Ok(Some(update)) = update else { return Ok(()) };
         after = Some(update.change_count);
@@ -99,8 +98,7 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
             checks = now;
         }
         if drawn.is_none_or(|drawn| drawn.elapsed() >= DIAGRAM_INTERVAL_MIN) {
-            let Ok(Some(report)) =
-                ask_if_running::<Report>(lab, Request::Timeline { query: Query::default() }).await
+            let Ok(Some(report)) = ask_if_running(lab, requests::Timeline { query: Query::default() }).await
             else {
                 return Ok(());
             };

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use labkit_lab::{Language, Text, text};
 use labkit_live::page::{self, Channel, Start};
-use labkit_live::protocol::{Reply, Request};
+use labkit_live::protocol::{Reply, Request, requests};
 use labkit_live::{Failure, Screen, Terminal};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
@@ -105,7 +105,7 @@ async fn relay(
     channel: &mut Channel,
 ) -> Option<Failure> {
     loop {
-        let request = Request::Page { language, notes: std::mem::take(&mut notes) };
+        let request = Request::Page(requests::Page { language, notes: std::mem::take(&mut notes) });
         match relay_to_world(lab, &request, channel).await {
             Ok(None) => drop(channel.to_page.send(page::restarting())),
             Ok(Some(refusal)) => return Some(refusal),

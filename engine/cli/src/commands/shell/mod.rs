@@ -14,8 +14,8 @@ use std::os::unix::process::CommandExt;
 use labkit_lab::{shell_quoted, text};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::task;
-use labkit_live::protocol::Request;
-use labkit_live::protocol::replies::{Status, TaskText};
+use labkit_live::protocol::replies::Status;
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
 use super::home;
@@ -31,7 +31,7 @@ use interactive::UserShell;
 
 pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outcome {
     let (place, started) = find_or_start(screen, global, arguments)?;
-    let status: Status = ask(screen, &place, Request::Status {})?;
+    let status = ask(screen, &place, requests::Status {})?;
     if started.is_none() && status.exam.is_none() {
         refuse_practice_for_exam(global, &place.name)?;
     }
@@ -164,7 +164,7 @@ fn refuse_practice_for_exam(global: &Global, name: &str) -> Result<(), Failure> 
 /// Prints the title of a lab that was already running, and its current task if it has one.
 fn print_position(screen: &Screen, place: &LabState, status: &Status) {
     screen.print_prose(screen.paint(Style::Bold, &status.title));
-    if let Ok(current) = ask::<TaskText>(screen, place, Request::Task { task: None, commands: false }) {
+    if let Ok(current) = ask(screen, place, requests::Task { task: None, commands: false }) {
         screen.print_lines(task::page(screen, (current.number, current.count), &current.title, ""));
     }
 }

@@ -3,11 +3,11 @@
 use labkit_lab::{LabFolder, shell_quoted, text};
 use labkit_live::commands::{exam, task};
 use labkit_live::protocol::replies::ExamView;
+use labkit_live::protocol::replies::Ready;
 use labkit_live::{Failure, LiveLab, Screen, Style, readme};
 
 use super::start_point::StartPoint;
 use crate::commands::restore;
-use crate::daemon::Ready;
 use crate::state::{LabState, State};
 
 /// A lab that has just started.

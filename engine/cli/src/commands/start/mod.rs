@@ -10,12 +10,13 @@ use std::process::{Command, Stdio};
 
 use labkit_lab::{LabFolder, Text, text};
 use labkit_live::protocol::ErrorReply;
+use labkit_live::protocol::replies::Ready;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
 use crate::arguments::{Global, StartArguments};
 use crate::commands::shell::link;
 use crate::course::{self, SelectedLab};
-use crate::daemon::{self, Announcement, Ready};
+use crate::daemon::{self, Announcement};
 use crate::files::{cannot_write, executable};
 use crate::progress_bar::Progress;
 use crate::state::{LabState, RunLock, State};

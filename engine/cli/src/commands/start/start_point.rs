@@ -5,12 +5,13 @@ use std::path::PathBuf;
 
 use labkit_lab::{LabFolder, Text, text};
 use labkit_live::journal::Work;
+use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Failure, LiveOptions, Screen};
 
 use crate::arguments::StartArguments;
 use crate::commands::restore;
 use crate::course::SelectedLab;
-use crate::daemon::{DaemonOptions, Resumed};
+use crate::daemon::DaemonOptions;
 use crate::files::cannot_read;
 use crate::journal::{CurrentJournal, JournalSummary, Journals};
 use crate::real_time;

@@ -9,8 +9,8 @@ use std::time::Duration;
 use labkit_lab::text;
 use labkit_live::arguments::LiveArguments;
 use labkit_live::commands::{check, hint};
-use labkit_live::protocol::Request;
-use labkit_live::protocol::replies::{CheckResults, CheckUpdate, Hints};
+use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use tokio::time::Instant;
 
@@ -69,7 +69,7 @@ impl Watch<'_> {
             let (lab, last_change, next_check) = (self.lab, self.last_change, self.next_check);
             let reply = async {
                 tokio::time::sleep_until(next_check).await;
-                ask_if_running(lab, Request::CheckOnChange { after: last_change }).await
+                ask_if_running(lab, requests::CheckOnChange { after: last_change }).await
             };
             let reason = tokio::select! {
                 biased;
@@ -137,7 +137,7 @@ impl Watch<'_> {
                 self.open(Ok(self.last.clone()), |screen, checked| page::task_rows(screen, &checked))
             }
             Key::Hint => {
-                let hints: Result<Option<Hints>, Failure> = ask_if_running(self.lab, Request::Hint {}).await;
+                let hints = ask_if_running(self.lab, requests::Hint {}).await;
                 self.open(hints, |screen, hints| hint::page(screen, &hints));
             }
             Key::Labs => {
@@ -172,8 +172,7 @@ impl Watch<'_> {
             let id = task.id.clone();
             return self.view.ask_to_confirm(id, text);
         }
-        let next: Result<Option<CheckResults>, Failure> = ask_if_running(self.lab, Request::Next {}).await;
-        match next {
+        match ask_if_running(self.lab, requests::Next {}).await {
             Ok(_) => (self.last_change, self.next_check) = (None, Instant::now()),
             Err(failure) => self.view.note(failure.message),
         }

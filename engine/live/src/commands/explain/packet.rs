@@ -6,7 +6,7 @@ use labkit_cluster::{PacketOutcome, PacketReport};
 use labkit_lab::{Text, text};
 
 use crate::failure::{Exit, Failure, Outcome};
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 /// `from` is a pod, and `to` a service, a node or an address with its port.
@@ -17,8 +17,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, from: &str, to: &str, udp: b
         return Err(Failure::usage(message).next("labkit explain packet client web:80"));
     };
     let protocol = if udp { Protocol::Udp } else { Protocol::Tcp };
-    let request = Request::ExplainPacket { from: from.to_owned(), host: host.to_owned(), port, protocol };
-    let report: PacketReport = lab.ask(request).await?;
+    let request = requests::ExplainPacket { from: from.to_owned(), host: host.to_owned(), port, protocol };
+    let report = lab.ask(request).await?;
     if screen.json {
         screen.print_json(&report);
     } else {

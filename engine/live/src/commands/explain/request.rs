@@ -5,7 +5,7 @@ use labkit_lab::{request_stages, text};
 
 use crate::failure::{Exit, Outcome};
 use crate::layout::aligned;
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 /// Number of requests in the list.
@@ -15,12 +15,12 @@ const LISTED_MAX: usize = 20;
 pub async fn run(screen: &Screen, lab: &dyn Client, audit_id: Option<&str>) -> Outcome {
     match audit_id {
         Some(audit_id) => {
-            let request = Request::ExplainApiCall { audit_id: audit_id.to_owned() };
-            let report: RequestReport = lab.ask(request).await?;
+            let request = requests::ExplainApiCall { audit_id: audit_id.to_owned() };
+            let report = lab.ask(request).await?;
             if screen.json { screen.print_json(&report) } else { print(screen, &report) }
         }
         None => {
-            let reports: Vec<RequestReport> = lab.ask(Request::RecordedRequests {}).await?;
+            let reports = lab.ask(requests::RecordedRequests {}).await?;
             if screen.json { screen.print_json(&reports) } else { list(screen, &reports) }
         }
     }

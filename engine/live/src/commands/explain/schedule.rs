@@ -6,12 +6,12 @@ use labkit_cluster::scheduler::{Decision, NodeResult};
 use labkit_lab::{Text, text};
 
 use crate::failure::{Exit, Outcome};
-use crate::protocol::{Client, Request};
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 pub async fn run(screen: &Screen, lab: &dyn Client, namespace: &str, pod: &str) -> Outcome {
     let (namespace, name) = (namespace.to_owned(), pod.strip_prefix("pod/").unwrap_or(pod).to_owned());
-    let decision: Decision = lab.ask(Request::ExplainSchedule { namespace, name }).await?;
+    let decision = lab.ask(requests::ExplainSchedule { namespace, name }).await?;
     if screen.json {
         screen.print_json(&decision);
         return Ok(Exit::Passed);

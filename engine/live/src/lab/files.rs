@@ -3,18 +3,18 @@
 use labkit_cluster::node::HOME;
 use labkit_cluster::shell::absolute;
 use labkit_lab::text;
-use serde_json::{Value, json};
 
 use crate::failure::Failure;
 use crate::home;
 use crate::lab::LiveLab;
+use crate::protocol::replies::FileView;
 
 /// Maximum size of a file in the editor, in MiB.
 const FILE_MIB_MAX: usize = 1;
 
-pub(super) fn list(lab: &LiveLab) -> Value {
+pub(super) fn list(lab: &LiveLab) -> Vec<FileView> {
     let visible = home::list(lab.files()).into_iter().filter(|(path, _)| !home::is_hidden(path));
-    visible.map(|(path, size)| json!({"path": path, "size": size})).collect()
+    visible.map(|(path, size)| FileView { path, size }).collect()
 }
 
 pub(super) fn read(lab: &LiveLab, name: &str) -> Result<String, Failure> {

@@ -1,0 +1,160 @@
+//! The requests to a running lab. Each entry has the verb on the wire, the fields, the type of the reply, and the
+//! request's [properties](Property). The lab executes them in `lab/verbs.rs`.
+
+use labkit_cluster::network::Protocol;
+use labkit_cluster::scheduler::Decision;
+use labkit_cluster::{PacketReport, RaftView, RequestReport};
+use labkit_lab::session::NewFrames;
+use labkit_lab::{Language, ObjectOrKey, Query, Report, StoreAtRevision, Text, steps};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::replies::{self, AffectedTargets, CheckResults, Ready};
+use super::{Property, TypedRequest};
+
+/// Declares a struct for each request, and the enum of all of them.
+macro_rules! requests {
+    ($(
+        $(#[$doc:meta])*
+        $verb:literal: $name:ident { $($(#[$attribute:meta])* $field:ident: $type:ty),* $(,)? }
+            -> $reply:ty $(, $property:ident)*;
+    )*) => {
+        $(
+            $(#[$doc])*
+            #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+            #[serde(rename_all = "camelCase", deny_unknown_fields)]
+            pub struct $name { $($(#[$attribute])* pub $field: $type),* }
+
+            impl TypedRequest for $name {
+                type Reply = $reply;
+            }
+
+            impl From<$name> for Request {
+                fn from(request: $name) -> Request {
+                    Request::$name(request)
+                }
+            }
+        )*
+
+        /// Any request, as it is sent.
+        #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+        #[serde(tag = "verb")]
+        pub enum Request {
+            $(#[serde(rename = $verb)] $name($name)),*
+        }
+
+        impl Request {
+            pub fn has(&self, property: Property) -> bool {
+                match self {
+                    $(Request::$name(_) => [$(Property::$property),*].contains(&property)),*
+                }
+            }
+        }
+    };
+}
+
+requests! {
+    "status": Status {} -> replies::Status, ShowsWarnings;
+
+    // Tasks
+
+    "check": Check {} -> CheckResults, NeedsTasks, ShowsWarnings, ReportsOmissions;
+    /// Waits until the lab's change count exceeds `after`, then checks. Without `after` it checks at once.
+    "news": CheckOnChange { after: Option<u64> } -> replies::CheckUpdate, NeedsTasks, DefersSaving;
+    /// Returns the text of the task with this number or id, or of the current one.
+    "task": Task {
+        task: Option<String>,
+        /// Include the folded commands.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        commands: bool,
+    } -> replies::TaskText, NeedsTasks;
+    "hint": Hint {} -> replies::Hints, NeedsTasks;
+    /// Ends the current task as it is and begins the next one.
+    "next": Next {} -> CheckResults, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
+    /// Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now.
+    "answer": Answer { id: String, value: Value }
+        -> Option<bool>, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
+    "submit": Submit {} -> replies::ExportedSubmission, NeedsTasks, ShowsWarnings;
+
+    // Faults
+
+    /// Injects a fault, written as in a lab file: `{"kill": "etcd/leader"}`.
+    "fault": Fault { fault: Value } -> AffectedTargets;
+    "faults": Faults {} -> replies::Faults;
+    /// Heals one fault, or all without an id.
+    "heal": Heal { id: Option<String> } -> AffectedTargets;
+    "stopComponent": StopComponent { target: String } -> AffectedTargets;
+    "startComponent": StartComponent { target: String } -> AffectedTargets;
+
+    // Time
+
+    /// Fast-forwards the lab. With 0, it only reads the clock.
+    "clock": Clock { forward_ms: u64 } -> replies::Clock, NeedsOwnEtcd;
+    "pause": Pause {} -> replies::Clock, NeedsOwnEtcd;
+    "resume": Resume {} -> replies::Clock;
+    /// Advances the paused time.
+    "step": Step { by_ms: u64 } -> replies::Clock;
+    /// Returns the store's members and the messages between them, after executing `raft` if it is given.
+    "raft": Raft { raft: Option<steps::Raft> } -> RaftView;
+
+    // Inspection
+
+    /// Returns the scheduler's last decision about a pod.
+    "explainSchedule": ExplainSchedule { namespace: String, name: String } -> Decision;
+    /// Explains the route of the next packet from a pod.
+    "explainPacket": ExplainPacket { from: String, host: String, port: u16, protocol: Protocol } -> PacketReport;
+    /// Returns what the API server decided about a request.
+    "explainApiCall": ExplainApiCall { audit_id: String } -> RequestReport;
+    /// Returns the API server's decisions about all requests that are still recorded, oldest first.
+    "recordedRequests": RecordedRequests {} -> Vec<RequestReport>;
+    /// Returns the names of the control-plane nodes.
+    "controlPlaneNodes": ControlPlaneNodes {} -> Vec<String>;
+    /// Returns the report so far, with the messages that match the query.
+    "timeline": Timeline { query: Query } -> Report;
+    /// Returns the store, or one object, at a revision.
+    "past": Past { revision: i64, object: Option<ObjectOrKey> } -> StoreAtRevision, NeedsOwnEtcd;
+    /// Returns the frames of the cluster's picture after the position of an earlier reply, or all of them.
+    "frames": Frames { since: Option<usize> } -> NewFrames;
+    /// Returns the dashboard's table for a resource such as `pods`, or the YAML of one of its objects.
+    "objects": Objects { resource: String, namespace: Option<String>, name: Option<String> } -> replies::Objects;
+
+    // The workstation's files. A path is absolute, or relative to the home folder.
+
+    "listFiles": ListFiles {} -> Vec<replies::FileView>, DefersSaving;
+    "readFile": ReadFile { path: String } -> String, DefersSaving;
+    "writeFile": WriteFile { path: String, text: String } -> (), DefersSaving;
+
+    // Streams, which the daemon serves
+
+    /// Starts a session on a node. The rest of the connection belongs to it.
+    "node": Node {
+        node: String,
+        /// Without a command, the session is a shell.
+        command: Vec<String>,
+        /// Whether the client is a terminal.
+        tty: bool,
+    } -> (), NotForPages;
+    /// Connects a page. The rest of the connection carries its messages, one per line.
+    "page": Page {
+        language: Language,
+        /// Messages about the start of the lab, for the page to show.
+        notes: Vec<Text>,
+    } -> (), NotForPages;
+
+    // Saved work. After a restart, a client on the daemon's socket gets `Ready`. A page and the workstation restart with
+    // the lab, so they get an empty reply before that.
+
+    /// Returns everything that was done in the lab.
+    "snapshot": Snapshot {} -> labkit_lab::Snapshot, NeedsJournal;
+    /// Returns the journal as a text.
+    "export": Export {} -> String, DefersSaving;
+    /// Restarts the lab from a journal or a snapshot in a file of the client's computer.
+    "restore": Restore { file: String } -> Option<Ready>, NeedsJournal, NotForPages;
+    /// Restarts the lab from the text of a journal or a snapshot.
+    "import": Import { work: String } -> Option<Ready>, NeedsJournal;
+    /// Restarts the lab from the beginning.
+    "reset": Reset {} -> Option<Ready>, NeedsJournal;
+    /// Restarts the task with this number or id, or the current one.
+    "resetTask": ResetTask { task: Option<String> } -> Option<Ready>, NeedsJournal, NeedsExamTime;
+    "stop": Stop {} -> ();
+}
