@@ -15,7 +15,7 @@ pub use fault::{FaultArguments, FaultVerb, Injection};
 pub use node::NodeArguments;
 pub use raft::{RaftArguments, RaftVerb};
 
-// The commands that only send requests to a running lab. A doc comment would replace the help of `labkit`.
+// The commands that are the same on every host. A doc comment would replace the help of `labkit`.
 #[derive(Debug, Subcommand)]
 pub enum LabCommand {
     /// Show the text of the current task.
@@ -76,22 +76,6 @@ pub enum LabCommand {
     /// the next packet from a pod through the rules of kube-proxy and the network policies, without sending it. `labkit
     /// explain request` shows what the API server decided about a request.
     Explain(ExplainArguments),
-}
-
-// The commands that also need the files or the streams of the computer on which they run.
-#[derive(Debug, Subcommand)]
-pub enum HostCommand {
-    /// Show what happened, message by message.
-    ///
-    /// Shows the messages and faults of the running lab, or of the last run if no lab is running. Heartbeats are
-    /// omitted. With --at, shows the store or an object as it was at the given revision; etcd keeps every revision
-    /// until it is compacted.
-    Timeline(TimelineArguments),
-    /// Run a command on a node of the cluster, or open a shell there.
-    ///
-    /// Works like SSH: you can run `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`, and the
-    /// usual file utilities. Exits with the exit code of the command.
-    Node(NodeArguments),
     /// Show the components, their addresses and your points.
     Status(LiveArguments),
     /// Restart the running lab from the beginning, or restart one task.
@@ -114,6 +98,22 @@ pub enum HostCommand {
     /// Your writes, faults and answers are saved to DIR/submission.yaml with their timestamps. `labkit run LAB
     /// --submission DIR` grades it the same way your instructor will.
     Submit(SubmitArguments),
+}
+
+// The commands that each host runs in its own way: only the student's computer has a last run, and the streams differ.
+#[derive(Debug, Subcommand)]
+pub enum HostCommand {
+    /// Show what happened, message by message.
+    ///
+    /// Shows the messages and faults of the running lab, or of the last run if no lab is running. Heartbeats are
+    /// omitted. With --at, shows the store or an object as it was at the given revision; etcd keeps every revision
+    /// until it is compacted.
+    Timeline(TimelineArguments),
+    /// Run a command on a node of the cluster, or open a shell there.
+    ///
+    /// Works like SSH: you can run `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`, and the
+    /// usual file utilities. Exits with the exit code of the command.
+    Node(NodeArguments),
 }
 
 // `help::EarlyOptions` reads these options.

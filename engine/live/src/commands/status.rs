@@ -14,7 +14,11 @@ use crate::screen::{Screen, Style};
 pub const UP_FOLDER: &str = "LABKIT_UP";
 
 /// `best_scores` looks up the student's scores in the lab's course.
-pub async fn run(screen: &Screen, lab: &dyn Client, best_scores: fn(&HostStatus) -> BestScores) -> Outcome {
+pub async fn run(
+    screen: &Screen,
+    lab: &dyn Client,
+    best_scores: impl Fn(&HostStatus) -> BestScores,
+) -> Outcome {
     let status = lab.ask(requests::Status {}).await?;
     if screen.json {
         screen.print_json(&status);

@@ -1,17 +1,42 @@
-//! `labkit submit`: describes a submission that the host has stored.
+//! `labkit submit`: writes the student's work as a submission.
+
+use std::path::Path;
 
 use labkit_lab::{shell_quoted, text};
 
+use super::Store;
 use super::check::lost_points;
-use crate::failure::Failure;
+use crate::arguments::SubmitArguments;
+use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::counted;
 use crate::protocol::replies::ExportedSubmission;
+use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 /// The name of a submission's main file.
 pub const FILE: &str = "submission.yaml";
 
-pub fn already_exists(file: &str) -> Failure {
+pub async fn run(
+    screen: &Screen,
+    lab: &dyn Client,
+    store: &dyn Store,
+    arguments: &SubmitArguments,
+) -> Outcome {
+    let out = arguments.out.as_deref();
+    let folder = out.unwrap_or(Path::new(store.lab_name()));
+    let file = folder.join(FILE);
+    if store.locate(&file).is_some() && !arguments.force {
+        return Err(already_exists(&file.to_string_lossy()));
+    }
+    let submitted = lab.ask(requests::Submit {}).await?;
+    for (name, text) in &submitted.files {
+        store.write_submission(&folder.join(name), text)?;
+    }
+    print(screen, &submitted, out.map(Path::to_string_lossy).as_deref(), &file.to_string_lossy());
+    Ok(Exit::Passed)
+}
+
+fn already_exists(file: &str) -> Failure {
     Failure::usage(text!("{file} already exists", "{file}이(가) 이미 있습니다")).next(text!(
         "choose another folder with --out, or replace it with --force",
         "--out으로 다른 폴더를 지정하거나 --force로 덮어쓰세요"
@@ -19,7 +44,7 @@ pub fn already_exists(file: &str) -> Failure {
 }
 
 /// Prints the content and the points of a submission. `out` is the value of `--out`, and `file` the stored file.
-pub fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, file: &str) {
+fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, file: &str) {
     if screen.json {
         return screen.print_json(submitted);
     }

@@ -48,7 +48,7 @@ pub enum Property {
 
 /// A connection to a running lab.
 #[async_trait]
-pub trait Client: Sync {
+pub trait Client: Send + Sync {
     /// Sends a request and waits for its result.
     async fn send(&self, request: Request) -> Result<Value, Failure>;
 }

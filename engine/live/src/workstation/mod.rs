@@ -1,9 +1,8 @@
 //! `labkit` as a program of the workstation. It passes its requests directly to the lab.
 
 mod habits;
+mod host;
 mod node;
-mod own_lab;
-mod saving;
 
 use std::ffi::OsString;
 use std::sync::Arc;
@@ -17,15 +16,15 @@ use labkit_lab::{Language, text};
 use tokio::sync::mpsc;
 
 use crate::arguments::{HostCommand, LabCommand, LabSelector, OutputOptions};
-use crate::commands::{self, check, status, timeline};
+use crate::commands::{self, CommandHost, check, timeline};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::help::{self, EarlyOptions, Help};
 use crate::lab::LiveLab;
 use crate::protocol::requests;
 use crate::screen::{Screen, Terminal};
-use own_lab::OwnLab;
+use host::Invocation;
 
-pub(crate) use saving::end;
+pub(crate) use host::end;
 
 /// Check your work, inject faults, and control the clock of the running lab.
 #[derive(Debug, Parser)]
@@ -157,6 +156,7 @@ impl Labkit {
     }
 
     async fn execute(&self, screen: Screen, call: &Call<'_>) -> CommandResult {
+        let host = Invocation { program: self, screen: &screen, call };
         let name = call.arguments().first().map_or("", String::as_str);
         let outcome = match name {
             "kubectl" | "etcdctl" => return habits::run(call, &[], call.arguments()).await,
@@ -172,59 +172,29 @@ impl Labkit {
                 match help::parse(&screen, &words_of(call), command).map(|Arguments { command, .. }| command)
                 {
                     Err(exit) => Ok(exit),
-                    Ok(None) => {
-                        check::run(&screen, &self.connect(&screen, &LabSelector { name: None })).await
+                    Ok(None) => check::run(&screen, &*host.lab(&LabSelector { name: None })).await,
+                    Ok(Some(Command::Lab(command))) => commands::run(&screen, command, &host).await,
+                    Ok(Some(Command::Stop(selector))) => {
+                        host.lab(&selector).ask(requests::Stop {}).await.map(|()| Exit::Passed)
                     }
-                    Ok(Some(Command::Lab(command))) => {
-                        let connect = |selector: &LabSelector| self.connect(&screen, selector);
-                        commands::run(&screen, command, connect, connect).await
+                    Ok(Some(Command::Host(HostCommand::Timeline(arguments)))) if arguments.last => {
+                        Err(not_available("timeline --last"))
                     }
-                    Ok(Some(Command::Stop(selector))) => self.stop(&self.connect(&screen, &selector)).await,
-                    Ok(Some(Command::Host(command))) => {
-                        return self.run_host_command(&screen, command, call).await;
+                    Ok(Some(Command::Host(HostCommand::Timeline(arguments)))) => {
+                        timeline::run(&screen, &*host.lab(&arguments.selector), &arguments).await
+                    }
+                    Ok(Some(Command::Host(HostCommand::Node(arguments)))) => {
+                        match node::open(host, &arguments) {
+                            Ok(opened) => {
+                                return node::connect(&screen, &arguments.node_command, opened, call).await;
+                            }
+                            Err(failure) => Err(failure),
+                        }
                     }
                 }
             }
         };
         Ok(exit_code(&screen, outcome))
-    }
-
-    async fn run_host_command(
-        &self,
-        screen: &Screen,
-        command: HostCommand,
-        call: &Call<'_>,
-    ) -> CommandResult {
-        let connect = |selector: &LabSelector| self.connect(screen, selector);
-        let outcome = match command {
-            HostCommand::Node(arguments) => match node::open(&connect(&arguments.selector), &arguments, call)
-            {
-                Ok(opened) => return node::connect(screen, &arguments.node_command, opened, call).await,
-                Err(failure) => Err(failure),
-            },
-            HostCommand::Timeline(arguments) if arguments.last => Err(not_available("timeline --last")),
-            HostCommand::Timeline(arguments) => {
-                timeline::run(screen, &connect(&arguments.selector), &arguments).await
-            }
-            HostCommand::Status(arguments) => {
-                status::run(screen, &connect(&arguments.selector), |_| Default::default()).await
-            }
-            HostCommand::Reset(arguments) => self.reset(&connect(&arguments.selector), &arguments).await,
-            HostCommand::Snapshot(arguments) => {
-                self.snapshot(&connect(&arguments.selector), &arguments.snapshot).await
-            }
-            HostCommand::Restore(arguments) => {
-                self.restore(&connect(&arguments.selector), &arguments, call).await
-            }
-            HostCommand::Submit(arguments) => {
-                self.submit(&connect(&arguments.selector), &arguments, call).await
-            }
-        };
-        Ok(exit_code(screen, outcome))
-    }
-
-    fn connect(&self, screen: &Screen, selector: &LabSelector) -> OwnLab {
-        OwnLab { lab: self.lab.clone(), screen: screen.clone(), selector: selector.clone() }
     }
 
     /// Whether the arguments of `labkit shell`, which the labs' pages ask for in each terminal, select this lab.

@@ -4,7 +4,7 @@ use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::shell::{Call, CommandResult};
 use labkit_lab::text;
 
-use super::OwnLab;
+use super::Invocation;
 use crate::arguments::NodeArguments;
 use crate::commands::node::{self, note_after_failure, note_before};
 use crate::failure::Failure;
@@ -12,16 +12,12 @@ use crate::protocol::requests;
 use crate::screen::Screen;
 
 /// Opens a session on a node. Returns it, and whether it has a terminal.
-pub(super) fn open(
-    own: &OwnLab,
-    arguments: &NodeArguments,
-    call: &Call<'_>,
-) -> Result<(Session, bool), Failure> {
-    own.require_own_lab()?;
+pub(super) fn open(host: Invocation<'_>, arguments: &NodeArguments) -> Result<(Session, bool), Failure> {
+    let Invocation { program, screen, call } = host.select(&arguments.selector)?;
     let command = arguments.node_command.clone();
-    let tty = command.is_empty() && call.io.stdin.is_terminal() && own.screen.is_terminal;
+    let tty = command.is_empty() && call.io.stdin.is_terminal() && screen.is_terminal;
     let request = requests::Node { node: arguments.node.clone(), command, tty };
-    Ok((node::open(own.lab.session(), request, call.context.runtime.editor())?, tty))
+    Ok((node::open(program.lab.session(), request, call.context.runtime.editor())?, tty))
 }
 
 /// Connects the streams of the program to a session on a node. Returns the command's exit code.

@@ -97,6 +97,9 @@ fn a_reset_keeps_the_files_and_can_be_undone() {
         page.open_terminal(1).await;
         page.check("bin/greet", "안녕").await;
         page.check("labkit snapshot empty; labkit restore other", "snapshots: empty, previous").await;
+        page.check("labkit restore --list", "1 step done").await;
+        page.check("echo > broken; labkit restore ./broken", "broken is not a snapshot").await;
+        page.check("labkit reset --lab other", "belongs to the lab tiny").await;
         page.press("labkit restore previous\r");
         page.receive("restarting").await;
     });

@@ -1,13 +1,11 @@
 //! The output of `labkit start` and `labkit shell`: the first task, how to connect, and the next commands.
 
 use labkit_lab::{LabFolder, shell_quoted, text};
-use labkit_live::commands::{exam, task};
-use labkit_live::protocol::replies::ExamView;
-use labkit_live::protocol::replies::Ready;
+use labkit_live::commands::{exam, restore, task};
+use labkit_live::protocol::replies::{ExamView, Ready};
 use labkit_live::{Failure, LiveLab, Screen, Style, readme};
 
 use super::start_point::StartPoint;
-use crate::commands::restore;
 use crate::state::{LabState, State};
 
 /// A lab that has just started.

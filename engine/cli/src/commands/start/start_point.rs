@@ -4,12 +4,13 @@
 use std::path::PathBuf;
 
 use labkit_lab::{LabFolder, Text, text};
+use labkit_live::commands::restore;
 use labkit_live::journal::Work;
 use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Failure, LiveOptions, Screen};
 
 use crate::arguments::StartArguments;
-use crate::commands::restore;
+use crate::commands::host::Disk;
 use crate::course::SelectedLab;
 use crate::daemon::DaemonOptions;
 use crate::files::cannot_read;
@@ -45,7 +46,7 @@ impl StartPoint {
     pub fn of(arguments: &StartArguments, lab: &LabFolder) -> Result<StartPoint, Failure> {
         let student = student(arguments);
         let (from, messages) = match &arguments.snapshot {
-            Some(name) => (Origin::Snapshot(restore::find_snapshot(lab.name(), name)?), Vec::new()),
+            Some(name) => (Origin::Snapshot(restore::find(&Disk::of(lab.name())?, name)?), Vec::new()),
             None => {
                 let journals = Journals::of(&State::open()?, lab.name());
                 match (arguments.fresh, arguments.continue_last) {

@@ -1,25 +1,25 @@
 //! `labkit reset`: restarts the lab or one of its tasks, with the same ports and files.
 
 use labkit_lab::text;
-use labkit_live::arguments::ResetArguments;
-use labkit_live::commands::exam;
-use labkit_live::protocol::replies::Ready;
-use labkit_live::protocol::requests;
-use labkit_live::{Exit, Outcome, Screen};
 
+use super::exam;
 use super::restore::print_differences;
-use crate::control::{ask, select_lab};
+use crate::failure::{Exit, Outcome};
+use crate::protocol::replies::Ready;
+use crate::protocol::{Client, requests};
+use crate::screen::Screen;
 
-pub fn run(screen: &Screen, arguments: &ResetArguments) -> Outcome {
-    let lab = select_lab(&arguments.selector)?;
-    let ready = match arguments.task.clone() {
-        Some(task) => ask(screen, &lab, requests::ResetTask { task })?,
-        None => ask(screen, &lab, requests::Reset {})?,
+/// `task` is set for `--task`, and holds the number or id that follows it.
+pub async fn run(screen: &Screen, lab: &dyn Client, task: Option<Option<String>>) -> Outcome {
+    let ready = match task.clone() {
+        Some(task) => lab.ask(requests::ResetTask { task }).await?,
+        None => lab.ask(requests::Reset {}).await?,
     };
+    // The workstation restarts with the lab.
     let Some(ready) = ready else { return Ok(Exit::Passed) };
     if screen.json {
         screen.print_json(&ready);
-    } else if arguments.task.is_some() {
+    } else if task.is_some() {
         print_task(screen, &ready);
     } else {
         print_lab(screen, &ready);

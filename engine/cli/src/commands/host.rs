@@ -1,0 +1,93 @@
+//! This computer as the host of the commands in [`labkit_live::commands`].
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use labkit_live::arguments::LabSelector;
+use labkit_live::commands::{CommandHost, SavedState, Store, submit};
+use labkit_live::protocol::replies::HostStatus;
+use labkit_live::{BestScores, Client, Failure, Screen};
+
+use super::new::schema;
+use crate::control::{Connection, select_lab};
+use crate::files::{cannot_write, create_parent, write_atomically};
+use crate::journal::Journals;
+use crate::progress;
+use crate::state::State;
+use crate::unfinished::describe_end;
+
+pub struct ThisComputer<'a>(pub &'a Screen);
+
+impl CommandHost for ThisComputer<'_> {
+    fn lab(&self, selector: &LabSelector) -> Box<dyn Client + '_> {
+        Box::new(Connection::to_lab(self.0, selector))
+    }
+
+    fn cluster(&self, selector: &LabSelector) -> Box<dyn Client + '_> {
+        Box::new(Connection::to_cluster(self.0, selector))
+    }
+
+    fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure> {
+        Ok(Box::new(Disk::of(&select_lab(selector)?.name)?))
+    }
+
+    fn best_scores(&self, status: &HostStatus) -> BestScores {
+        progress::best_scores_in_course_of(status)
+    }
+}
+
+pub struct Disk {
+    lab: String,
+    snapshots: PathBuf,
+    journals: Journals,
+}
+
+impl Disk {
+    pub fn of(lab: &str) -> Result<Disk, Failure> {
+        let state = State::open()?;
+        Ok(Disk { lab: lab.to_owned(), snapshots: state.snapshots(lab), journals: Journals::of(&state, lab) })
+    }
+}
+
+impl Store for Disk {
+    fn lab_name(&self) -> &str {
+        &self.lab
+    }
+
+    fn snapshot_folder(&self) -> PathBuf {
+        self.snapshots.clone()
+    }
+
+    fn locate(&self, file: &Path) -> Option<PathBuf> {
+        fs::canonicalize(file).ok().filter(|file| file.is_file())
+    }
+
+    fn read_folder(&self, folder: &Path) -> Vec<(String, Vec<u8>)> {
+        let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+        entries
+            .filter_map(|entry| entry.file_name().into_string().ok().zip(fs::read(entry.path()).ok()))
+            .collect()
+    }
+
+    fn write_private(&self, file: &Path, text: &str) -> Result<(), Failure> {
+        write(file, text, 0o600)
+    }
+
+    fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure> {
+        let schema = schema("submission", file).filter(|_| file.ends_with(submit::FILE));
+        write(file, &(schema.map(|line| line + "\n").unwrap_or_default() + text), 0o666)
+    }
+
+    fn archived_journals(&self) -> Vec<SavedState> {
+        let saved = self.journals.all_previous().into_iter().map(|(name, found)| {
+            let description = describe_end(&self.lab, &found);
+            SavedState { name, file: found.file, at_ms: found.at_ms, description }
+        });
+        saved.collect()
+    }
+}
+
+fn write(file: &Path, text: &str, mode: u32) -> Result<(), Failure> {
+    let written = create_parent(file).and_then(|()| write_atomically(file, text.as_bytes(), mode));
+    written.map_err(|error| cannot_write(file, &error))
+}

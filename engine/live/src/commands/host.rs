@@ -1,0 +1,65 @@
+//! What a command needs from the computer on which it runs: the student's own, or the simulated workstation.
+
+use std::path::{Path, PathBuf};
+
+use labkit_lab::Text;
+
+use crate::arguments::LabSelector;
+use crate::failure::Failure;
+use crate::host::BestScores;
+use crate::protocol::Client;
+use crate::protocol::replies::HostStatus;
+
+/// Finds the lab that a command is for. A client reports a missing lab at its first request, so that mistakes in the
+/// command line are reported first.
+pub trait CommandHost: Sync {
+    /// Connects to a lab with tasks.
+    fn lab(&self, selector: &LabSelector) -> Box<dyn Client + '_>;
+
+    /// Connects to any lab, with or without tasks.
+    fn cluster(&self, selector: &LabSelector) -> Box<dyn Client + '_> {
+        self.lab(selector)
+    }
+
+    /// Opens the files of the same lab as [`CommandHost::lab`].
+    fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure>;
+
+    /// Returns the student's scores in a lab's course.
+    fn best_scores(&self, _: &HostStatus) -> BestScores {
+        BestScores::new()
+    }
+}
+
+/// The files of the commands for one lab. A relative path starts at the command's working directory.
+pub trait Store: Send + Sync {
+    fn lab_name(&self) -> &str;
+
+    fn snapshot_folder(&self) -> PathBuf;
+
+    /// Returns the absolute path of a file that exists.
+    fn locate(&self, file: &Path) -> Option<PathBuf>;
+
+    /// Returns the name and the content of each readable file in a folder.
+    fn read_folder(&self, folder: &Path) -> Vec<(String, Vec<u8>)>;
+
+    /// Writes a file that only the student may read, and creates its folder.
+    fn write_private(&self, file: &Path, text: &str) -> Result<(), Failure>;
+
+    /// Writes a file that the student will submit, and creates its folder.
+    fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure>;
+
+    /// Returns the journals of earlier attempts, latest first.
+    fn archived_journals(&self) -> Vec<SavedState> {
+        Vec::new()
+    }
+}
+
+/// A snapshot or a journal that `labkit restore` finds by its name.
+#[derive(Debug)]
+pub struct SavedState {
+    pub name: String,
+    pub file: PathBuf,
+    /// Lab time at which it was saved.
+    pub at_ms: u64,
+    pub description: Text,
+}

@@ -1,0 +1,137 @@
+//! The workstation as the host of the commands. Its only lab is its own, and its files are on its simulated disk.
+
+use std::path::{Path, PathBuf};
+
+use async_trait::async_trait;
+use labkit_cluster::node::HOME;
+use labkit_cluster::shell::Call;
+use labkit_lab::text;
+use serde_json::{Value, json};
+
+use super::Labkit;
+use crate::arguments::LabSelector;
+use crate::commands::{CommandHost, Store};
+use crate::failure::Failure;
+use crate::home;
+use crate::lab::{Ending, LiveLab};
+use crate::protocol::{Client, Reply, Request};
+use crate::screen::Screen;
+
+/// One run of the workstation's `labkit`.
+#[derive(Clone, Copy)]
+pub(super) struct Invocation<'a> {
+    pub program: &'a Labkit,
+    pub screen: &'a Screen,
+    pub call: &'a Call<'a>,
+}
+
+impl Invocation<'_> {
+    /// Fails if `--lab` names another lab.
+    pub fn select(&self, selector: &LabSelector) -> Result<Self, Failure> {
+        let own = self.lab_name();
+        if selector.name.as_ref().is_some_and(|name| name != own) {
+            let message = text!(
+                "this workstation belongs to the lab {own}",
+                "이 워크스테이션은 실습 {own}에 연결되어 있습니다"
+            );
+            return Err(Failure::usage(message).next(text!("omit --lab", "--lab을 빼세요")));
+        }
+        Ok(*self)
+    }
+
+    fn path(&self, path: &Path) -> String {
+        self.call.path(&path.to_string_lossy())
+    }
+}
+
+impl CommandHost for Invocation<'_> {
+    fn lab(&self, selector: &LabSelector) -> Box<dyn Client + '_> {
+        Box::new(OwnLab(self.select(selector)))
+    }
+
+    fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure> {
+        Ok(Box::new(self.select(selector)?))
+    }
+}
+
+impl Store for Invocation<'_> {
+    fn lab_name(&self) -> &str {
+        self.program.lab.options().lab.name()
+    }
+
+    fn snapshot_folder(&self) -> PathBuf {
+        snapshot_folder().into()
+    }
+
+    fn locate(&self, file: &Path) -> Option<PathBuf> {
+        let path = self.path(file);
+        self.call.files().size(&path).map(|_| path.into())
+    }
+
+    fn read_folder(&self, folder: &Path) -> Vec<(String, Vec<u8>)> {
+        let files = self.call.files();
+        let read = |name| files.read(&self.path(&folder.join(&name))).ok().map(|bytes| (name, bytes));
+        files.list(&self.path(folder)).into_iter().flatten().filter_map(read).collect()
+    }
+
+    fn write_private(&self, file: &Path, text: &str) -> Result<(), Failure> {
+        home::write(self.call.files(), &self.path(file), text.as_bytes(), self.call.now())
+    }
+
+    /// In a page, the file is also downloaded to the student's computer.
+    fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure> {
+        self.write_private(file, text)?;
+        if let (Some(download), Some(name)) = (&self.program.download, file.file_name()) {
+            download(name.to_string_lossy().into_owned(), text.to_owned());
+        }
+        Ok(())
+    }
+}
+
+struct OwnLab<'a>(Result<Invocation<'a>, Failure>);
+
+#[async_trait]
+impl Client for OwnLab<'_> {
+    async fn send(&self, request: Request) -> Result<Value, Failure> {
+        let Invocation { program, screen, call } = self.0.clone()?;
+        let (lab, screen) = (program.lab.clone(), screen.clone());
+        lab.note_request();
+        let read = |file: &str| call.files().read(file).map_err(|error| home::cannot_read(file, error));
+        if let Some(ending) = lab.plan_ending(&request, &read).await? {
+            if matches!(ending, Ending::Restart(_)) {
+                screen.print_error(text!(
+                    "Restarting the lab and the workstation. Your files are kept.",
+                    "실습과 워크스테이션을 다시 시작합니다. 파일은 그대로 남습니다."
+                ));
+            }
+            end(&lab, ending);
+            return Ok(Value::Null);
+        }
+        // The request continues after Ctrl-C, because the lab records it only at its end.
+        let executing = labkit_sim::spawn(async move {
+            let warn = |event| {
+                if let Reply::Warning(warning) = event {
+                    screen.warn(warning);
+                }
+            };
+            lab.execute(request, &warn).await
+        });
+        executing.await.map_err(|error| Failure::bug(error.to_string()))?
+    }
+}
+
+fn snapshot_folder() -> String {
+    format!("{HOME}/.labkit/snapshots")
+}
+
+/// Ends the lab's world. `labkit restore previous` undoes a restart.
+pub(crate) fn end(lab: &LiveLab, ending: Ending) {
+    let snapshot = lab.session().snapshot(lab.options().lab.digest());
+    if matches!(ending, Ending::Restart(_)) && !snapshot.steps().is_empty() {
+        let (file, text) = (format!("{}/previous.json", snapshot_folder()), json!(snapshot).to_string());
+        if let Err(failure) = home::write(lab.files(), &file, text.as_bytes(), lab.clock().now()) {
+            lab.session().warn(failure.message);
+        }
+    }
+    lab.end(ending);
+}
