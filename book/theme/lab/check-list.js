@@ -3,7 +3,7 @@
 import { element, language, word } from "../book/page.js";
 import { button, icon, prose } from "./controls.js";
 
-/** @import { Check, Question, Task } from "./protocol" */
+/** @import { CheckView, Question, TaskView } from "./protocol" */
 
 const VERDICTS = {
   passed: word("done", "완료"),
@@ -13,16 +13,16 @@ const VERDICTS = {
   skipped: word("later", "나중에"),
 };
 
-/** @param {Check} check */
+/** @param {CheckView} check */
 export const verdictOf = (check) => (check.canStillPass ? "notYet" : check.verdict);
 
 /** The checks whose details the reader has opened or closed. @type {Map<string, boolean>} */
 const isUnfolded = new Map();
 
-/** @param {Check} check */
+/** @param {CheckView} check */
 const isMissing = (check) => ["failed", "notYet"].includes(check.verdict) && !check.unanswered;
 
-/** @param {Task} task @param {Question[]} questions @param {(command: string) => void} insert */
+/** @param {TaskView} task @param {Question[]} questions @param {(command: string) => void} insert */
 export function checkList(task, questions, insert) {
   const first = task.checks.find(isMissing);
   const rows = task.checks.map((check) => {
@@ -79,7 +79,7 @@ export function answerButton(question, insert) {
   return made;
 }
 
-/** @param {Check} check */
+/** @param {CheckView} check */
 function wrongAnswer({ actual }) {
   const text = word(
     `“${actual}” is not correct. Answer again, or choose Hint.`,
@@ -88,7 +88,7 @@ function wrongAnswer({ actual }) {
   return element("p", { class: "advice" }, text);
 }
 
-/** @param {Check} check */
+/** @param {CheckView} check */
 function explanation(check) {
   const { expected, actual } = (language === "ko" && check.inKorean) || check;
   // The title restates an expression or a command. Requests are hard to read too, but only a hint can replace them.

@@ -8,7 +8,7 @@ import { followChecks } from "./news.js";
 import { submit } from "./submit.js";
 
 /** @import { Notices } from "./notices.js" */
-/** @import { CheckResults, Hints, Task } from "./protocol" */
+/** @import { CheckResults, Hints, TaskView } from "./protocol" */
 /** @import { Session } from "./session.js" */
 
 export class Checks {
@@ -100,7 +100,7 @@ export class Checks {
     if (!exam && this.#session.lab) recordProgress(this.#session.lab, points, pointsMax);
   }
 
-  /** @param {Task[]} tasks @param {Task | undefined} task */
+  /** @param {TaskView[]} tasks @param {TaskView | undefined} task */
   #showTitle(tasks, task) {
     const place = task && `${tasks.indexOf(task) + 1}/${tasks.length}`;
     this.#task.replaceChildren(
@@ -110,7 +110,7 @@ export class Checks {
     this.#task.href = `#task-${(task ?? tasks.at(-1))?.id}`;
   }
 
-  /** @param {CheckResults} results @param {Task | undefined} task */
+  /** @param {CheckResults} results @param {TaskView | undefined} task */
   #describe({ tasks, questions, exam, bugs }, task) {
     const lines = bugs.map((bug) =>
       element("p", { class: "bug" }, word(`Bug in labkit: ${bug}`, `labkit의 버그: ${bug}`)),
@@ -164,13 +164,13 @@ export class Checks {
   }
 }
 
-/** Draws one segment for each check of a task. @param {Task} task */
+/** Draws one segment for each check of a task. @param {TaskView} task */
 function meterOf({ checks, begun }) {
   const segments = checks.map((check) => element("span", { "data-verdict": begun ? verdictOf(check) : "skipped" }));
   return element("span", { style: `flex: ${checks.length}` }, ...segments);
 }
 
-/** Reports the end of the previous task, until the reader has earned points in this one. @param {Task[]} tasks @param {number} index */
+/** Reports the end of the previous task, until the reader has earned points in this one. @param {TaskView[]} tasks @param {number} index */
 function previousTask(tasks, index) {
   if (index === 0 || tasks[index].checks.some(({ verdict }) => verdict === "passed")) return [];
   const isComplete = tasks[index - 1].checks.every(({ points, pointsMax }) => points === pointsMax);
@@ -184,13 +184,13 @@ function previousTask(tasks, index) {
   return [element("p", { class: "done" }, icon("check"), text, link), explanationOf(tasks[index - 1])];
 }
 
-/** In the text, an indented line is a command. @param {Task | undefined} task */
+/** In the text, an indented line is a command. @param {TaskView | undefined} task */
 function explanationOf(task) {
   const text = task?.explanation?.[language].replace(/^ {4}(.+)$/gm, "`$1`");
   return text ? element("p", { class: "lab-explanation" }, ...prose(text)) : "";
 }
 
-/** @param {Task[]} tasks */
+/** @param {TaskView[]} tasks */
 function markText(tasks) {
   for (const task of tasks) {
     const section = document.getElementById(`task-${task.id}`);

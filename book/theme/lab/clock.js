@@ -44,7 +44,7 @@ export function clockMenu(session, notices) {
     const request = isPaused
       ? /** @type {const} */ ({ verb: "step", byMs: ms })
       : /** @type {const} */ ({ verb: "clock", forwardMs: ms });
-    const showProgress = (/** @type {import("./protocol").Progress} */ { done, total }) => {
+    const showProgress = (/** @type {import("./connection").Progress} */ { done, total }) => {
       state.textContent = `${Math.floor((100 * done) / total)}%`;
     };
     await session.request(request, showProgress).finally(refresh);

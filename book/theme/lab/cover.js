@@ -4,7 +4,7 @@ import { element, word } from "../book/page.js";
 import { button, prose } from "./controls.js";
 import { exportWork } from "./work.js";
 
-/** @import { Halt } from "./protocol" */
+/** @import { Halt } from "./connection" */
 /** @import { Session } from "./session.js" */
 
 const RETRY = word("Try again", "다시 시도");

@@ -5,7 +5,7 @@ import { stored, word } from "../book/page.js";
 import { connect, findEngine, prepare } from "../engine/connect.js";
 import { runsLab } from "../engine/edition.js";
 
-/** @import { Connection, Host, Listener } from "./protocol" */
+/** @import { Connection, Host, Listener } from "./connection" */
 
 /** @returns {Promise<Host | null>} */
 export async function findHost() {

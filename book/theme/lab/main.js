@@ -7,7 +7,7 @@ import { enableCommands } from "./commands.js";
 import { button } from "./controls.js";
 import { findHost } from "./host.js";
 
-/** @import { Host } from "./protocol" */
+/** @import { Host } from "./connection" */
 
 /** The key in session storage whose value is the open lab, so that the lab continues after a reload. */
 const OPEN = "labkit-open";

@@ -7,7 +7,7 @@ export function picturePane(session, notices) {
   const pane = element("div", { class: "lab-picture" });
   const load = async () => {
     const { mount } = await import("../picture/live.js");
-    const picture = mount(pane, { request: (/** @type {any} */ request) => session.request(request) });
+    const picture = mount(pane, { request: (request) => session.request(request) });
     session.on("started", () => picture.reset());
     return picture;
   };

@@ -1,110 +1,388 @@
-// The messages that the page receives from a lab. Counterparts: engine/live/src/page and engine/live/src/protocol.
+// The messages between a page and its lab, generated from the types in engine/live/src/protocol and engine/live/src/page.
+// Do not edit. To update: LABKIT_BLESS=1 cargo test -p labkit-live typescript
 
-export type Text = { en: string; ko: string };
-export type Failure = { message: string; next?: string | null };
-export type Progress = { done: number; total: number };
-export type Reply = { progress: Progress } | { warning: string } | { done: unknown } | { failed: Failure };
-
-export type Message =
-  | { type: "started"; hasTasks: boolean; notes: string[] }
-  | { type: "restarting" }
-  | { type: "stopped"; error?: Failure; workRejected?: boolean }
-  | { type: "reply"; id: number; reply: Reply }
-  | { type: "output"; terminal: number; text: string }
-  | { type: "exited"; terminal: number; code: number }
-  | { type: "edit"; id: number; terminal: number; file: string; text: string }
-  | { type: "editCancelled"; id: number }
-  | { type: "saved"; work: string }
-  | { type: "download"; name: string; text: string }
-  | { type: "warning"; message: string };
-
-/** Why a lab is not running. The lab sends `stopped`, and the other reasons come from the connection or the storage. */
-export type Halt = {
-  reason: "stopped" | "failed" | "rejected" | "download" | "unsupported" | "crash" | "disconnected" | "taken";
-  message: string;
+export type Requests = {
+  status: {};
+  check: {};
+  /** Waits until the lab's change count exceeds `after`, then checks. Without `after` it checks at once. */
+  news: { after?: number | null };
+  /** Returns the text of the task with this number or id, or of the current one. */
+  task: {
+    task?: string | null;
+    /** Include the folded commands. */
+    commands?: boolean;
+  };
+  hint: {};
+  /** Ends the current task as it is and begins the next one. */
+  next: {};
+  /** Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now. */
+  answer: { id: string; value: unknown };
+  submit: {};
+  /** Injects a fault, written as in a lab file: `{"kill": "etcd/leader"}`. */
+  fault: { fault: unknown };
+  faults: {};
+  /** Heals one fault, or all without an id. */
+  heal: { id?: string | null };
+  stopComponent: { target: string };
+  startComponent: { target: string };
+  /** Fast-forwards the lab. With 0, it only reads the clock. */
+  clock: { forwardMs: number };
+  pause: {};
+  resume: {};
+  /** Advances the paused time. */
+  step: { byMs: number };
+  /** Returns the store's members and the messages between them, after executing `raft` if it is given. */
+  raft: {
+    raft?: "hold" | "release" | {
+      /** The number of held messages to deliver, oldest first. */
+      deliver: number;
+    } | null;
+  };
+  /** Returns the scheduler's last decision about a pod. */
+  explainSchedule: { namespace: string; name: string };
+  /** Explains the route of the next packet from a pod. */
+  explainPacket: { from: string; host: string; port: number; protocol: string };
+  /** Returns what the API server decided about a request. */
+  explainApiCall: { auditId: string };
+  /** Returns the API server's decisions about all requests that are still recorded, oldest first. */
+  recordedRequests: {};
+  /** Returns the names of the control-plane nodes. */
+  controlPlaneNodes: {};
+  /** Returns the report so far, with the messages that match the query. */
+  timeline: { query: unknown };
+  /** Returns the store, or one object, at a revision. */
+  past: { revision: number; object?: unknown };
+  /** Returns the frames of the cluster's picture after the position of an earlier reply, or all of them. */
+  frames: { since?: number | null };
+  /** Returns the dashboard's table for a resource such as `pods`, or the YAML of one of its objects. */
+  objects: { resource: string; namespace?: string | null; name?: string | null };
+  listFiles: {};
+  readFile: { path: string };
+  writeFile: { path: string; text: string };
+  /** Starts a session on a node. The rest of the connection belongs to it. */
+  node: {
+    node: string;
+    /** Without a command, the session is a shell. */
+    command: Array<string>;
+    /** Whether the client is a terminal. */
+    tty: boolean;
+  };
+  /** Connects a page. The rest of the connection carries its messages, one per line. */
+  page: {
+    /** A language of the course. */
+    language: "en" | "ko";
+    /** Messages about the start of the lab, for the page to show. */
+    notes: Array<string | {
+      /** English. */
+      en?: string;
+      /** Korean. */
+      ko?: string;
+    }>;
+  };
+  /** Returns everything that was done in the lab. */
+  snapshot: {};
+  /** Returns the journal as a text. */
+  export: {};
+  /** Restarts the lab from a journal or a snapshot in a file of the client's computer. */
+  restore: { file: string };
+  /** Restarts the lab from the text of a journal or a snapshot. */
+  import: { work: string };
+  /** Restarts the lab from the beginning. */
+  reset: {};
+  /** Restarts the task with this number or id, or the current one. */
+  resetTask: { task?: string | null };
+  stop: {};
 };
 
-/** The lab's messages, and the changes of the connection. */
-export type SessionEvent =
-  | Message
-  | { type: "connecting"; loaded?: number; total?: number }
-  | { type: "interrupted" }
-  | { type: "stored"; error?: unknown }
-  | ({ type: "halted" } & Halt);
-
-export type Listener = {
-  onMessage(message: Message): void;
-  onProgress(bytes: { loaded: number; total: number }): void;
-  onClose(halt: Halt): void;
-};
-export type Connection = { send(message: object): void; close(): void };
-
-/** A program that runs labs: `labkit book serve`, or the engine in a worker. */
-export type Host = {
-  isNative: boolean;
-  downloadBytes: number;
-  canRun(lab: string): boolean;
-  /** Begins to load the engine for the next connection. */
-  prepare?(): void;
-  connect(listener: Listener): Connection;
-};
-
-export type Check = {
-  id: string;
-  title: Text;
-  points: number;
-  pointsMax: number;
-  verdict: "passed" | "soFar" | "notYet" | "failed" | "skipped";
-  unanswered: string | null;
-  canStillPass: boolean;
-  expected: string;
-  actual: string;
-  expectsExpression?: boolean;
-  expectsMessages?: boolean;
-  inKorean?: { expected: string; actual: string };
-  error: string | null;
-  hint: Text | null;
-};
-export type Task = { id: string; title: Text | null; begun: boolean; checks: Check[]; explanation?: Text };
-export type Question = { id: string; title: Text; isRight: boolean; isOver: boolean };
-export type Exam = { secondsLeft: number };
-export type CheckResults = {
-  points: number;
-  pointsMax: number;
-  tasks: Task[];
-  questions: Question[];
-  currentTask: number | null;
-  bugs: string[];
-  exam?: Exam;
-};
-export type Hints = { given: { task: string; text: Text }[]; left: number };
-export type Clock = { elapsedMs: number; paused: boolean };
-export type Submission = {
-  files: [name: string, text: string][];
-  points?: number;
-  pointsMax: number;
-  pointsOfOthers?: number;
-  lost?: { title: Text; live: number; graded: number; actual: string; inKorean?: { actual: string } }[];
-  leftOut?: Record<string, number>;
-  tasksLeft: number;
-};
-
-/** The result of each request that the page uses, by verb. */
 export type Results = {
-  news: { checked: CheckResults };
+  status: unknown;
+  check: CheckResults;
+  news: CheckUpdate;
+  task: unknown;
   hint: Hints;
   next: CheckResults;
+  answer: boolean | null;
+  submit: ExportedSubmission;
+  fault: AffectedTargets;
+  faults: unknown;
+  heal: AffectedTargets;
+  stopComponent: AffectedTargets;
+  startComponent: AffectedTargets;
   clock: Clock;
   pause: Clock;
   resume: Clock;
   step: Clock;
-  submit: Submission;
-  listFiles: { path: string }[];
+  raft: unknown;
+  explainSchedule: unknown;
+  explainPacket: unknown;
+  explainApiCall: unknown;
+  recordedRequests: unknown;
+  controlPlaneNodes: Array<string>;
+  timeline: unknown;
+  past: unknown;
+  frames: NewFrames;
+  objects: Objects;
+  listFiles: Array<FileView>;
   readFile: string;
   writeFile: null;
+  node: null;
+  page: null;
+  snapshot: unknown;
   export: string;
-  import: null;
-  reset: null;
-  resetTask: null;
+  restore: unknown;
+  import: unknown;
+  reset: unknown;
+  resetTask: unknown;
   stop: null;
 };
+
+export type FromPage = {
+  type: "start";
+  /** `None` for the playground. */
+  lab?: string | null;
+  /** A language of the course. */
+  language: "en" | "ko";
+  student?: string | null;
+  /** The work that the page has stored. A host with its own storage ignores it. */
+  work?: string | null;
+} | { type: "request"; id: number; request: unknown } | { type: "open"; terminal: number; columns: number; rows: number } | { type: "input"; terminal: number; text: string } | { type: "resize"; terminal: number; columns: number; rows: number } | { type: "ack"; terminal: number } | { type: "close"; terminal: number } | { type: "edited"; id: number; text?: string | null };
+
+export type CheckResults = {
+  lab: string;
+  title: Text;
+  points: number;
+  pointsMax: number;
+  tasks: Array<TaskView>;
+  /** All questions of the tasks that have begun. */
+  questions: Array<Question>;
+  /** Index of the current task. `None` when all tasks are done. */
+  currentTask: number | null;
+  /** Whether the current task has changed since the last `check`. */
+  isNewTask: boolean;
+  bugs: Array<string>;
+  exam?: ExamView | null;
+  /** Checks that would get fewer points in grading, because the submission leaves out an action. */
+  lost?: Array<LostPoints>;
+};
+
+export type Text = { en: string; ko: string; [language: string]: string };
+
+export type TaskView = {
+  id: string;
+  title: Text | null;
+  /** The task's section of the README, as plain text for a terminal. */
+  text: Text;
+  /** Whether the task is the current one or an earlier one. */
+  begun: boolean;
+  checks: Array<CheckView>;
+  /** Set once all checks pass. */
+  explanation?: Text | null;
+};
+
+export type CheckView = {
+  id: string;
+  title: Text;
+  points: number;
+  pointsMax: number;
+  verdict: Verdict;
+  /** Id of the question that this check waits for. */
+  unanswered: string | null;
+  /** Whether the check fails now, but will pass as soon as the cluster reaches the expected state. */
+  canStillPass: boolean;
+  /** In English. `in_korean` has the Korean texts. */
+  expected: string;
+  /** Whether `expected` is an expression or a command of the lab file. */
+  expectsExpression?: boolean;
+  /** Whether `expected` describes messages or requests. They may contain the answer to a question. */
+  expectsMessages?: boolean;
+  actual: string;
+  inKorean?: InKorean | null;
+  error: string | null;
+  hint: Text | null;
+  /** Id of the question whose answer this check evaluates. */
+  question?: string | null;
+  /** The values that explain a failure. A lab of an earlier version does not send this. */
+  shows?: ShownValues | null;
+};
+
+/** Result of a check. */
+export type Verdict = "passed" | "failed" | "skipped" | "notYet" | "soFar";
+
+/** The expected and the actual value in Korean. */
+export type InKorean = { expected: string; actual: string };
+
+export type ShownValues = { expected: boolean; actual: boolean };
+
+export type Question = {
+  /** The id that `labkit answer` takes. */
+  id: string;
+  title: Text;
+  answer: unknown;
+  isRight: boolean;
+  /** Whether the answer was checked and does not match the run. */
+  isWrong: boolean;
+  /** Whether the question's task has ended, so that its answer is final. */
+  isOver: boolean;
+};
+
+/** The time limit of an exam. A reply that includes it has no points and no checks. */
+export type ExamView = {
+  attempt: number;
+  minutes: number;
+  /** 0 if the time is up. */
+  secondsLeft: number;
+};
+
+/** A check that gets fewer points in grading than in the running lab. */
+export type LostPoints = {
+  /** `task/check` */
+  check: string;
+  title: Text;
+  live: number;
+  graded: number;
+  /** What the graded run found, in English. `in_korean` has the Korean text. */
+  actual: string;
+  inKorean?: InKorean | null;
+  /** Steps that succeeded in the running lab but failed in grading, with the error. */
+  failedSteps?: Array<string>;
+  /** Verbs and actions that the submission leaves out. */
+  leftOut?: Array<string>;
+};
+
+export type CheckUpdate = {
+  /** The lab's change count before the check. */
+  news: number;
+  /** Real time that the check took. */
+  tookMs: number;
+  paused: boolean;
+  checked: CheckResults;
+};
+
+export type Hints = {
+  /** The hints given so far, newest last. */
+  given: Array<HintView>;
+  /** Number of hints that are left. */
+  left: number;
+  /** All tasks have ended. */
+  isComplete: boolean;
+};
+
+export type HintView = {
+  task: string;
+  /** Number of the task, from 1. */
+  taskNumber: number;
+  text: Text;
+};
+
+export type ExportedSubmission = {
+  lab: string;
+  /** The student whose variants the lab has. `None` if the lab was started without a name. */
+  student?: string | null;
+  files: Array<[string, string]>;
+  steps: number;
+  answers: number;
+  /** Points that the submission gets when it is graded. The lab grades it before it replies. */
+  points?: number | null;
+  pointsMax: number;
+  /** Checks that get fewer points in grading than in the running lab. */
+  lost?: Array<LostPoints>;
+  /** Points under another student's variants, if they are fewer. Only set for a lab that was started without a student's name. */
+  pointsOfOthers?: number | null;
+  /** Verbs that the lab does not allow, and actions that could not be recorded, with the number of each. */
+  leftOut?: Record<string, number>;
+  exam?: ExamView | null;
+  /** Number of tasks that the student has not started. */
+  tasksLeft: number;
+  /** The questions of an exam that have no answer. */
+  unanswered?: Array<string>;
+};
+
+export type AffectedTargets = {
+  /** The fault's id, which `labkit fault heal` takes. */
+  id: string | null;
+  targets: Array<string>;
+};
+
+export type Clock = {
+  /** Current date in the lab. */
+  now: string;
+  /** Lab time since the lab began. */
+  elapsedMs: number;
+  /** Whether the lab's time is paused. */
+  paused: boolean;
+};
+
+/** The frames of a live lab since a position. */
+export type NewFrames = {
+  /** Set if the frames do not continue at the requested position. They then replace all earlier ones. */
+  scene?: Record<string, Part> | null;
+  frames: Array<Frame>;
+  /** The position for the next request. */
+  position: number;
+};
+
+/** A component, a node, a pod or a fault. Its id is a component's name in the trace, `pod/NAMESPACE/NAME`, `fault/ID`, or `more/node` and `more/pod` for those that do not fit into the picture. */
+export type Part = {
+  /** Of a process or a machine: `running`, `paused`, `down` or `hidden`. */
+  state?: string | null;
+  /** `leader`, `follower`, `preCandidate` or `candidate`. */
+  role?: string | null;
+  term?: number | null;
+  /** The status of a pod or a node, or the verb of a fault. */
+  status?: string;
+  /** The node of a pod, or the target of a fault. */
+  on?: string;
+  count?: number;
+};
+
+/** One step of a picture. */
+export type Frame = {
+  atMs: number;
+  kind: FrameKind;
+  from?: string;
+  /** The receiver of a message, or the target of a fault. */
+  to?: string;
+  /** The program within the sender or the receiver, such as `deployment-controller`. */
+  agent?: string;
+  /** The label of a message, the verb of a fault, or a command. */
+  text?: string;
+  /** The error of a command. */
+  error?: string;
+  /** Number of further messages of the same form. */
+  repeats?: number;
+  /** The parts that change with this frame. `None` removes a part. */
+  set?: Record<string, Part | null>;
+};
+
+export type FrameKind = "request" | "reply" | "fault" | "healed" | "failure" | "notice" | "event" | "command" | "change";
+
+export type Objects = { columns: Array<string>; rows: Array<ObjectRow>; isComplete: boolean } | { yaml: string };
+
+export type ObjectRow = { namespace: string | null; name: string; cells: Array<unknown> };
+
+/** A file in the workstation's home folder. */
+export type FileView = { path: string; size: number };
+
+export type ToPage = {
+  type: "started";
+  lab: string;
+  title: Text;
+  hasTasks: boolean;
+  /** Number of the current task, from 1. */
+  task: number;
+  notes: Array<string>;
+} | { type: "restarting" } | {
+  type: "stopped";
+  error?: ErrorReply | null;
+  /** Whether the lab could start without the work in `start`. */
+  workRejected: boolean;
+} | { type: "reply"; id: number; reply: Reply } | { type: "output"; terminal: number; text: string } | { type: "exited"; terminal: number; code: number } | { type: "edit"; id: number; terminal: number; file: string; text: string } | { type: "editCancelled"; id: number } | { type: "saved"; work: string; points?: number | null; pointsMax: number } | { type: "download"; name: string; text: string } | { type: "warning"; message: string };
+
+/** A [`Failure`] in the language of the person who started the lab. */
+export type ErrorReply = { exit: Exit; message: string; next: string | null };
+
+/** The documented exit codes. */
+export type Exit = "passed" | "failed" | "usage" | "bug";
+
+/** A line that the lab sends back. */
+export type Reply = { progress: { done: number; total: number } } | { warning: string } | { done: unknown } | { failed: ErrorReply };

@@ -4,7 +4,8 @@
 import { language, word } from "../book/page.js";
 import { SavedWork } from "./storage.js";
 
-/** @import { Connection, Failure, Halt, Message, Progress, Reply, Results, SessionEvent } from "./protocol" */
+/** @import { Connection, Halt, Progress, SessionEvent, Verb } from "./connection" */
+/** @import { ErrorReply, FromPage, Reply, Requests, Results, ToPage } from "./protocol" */
 /** @import { Notices } from "./notices.js" */
 
 /** A lab that crashes again within this time is not restarted automatically. */
@@ -15,7 +16,7 @@ export class Interrupted extends Error {
   message = word("The lab is not running.", "실습이 실행 중이 아닙니다.");
 }
 
-/** @param {Failure} failure */
+/** @param {ErrorReply} failure */
 const describe = ({ message, next }) => (next ? `${message}\n${next}` : message);
 
 export class Session {
@@ -73,14 +74,14 @@ export class Session {
     this.#connection.send({ type: "start", lab: this.lab, language, student: this.student, work: this.work?.text });
   }
 
-  /** @param {object} message */
+  /** @param {FromPage} message */
   send(message) {
     if (this.isRunning) this.#connection?.send(message);
   }
 
   /**
-   * @template {keyof Results} V
-   * @param {{ verb: V } & Record<string, unknown>} request
+   * @template {Verb} V
+   * @param {{ verb: V } & Requests[V]} request
    * @param {(progress: Progress) => void} [onProgress]
    * @returns {Promise<Results[V]>}
    */
@@ -96,7 +97,7 @@ export class Session {
     this.#events.dispatchEvent(new CustomEvent(event.type, { detail: event }));
   }
 
-  /** @param {Message} message */
+  /** @param {ToPage} message */
   #receive(message) {
     switch (message.type) {
       case "started":

@@ -3,7 +3,7 @@
 import { element, language, word } from "../book/page.js";
 import { button, download, messageOf, openDialog, prose } from "./controls.js";
 
-/** @import { Submission } from "./protocol" */
+/** @import { ExportedSubmission } from "./protocol" */
 
 /** @param {import("./session.js").Session} session */
 export async function submit(session) {
@@ -40,14 +40,14 @@ export async function submit(session) {
   }
 }
 
-/** The submission of an exam has no points. @param {Submission} submission */
+/** The submission of an exam has no points. @param {ExportedSubmission} submission */
 function score({ points, pointsMax }) {
   if (points === undefined) return "";
   const number = element("strong", { class: points === pointsMax ? "passed" : "" }, `${points} / ${pointsMax}`);
   return element("p", { class: "lab-score" }, number, word(" points", "점"));
 }
 
-/** @param {Submission} submission */
+/** @param {ExportedSubmission} submission */
 function warnings({ lost = [], leftOut = {}, pointsOfOthers, tasksLeft }) {
   const texts = lost.map(({ title, live, graded, actual, inKorean }) =>
     word(

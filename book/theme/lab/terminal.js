@@ -79,7 +79,10 @@ export class Terminal {
     this.#xterm.loadAddon(this.#fit);
     this.#xterm.attachCustomKeyEventHandler((event) => !this.#isForBrowser(event));
     this.#xterm.onData((text) => this.input(text));
-    this.#xterm.onResize(({ cols, rows }) => this.#shell > 0 && this.#send("resize", { columns: cols, rows }));
+    this.#xterm.onResize(
+      ({ cols, rows }) =>
+        this.#shell > 0 && this.#session.send({ type: "resize", terminal: this.#number, columns: cols, rows }),
+    );
     this.#xterm.onWriteParsed(() => this.#notePrompt());
     this.#xterm.onCursorMove(() => this.#followCursor());
     for (const final of ["h", "l"]) {
@@ -111,20 +114,20 @@ export class Terminal {
       this.#xterm.write(`\x1b[90m${welcome}\x1b[0m\r\n`);
     }
     this.#setState("starting");
-    this.#send("open", { columns: this.#xterm.cols, rows: this.#xterm.rows });
+    this.#session.send({ type: "open", terminal: this.#number, columns: this.#xterm.cols, rows: this.#xterm.rows });
   }
 
   /** Shows output. The lab waits for the acknowledgement, so endless output cannot flood the page. @param {string} text */
   write(text) {
     const shell = this.#shell;
-    this.#xterm.write(text, () => shell === this.#shell && this.#send("ack"));
+    this.#xterm.write(text, () => shell === this.#shell && this.#session.send({ type: "ack", terminal: this.#number }));
   }
 
   /** @param {string} text */
   input(text) {
     if (text === "\r") this.#noteEnter();
     delete this.element.dataset.advice;
-    this.#send("input", { text });
+    this.#session.send({ type: "input", terminal: this.#number, text });
   }
 
   /** Replaces the command line as soon as the shell reads one. The reader presses Enter. @param {string} command */
@@ -159,11 +162,6 @@ export class Terminal {
     this.#shell++;
     this.#resizes.disconnect();
     this.#xterm.dispose();
-  }
-
-  /** @param {string} type @param {object} [fields] */
-  #send(type, fields) {
-    this.#session.send({ type, terminal: this.#number, ...fields });
   }
 
   #resize() {

@@ -22,12 +22,12 @@ export function workItems(session, notices) {
 
   /**
    * Replaces the work, and offers to undo that.
-   * @param {{ verb: "reset" | "resetTask" | "import" | "next" } & Record<string, unknown>} request @param {string} done
+   * @param {import("./connection").Request<"reset" | "resetTask" | "import" | "next">} request @param {string} done
    */
   const replace = async (request, done) => {
     const work = session.lab && (await session.request({ verb: "export" }));
     await session.request(request);
-    const undo = () => session.request({ verb: "import", work });
+    const undo = () => work && session.request({ verb: "import", work });
     notices.show(done, work ? { action: [word("Undo", "되돌리기"), undo] } : {});
   };
 

@@ -18,7 +18,7 @@ import { watchStorage, workItems } from "./work.js";
 
 /**
  * @typedef {object} Options
- * @property {import("./protocol").Host} host
+ * @property {import("./connection").Host} host
  * @property {string | null} lab `null` for the playground.
  * @property {HTMLElement} [container] Without one, the workbench is beside the text.
  * @property {() => void} onClose

@@ -155,8 +155,8 @@ export function shortPodName(id) {
  * @param {string} id
  * @param {Part} part
  */
-export function stateOf(id, { state = "running", role, term, status }) {
-  if (state !== "running") return [STATES[state], status].filter(Boolean).join(" · ");
+export function stateOf(id, { state, role, term, status }) {
+  if (state && state !== "running") return [STATES[state], status].filter(Boolean).join(" · ");
   const terms = kindOf(id) === "etcd" && term ? word(`term ${term}`, `TERM ${term}`) : "";
   return [STATES[role ?? ""], terms, status].filter(Boolean).join(" · ");
 }

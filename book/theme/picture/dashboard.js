@@ -3,8 +3,7 @@
 import { element, word } from "../book/page.js";
 import { toneOf } from "./shapes.js";
 
-/** @typedef {{columns: string[], rows: Row[], isComplete: boolean}} Table */
-/** @typedef {{namespace: string | null, name: string, cells: unknown[]}} Row */
+/** @import { ObjectRow, Objects } from "../lab/protocol" */
 
 /** The resources that engine/live/src/lab/dashboard.rs allows. */
 const RESOURCES = `Pods Deployments ReplicaSets StatefulSets DaemonSets Jobs CronJobs Services ConfigMaps
@@ -30,7 +29,7 @@ export class Dashboard {
   #onChange;
 
   /**
-   * @param {(request: object) => Promise<any>} request
+   * @param {import("../lab/connection").Ask} request
    * @param {() => void} onChange Called when the reader asks for other content.
    */
   constructor(request, onChange) {
@@ -60,7 +59,7 @@ export class Dashboard {
     const shown = JSON.stringify(reply);
     if (resource !== this.#resource.value || object !== this.#object || shown === this.#shown) return;
     this.#shown = shown;
-    if (object) return this.root.querySelector("pre")?.replaceChildren(reply.yaml);
+    if ("yaml" in reply) return this.root.querySelector("pre")?.replaceChildren(reply.yaml);
     const buttons = () => [...this.root.querySelectorAll("button")];
     const focused = buttons().find((button) => button === document.activeElement)?.value;
     this.root.replaceChildren(...this.#table(reply));
@@ -76,7 +75,7 @@ export class Dashboard {
     return element("p", {}, back, element("strong", {}, name));
   }
 
-  /** @param {Table} table */
+  /** @param {Exclude<Objects, { yaml: string }>} table */
   #table({ columns, rows, isComplete }) {
     if (rows.length === 0)
       return [element("p", { class: "muted" }, word("There are no such objects.", "오브젝트가 없습니다."))];
@@ -103,7 +102,7 @@ export class Dashboard {
     return isComplete ? [table] : [table, element("p", { class: "muted" }, more)];
   }
 
-  /** @type {(row: Row, column: string, text: string) => Node | string} */
+  /** @type {(row: ObjectRow, column: string, text: string) => Node | string} */
   #cell({ namespace, name }, column, text) {
     if (column === "Status" && ["pods", "nodes"].includes(this.#resource.value)) {
       return element("span", { class: `is-${toneOf(text)}` }, text);

@@ -1,29 +1,7 @@
 // The frames of a run, as engine/lab/src/results/picture writes them, and the state of the cluster after each of them.
 
-/**
- * A component, a node, a pod or a fault.
- * @typedef {object} Part
- * @property {"running" | "paused" | "down" | "hidden"} [state]
- * @property {"leader" | "follower" | "preCandidate" | "candidate"} [role]
- * @property {number} [term]
- * @property {string} [status] The status of a pod or a node, or the verb of a fault.
- * @property {string} [on] The node of a pod, or the target of a fault.
- * @property {number} [count]
- */
-
-/**
- * @typedef {object} Frame
- * @property {number} atMs
- * @property {"request" | "reply" | "failure" | "notice" | "event" | "fault" | "healed" | "command" | "change"} kind
- * @property {string} [from]
- * @property {string} [to]
- * @property {string} [agent]
- * @property {string} [text]
- * @property {string} [error]
- * @property {number} [repeats]
- * @property {Record<string, Part | null>} [set]
- */
-
+/** @typedef {import("../lab/protocol").Part} Part */
+/** @typedef {import("../lab/protocol").Frame} Frame */
 /** @typedef {{scene: Record<string, Part>, frames: Frame[]}} Picture */
 /** @typedef {Map<string, Part>} Scene */
 

@@ -5,7 +5,7 @@ import { Dashboard } from "./dashboard.js";
 import { AGENT_ROWS, faultsOf, instanceOf, kindOf, sceneAt } from "./frames.js";
 import { Player } from "./player.js";
 
-/** @typedef {(request: object) => Promise<any>} Request */
+/** @import { Ask, Request } from "../lab/connection" */
 /** @typedef {import("./frames.js").Picture} Picture */
 /** @typedef {import("./inspector.js").Action} Action */
 
@@ -18,7 +18,7 @@ const FRAMES_DROPPED = 500;
 
 /**
  * @param {HTMLElement} root
- * @param {{request: Request}} lab
+ * @param {{request: Ask}} lab
  */
 export function mount(root, { request }) {
   loadStyle(new URL("live.css", import.meta.url));
@@ -47,7 +47,7 @@ class LiveView {
 
   /**
    * @param {HTMLElement} root
-   * @param {Request} request
+   * @param {Ask} request
    */
   constructor(root, request) {
     this.#request = request;
@@ -122,7 +122,7 @@ class LiveView {
     if (round !== this.#round) return;
     this.#position = position;
     if (scene || !this.#player) {
-      this.#picture = { scene, frames };
+      this.#picture = { scene: scene ?? {}, frames };
       this.#player?.destroy();
       this.#player = new Player(this.#figure, this.#picture, (id) => this.#actions(id));
     } else if (frames.length > 0) {
@@ -154,7 +154,7 @@ class LiveView {
       return scene.has(id) ? [{ label: word("Show the object", "오브젝트 보기"), run: open }] : [];
     }
     if (!state) return [];
-    const action = (/** @type {string} */ label, /** @type {object} */ request) => ({
+    const action = (/** @type {string} */ label, /** @type {Request} */ request) => ({
       label,
       run: () => this.#send(request),
     });
@@ -179,7 +179,7 @@ class LiveView {
     ];
   }
 
-  /** @param {object} request */
+  /** @param {Request} request */
   async #send(request) {
     this.#problem.hidden = true;
     this.#player?.play();

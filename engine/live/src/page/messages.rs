@@ -11,6 +11,7 @@ use crate::protocol::{ErrorReply, Reply};
 
 /// The first message of a page.
 #[derive(Debug, Clone, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Start {
     /// `None` for the playground.
     pub lab: Option<String>,
@@ -33,6 +34,7 @@ impl Start {
 }
 
 #[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "type", rename_all = "camelCase")]
 pub(super) enum FromPage {
     Start(Start),
@@ -84,6 +86,7 @@ pub(super) fn malformed(why: &str) -> Failure {
 }
 
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "type", rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub(super) enum ToPage {
     Started {

@@ -2,6 +2,7 @@
 //!
 //! - `messages`: the JSON messages. `connection`: answers them in a running lab.
 //! - `terminal`: a shell on the workstation. `editor`: the page's editor, for `vi` and `kubectl edit`.
+//! - `typescript`: a test that generates the types of the page's scripts.
 //! - `standalone`: runs a lab on a host without storage, so that the page stores the work.
 //!
 //! Invariants: a page reaches only the simulated workstation, never the host's files or shell. A terminal sends output
@@ -12,6 +13,8 @@ mod editor;
 mod messages;
 mod standalone;
 mod terminal;
+#[cfg(test)]
+pub(crate) mod typescript;
 
 use labkit_lab::{LabFolder, text};
 use serde_json::json;

@@ -76,6 +76,7 @@ pub fn parse_result<T: DeserializeOwned>(result: Value) -> Result<T, Failure> {
 
 /// A line that the lab sends back.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Reply {
     Progress {
@@ -97,6 +98,7 @@ impl Reply {
 
 /// A [`Failure`] in the language of the person who started the lab.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ErrorReply {
     exit: Exit,
     message: String,

@@ -35,6 +35,7 @@ pub struct Status {
 
 /// The time limit of an exam. A reply that includes it has no points and no checks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ExamView {
     pub attempt: u32,
@@ -105,6 +106,7 @@ pub struct Faults {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct CheckResults {
     pub lab: String,
@@ -140,6 +142,7 @@ impl CheckResults {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct CheckUpdate {
     /// The lab's change count before the check.
@@ -152,6 +155,7 @@ pub struct CheckUpdate {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct TaskView {
     pub id: String,
@@ -180,6 +184,7 @@ impl TaskView {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct CheckView {
     pub id: String,
@@ -218,6 +223,7 @@ impl CheckView {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Question {
     /// The id that `labkit answer` takes.
@@ -251,6 +257,7 @@ pub struct TaskText {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Hints {
     /// The hints given so far, newest last.
@@ -263,6 +270,7 @@ pub struct Hints {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct HintView {
     pub task: String,
@@ -273,6 +281,7 @@ pub struct HintView {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Clock {
     /// Current date in the lab.
@@ -284,6 +293,7 @@ pub struct Clock {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct AffectedTargets {
     /// The fault's id, which `labkit fault heal` takes.
@@ -292,6 +302,7 @@ pub struct AffectedTargets {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ExportedSubmission {
     pub lab: String,
@@ -328,6 +339,7 @@ pub struct ExportedSubmission {
 
 /// A check that gets fewer points in grading than in the running lab.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct LostPoints {
     /// `task/check`
@@ -348,6 +360,7 @@ pub struct LostPoints {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(untagged, rename_all_fields = "camelCase")]
 pub enum Objects {
     /// The API server's table of a resource. It is incomplete if the resource has too many objects.
@@ -362,6 +375,7 @@ pub enum Objects {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectRow {
     pub namespace: Option<String>,
     pub name: String,
@@ -370,6 +384,7 @@ pub struct ObjectRow {
 
 /// A file in the workstation's home folder.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FileView {
     pub path: String,
     pub size: usize,

@@ -22,6 +22,7 @@ macro_rules! requests {
         $(
             $(#[$doc])*
             #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+            #[cfg_attr(test, derive(schemars::JsonSchema))]
             #[serde(rename_all = "camelCase", deny_unknown_fields)]
             pub struct $name { $($(#[$attribute])* pub $field: $type),* }
 
@@ -49,6 +50,22 @@ macro_rules! requests {
                     $(Request::$name(_) => [$(Property::$property),*].contains(&property)),*
                 }
             }
+        }
+
+        /// Returns the schemas of two objects whose keys are the verbs: one with the fields, and one with the replies.
+        #[cfg(test)]
+        pub(crate) fn schemas(
+            fields: &mut schemars::SchemaGenerator,
+            replies: &mut schemars::SchemaGenerator,
+        ) -> (Value, Value) {
+            use crate::page::typescript::{ReplyType, WithoutSchema};
+            use serde_json::json;
+
+            let by_verb = |all| json!({"type": "object", "properties": all, "required": [$($verb),*]});
+            (
+                by_verb(Value::from_iter([$(($verb, fields.subschema_for::<$name>())),*])),
+                by_verb(Value::from_iter([$(($verb, ReplyType::<$reply>::schema(replies))),*])),
+            )
         }
     };
 }
@@ -102,7 +119,13 @@ requests! {
     /// Returns the scheduler's last decision about a pod.
     "explainSchedule": ExplainSchedule { namespace: String, name: String } -> Decision;
     /// Explains the route of the next packet from a pod.
-    "explainPacket": ExplainPacket { from: String, host: String, port: u16, protocol: Protocol } -> PacketReport;
+    "explainPacket": ExplainPacket {
+        from: String,
+        host: String,
+        port: u16,
+        #[cfg_attr(test, schemars(with = "String"))]
+        protocol: Protocol,
+    } -> PacketReport;
     /// Returns what the API server decided about a request.
     "explainApiCall": ExplainApiCall { audit_id: String } -> RequestReport;
     /// Returns the API server's decisions about all requests that are still recorded, oldest first.
@@ -110,9 +133,10 @@ requests! {
     /// Returns the names of the control-plane nodes.
     "controlPlaneNodes": ControlPlaneNodes {} -> Vec<String>;
     /// Returns the report so far, with the messages that match the query.
-    "timeline": Timeline { query: Query } -> Report;
+    "timeline": Timeline { #[cfg_attr(test, schemars(with = "Value"))] query: Query } -> Report;
     /// Returns the store, or one object, at a revision.
-    "past": Past { revision: i64, object: Option<ObjectOrKey> } -> StoreAtRevision, NeedsOwnEtcd;
+    "past": Past { revision: i64, #[cfg_attr(test, schemars(with = "Option<Value>"))] object: Option<ObjectOrKey> }
+        -> StoreAtRevision, NeedsOwnEtcd;
     /// Returns the frames of the cluster's picture after the position of an earlier reply, or all of them.
     "frames": Frames { since: Option<usize> } -> NewFrames;
     /// Returns the dashboard's table for a resource such as `pods`, or the YAML of one of its objects.

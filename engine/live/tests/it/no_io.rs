@@ -6,7 +6,7 @@ use std::path::Path;
 
 const DEPENDENCIES: &str = "labkit-lab labkit-cluster labkit-sim async-trait base64 clap futures jiff serde serde_json serde_yaml textwrap tokio";
 const MODULES: [(&str, &str); 2] = [
-    ("std::", "cmp collections error ffi fmt future iter mem ops path pin sync time"),
+    ("std::", "cmp collections error ffi fmt future iter marker mem ops path pin sync time"),
     ("tokio::", "join select sync time"),
 ];
 const FORBIDDEN: [&str; 5] = ["print!", "println!", "dbg!", "disallowed_methods", "labkit_sim::run"];
@@ -31,7 +31,11 @@ fn check_folder(folder: &Path) {
 #[test]
 fn the_library_does_no_io() {
     let manifest = include_str!("../../Cargo.toml").split_once("[dependencies]\n").unwrap().1;
-    let names: Vec<&str> = manifest.lines().filter_map(|line| line.split(['.', ' ']).next()).collect();
+    let names: Vec<&str> = manifest
+        .lines()
+        .take_while(|line| !line.is_empty())
+        .filter_map(|line| line.split(['.', ' ']).next())
+        .collect();
     assert_eq!(names.join(" "), DEPENDENCIES);
     check_folder(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
 }

@@ -23,6 +23,7 @@ mod writes;
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 
 pub use excerpt::Excerpt;
@@ -45,7 +46,7 @@ pub struct Picture {
 }
 
 /// One step of a picture.
-#[derive(Debug, Clone, Default, PartialEq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Frame {
     pub at_ms: u64,
@@ -72,7 +73,7 @@ pub struct Frame {
     pub set: BTreeMap<String, Option<Part>>,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum FrameKind {
     Request,
@@ -94,7 +95,7 @@ pub enum FrameKind {
 
 /// A component, a node, a pod or a fault. Its id is a component's name in the trace, `pod/NAMESPACE/NAME`, `fault/ID`,
 /// or `more/node` and `more/pod` for those that do not fit into the picture.
-#[derive(Debug, Clone, Default, PartialEq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, JsonSchema)]
 pub struct Part {
     /// Of a process or a machine: `running`, `paused`, `down` or `hidden`.
     #[serde(skip_serializing_if = "Option::is_none")]

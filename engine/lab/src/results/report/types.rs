@@ -1,6 +1,7 @@
 //! The content of a report. It is plain data, which `labkit grade` writes as JSON.
 
 use labkit_cluster::TimelineEntry;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -82,7 +83,7 @@ pub struct CheckReport {
 }
 
 /// The expected and the actual value in Korean.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct InKorean {
     pub expected: String,
@@ -118,7 +119,7 @@ impl CheckReport {
 }
 
 /// Result of a check.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Verdict {
     Passed,

@@ -8,6 +8,7 @@ use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use labkit_cluster::client::Body;
 use labkit_sim::{Record, RecordId};
+use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -40,7 +41,7 @@ pub(super) struct LivePicture {
 }
 
 /// The frames of a live lab since a position.
-#[derive(Debug, Clone, PartialEq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 pub struct NewFrames {
     /// Set if the frames do not continue at the requested position. They then replace all earlier ones.
     #[serde(skip_serializing_if = "Option::is_none")]
