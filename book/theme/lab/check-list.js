@@ -28,7 +28,8 @@ export function checkList(task, questions, insert) {
   const rows = task.checks.map((check) => {
     const verdict = verdictOf(check);
     const sign = verdict === "failed" ? icon("close") : ["passed", "soFar"].includes(verdict) ? icon("check") : "";
-    const question = questions.find(({ title, isRight, isOver }) => title.en === check.title.en && !isRight && !isOver);
+    const asked = check.question ?? check.unanswered;
+    const question = questions.find(({ id, isRight, isOver }) => id === asked && !isRight && !isOver);
     const isWrongAnswer = isMissing(check) && question && !check.error;
     const details = isMissing(check) && !isWrongAnswer && explanation(check);
     return element(
@@ -91,11 +92,9 @@ function wrongAnswer({ actual }) {
 /** @param {CheckView} check */
 function explanation(check) {
   const { expected, actual } = (language === "ko" && check.inKorean) || check;
-  // The title restates an expression or a command. Requests are hard to read too, but only a hint can replace them.
-  const isCode = check.expectsExpression || (check.hint && check.expectsMessages);
   const rows = [
-    [word("Expected", "기대"), isCode ? "" : expected],
-    [word("Found", "실제"), isCode && check.expectsMessages ? "" : actual],
+    [word("Expected", "기대"), check.shows?.expected ? expected : ""],
+    [word("Found", "실제"), check.shows?.actual === false ? "" : actual],
     [word("Error", "오류"), check.error ?? ""],
   ];
   const shown = rows.filter(([, text]) => text);

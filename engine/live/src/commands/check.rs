@@ -205,12 +205,10 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     let look = text!("look at", "살펴볼 것");
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
-    // The title restates an expression or a command. Requests are hard to read too, but only a hint can replace them.
-    let is_code = check.expects_expression || (check.expects_messages && hint.is_some());
-    let shows_found = !is_code || !check.expects_messages;
+    let shows = check.shown_values();
     let rows = [
-        (expected, (!is_code).then(|| wanted.to_owned())),
-        (actual, shows_found.then(|| found.to_owned())),
+        (expected, shows.expected.then(|| wanted.to_owned())),
+        (actual, shows.actual.then(|| found.to_owned())),
         (error, check.error.clone()),
         (look, hint.filter(|_| !is_task_over)),
     ];

@@ -132,7 +132,7 @@ fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> C
     let hides_value = has_open_question
         && check.answer.is_none()
         && !matches!(report.verdict, Verdict::Failed | Verdict::NotYet);
-    CheckView {
+    let view = CheckView {
         id: report.id.clone(),
         title: report.title.clone(),
         points: report.points,
@@ -151,7 +151,10 @@ fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> C
         in_korean: report.in_korean.clone().filter(|_| !hides_value),
         error: report.error.clone(),
         hint: report.hint.clone(),
-    }
+        question: check.answer.as_ref().map(|answer| answer.id.clone()),
+        shows: None,
+    };
+    CheckView { shows: Some(view.shown_values()), ..view }
 }
 
 /// Returns the questions up to the current task, with their answers.

@@ -210,9 +210,31 @@ pub struct CheckView {
     pub in_korean: Option<InKorean>,
     pub error: Option<String>,
     pub hint: Option<Text>,
+    /// Id of the question whose answer this check evaluates.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<String>,
+    /// The values that explain a failure. A lab of an earlier version does not send this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shows: Option<ShownValues>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct ShownValues {
+    pub expected: bool,
+    pub actual: bool,
 }
 
 impl CheckView {
+    /// Returns the values to show if the check fails. The title restates an expression or a command. Messages are hard
+    /// to read too, but only a hint can replace them.
+    pub(crate) fn shown_values(&self) -> ShownValues {
+        self.shows.unwrap_or_else(|| {
+            let is_code = self.expects_expression || (self.expects_messages && self.hint.is_some());
+            ShownValues { expected: !is_code, actual: !is_code || !self.expects_messages }
+        })
+    }
+
     /// Returns the expected and the actual result in a language.
     pub fn expected_and_actual(&self, language: Language) -> (&str, &str) {
         match (&self.in_korean, language) {

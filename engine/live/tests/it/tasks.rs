@@ -7,6 +7,7 @@ use labkit_live::Exit::{Failed, Passed, Usage};
 use labkit_live::commands::{check, clock, hint, next, status, task, timeline};
 use labkit_live::protocol::{Reply, requests};
 use labkit_live::{BestScore, BestScores};
+use serde_json::{Value, json};
 
 use crate::student::play;
 
@@ -145,5 +146,38 @@ fn a_score_that_could_not_be_recorded_is_recorded_later() {
         student.memory.lock().unwrap().is_full = false;
         student.send(requests::Check {}).await;
         assert_eq!(student.memory.lock().unwrap().score, Some(BestScore { points: 0, points_max: 6 }));
+    });
+}
+
+#[test]
+fn a_failed_check_names_its_question_and_the_values_to_show() {
+    let lab = "\
+cluster: {etcd: {members: 1}}
+submission: {allow: [etcdctl]}
+tasks:
+  - id: all
+    hints: [{afterFailed: hinted, en: Read}]
+    checks:
+      - {id: key, title: Same, points: 1, etcd: {keys: [{key: a, value: b}]}}
+      - {id: code, title: Same, points: 1, cel: '1 == 2'}
+      - {id: plain, title: Same, points: 1, trace: {order: [{kind: GET, text: /one}]}}
+      - {id: hinted, title: Same, points: 1, trace: {order: [{kind: GET, text: /two}]}}
+      - {id: asks, title: Same, points: 1, answer: {id: count, equals: '1'}}
+";
+    play(lab, None, async |student| {
+        let checked = student.send(requests::Check {}).await;
+        let checks = checked["tasks"][0]["checks"].as_array().unwrap().iter();
+        let decided = checks
+            .map(|check| json!([check["shows"]["expected"], check["shows"]["actual"], check["question"]]));
+        let expected = json!([
+            [true, true, null],
+            [false, true, null],
+            [true, true, null],
+            [false, false, null],
+            [true, true, "count"]
+        ]);
+        assert_eq!(decided.collect::<Value>(), expected);
+        let printed = student.check(check::run(&student.screen, &student.lab), Failed, &["/one"]).await;
+        assert!(!printed.contains("/two") && !printed.contains("1 == 2"), "{printed}");
     });
 }

@@ -234,6 +234,8 @@ pub(super) mod tests {
             expected: "this and that, and much more of it than fits into one line".to_owned(),
             expects_expression: false,
             expects_messages: false,
+            question: None,
+            shows: None,
             actual: "nothing".to_owned(),
             in_korean: None,
             error: None,
