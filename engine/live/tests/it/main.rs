@@ -7,6 +7,7 @@ mod faults;
 mod no_io;
 mod page;
 mod picture;
+mod protocol;
 mod released;
 mod replay;
 mod reset;
