@@ -16,7 +16,7 @@ use http::{Method, StatusCode};
 use labkit_api::UserInfo;
 use labkit_sim::{Component, Payload, RecordId, World, caused_by};
 use serde_json::{Value, json};
-use tokio::sync::oneshot;
+use tokio::sync::{SetOnce, oneshot};
 use tokio::task::AbortHandle;
 use tower::ServiceExt;
 
@@ -77,8 +77,8 @@ pub struct HttpRequest {
 pub struct FullRequest {
     pub content_type: String,
     pub body: Bytes,
-    /// The connection's user, or `None` if a token identifies the user.
-    pub user: Option<UserInfo>,
+    /// The connection's user, if it has one.
+    user: Option<UserInfo>,
     /// The impersonation headers, such as `Impersonate-User`.
     pub impersonation: Vec<(String, String)>,
 }
@@ -93,15 +93,26 @@ pub struct HttpResponse {
     pub user_agent: Arc<str>,
 }
 
-/// The user that the server has authenticated. An external client may send a token that only the server can verify. The
-/// server then stores the user's name in this request extension, and the request's trace record shows it.
+/// The sender of a request. An external client may send a token that only the server can verify. The server then stores
+/// the user in this request extension, and the request's trace record shows it.
 #[derive(Debug, Clone, Default)]
-pub struct Caller(Arc<OnceLock<String>>);
+pub struct Caller(Arc<Users>);
+
+#[derive(Debug, Default)]
+struct Users {
+    authenticated: OnceLock<String>,
+    acting: SetOnce<UserInfo>,
+}
 
 impl Caller {
-    /// Stores the user's name. Only the first call has an effect.
+    /// Stores the name of the authenticated user. Only the first call has an effect.
     pub fn set_user(&self, user: &str) {
-        let _ = self.0.set(user.to_owned());
+        let _ = self.0.authenticated.set(user.to_owned());
+    }
+
+    /// Stores the user after impersonation. Only the first call has an effect.
+    pub fn set_acting_user(&self, user: &UserInfo) {
+        let _ = self.0.acting.set(user.clone());
     }
 }
 
@@ -196,7 +207,24 @@ impl HttpRequest {
 
     /// Returns the name of the authenticated user.
     pub fn user_name(&self) -> &str {
-        self.caller.as_ref().and_then(|caller| caller.0.get()).map_or(&*self.user, String::as_str)
+        let authenticated = self.caller.as_ref().and_then(|caller| caller.0.authenticated.get());
+        authenticated.map_or(&*self.user, String::as_str)
+    }
+
+    /// Returns the user that authorization and admission see. It is `None` until the server has accepted the credentials
+    /// and the impersonation.
+    pub fn acting_user(&self) -> Option<&UserInfo> {
+        match &self.caller {
+            Some(caller) => caller.0.acting.get(),
+            None => self.full_request.as_ref()?.user.as_ref(),
+        }
+    }
+
+    /// Waits until the server has determined [`HttpRequest::acting_user`]. Never returns if the server rejects the user.
+    pub async fn wait_for_acting_user(&self) {
+        if let Some(caller) = &self.caller {
+            caller.0.acting.wait().await;
+        }
     }
 
     /// Creates the record of the response.

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::{Status, UserInfo, Verb};
-use labkit_client::{Request, Response};
+use labkit_client::{Caller, Request, Response};
 use labkit_kinds::flow_control::schema::RequestDigest;
 
 use super::non_resource_paths::{self, Observed};
@@ -80,6 +80,9 @@ impl HandlerChain {
         let Shared { registry, access_control, admission, extensions, .. } = &*self.server;
         self.metrics.record_user(&user.name);
         let user = impersonate(access_control, request.headers_mut(), user, audit).await?;
+        if let Some(caller) = request.extensions().get::<Caller>() {
+            caller.set_acting_user(&user);
+        }
         let mut query = Query::parse(request.uri().query());
         let timeout = query.get("timeout");
         if !timeout.is_empty() {

@@ -6,6 +6,7 @@ mod containers;
 mod copies;
 mod course;
 mod digests;
+mod identities;
 mod kubectl;
 mod lint;
 mod live;

@@ -22,7 +22,7 @@ const API_SERVER: &str = "{etcd: {members: 1}, apiServer: {flags: {event-ttl: 1m
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
 /// Creates a lab with one task. Each check is worth a point. A question that is never answered keeps the task open.
-fn lab(cluster: &str, setup: &str, checks: &[&str]) -> LabFolder {
+pub fn lab(cluster: &str, setup: &str, checks: &[&str]) -> LabFolder {
     let checks = checks.iter().chain(&["answer: {id: open, equals: '1'}"]).enumerate();
     let checks = checks.map(|(id, check)| format!("{{id: c{id}, title: {{en: c}}, points: 1, {check}}}"));
     let tasks = format!("\n  - id: one\n    checks: [{}]", checks.collect::<Vec<_>>().join(", "));
@@ -46,7 +46,7 @@ fn in_session<T>(lab: &LabFolder, work: impl AsyncFnOnce(&Session) -> T) -> T {
 
 /// Checks that the work passes all checks of [`lab`] in each of the three ways. Returns its submission.
 #[track_caller]
-fn check(lab: &LabFolder, work: impl AsyncFnOnce(&Session)) -> Submission {
+pub fn check(lab: &LabFolder, work: impl AsyncFnOnce(&Session)) -> Submission {
     let (live, submission, journal) = in_session(lab, async |session| {
         work(session).await;
         wait(1).await;
@@ -67,11 +67,11 @@ fn check(lab: &LabFolder, work: impl AsyncFnOnce(&Session)) -> Submission {
     submission
 }
 
-async fn wait(seconds: u64) {
+pub async fn wait(seconds: u64) {
     tokio::time::sleep(Duration::from_secs(seconds)).await;
 }
 
-fn kubectl(session: &Session) -> Client {
+pub fn kubectl(session: &Session) -> Client {
     session.cluster().client("kubectl").unwrap()
 }
 

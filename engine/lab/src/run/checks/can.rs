@@ -175,7 +175,7 @@ impl CanCheck {
         groups: Vec<String>,
     ) -> Result<Value, String> {
         let client = &run.grader()?;
-        let identity = Identity { user: self.user.clone(), groups };
+        let identity = Identity::new(&self.user, groups);
         let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
         match RbacTarget::of(&self.resource) {
             RbacTarget::Path(path) => spec["nonResourceAttributes"] = json!({"path": path, "verb": verb}),

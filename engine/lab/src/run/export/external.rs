@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
 use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_cluster::etcd::request_of;
 use labkit_sim::{Record, RecordId};
@@ -57,11 +59,28 @@ impl Follower {
     /// Records the requests after the trace record `seen`, until the lab ends.
     pub async fn follow(mut self, mut seen: RecordId) {
         let trace = self.run.cluster.world().trace().clone();
+        // No record follows a successful read, so it is decided when the server knows its user.
+        let mut authenticating = FuturesUnordered::new();
         loop {
-            trace.after(seen).await;
+            tokio::select! {
+                biased;
+                Some(id) = authenticating.next() => self.decide_read(id),
+                _ = trace.after(seen) => {}
+            }
             for record in trace.since(seen) {
                 seen = record.id;
                 self.add(&record);
+                if self.pending.contains_key(&record.id)
+                    && let Some(sent) =
+                        record.payload_as::<HttpRequest>().filter(|sent| requests::has_no_response(sent))
+                    && sent.acting_user().is_none()
+                {
+                    let (id, sent) = (record.id, sent.clone());
+                    authenticating.push(async move {
+                        let _ = tokio::time::timeout(RESPONSE_TIMEOUT, sent.wait_for_acting_user()).await;
+                        id
+                    });
+                }
             }
             self.forget_unanswered();
         }
@@ -84,6 +103,12 @@ impl Follower {
         }
     }
 
+    fn decide_read(&mut self, id: RecordId) {
+        if self.pending.get(&id).is_some_and(|pending| self.record_if_decided(pending, &pending.request)) {
+            self.pending.remove(&id);
+        }
+    }
+
     /// Records the step for a request, if it needs one. Returns `false` if that depends on records after `latest`.
     fn record_if_decided(&self, pending: &Pending, latest: &Record) -> bool {
         let Pending { request, is_needed } = pending;
@@ -93,7 +118,7 @@ impl Follower {
                 |code| *is_needed || self.checks.iter().any(|check| check.verb().1.counts(sent, code));
             let code = match latest.payload_as::<HttpResponse>() {
                 Some(response) if is_reply => response.code,
-                _ if requests::has_no_response(sent) && is_needed(200) => 200,
+                _ if requests::has_no_response(sent) && sent.acting_user().is_some() && is_needed(200) => 200,
                 _ => return false,
             };
             requests::step_of(sent, code, is_needed(code))

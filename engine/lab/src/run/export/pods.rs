@@ -37,8 +37,8 @@ impl PodSessions {
         let (run, id) = (self.run.upgrade()?, labkit_sim::current_cause()?);
         let record =
             run.cluster.world().trace().since(id - 1).into_iter().next().filter(|_| !run.is_of_setup(id))?;
-        let sent = record.payload_as::<HttpRequest>()?;
-        let identity = requests::identity(sent, sent.full_request.as_ref()?);
+        let sent = record.payload_as::<HttpRequest>().filter(|sent| sent.full_request.is_some())?;
+        let identity = requests::identity(sent);
         let number = self.last_number.fetch_add(1, Ordering::Relaxed) + 1;
         let exec = ExecStep {
             pod: request.pod.clone(),

@@ -1,15 +1,16 @@
 //! Converts API requests to steps.
 
 use http::Method;
-use labkit_cluster::client::{FullRequest, HttpRequest};
+use labkit_cluster::client::HttpRequest;
 use serde_json::Value;
 
 use crate::run::checks::request_info::{RequestInfo, parse_body};
 use crate::run::clients::KUBECTL;
 use crate::run::steps::{CURRENT, Identity, Request, RequestMethod, RequestPatch, STALE, Step};
 
-/// The student's default user.
+/// The student's default user, and the group that permits everything to it.
 const ADMIN: &str = "kubernetes-admin";
+const ADMIN_GROUP: &str = "system:masters";
 
 /// Status code of a request that opens a stream.
 const SWITCHING_PROTOCOLS: u16 = 101;
@@ -63,22 +64,16 @@ pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<
         Some(sent.user_agent.to_string()).filter(|agent| agent != KUBECTL && is_printable(agent));
     let may_fail = code >= 300 || has_no_response(sent);
     let request = Request { method, path: sent.target.to_string(), patch_type, body, user_agent, may_fail };
-    Ok(Some(Step { request: Some(request), identity: identity(sent, whole), ..Step::default() }))
+    Ok(Some(Step { request: Some(request), identity: identity(sent), ..Step::default() }))
 }
 
-/// The identity of the sender, unless it is the lab's administrator.
-pub(super) fn identity(sent: &HttpRequest, whole: &FullRequest) -> Option<Identity> {
-    let named = |header: &'static str| {
-        let headers = whole.impersonation.iter().filter(move |(name, _)| name.eq_ignore_ascii_case(header));
-        headers.map(|(_, value)| value.clone())
-    };
-    if let Some(user) = named("impersonate-user").next() {
-        return Some(Identity { user, groups: named("impersonate-group").collect() });
-    }
-    match &whole.user {
-        Some(user) if user.name == ADMIN => None,
-        Some(user) => Some(Identity { user: user.name.clone(), groups: user.groups.clone() }),
-        None => Some(Identity { user: sent.user_name().to_owned(), groups: Vec::new() }),
+/// The user that the server saw, however the client authenticated, unless it is the lab's administrator. If the server
+/// rejected the credentials or the impersonation, the request is repeated without either.
+pub(super) fn identity(sent: &HttpRequest) -> Option<Identity> {
+    match sent.acting_user() {
+        Some(user) if user.name == ADMIN && user.groups.iter().any(|group| group == ADMIN_GROUP) => None,
+        Some(user) => Some(Identity::of(user)),
+        None => Some(Identity::anonymous()),
     }
 }
 

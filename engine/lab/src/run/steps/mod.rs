@@ -178,9 +178,9 @@ impl Step {
     /// Equivalent command line, including the identity.
     pub fn command(&self) -> String {
         let mut command = self.verb().1.command();
-        if let Some(Identity { user, groups }) = &self.identity {
-            command.push_str(&format!(" --as={user}"));
-            groups.iter().for_each(|group| command.push_str(&format!(" --as-group={group}")));
+        if let Some(Identity(identity)) = &self.identity {
+            command.push_str(&format!(" --as={}", identity.user));
+            identity.groups.iter().for_each(|group| command.push_str(&format!(" --as-group={group}")));
         }
         command
     }
