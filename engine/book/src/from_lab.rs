@@ -152,7 +152,7 @@ fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language
         points_max: lab.points_max().into(),
         objectives: lab.objectives.iter().map(|objective| translated(objective, language)).collect(),
         components: components(lab, language),
-        needs_student: lab.exam.is_some() || !lab.variants.is_empty(),
+        needs_student: lab.mode().assigns_variants() || !lab.variants.is_empty(),
         tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
         run: run.map(|run| run_page(run, language)),
         prose: folder.readme.get(&language).cloned().unwrap_or_default(),

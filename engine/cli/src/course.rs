@@ -276,7 +276,7 @@ pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
 
 /// Fails for an exam handout, in which every submission would earn 0 points.
 pub fn require_checks(lab: &LabFolder) -> Result<(), Failure> {
-    if lab.lab.exam.is_none() {
+    if lab.lab.mode().shows_results() {
         return Ok(());
     }
     let name = lab.name();

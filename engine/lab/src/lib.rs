@@ -25,6 +25,7 @@ pub use files::load::{
     load_lab_names, load_outline, load_pages, load_submission,
 };
 pub use files::load::{add_lab_to_course, drill_files, load_drills, load_images, parse_answer, parse_lab};
+pub use files::mode::Mode;
 pub use files::schema::{schema_text, schemas};
 pub use files::source::{FILE_BYTES_MAX, Files, MemoryFiles};
 pub use files::submission::{Equivalent, Expect, Played, PlayedTask, Submission};

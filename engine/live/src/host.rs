@@ -20,6 +20,11 @@ pub trait Host: Send + Sync {
     /// Stores the student's work, and returns once it is durable.
     async fn write_journal(&self, journal: Journal) -> Result<(), Text>;
 
+    /// Whether the host can replace the lab's cluster by a new one. Only `labkit up` cannot.
+    fn can_restart(&self) -> bool {
+        true
+    }
+
     /// Decides whether the lab may end although the last write has failed.
     fn permit_loss(&self) -> Result<(), Failure> {
         Ok(())

@@ -108,7 +108,7 @@ fn page(screen: &Screen, course: &course::OpenCourse, student: &StudentProgress)
         );
     }
     let (reached, all) = sum(course, student);
-    if course.labs().any(|(_, lab)| lab.lab.exam.is_none()) {
+    if course.labs().any(|(_, lab)| lab.lab.mode().shows_results()) {
         page.push(String::new());
         page.push(screen.localize(text!("{reached} of {all} points", "{all}점 중 {reached}점")));
     }
@@ -175,8 +175,11 @@ fn row(
         None => (" ", Style::Dim),
     };
     // Only the instructor can grade an exam, so a 0 would look like a grade.
-    let points =
-        if lab.lab.exam.is_some() { format!("?/{max}") } else { format!("{}/{max}", points.unwrap_or(0)) };
+    let points = if lab.lab.mode().shows_results() {
+        format!("{}/{max}", points.unwrap_or(0))
+    } else {
+        format!("?/{max}")
+    };
     let head = format!(
         " {} {number:<4} {}",
         screen.paint(style, mark),

@@ -23,7 +23,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     let folder = arguments.dir.clone().map_or_else(|| find_folder(global, &running.name), Ok)?;
     // The files may have changed since the lab started, and it is their checks that the recording has to pass.
     let lab = course::read_lab(&folder)?;
-    if lab.lab.exam.is_some() {
+    if !lab.lab.mode().shows_results() {
         let message =
             text!("an exam has no checks to record a solution for", "시험에는 답안을 기록할 검사가 없습니다");
         return Err(Failure::usage(message)

@@ -68,6 +68,10 @@ impl Host for MachineHost {
         written.map_err(|error| cannot_write(&options.journals.file("now"), &error).message)
     }
 
+    fn can_restart(&self) -> bool {
+        self.work.is_some()
+    }
+
     fn permit_loss(&self) -> Result<(), Failure> {
         self.work.as_ref().map_or(Ok(()), |work| work.writer.permit_loss())
     }

@@ -2,7 +2,6 @@
 //! ends the simulated world and starts another one with the same seed, ports and files; the control socket stays open.
 
 mod control;
-mod exam;
 mod host;
 mod idle;
 mod interruptions;
@@ -180,7 +179,14 @@ async fn live(
         () = shutdown.wait() => return Ok(WorldEnd::Exited(Exit::Passed)),
         booted = booted => booted?,
     };
-    exam::limit_time(&session, &options);
+    // The attempt is stored, so that its time keeps running while the lab is reset or stopped.
+    let attempts = format!("exam-{:016x}", lab.digest());
+    let latest = options.journals.load_value(&attempts);
+    if let Some(latest) =
+        LiveOptions::limit_time(&session, options.snapshot.as_ref(), latest, real_time::date)
+    {
+        options.journals.store_value(&attempts, &latest);
+    }
     if let Some(warning) = warning {
         session.warn(warning);
         for step in &trouble {

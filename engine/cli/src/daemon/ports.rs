@@ -119,7 +119,7 @@ pub(super) fn write_files(
         set(name, shown(&path));
     }
     let mut script = String::new();
-    if live.lab.lab.has_tasks() {
+    if live.lab.lab.mode().has_tasks() {
         // The terminal may have been connected to `labkit up` before.
         script += &format!("export {UP_FOLDER}=\n");
     } else {

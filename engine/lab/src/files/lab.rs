@@ -8,6 +8,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::json;
 
 use crate::files::exam::{Exam, ExamQuestion};
+use crate::files::mode::Mode;
 use crate::files::variants::Variant;
 use crate::run::checks::Check;
 use crate::run::faults::FaultSpec;
@@ -168,9 +169,13 @@ fn hints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Hint>, D::Err
 }
 
 impl Lab {
-    /// False only for [`crate::LabFolder::without_tasks`], because a lab file needs at least one task.
-    pub fn has_tasks(&self) -> bool {
-        !self.tasks.is_empty()
+    /// A lab file needs at least one task, so only [`crate::LabFolder::without_tasks`] is free.
+    pub fn mode(&self) -> Mode {
+        match self.exam {
+            Some(_) => Mode::Exam,
+            None if self.tasks.is_empty() => Mode::Free,
+            None => Mode::Practice,
+        }
     }
 
     pub fn task(&self, id: &str) -> Option<&Task> {

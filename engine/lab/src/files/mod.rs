@@ -9,6 +9,7 @@ pub mod kubeadm;
 pub(crate) mod lab;
 pub mod links;
 pub(crate) mod load;
+pub(crate) mod mode;
 pub mod policy;
 pub mod quoted;
 pub mod schema;

@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use crate::files::exam::ExamAttempt;
 use crate::files::lab::ApiVersion;
+use crate::files::mode::Mode;
 use crate::files::variants::template_values;
 use crate::results::report::Tries;
 use crate::run::steps::Step;
@@ -123,6 +124,13 @@ pub struct Equivalent {
     pub mutants: Vec<String>,
     /// Why these mutants may get full marks.
     pub because: Text,
+}
+
+impl Played {
+    /// The mode of the lab in which the work was done.
+    pub(crate) fn mode(&self) -> Mode {
+        self.exam.map_or(Mode::Practice, |_| Mode::Exam)
+    }
 }
 
 impl Submission {

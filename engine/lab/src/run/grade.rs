@@ -300,7 +300,7 @@ async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut
                     continue;
                 }
                 // Without verdicts, the student could not know when the checks had passed.
-                Some(task) if played.exam.is_some() => LiveEnd::Left(task.lasted),
+                Some(task) if !played.mode().shows_results() => LiveEnd::Left(task.lasted),
                 Some(task) if task.done => LiveEnd::Done(task.lasted),
                 Some(task) if index + 1 < played.tasks.len() => LiveEnd::Left(task.lasted),
                 Some(task) => LiveEnd::HandedIn(task.lasted),

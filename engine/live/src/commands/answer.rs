@@ -31,7 +31,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
     let question = checked.iter().flat_map(|checked| &checked.questions).find(|asked| asked.id == id);
     let (is_right, is_wrong) = question.map_or((false, false), |asked| (asked.is_right, asked.is_wrong));
     screen.print_prose(match is_task_done {
-        _ if checked.is_some_and(|checked| checked.exam.is_some()) => {
+        _ if checked.is_some_and(|checked| !checked.mode().shows_results()) => {
             text!("Recorded: {id} is {value}.", "답을 적었습니다: {id} = {value}.")
         }
         Some(true) => text!(

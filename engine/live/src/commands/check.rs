@@ -60,7 +60,7 @@ pub(super) fn page(screen: &Screen, checked: &CheckResults, detail: Detail) -> V
 /// Returns the tasks with their checks.
 pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<String> {
     let language = screen.language;
-    if checked.exam.is_some() {
+    if !checked.mode().shows_results() {
         return exam::tasks(screen, checked);
     }
     let (mut page, mut has_explained) = (Vec::new(), false);
@@ -268,7 +268,7 @@ pub fn all_done(screen: &Screen) -> Text {
 }
 
 fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
-    if checked.exam.is_some() {
+    if !checked.mode().shows_results() {
         return exam::next(screen, checked);
     }
     let count = checked.tasks.len();

@@ -22,14 +22,14 @@ const POINTS_TIMEOUT: Duration = Duration::from_millis(500);
 /// Checks the lab. `marks_task_shown` is set for requests that show the text of a new task to the student.
 pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
     let report = live.session.check().await;
-    if live.exam().is_none() && live.state().recorded_points != Some(report.points) {
+    if live.session.mode().shows_results() && live.state().recorded_points != Some(report.points) {
         match live.host.record_score(BestScore { points: report.points, points_max: report.points_max }) {
             Ok(()) => live.state().recorded_points = Some(report.points),
             Err(error) => live.session.warn(error),
         }
     }
     let lab = live.session.lab();
-    let complete = report.passed() && lab.exam.is_none();
+    let complete = report.passed() && lab.mode().shows_results();
     let current = lab.tasks.iter().position(|task| task.id == live.session.task().id).unwrap_or(0);
     let is_new_task = {
         let mut state = live.state();
@@ -205,9 +205,9 @@ fn is_of_a_later_task(live: &LiveLab, id: &str) -> bool {
 pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
     let next = live.with_host_timeout(live.session.next()).await?;
     next.map_err(|error| {
-        Failure::usage(error).next(match live.exam() {
-            Some(_) => text!("when you have finished, run labkit submit", "다 풀었으면: labkit submit"),
-            None => text!("labkit check shows your progress", "지금 상태: labkit check"),
+        Failure::usage(error).next(match live.session.mode().shows_results() {
+            false => text!("when you have finished, run labkit submit", "다 풀었으면: labkit submit"),
+            true => text!("labkit check shows your progress", "지금 상태: labkit check"),
         })
     })?;
     live.with_host_timeout(check(live, true)).await

@@ -24,11 +24,13 @@ impl LiveLab {
 
 /// Rejects the requests that an exam does not allow.
 pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
-    let Some(exam) = live.exam() else { return Ok(()) };
+    let is_over = || live.exam().is_some_and(|exam| exam.seconds_left == 0);
     match request {
-        Request::Hint(_) => Err(Failure::usage(text!("an exam has no hints", "시험에는 힌트가 없습니다"))
-            .next(text!("labkit task shows the current task", "지금 과제 보기: labkit task"))),
-        _ if request.has(Property::NeedsExamTime) && exam.seconds_left == 0 => {
+        Request::Hint(_) if !live.session.mode().gives_hints() => {
+            Err(Failure::usage(text!("an exam has no hints", "시험에는 힌트가 없습니다"))
+                .next(text!("labkit task shows the current task", "지금 과제 보기: labkit task")))
+        }
+        _ if request.has(Property::NeedsExamTime) && is_over() => {
             Err(Failure::failed(text!("the time for this exam is up", "시험 시간이 끝났습니다")).next(text!(
                 "to submit the work that you did in time, run labkit submit",
                 "제한 시간 안에 한 일을 제출하세요: labkit submit"
@@ -41,7 +43,9 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
 /// Returns a warning if the student has used further verbs that the exam does not allow. Without checks, nothing else
 /// shows that they earn no points.
 pub(super) fn new_disallowed_verbs(live: &LiveLab) -> Option<Text> {
-    live.exam()?;
+    if live.session.mode().shows_results() {
+        return None;
+    }
     let (mut left_out, omissions) = (live.session.left_out(), live.session.omissions());
     let mut state = live.state();
     left_out.retain(|verb, _| {

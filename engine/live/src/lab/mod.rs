@@ -36,7 +36,6 @@ use crate::protocol::{Client, Property, Reply, Request};
 
 pub use ending::Ending;
 pub use options::LiveOptions;
-pub(crate) use without_tasks::PLAYGROUND;
 
 /// Real time after which a request fails while the lab's time is paused.
 const PAUSED_TIMEOUT: Duration = Duration::from_secs(4);

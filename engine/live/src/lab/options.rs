@@ -4,7 +4,7 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_cluster::node::WorkstationDisk;
-use labkit_lab::{LabFolder, Language, Session, Snapshot, student_seed, text};
+use labkit_lab::{ExamAttempt, LabFolder, Language, Session, Snapshot, student_seed, text};
 
 use crate::failure::Failure;
 use crate::journal::Work;
@@ -30,7 +30,7 @@ impl LiveOptions {
 
     /// Fails if the lab is an exam with variants, and no student is named.
     pub fn require_student(lab: &LabFolder, student: Option<&str>) -> Result<(), Failure> {
-        if lab.lab.exam.is_some() && !lab.lab.variants.is_empty() && student.is_none() {
+        if lab.lab.mode().assigns_variants() && !lab.lab.variants.is_empty() && student.is_none() {
             return Err(Failure::usage(text!(
                 "this exam has different values for each student, so it needs your student ID",
                 "학생마다 값이 다른 시험이므로 학생 ID가 필요합니다"
@@ -47,6 +47,23 @@ impl LiveOptions {
         }
         work.files.restore(&self.disk.files(now), now);
         work.snapshot
+    }
+
+    /// Sets the time limit of a session that has just started, if its mode has one. `latest` is the latest attempt that
+    /// the host knows, and the result replaces it. Restored work keeps the limit of the attempt in which it was done.
+    pub fn limit_time(
+        session: &Session,
+        restored: Option<&Snapshot>,
+        latest: Option<ExamAttempt>,
+        calendar: fn() -> Timestamp,
+    ) -> Option<ExamAttempt> {
+        if !session.mode().has_time_limit() {
+            return None;
+        }
+        let current = || ExamAttempt::current(latest, session.lab().minutes, calendar());
+        let attempt = restored.and_then(|snapshot| snapshot.exam).unwrap_or_else(current);
+        session.limit_time(attempt, calendar);
+        latest.filter(|latest| latest.attempt >= attempt.attempt).or(Some(attempt))
     }
 
     /// Runs the lab's setup, and replays the snapshot. Also returns the steps that had another result this time.

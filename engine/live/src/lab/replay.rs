@@ -29,7 +29,7 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
         played.student.clone_from(&live.options.student);
     }
     // An exam has no checks that could show a loss.
-    if let Some(brief) = submission.with_shorter_pauses().filter(|_| live.exam().is_none()) {
+    if let Some(brief) = submission.with_shorter_pauses().filter(|_| live.session.mode().shows_results()) {
         let replay = compare(live, &shown, brief).await?;
         if replay.lost.is_empty() {
             return Ok(replay);

@@ -11,7 +11,7 @@ use crate::journal::{EndReason, Journal, JournalHeader};
 impl LiveLab {
     pub(super) fn has_unsaved_work(&self) -> bool {
         let has_steps =
-            self.session.lab().has_tasks() && self.state().saved != Some(self.session.snapshot_changes());
+            self.session.mode().records_work() && self.state().saved != Some(self.session.snapshot_changes());
         has_steps || self.wait_for_unsaved_files().now_or_never().is_some()
     }
 
@@ -28,7 +28,7 @@ impl LiveLab {
     /// Writes the journal. If the lab ends, this also records its points.
     pub fn save(&self, end: Option<EndReason>) -> BoxFuture<'_, Result<(), Text>> {
         Box::pin(async move {
-            if end.is_some() && self.session.lab().has_tasks() {
+            if end.is_some() && self.session.mode().has_tasks() {
                 checks::points(self).await;
             }
             let (changes, file_changes) = (self.session.snapshot_changes(), self.files.root().changes());

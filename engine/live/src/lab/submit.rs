@@ -17,14 +17,14 @@ pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure
         Some(seed) => Some(grade_text(live, &text, seed).await?),
         None => None,
     };
-    let questions = lab.lab.exam.iter().flat_map(|exam| &exam.questions).map(|question| question.id.clone());
+    let questions = lab.lab.exam_questions().iter().map(|question| question.id.clone());
     Ok(ExportedSubmission {
         lab: name,
         student,
         files: vec![("submission.yaml".to_owned(), text)],
         steps: submission.steps.len(),
         answers: submission.answers.len(),
-        points: Some(own.points).filter(|_| live.exam().is_none()),
+        points: Some(own.points).filter(|_| live.session.mode().shows_results()),
         points_max: own.points_max,
         lost,
         points_of_others: others.map(|others| others.points).filter(|points| *points < own.points),

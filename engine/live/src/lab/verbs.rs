@@ -84,7 +84,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
 }
 
 async fn status(live: &LiveLab) -> Status {
-    let points = if live.session.lab().has_tasks() { checks::points(live).await } else { None };
+    let points = if live.session.mode().has_tasks() { checks::points(live).await } else { None };
     let Clock { now, elapsed_ms, paused } = clock(live);
     Status {
         lab: live.options.lab.name().to_owned(),
@@ -95,7 +95,7 @@ async fn status(live: &LiveLab) -> Status {
         paused,
         components: faults::components(live),
         faults: faults::faults(live),
-        points: points.filter(|_| live.exam().is_none()),
+        points: points.filter(|_| live.session.mode().shows_results()),
         points_max: live.session.lab().points_max(),
         bugs: live.session.cluster().world().bugs(),
         exam: live.exam(),

@@ -8,26 +8,24 @@ use crate::failure::Failure;
 use crate::protocol::requests::Clock;
 use crate::protocol::{Property, Request};
 
-/// The name of the lab that [`playground`](crate::page::playground) returns.
-pub(crate) const PLAYGROUND: &str = "playground";
-
 impl LiveLab {
     /// Rejects the requests that need tasks or saved work, if the lab has none.
     pub(super) fn permit(&self, request: &Request) -> Result<(), Failure> {
         let (lab, name) = (self.session.lab(), self.options.lab.name());
-        if lab.has_tasks() {
+        if lab.mode().has_tasks() {
             return Ok(());
         }
+        let can_restart = self.host.can_restart();
         let has_external_etcd = lab.cluster.etcd.as_ref().is_some_and(|etcd| etcd.external.is_some());
         let (needs_tasks, needs_journal) =
             (request.has(Property::NeedsTasks), request.has(Property::NeedsJournal));
         let failure = match request {
-            _ if needs_tasks && name == PLAYGROUND => {
+            _ if needs_tasks && can_restart => {
                 Failure::usage(text!("the playground has no tasks", "플레이그라운드에는 과제가 없습니다"))
                     .next(text!("open the page of a lab", "실습 페이지를 여세요"))
             }
-            Request::Reset(_) if name == PLAYGROUND => return Ok(()),
-            _ if needs_journal && name == PLAYGROUND => Failure::usage(text!(
+            Request::Reset(_) if can_restart => return Ok(()),
+            _ if needs_journal && can_restart => Failure::usage(text!(
                 "the playground does not record your work",
                 "플레이그라운드는 한 일을 기록하지 않습니다"
             ))

@@ -33,7 +33,7 @@ pub fn serve<'a>(
         outbox.send(&ToPage::Started {
             lab: lab.options().lab.name().to_owned(),
             title: lab.session().lab().title.clone(),
-            has_tasks: lab.session().lab().has_tasks(),
+            has_tasks: lab.session().mode().has_tasks(),
             task: lab.task_number(),
             notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
         });

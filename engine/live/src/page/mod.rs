@@ -20,8 +20,6 @@ use labkit_lab::{LabFolder, text};
 use serde_json::json;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
-use crate::lab::PLAYGROUND;
-
 pub use connection::serve;
 pub use messages::{Start, ended, restarting, stopped};
 pub use standalone::Standalone;
@@ -53,7 +51,7 @@ pub fn playground() -> LabFolder {
         "network": {},
     });
     let cluster = serde_json::from_value(cluster).expect("the playground's cluster is valid");
-    let mut folder = LabFolder::without_tasks(PLAYGROUND, cluster);
+    let mut folder = LabFolder::without_tasks("playground", cluster);
     folder.lab.title = text!("Playground", "플레이그라운드");
     folder
 }

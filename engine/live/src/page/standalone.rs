@@ -80,7 +80,7 @@ impl Standalone {
                 "다른 학생 ID로 시작한 기록입니다"
             )));
         }
-        if !lab.lab.has_tasks() {
+        if !lab.lab.mode().records_work() {
             self.notes.push(text!(
                 "This is a new cluster. The playground keeps only the files in your home folder.",
                 "새 클러스터입니다. 플레이그라운드는 홈 폴더의 파일만 보관합니다."
@@ -94,9 +94,9 @@ impl Standalone {
     }
 
     fn begin_with(&mut self, work: Option<Work>) {
-        let has_tasks = self.options.lab.lab.has_tasks();
+        let records_work = self.options.lab.lab.mode().records_work();
         self.snapshot =
-            work.map(|work| self.options.adopt(work, self.machine.calendar()())).filter(|_| has_tasks);
+            work.map(|work| self.options.adopt(work, self.machine.calendar()())).filter(|_| records_work);
     }
 
     /// Returns the seed that the next world must have in order to repeat saved work.
@@ -135,18 +135,14 @@ impl Standalone {
 
     async fn boot(&mut self, world: &World) -> Result<LiveLab, Failure> {
         let lab = &self.options.lab.lab;
-        if !lab.has_tasks() {
+        if !lab.mode().has_tasks() {
             world.trace().keep(LiveLab::RECORDS_WITHOUT_TASKS);
         }
         let cluster = world.clock().run_accelerated(Cluster::boot(world, &lab.cluster)).await?;
         let (session, trouble) = self.options.start_session(cluster, self.snapshot.as_ref()).await;
         self.notes.extend(trouble.iter().map(|step| LiveLab::different_result(step)));
-        if lab.exam.is_some() {
-            let (restored, today) =
-                (self.snapshot.as_ref().and_then(|own| own.exam), self.machine.calendar());
-            let attempt = restored.unwrap_or_else(|| ExamAttempt::current(self.exam, lab.minutes, today()));
-            session.limit_time(*self.exam.insert(attempt), today);
-        }
+        self.exam =
+            LiveOptions::limit_time(&session, self.snapshot.as_ref(), self.exam, self.machine.calendar());
         let (machine, outbox, points_max) = (self.machine.clone(), self.outbox.clone(), lab.points_max());
         let host = PageStorage { machine, outbox, points: Mutex::default(), points_max, secret: self.secret };
         Ok(LiveLab::new(session, self.options.clone(), host))
@@ -168,7 +164,7 @@ async fn save_changes(lab: &LiveLab, machine: &dyn Machine) -> Ending {
         tokio::select! {
             biased;
             () = lab.wait_for_unsaved_work() => {}
-            () = tokio::time::sleep(SAVE_INTERVAL_MAX), if lab.session().lab().has_tasks() => {}
+            () = tokio::time::sleep(SAVE_INTERVAL_MAX), if lab.session().mode().records_work() => {}
         }
     }
 }

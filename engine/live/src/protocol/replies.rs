@@ -129,11 +129,15 @@ pub struct CheckResults {
 }
 
 impl CheckResults {
+    pub fn mode(&self) -> labkit_lab::Mode {
+        self.exam.map_or(labkit_lab::Mode::Practice, |_| labkit_lab::Mode::Exam)
+    }
+
     /// Returns the exit code of `labkit check`.
     pub fn exit(&self) -> Exit {
         if !self.bugs.is_empty() {
             Exit::Bug
-        } else if self.points == self.points_max || self.exam.is_some() {
+        } else if self.points == self.points_max || !self.mode().shows_results() {
             Exit::Passed
         } else {
             Exit::Failed

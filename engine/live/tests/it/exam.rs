@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use labkit_cluster::etcd::PutRequest;
 use labkit_lab::ExamAttempt;
 use labkit_live::Exit::{Failed, Passed, Usage};
+use labkit_live::LiveOptions;
 use labkit_live::commands::{check, clock, hint, next};
 use labkit_live::protocol::{Reply, requests};
 use serde_json::json;
@@ -72,6 +73,22 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
         assert_eq!((played.exam, played.lab_version.as_str()), (Some(attempt), "original"));
         let memory = student.memory.lock().unwrap();
         assert_eq!((memory.score, memory.journal.as_ref().unwrap().exam), (None, Some(attempt)));
+    });
+}
+
+#[test]
+fn restoring_an_earlier_attempt_gains_no_time() {
+    play(HANDOUT, None, async |student| {
+        let session = student.lab.session();
+        let first = LiveOptions::limit_time(session, None, None, now);
+        let snapshot = session.snapshot(1);
+        MINUTE.set(5);
+        let second = LiveOptions::limit_time(session, None, first, now);
+        assert_eq!([first, second].map(|attempt| attempt.unwrap().attempt), [1, 2]);
+        assert_eq!(LiveOptions::limit_time(session, Some(&snapshot), second, now), second);
+        assert_eq!(session.exam(), Some((first.unwrap(), std::time::Duration::ZERO)));
+        // Another computer learns of the attempt from the snapshot.
+        assert_eq!(LiveOptions::limit_time(session, Some(&snapshot), None, now), first);
     });
 }
 

@@ -97,7 +97,7 @@ fn find_or_start(
     if place.is_running() {
         return join(place);
     }
-    if lab.lab.exam.is_some() && arguments.lab.is_none() {
+    if lab.lab.mode().has_time_limit() && arguments.lab.is_none() {
         let message = text!(
             "{wanted} is an exam, and starting it starts its time limit",
             "{wanted}은(는) 시험이므로, 시작하면 제한 시간도 흐르기 시작합니다"

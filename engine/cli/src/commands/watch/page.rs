@@ -92,7 +92,11 @@ fn header(screen: &Screen, update: &CheckUpdate) -> Vec<String> {
     let checked = &update.checked;
     let mut rows = screen.wrap("", screen.paint(Style::Bold, &checked.title));
     let points = check::points(screen, checked);
-    rows.push(if checked.exam.is_some() { points } else { format!("{} {points}", bar(screen, checked)) });
+    rows.push(if checked.mode().shows_results() {
+        format!("{} {points}", bar(screen, checked))
+    } else {
+        points
+    });
     if update.paused {
         let text = text!(
             "Time is paused: labkit step, labkit resume",

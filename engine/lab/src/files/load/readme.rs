@@ -163,7 +163,7 @@ fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text
         lab.tasks.iter().flat_map(|task| &task.checks).filter(|check| !check.verb().1.patterns().is_empty());
     let Figure::Messages(selection) = Figure::parse(directive, options)? else { return Ok(()) };
     // An exam's handout has no checks.
-    let check = selection.check.filter(|_| lab.exam.is_none());
+    let check = selection.check.filter(|_| lab.mode().shows_results());
     Selection { check, ..selection }
         .validate(&tasks, &checks.map(|check| check.id.as_str()).collect::<Vec<_>>())
 }

@@ -23,7 +23,7 @@ pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>)
             bugs.push(format!("setup step {}: {}: {error}", index + 1, step.verb().0));
         }
     }
-    if lab.has_tasks() {
+    if lab.mode().has_tasks() {
         bugs.extend(run_task_setup(run, lab, 0).await.map(|failure| failure.en));
     }
 }

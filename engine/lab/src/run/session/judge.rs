@@ -113,7 +113,7 @@ impl Session {
             self.move_on_to(index + 1).await;
             return true;
         }
-        if is_over || is_restoring || self.lab().exam.is_some() {
+        if is_over || is_restoring || !self.mode().shows_results() {
             return false;
         }
         let task = &self.lab().tasks[index];

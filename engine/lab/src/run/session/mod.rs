@@ -26,6 +26,7 @@ use serde_json::{Value, json};
 use crate::files::exam::ExamAttempt;
 use crate::files::lab::{Lab, Task};
 use crate::files::load::LabFolder;
+use crate::files::mode::Mode;
 use crate::files::submission::{Played, Submission};
 use crate::results::query::{ObjectOrKey, Query};
 use crate::results::report::{CheckReport, FaultReport, Report};
@@ -141,7 +142,7 @@ impl Session {
             let run = Run::new(cluster, false, false, Duration::MAX);
             run.component().spawn(thinning::thin_out_trace(run.cluster.world().clone()));
             let (recorder, mut trouble) = (Recorder::default(), Vec::new());
-            if drawn.has_tasks() {
+            if drawn.mode().records_work() {
                 run.cluster.world().clock().run_accelerated(run_setup(&run, &drawn, &mut trouble)).await;
                 recorder.follow_clients(&run, &drawn);
             }
@@ -160,7 +161,7 @@ impl Session {
                     setting_up: Default::default(),
                 }),
             };
-            if session.lab().has_tasks() {
+            if session.mode().has_tasks() {
                 session.begin(0, None);
                 session.inner.run.component().spawn(session.clone().judge());
             }
@@ -171,6 +172,10 @@ impl Session {
     /// The lab with its variants filled in.
     pub fn lab(&self) -> &Lab {
         &self.inner.lab
+    }
+
+    pub fn mode(&self) -> Mode {
+        self.inner.lab.mode()
     }
 
     /// Fills in the variants in a part of the lab's README.
@@ -283,7 +288,7 @@ impl Session {
         editor: Option<Arc<dyn Editor>>,
     ) -> Option<ProcessSession> {
         let options = SessionOptions { editor, ..SessionOptions::on_machine(command.clone(), tty) };
-        if !self.lab().has_tasks() {
+        if !self.mode().records_work() {
             return self.cluster().machine(&name)?.open_host_session(options);
         }
         export::record_session(&self.inner.run, &self.inner.recorder, (name, command), options)

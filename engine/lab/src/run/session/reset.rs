@@ -121,7 +121,7 @@ impl Session {
         let ended = run.now();
         let checks = self.judge_as_graded(index).await;
         let now = points(&checks);
-        let is_done = self.lab().exam.is_none() && checks.iter().all(|check| check.verdict.is_good());
+        let is_done = self.mode().shows_results() && checks.iter().all(|check| check.verdict.is_good());
         if now < before {
             self.warn(text!(
                 "your earlier work in task {number} was repeated, but now earns {now} points instead of {before}. Complete the task, or run labkit reset --task to start it over",
