@@ -181,8 +181,8 @@ fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
     if let Some(wanted) = wanted {
         return Err(not_running(wanted, &running));
     }
-    if !running.iter().all(LabState::is_of_up) {
-        running.retain(|lab| !lab.is_of_up());
+    if running.iter().any(|lab| lab.mode().has_tasks()) {
+        running.retain(|lab| lab.mode().has_tasks());
     }
     match (own, running.as_slice()) {
         (_, []) => Err(no_lab_running(&state)),
@@ -206,7 +206,7 @@ fn not_running(wanted: &str, running: &[LabState]) -> Failure {
 
 fn no_lab_running(state: &State) -> Failure {
     let message = text!("no lab is running", "실행 중인 실습이 없습니다");
-    let next = match unfinished(state).first() {
+    let next = match unfinished(state, |_, _, _| true).first() {
         Some((name, found)) => {
             let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
             text!(

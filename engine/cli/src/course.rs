@@ -12,8 +12,9 @@ use labkit_lab::{
 use labkit_live::{Failure, Screen};
 
 use crate::arguments::Global;
+use crate::course_key::CourseKey;
 use crate::files::{EmbeddedFiles, FolderFiles, cannot_read};
-use crate::progress::CourseKey;
+use crate::work_folder::Owner;
 
 /// Maximum number of labs that are suggested for an unknown name.
 const SUGGESTIONS_MAX: usize = 4;
@@ -40,6 +41,26 @@ pub struct SelectedLab {
     pub folder: LabFolder,
     /// Identifies the lab's course in the record of best scores.
     pub course: CourseKey,
+    /// The lab's folder, if it was selected by its path.
+    pub path: Option<PathBuf>,
+}
+
+impl SelectedLab {
+    /// Identifies the lab's saved work. A lab that was selected by its path belongs to the course that lists it.
+    /// Without one, it is a course of its own.
+    pub fn owner(&self) -> Owner {
+        let listed = |path: &Path| {
+            let folder = course_above(path)?.canonicalize().ok()?;
+            let (course, lab) = load_lab_by_name(&FolderFiles::new(&folder), self.folder.name()).ok()??;
+            (folder.join(lab.dir).canonicalize().ok()? == path).then(|| key(&course, Some(folder)))
+        };
+        let alone = || CourseKey::new(None, format!("(lab) {}", self.folder.lab.title.en), self.path.clone());
+        let course = self
+            .path
+            .as_deref()
+            .map_or_else(|| self.course.clone(), |path| listed(path).unwrap_or_else(alone));
+        Owner { course, mode: self.folder.lab.mode() }
+    }
 }
 
 impl OpenCourse {
@@ -123,7 +144,7 @@ impl OpenCourse {
 }
 
 fn key(course: &Course, folder: Option<PathBuf>) -> CourseKey {
-    CourseKey { id: course.id.clone(), title: course.title.en.clone(), folder }
+    CourseKey::new(course.id.clone(), course.title.en.clone(), folder)
 }
 
 /// Loads the course of `--course`, else the one in the nearest parent folder, else the built-in one.
@@ -214,14 +235,15 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
     let mut found = Vec::new();
     for lab in labs {
         if let Some(path) = as_path(lab) {
-            found.push(SelectedLab { folder: read_lab(&path)?, course: CourseKey::of_labs_by_path() });
+            let (folder, path) = (read_lab(&path)?, path.canonicalize().ok());
+            found.push(SelectedLab { folder, course: CourseKey::of_labs_by_path(), path });
             continue;
         }
         let by_name = |files: &dyn Files| load_lab_by_name(files, lab);
         if course.is_none()
             && let (Some((own, folder)), place) = load(global, by_name)?
         {
-            found.push(SelectedLab { folder, course: key(&own, place) });
+            found.push(SelectedLab { folder, course: key(&own, place), path: None });
             continue;
         }
         let course: &OpenCourse = match &course {
@@ -230,7 +252,7 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
         };
         let path = course.lab(lab)?.dir.to_string_lossy();
         let (folder, _) = load(global, |files| load_lab(files, &path))?;
-        found.push(SelectedLab { folder, course: course.key() });
+        found.push(SelectedLab { folder, course: course.key(), path: None });
     }
     Ok(found)
 }

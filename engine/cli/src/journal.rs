@@ -80,10 +80,12 @@ struct Step {
     at_ms: u64,
 }
 
-/// The journals of one lab.
+/// The saved work of one lab in one course. Its folders may not exist.
 #[derive(Debug, Clone)]
 pub struct Journals {
-    folder: PathBuf,
+    pub name: String,
+    pub folder: PathBuf,
+    pub snapshots: PathBuf,
 }
 
 impl JournalSummary {
@@ -105,17 +107,15 @@ impl JournalSummary {
 }
 
 impl Journals {
-    pub fn of(state: &State, lab: &str) -> Journals {
-        Journals { folder: state.journals().join(lab) }
+    /// `name` is one that [`crate::work_folder`] has given.
+    pub fn at(state: &State, name: &str) -> Journals {
+        let (folder, snapshots) = (state.journals().join(name), state.snapshots().join(name));
+        Journals { name: name.to_owned(), folder, snapshots }
     }
 
-    /// Returns all labs that have journals, by name.
-    pub fn all(state: &State) -> Vec<(String, Journals)> {
-        let entries = fs::read_dir(state.journals()).into_iter().flatten().flatten();
-        let mut names: Vec<String> =
-            entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
-        names.sort();
-        names.into_iter().map(|name| (name.clone(), Journals::of(state, &name))).collect()
+    /// The paths for archived journals, the latest first.
+    pub fn archives(&self) -> impl Iterator<Item = PathBuf> {
+        (1..=PREVIOUS_MAX).map(|number| self.file(&archive_name(number)))
     }
 
     pub fn file(&self, name: &str) -> PathBuf {
@@ -224,6 +224,11 @@ impl Journals {
     }
 }
 
+/// The name of the value with the latest attempt at an exam.
+pub fn attempts_name(lab: &LabFolder) -> String {
+    format!("exam-{:016x}", lab.digest())
+}
+
 /// `previous`, `previous-2`, `previous-3`
 fn archive_name(number: usize) -> String {
     if number == 1 { "previous".to_owned() } else { format!("previous-{number}") }
@@ -259,7 +264,7 @@ fn write_synced(path: &Path, value: &impl Serialize) -> io::Result<()> {
     writer.get_ref().sync_all()
 }
 
-fn rename_if_there(from: &Path, to: &Path) -> io::Result<()> {
+pub fn rename_if_there(from: &Path, to: &Path) -> io::Result<()> {
     match fs::rename(from, to) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
         _ => Ok(()),
@@ -290,7 +295,11 @@ mod tests {
 
     fn journals() -> (tempfile::TempDir, Journals) {
         let folder = tempfile::tempdir().unwrap();
-        let journals = Journals { folder: folder.path().join("tiny") };
+        let journals = Journals {
+            name: "tiny".to_owned(),
+            folder: folder.path().join("tiny"),
+            snapshots: PathBuf::new(),
+        };
         (folder, journals)
     }
 

@@ -8,6 +8,7 @@
 //! - [`node_session`]: sessions on the nodes of a cluster.
 //! - [`state`]: the files of running labs; [`journal`]: the saved work in each lab; [`unfinished`]: labs that can
 //!   continue; [`progress`]: the student's best scores; [`last_run`]: the report of the last run.
+//! - [`course_key`]: recognizes a course; [`work_folder`]: keeps the saved work of courses apart.
 //! - [`parallel`]: work on several labs at once. [`terminal`]: language, colours and width of the output.
 //!   [`real_time`]: the machine's clock.
 //!
@@ -18,6 +19,7 @@ mod arguments;
 mod commands;
 mod control;
 mod course;
+mod course_key;
 mod daemon;
 mod files;
 mod help;
@@ -33,6 +35,7 @@ mod state;
 mod suspended;
 mod terminal;
 mod unfinished;
+mod work_folder;
 
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};

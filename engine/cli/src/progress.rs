@@ -1,44 +1,24 @@
-//! Records the student's best scores by course and lab, in the user's data folder. A course is identified by its id,
-//! else by its English title or its folder. Changing a title, adding a lab or adding points to a check never loses
-//! recorded points.
+//! Records the student's best scores by course and lab, in the user's data folder. Changing a title, adding a lab or
+//! adding points to a check never loses recorded points.
 //!
 //! `progress.json` is the file of the first release, with courses by title. It is never changed, because the first
 //! release may still be in use. Its scores are imported whenever a course is looked up.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File, OpenOptions};
+use std::fs;
 use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-use labkit_live::protocol::replies::HostStatus;
+use labkit_lab::LabFolder;
+use labkit_live::commands::status::Scores;
+use labkit_live::protocol::replies::Status;
 use labkit_live::{BestScore, BestScores, Failure, Screen};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use crate::course_key::{CourseKey, KnownCourse};
 use crate::files::cannot_write;
-use crate::state::State;
-
-/// Identifies a course.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct CourseKey {
-    /// The id in course.yaml.
-    pub id: Option<String>,
-    /// The English title.
-    pub title: String,
-    pub folder: Option<PathBuf>,
-}
-
-impl CourseKey {
-    /// The key shared by all labs that were selected by path.
-    pub fn of_labs_by_path() -> CourseKey {
-        CourseKey { title: "(labs by path)".to_owned(), ..CourseKey::default() }
-    }
-
-    pub fn is_of_labs_by_path(&self) -> bool {
-        *self == CourseKey::of_labs_by_path()
-    }
-}
+use crate::state::{State, lock};
 
 /// Titles of the built-in course in the first release, by course id.
 const LEGACY_TITLES: &[(&str, &str)] = &[("how-kubernetes-works-inside", "How Kubernetes works inside")];
@@ -49,15 +29,10 @@ struct Record {
     courses: Vec<Course>,
 }
 
-/// A course with every title and folder that it has had.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Course {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    id: Option<String>,
-    #[serde(default)]
-    titles: Vec<String>,
-    #[serde(default)]
-    folders: Vec<PathBuf>,
+    #[serde(flatten)]
+    known: KnownCourse,
     labs: BestScores,
 }
 
@@ -74,10 +49,19 @@ pub fn best_scores(state: &State, course: &CourseKey) -> BestScores {
     })
 }
 
-/// Returns the best scores in the course of a running lab.
-pub fn best_scores_in_course_of(lab: &HostStatus) -> BestScores {
-    let course = CourseKey { id: lab.course_id.clone(), title: lab.course.clone(), folder: None };
-    State::open().map(|state| best_scores(&state, &course)).unwrap_or_default()
+/// Returns the best scores in a running lab and in the labs that its course lists.
+pub fn scores_of_running(status: &Status) -> Option<Scores> {
+    let state = State::open().ok()?;
+    let key = CourseKey::new(status.host.course_id.clone(), status.host.course.clone(), None);
+    let best = best_scores(&state, &key);
+    let lab = best.get(&status.lab)?.counted();
+    if key == CourseKey::of_labs_by_path() {
+        return Some(Scores { lab, course: best.values().map(BestScore::counted).collect() });
+    }
+    let folder = state.lab(&status.lab).occupant()?.owner.course.folder;
+    let outline = labkit_lab::load_outline(crate::course::files(folder.as_deref()).as_ref()).ok()?;
+    let points = |lab: &LabFolder| Some(best.get(lab.name())?.points.min(lab.lab.points_max()));
+    Some(Scores { lab, course: outline.labs.values().filter_map(points).collect() })
 }
 
 /// Records the points of a lab if they are the best so far. An error is only a warning: it does not affect the grade.
@@ -116,7 +100,7 @@ impl RecordFiles {
 
     /// Changes the scores of a course under a lock, and returns them.
     fn change(&self, key: &CourseKey, change: impl FnOnce(&mut BestScores)) -> io::Result<BestScores> {
-        let _lock = self.lock()?;
+        let _lock = lock(&self.points.with_extension("lock"))?;
         let before = match read(&self.points) {
             Ok(record) => record,
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
@@ -140,50 +124,27 @@ impl RecordFiles {
         }
         Ok(labs)
     }
-
-    fn lock(&self) -> io::Result<File> {
-        let mut options = OpenOptions::new();
-        let options = options.write(true).create(true).truncate(false).mode(0o600);
-        let lock = options.open(self.points.with_extension("lock"))?;
-        lock.lock()?;
-        Ok(lock)
-    }
 }
 
 impl Record {
     /// Returns the entry of a course, with the scores of the first release. Creates the entry if there is none.
     fn course(&mut self, key: &CourseKey, legacy: &LegacyRecord) -> &mut Course {
-        let index = self.find(key).unwrap_or_else(|| {
-            self.courses.push(Course::default());
-            self.courses.len() - 1
-        });
+        let index =
+            key.position(self.courses.iter().map(|course| Some(&course.known))).unwrap_or_else(|| {
+                self.courses.push(Course::default());
+                self.courses.len() - 1
+            });
         let course = &mut self.courses[index];
-        course.id = key.id.clone().or(course.id.take());
-        if !course.titles.contains(&key.title) {
-            course.titles.push(key.title.clone());
-        }
-        course.folders.extend(key.folder.clone().filter(|folder| !course.folders.contains(folder)));
-        let id = course.id.as_deref();
+        course.known.remember(key);
+        let id = course.known.id.as_deref();
         let old = LEGACY_TITLES.iter().filter(|(of, _)| Some(*of) == id).map(|(_, title)| *title);
-        for title in old.chain(course.titles.iter().map(String::as_str)) {
+        for title in old.chain(course.known.titles.iter().map(String::as_str)) {
             for (lab, best) in legacy.get(title).into_iter().flatten() {
                 let now = course.labs.entry(lab.clone()).or_insert(*best);
                 now.points = now.points.max(best.points);
             }
         }
         course
-    }
-
-    fn find(&self, key: &CourseKey) -> Option<usize> {
-        let position = |is: &dyn Fn(&Course) -> bool| self.courses.iter().position(is);
-        // Two courses with different ids are different, even under the same title.
-        let may_match = |course: &Course| key.id.is_none() || course.id.is_none();
-        position(&|course| key.id.is_some() && course.id == key.id)
-            .or_else(|| position(&|course| may_match(course) && course.titles.contains(&key.title)))
-            .or_else(|| {
-                let folder = key.folder.as_ref()?;
-                position(&|course| course.id.is_none() && course.folders.contains(folder))
-            })
     }
 }
 

@@ -1,6 +1,9 @@
 //! The files of running labs, in `$XDG_STATE_HOME/labkit`, else `~/.local/state/labkit`, else a private folder in the
 //! temporary directory. The student's own data is in `$XDG_DATA_HOME/labkit`, else `~/.local/share/labkit`.
 //!
+//! Commands and scripts address a running lab by its name, so only one lab of each name runs at a time. Its folder
+//! names its course.
+//!
 //! A running lab locks its `pid` file. The kernel releases the lock when the process ends, so that the files of a
 //! crashed lab are recognized even if its process id is in use again.
 
@@ -10,10 +13,13 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsE
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use labkit_lab::text;
+use labkit_lab::{Mode, text};
 use labkit_live::Failure;
+use serde::{Deserialize, Serialize};
 
 use crate::files::{cannot_create, cannot_write};
+use crate::journal::Journals;
+use crate::work_folder::Owner;
 
 /// The variable that names the lab of a terminal.
 pub const LAB_VARIABLE: &str = "LABKIT_LAB";
@@ -70,10 +76,16 @@ impl State {
             if !lab.is_running()
                 && let Some(lock) = lab.claim().map_err(|error| cannot_write(&lab.dir, &error))?
             {
+                lock.occupy(Owner { course: Default::default(), mode: Mode::Free }, &lab.name)?;
                 return Ok(lock);
             }
             number += 1;
         }
+    }
+
+    /// Whether the name is one that [`State::claim_for_up`] gives.
+    pub fn is_name_for_up(name: &str) -> bool {
+        name == "up" || name.strip_prefix("up-").is_some_and(|number| number.parse::<u32>().is_ok())
     }
 
     /// Returns the running labs, sorted by name. Deletes the files of crashed ones.
@@ -114,9 +126,13 @@ impl State {
         self.data().join("journals")
     }
 
-    /// The folder of a lab's snapshots, which may not exist.
-    pub fn snapshots(&self, lab: &str) -> PathBuf {
-        self.data().join("snapshots").join(lab)
+    pub fn snapshots(&self) -> PathBuf {
+        self.data().join("snapshots")
+    }
+
+    /// Keeps other processes from assigning the folders of saved work.
+    pub fn lock_data(&self) -> io::Result<File> {
+        lock(&self.data().join("journals.lock"))
     }
 
     fn data(&self) -> PathBuf {
@@ -126,6 +142,12 @@ impl State {
             |folder: &PathBuf| fs::DirBuilder::new().recursive(true).mode(0o700).create(folder).is_ok();
         data.filter(made).unwrap_or_else(|| self.root.clone())
     }
+}
+
+/// Waits for the lock of a file, and holds it until the result is dropped.
+pub fn lock(path: &Path) -> io::Result<File> {
+    let file = OpenOptions::new().write(true).create(true).truncate(false).mode(0o600).open(path)?;
+    file.lock().map(|()| file)
 }
 
 /// Reads a folder from a variable. Relative paths are ignored, as the XDG specification requires.
@@ -163,6 +185,14 @@ pub struct LabState {
     pub dir: PathBuf,
 }
 
+/// Says whose lab is running.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Occupant {
+    pub owner: Owner,
+    /// The name of the folder with its saved work.
+    work: String,
+}
+
 /// The lock that makes this process the only one that runs the lab.
 #[derive(Debug)]
 pub struct RunLock {
@@ -174,6 +204,12 @@ impl RunLock {
     pub fn lab(&self) -> &LabState {
         &self.lab
     }
+
+    /// Records the lab's [`Occupant`].
+    pub fn occupy(&self, owner: Owner, work: &str) -> Result<(), Failure> {
+        let text = serde_json::to_string(&Occupant { owner, work: work.to_owned() });
+        LabState::write_private(&self.lab.occupant_file(), &text.expect("its paths are in UTF-8"))
+    }
 }
 
 impl LabState {
@@ -181,9 +217,19 @@ impl LabState {
         Some(LabState { name: dir.file_name()?.to_str()?.to_owned(), dir })
     }
 
-    /// Whether the name is one that [`State::claim_for_up`] gives.
-    pub fn is_of_up(&self) -> bool {
-        self.name == "up" || self.name.strip_prefix("up-").is_some_and(|number| number.parse::<u32>().is_ok())
+    /// Returns `None` if the lab is not running, or if an earlier release runs it.
+    pub fn occupant(&self) -> Option<Occupant> {
+        serde_json::from_slice(&fs::read(self.occupant_file()).ok()?).ok()
+    }
+
+    pub fn mode(&self) -> Mode {
+        self.occupant().map_or(Mode::Practice, |occupant| occupant.owner.mode)
+    }
+
+    /// Returns the saved work of the running lab.
+    pub fn journals(&self) -> Result<Journals, Failure> {
+        let work = self.occupant().map(|occupant| occupant.work);
+        Ok(Journals::at(&State::open()?, work.as_ref().unwrap_or(&self.name)))
     }
 
     pub fn kubeconfig(&self) -> PathBuf {
@@ -206,6 +252,10 @@ impl LabState {
 
     pub fn socket(&self) -> PathBuf {
         self.dir.join(SOCKET)
+    }
+
+    fn occupant_file(&self) -> PathBuf {
+        self.dir.join("occupant.json")
     }
 
     fn pid_file(&self) -> PathBuf {
@@ -284,7 +334,7 @@ impl LabState {
     }
 
     fn remove_files(&self) {
-        for path in [self.kubeconfig(), self.env(), self.socket()] {
+        for path in [self.kubeconfig(), self.env(), self.socket(), self.occupant_file()] {
             let _ = fs::remove_file(path);
         }
         let _ = fs::remove_dir_all(self.etcd());

@@ -6,19 +6,22 @@ use labkit_live::journal::EndReason;
 use labkit_live::layout::counted;
 
 use crate::journal::{CurrentJournal, JournalSummary, Journals};
-use crate::real_time;
 use crate::state::State;
+use crate::{real_time, work_folder};
 
-/// Returns the labs that ended without `labkit stop`, the latest first.
-pub fn unfinished(state: &State) -> Vec<(String, JournalSummary)> {
+/// Returns the labs that ended without `labkit stop`, the latest first. `is_wanted` gets the name of each lab.
+pub fn unfinished(
+    state: &State,
+    is_wanted: impl Fn(&str, &Journals, &JournalSummary) -> bool,
+) -> Vec<(String, JournalSummary)> {
     let left = |(name, journals): (String, Journals)| match journals.current() {
         CurrentJournal::Readable(found) if is_unfinished(&found) && !state.lab(&name).is_running() => {
-            Some((name, found))
+            is_wanted(&name, &journals, &found).then_some((name, found))
         }
         _ => None,
     };
     let mut found: Vec<(String, JournalSummary)> =
-        Journals::all(state).into_iter().filter_map(left).collect();
+        work_folder::all(state).into_iter().filter_map(left).collect();
     found.sort_by_key(|(_, found)| std::cmp::Reverse(found.header.at));
     found
 }

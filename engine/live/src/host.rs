@@ -79,7 +79,7 @@ pub struct BestScore {
 
 impl BestScore {
     /// Returns the points, limited to what the lab is worth today.
-    pub(crate) fn counted(&self) -> u32 {
+    pub fn counted(&self) -> u32 {
         self.points.min(self.points_max)
     }
 }

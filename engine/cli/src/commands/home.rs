@@ -1,17 +1,18 @@
 //! `labkit` without a command: shows the course, the student's progress, and the next command.
 
-use labkit_lab::{LabFolder, shell_quoted, text};
+use labkit_lab::{LabFolder, Mode, shell_quoted, text};
 use labkit_live::layout::{pad, truncate};
 use labkit_live::{BestScores, Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use crate::arguments::Global;
 use crate::course;
-use crate::journal::JournalSummary;
+use crate::journal::{JournalSummary, Journals};
 use crate::progress;
 use crate::state::{LAB_VARIABLE, State};
 use crate::terminal::variable;
 use crate::unfinished::{describe_end, unfinished};
+use crate::work_folder::Owner;
 
 /// Minimum width at which a lab takes one line.
 const WIDE_MIN: usize = 60;
@@ -19,7 +20,8 @@ const WIDE_MIN: usize = 60;
 /// The student's progress and labs on this machine.
 struct StudentProgress {
     best: BestScores,
-    running: Vec<String>,
+    /// Whether each running lab belongs to this course, and its name.
+    running: Vec<(bool, String)>,
     /// Labs that ended without `labkit stop`.
     unfinished: Vec<(String, JournalSummary)>,
 }
@@ -27,11 +29,21 @@ struct StudentProgress {
 impl StudentProgress {
     fn of(course: &course::OpenCourse) -> Result<StudentProgress, Failure> {
         let state = State::open()?;
-        let running = state.running().into_iter().filter(|lab| !lab.is_of_up()).map(|lab| lab.name).collect();
+        let owner = |name: &str| {
+            let mode = course.labs().find(|(_, lab)| lab.name() == name).map(|(_, lab)| lab.lab.mode());
+            Owner { course: course.key(), mode: mode.unwrap_or(Mode::Practice) }
+        };
+        let running = state.running().into_iter().filter(|lab| lab.mode().has_tasks());
+        let running =
+            running.map(|lab| (lab.occupant().is_none_or(|own| own.owner.is(&owner(&lab.name))), lab.name));
+        // A lab of another course can be continued from here only by its path.
+        let can_continue = |name: &str, journals: &Journals, found: &JournalSummary| {
+            found.header.lab_argument != name || owner(name).may_own(journals)
+        };
         Ok(StudentProgress {
             best: progress::best_scores(&state, &course.key()),
-            running,
-            unfinished: unfinished(&state),
+            running: running.collect(),
+            unfinished: unfinished(&state, can_continue),
         })
     }
 
@@ -41,7 +53,7 @@ impl StudentProgress {
     }
 
     fn is_running(&self, lab: &LabFolder) -> bool {
-        self.running.iter().any(|name| name == lab.name())
+        self.running.iter().any(|(is_own, name)| *is_own && name == lab.name())
     }
 }
 
@@ -120,7 +132,7 @@ fn next(course: &course::OpenCourse, student: &StudentProgress, start: &str) -> 
     match student.running.as_slice() {
         [] => {}
         [_] => return "labkit check".to_owned(),
-        [lab, ..] => return format!("labkit check --lab {lab}"),
+        [(_, lab), ..] => return format!("labkit check --lab {lab}"),
     }
     match open_lab(course, student) {
         Some(lab) => format!("labkit {start} {}", shell_quoted(&lab)),

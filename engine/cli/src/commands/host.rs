@@ -4,16 +4,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_live::arguments::LabSelector;
+use labkit_live::commands::status::Scores;
 use labkit_live::commands::{CommandHost, SavedState, Store, submit};
-use labkit_live::protocol::replies::HostStatus;
-use labkit_live::{BestScores, Client, Failure, Screen};
+use labkit_live::protocol::replies::Status;
+use labkit_live::{Client, Failure, Screen};
 
 use super::new::schema;
 use crate::control::{Connection, select_lab};
 use crate::files::{cannot_write, create_parent, write_atomically};
 use crate::journal::Journals;
 use crate::progress;
-use crate::state::State;
 use crate::unfinished::describe_end;
 
 pub struct ThisComputer<'a>(pub &'a Screen);
@@ -28,25 +28,18 @@ impl CommandHost for ThisComputer<'_> {
     }
 
     fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure> {
-        Ok(Box::new(Disk::of(&select_lab(selector)?.name)?))
+        let lab = select_lab(selector)?;
+        Ok(Box::new(Disk { journals: lab.journals()?, lab: lab.name }))
     }
 
-    fn best_scores(&self, status: &HostStatus) -> BestScores {
-        progress::best_scores_in_course_of(status)
+    fn best_scores(&self, status: &Status) -> Option<Scores> {
+        progress::scores_of_running(status)
     }
 }
 
 pub struct Disk {
-    lab: String,
-    snapshots: PathBuf,
-    journals: Journals,
-}
-
-impl Disk {
-    pub fn of(lab: &str) -> Result<Disk, Failure> {
-        let state = State::open()?;
-        Ok(Disk { lab: lab.to_owned(), snapshots: state.snapshots(lab), journals: Journals::of(&state, lab) })
-    }
+    pub lab: String,
+    pub journals: Journals,
 }
 
 impl Store for Disk {
@@ -55,7 +48,7 @@ impl Store for Disk {
     }
 
     fn snapshot_folder(&self) -> PathBuf {
-        self.snapshots.clone()
+        self.journals.snapshots.clone()
     }
 
     fn locate(&self, file: &Path) -> Option<PathBuf> {

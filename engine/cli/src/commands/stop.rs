@@ -21,8 +21,9 @@ const END_TIMEOUT: Duration = Duration::from_secs(10);
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
     let labs =
         if arguments.all { State::open()?.running() } else { vec![find_cluster(&arguments.selector)?] };
-    for lab in &labs {
-        end(screen, lab, arguments.force)?;
+    let journals = labs.iter().map(LabState::journals).collect::<Result<Vec<_>, _>>()?;
+    for (lab, journals) in labs.iter().zip(&journals) {
+        end(screen, lab, journals, arguments.force)?;
     }
     let names: Vec<&str> = labs.iter().map(|lab| lab.name.as_str()).collect();
     if screen.json {
@@ -32,16 +33,14 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
     } else {
         let names = names.join(", ");
         screen.print(text!("Stopped: {names}", "중지했습니다: {names}"));
-        print_saved_work(screen, &labs)?;
+        print_saved_work(screen, &journals);
     }
     Ok(Exit::Passed)
 }
 
 /// Prints how to continue each lab that has saved work.
-fn print_saved_work(screen: &Screen, labs: &[LabState]) -> Result<(), Failure> {
-    let state = State::open()?;
-    for lab in labs {
-        let Some(found) = Journals::of(&state, &lab.name).previous() else { continue };
+fn print_saved_work(screen: &Screen, journals: &[Journals]) {
+    for found in journals.iter().filter_map(Journals::previous) {
         let (progress, word) = (describe_progress(&found), shell_quoted(&found.header.lab_argument));
         let text = text!(
             "Your work is saved ({progress}). To continue:",
@@ -51,11 +50,10 @@ fn print_saved_work(screen: &Screen, labs: &[LabState]) -> Result<(), Failure> {
         screen.print_prose(screen.paint(Style::Dim, &text));
         screen.print(screen.paint(Style::Cyan, format!("  labkit shell {word}")));
     }
-    Ok(())
 }
 
 /// Asks a lab to end. If it does not, sends SIGTERM, then SIGKILL. A lab refuses to end if that would lose work.
-fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Failure> {
+fn end(screen: &Screen, lab: &LabState, journals: &Journals, force: bool) -> Result<(), Failure> {
     // A suspended lab must continue in order to save its work.
     send(lab, Signal::SIGCONT);
     match ask(screen, lab, requests::Stop {}) {
@@ -75,10 +73,9 @@ fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Failure> {
         return Err(Failure::failed(text!("cannot stop {name}", "{name}이(가) 끝나지 않습니다")));
     }
     // A killed process has neither deleted its files nor archived its journal.
-    let state = State::open()?;
-    state.running();
+    State::open()?.running();
     if let Ok(Some(_running)) = lab.claim() {
-        Journals::of(&state, &lab.name).archive_or_log();
+        journals.archive_or_log();
     }
     Ok(())
 }

@@ -27,8 +27,8 @@ use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::control::json_line;
-use crate::journal::Journals;
-use crate::progress::CourseKey;
+use crate::course_key::CourseKey;
+use crate::journal::{Journals, attempts_name};
 use crate::state::{LabState, RunLock};
 use crate::{last_run, open_files, real_time};
 use host::{MachineHost, SavedWork};
@@ -180,7 +180,7 @@ async fn live(
         booted = booted => booted?,
     };
     // The attempt is stored, so that its time keeps running while the lab is reset or stopped.
-    let attempts = format!("exam-{:016x}", lab.digest());
+    let attempts = attempts_name(lab);
     let latest = options.journals.load_value(&attempts);
     if let Some(latest) =
         LiveOptions::limit_time(&session, options.snapshot.as_ref(), latest, real_time::date)

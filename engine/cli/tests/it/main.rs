@@ -6,6 +6,7 @@ mod book;
 mod book_socket;
 mod certs;
 mod class;
+mod courses;
 mod drills;
 mod editor;
 mod environments;

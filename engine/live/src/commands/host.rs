@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 
 use labkit_lab::Text;
 
+use super::status::Scores;
 use crate::arguments::LabSelector;
 use crate::failure::Failure;
-use crate::host::BestScores;
 use crate::protocol::Client;
-use crate::protocol::replies::HostStatus;
+use crate::protocol::replies::Status;
 
 /// Finds the lab that a command is for. A client reports a missing lab at its first request, so that mistakes in the
 /// command line are reported first.
@@ -24,9 +24,9 @@ pub trait CommandHost: Sync {
     /// Opens the files of the same lab as [`CommandHost::lab`].
     fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure>;
 
-    /// Returns the student's scores in a lab's course.
-    fn best_scores(&self, _: &HostStatus) -> BestScores {
-        BestScores::new()
+    /// Returns the student's scores in a lab and its course.
+    fn best_scores(&self, _: &Status) -> Option<Scores> {
+        None
     }
 }
 

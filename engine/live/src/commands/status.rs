@@ -4,21 +4,24 @@ use labkit_cluster::LocalNodePort;
 use labkit_lab::{Text, shell_quoted, text};
 
 use crate::failure::{Exit, Outcome};
-use crate::host::BestScores;
 use crate::layout::{counted, format_duration, pad};
-use crate::protocol::replies::{ComponentState, ComponentView, FaultView, HostStatus, Status};
+use crate::protocol::replies::{ComponentState, ComponentView, FaultView, Status};
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 /// Environment variable with the folder of a cluster that `labkit up` runs.
 pub const UP_FOLDER: &str = "LABKIT_UP";
 
-/// `best_scores` looks up the student's scores in the lab's course.
-pub async fn run(
-    screen: &Screen,
-    lab: &dyn Client,
-    best_scores: impl Fn(&HostStatus) -> BestScores,
-) -> Outcome {
+/// The student's best points.
+#[derive(Debug)]
+pub struct Scores {
+    pub lab: u32,
+    /// In each lab of the course that the student has worked on.
+    pub course: Vec<u32>,
+}
+
+/// `scores` looks up the student's scores, if the lab has one.
+pub async fn run(screen: &Screen, lab: &dyn Client, scores: impl Fn(&Status) -> Option<Scores>) -> Outcome {
     let status = lab.ask(requests::Status {}).await?;
     if screen.json {
         screen.print_json(&status);
@@ -39,7 +42,7 @@ pub async fn run(
         process
     ));
     if status.points.is_some() || status.points_max > 0 {
-        print_points(screen, &status, &best_scores(&status.host));
+        print_points(screen, &status, scores);
     }
     if status.paused {
         let text = text!(
@@ -66,18 +69,20 @@ pub async fn run(
     Ok(if status.bugs.is_empty() { Exit::Passed } else { Exit::Bug })
 }
 
-fn print_points(screen: &Screen, status: &Status, best: &BestScores) {
+fn print_points(screen: &Screen, status: &Status, scores: impl Fn(&Status) -> Option<Scores>) {
     let points_max = status.points_max;
-    screen.print(match (&status.exam, status.points) {
-        (Some(exam), _) => Text::plain(super::exam::time_left(screen, exam)),
-        (None, Some(points)) => text!("{points} of {points_max} points", "{points_max}점 중 {points}점"),
-        (None, None) => text!(
+    if let Some(exam) = &status.exam {
+        return screen.print(super::exam::time_left(screen, exam));
+    }
+    screen.print(match status.points {
+        Some(points) => text!("{points} of {points_max} points", "{points_max}점 중 {points}점"),
+        None => text!(
             "not checked yet; the maximum is {points_max} points",
             "아직 판정하지 않았습니다. 만점은 {points_max}점입니다"
         ),
     });
-    if let Some(line) = in_course(&status.lab, best) {
-        screen.print_prose(&line);
+    if let Some(scores) = scores(status) {
+        screen.print_prose(in_course(&scores));
     }
 }
 
@@ -96,16 +101,13 @@ pub fn node_port_line(node_port: &LocalNodePort) -> Text {
 }
 
 /// Summarizes the best scores in the course.
-fn in_course(lab: &str, best: &BestScores) -> Option<Text> {
-    let here = best.get(lab)?.counted();
-    // The table of the course has no drawn drills.
-    let scores = best.iter().filter(|(name, _)| labkit_lab::drills::number_of(name).is_none());
-    let (all, labs) = (scores.clone().map(|(_, score)| score.counted()).sum::<u32>(), scores.count());
+fn in_course(scores: &Scores) -> Text {
+    let (here, all, labs) = (scores.lab, scores.course.iter().sum::<u32>(), scores.course.len());
     let counted = counted(labs, "lab");
-    Some(text!(
+    text!(
         "your best score in this lab: {here}; in the course: {all} points in {counted}, without drills (run labkit for details)",
         "이 실습의 최고 점수 {here}점, 장애 훈련을 뺀 강의 전체에서는 실습 {labs}개에 {all}점 (전체 보기: labkit)"
-    ))
+    )
 }
 
 pub(super) fn print_components(screen: &Screen, components: &[ComponentView]) {

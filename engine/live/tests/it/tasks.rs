@@ -3,10 +3,10 @@
 use std::sync::Mutex;
 
 use labkit_cluster::etcd::PutRequest;
+use labkit_live::BestScore;
 use labkit_live::Exit::{Failed, Passed, Usage};
 use labkit_live::commands::{check, clock, hint, next, status, task, timeline};
 use labkit_live::protocol::{Reply, requests};
-use labkit_live::{BestScore, BestScores};
 use serde_json::{Value, json};
 
 use crate::student::play;
@@ -51,9 +51,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         student.check(clock::run(screen, lab, Some("+1m")), Passed, &["1m0"]).await;
         student.check(timeline::at(screen, lab, 0, Some("key/a")), Passed, &["version 1 b"]).await;
         student.check(student.answer("first", "etcd1"), Passed, &["the task is done"]).await;
-        student
-            .check(status::run(screen, lab, |_| BestScores::new()), Passed, &["6 of 6 points", "leader"])
-            .await;
+        student.check(status::run(screen, lab, |_| None), Passed, &["6 of 6 points", "leader"]).await;
         let submitted = student.send(requests::Submit {}).await;
         assert_eq!((&submitted["points"], submitted.get("lost")), (&6.into(), None), "{submitted}");
 

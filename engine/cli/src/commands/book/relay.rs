@@ -15,7 +15,7 @@ use tokio::net::UnixStream;
 use crate::arguments::{Global, StartArguments};
 use crate::commands::start;
 use crate::control::{connect, json_line};
-use crate::journal::{CurrentJournal, Journals};
+use crate::journal::CurrentJournal;
 use crate::state::{LabState, State};
 use crate::{course, daemon, suspended};
 
@@ -73,11 +73,12 @@ impl Labs {
                 "이 책에는 실습 {name}이(가) 없습니다"
             )));
         }
-        let state = State::open()?;
-        let place = state.lab(name);
+        let (place, found) = (State::open()?.lab(name), course::find(&self.global, name));
         if place.is_running() {
+            // The lab's files may have errors by now, which do not affect the running lab.
+            found.iter().try_for_each(|found| start::require_same_lab(&place, found))?;
             suspended::refuse(&place)?;
-            let is_anothers = matches!(Journals::of(&state, name).current(), CurrentJournal::Readable(found)
+            let is_anothers = matches!(place.journals()?.current(), CurrentJournal::Readable(found)
                 if start.student.is_some() && found.header.student != start.student);
             let note = text!(
                 "This lab was already running, and it was not started with your student ID.",
@@ -87,8 +88,7 @@ impl Labs {
         }
         let screen = Screen::new(Arc::new(NoTerminal), start.language);
         let arguments = StartArguments { lab: name.to_owned(), student: start.student, ..Default::default() };
-        let lab = course::find(&self.global, name)?.folder;
-        match start::continue_or_start(&screen, &self.global, &arguments, lab, &place) {
+        match start::continue_or_start(&screen, &self.global, &arguments, found?, &place) {
             Ok(started) => Ok((place, started.into_messages())),
             // Another page has started it at the same time.
             Err(_) if place.is_running() => Ok((place, Vec::new())),

@@ -23,7 +23,7 @@ use super::start::{self, Started};
 use crate::arguments::{Global, ShellArguments, StartArguments};
 use crate::control::{ask, select_cluster, terminals_cluster};
 use crate::course;
-use crate::journal::{CurrentJournal, Journals};
+use crate::journal::CurrentJournal;
 use crate::state::{LAB_VARIABLE, LabState, State};
 use crate::terminal::variable;
 use environment::Environment;
@@ -32,9 +32,6 @@ use interactive::UserShell;
 pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outcome {
     let (place, started) = find_or_start(screen, global, arguments)?;
     let status = ask(screen, &place, requests::Status {})?;
-    if started.is_none() && status.exam.is_none() {
-        refuse_practice_for_exam(global, &place.name)?;
-    }
     let (environment, shell) = (Environment::new(screen, &place, &status.host.env)?, UserShell::find());
     if !arguments.is_interactive() {
         started.iter().for_each(|started| started.print_briefly(screen));
@@ -70,7 +67,10 @@ fn find_or_start(
     global: &Global,
     arguments: &ShellArguments,
 ) -> Result<(LabState, Option<Started>), Failure> {
-    let join = |place| check_flags(arguments, &place).map(|()| (place, None));
+    let join = |place| {
+        check_course(screen, global, arguments, &place)?;
+        check_flags(arguments, &place).map(|()| (place, None))
+    };
     let state = State::open()?;
     let wanted = match &arguments.lab {
         Some(wanted) => wanted.clone(),
@@ -84,20 +84,20 @@ fn find_or_start(
     if let Some(place) = state.running().into_iter().find(|place| place.name == wanted) {
         return join(place);
     }
-    let lab = match course::find(global, &wanted) {
-        Err(_) if state.lab(&wanted).is_of_up() => {
+    let found = match course::find(global, &wanted) {
+        Err(_) if State::is_name_for_up(&wanted) => {
             let message =
                 text!("the cluster {wanted} is not running", "클러스터 {wanted}은(는) 실행 중이 아닙니다");
             return Err(Failure::usage(message)
                 .next(text!("run labkit up in another terminal", "다른 터미널에서: labkit up")));
         }
-        found => found?.folder,
+        found => found?,
     };
-    let place = state.lab(lab.name());
+    let place = state.lab(found.folder.name());
     if place.is_running() {
         return join(place);
     }
-    if lab.lab.mode().has_time_limit() && arguments.lab.is_none() {
+    if found.folder.lab.mode().has_time_limit() && arguments.lab.is_none() {
         let message = text!(
             "{wanted} is an exam, and starting it starts its time limit",
             "{wanted}은(는) 시험이므로, 시작하면 제한 시간도 흐르기 시작합니다"
@@ -108,7 +108,7 @@ fn find_or_start(
     }
     let (student, fresh) = (arguments.student.clone(), arguments.fresh);
     let arguments = StartArguments { lab: wanted, student, fresh, ..Default::default() };
-    let started = start::continue_or_start(screen, global, &arguments, lab, &place)?;
+    let started = start::continue_or_start(screen, global, &arguments, found, &place)?;
     Ok((place, Some(started)))
 }
 
@@ -131,34 +131,41 @@ fn check_flags(arguments: &ShellArguments, place: &LabState) -> Result<(), Failu
         return Err(start::running_already(place).next(next));
     }
     if let Some(student) = &arguments.student
-        && let CurrentJournal::Readable(found) = Journals::of(&State::open()?, name).current()
+        && let CurrentJournal::Readable(found) = place.journals()?.current()
         && found.header.student.as_ref() != Some(student)
     {
         let message = text!(
             "{name} is already running, but not for the student {student}",
             "{name}은(는) 이미 실행 중이지만, 학생 {student}의 실습이 아닙니다"
         );
-        return Err(Failure::failed(message).next(text!(
-            "run labkit stop --lab {name}, and then this command again",
-            "labkit stop --lab {name} 명령으로 끝낸 뒤 다시 실행하세요"
-        )));
+        return Err(start::must_stop_first(place, message));
     }
     Ok(())
 }
 
-/// Fails in the folder of an exam that has the same name as the running lab, which is not an exam.
-fn refuse_practice_for_exam(global: &Global, name: &str) -> Result<(), Failure> {
-    if !course::find(global, name).is_ok_and(|found| found.folder.lab.exam.is_some()) {
-        return Ok(());
+/// Fails if the command means another lab with the name of the running one. Without a course in this folder or in the
+/// arguments, the running lab is meant, so that any terminal can join it.
+fn check_course(
+    screen: &Screen,
+    global: &Global,
+    arguments: &ShellArguments,
+    place: &LabState,
+) -> Result<(), Failure> {
+    let wanted = arguments.lab.as_ref().unwrap_or(&place.name);
+    let is_listed =
+        || Ok::<_, Failure>(course::folder(global)?.is_some() && course::lab_names(global)?.contains(wanted));
+    let is_meant = if *wanted == place.name { is_listed() } else { Ok(true) };
+    match is_meant.and_then(|is_meant| is_meant.then(|| course::find(global, wanted)).transpose()) {
+        Ok(found) => found.map_or(Ok(()), |found| start::require_same_lab(place, &found)),
+        Err(_) => {
+            let name = &place.name;
+            screen.warn(text!(
+                "the course here cannot be loaded, so the running lab {name} may belong to another course; labkit lint shows the errors",
+                "이곳의 강의를 읽을 수 없어, 실행 중인 {name} 실습이 이 강의의 것인지 알 수 없습니다. 오류 보기: labkit lint"
+            ));
+            Ok(())
+        }
     }
-    let message = text!(
-        "{name} is running as a practice lab from another folder, so this exam cannot start",
-        "다른 폴더에서 시작한 연습용 {name} 실습이 실행 중이어서 이 시험을 시작할 수 없습니다"
-    );
-    Err(Failure::failed(message).next(text!(
-        "run labkit stop --lab {name}, and then this command again",
-        "labkit stop --lab {name} 명령으로 끝낸 뒤 다시 실행하세요"
-    )))
 }
 
 /// Prints the title of a lab that was already running, and its current task if it has one.

@@ -131,9 +131,9 @@ fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
     if let Some(limit) = exam {
         return exam::print_rules(screen, limit);
     }
-    let commands = match place.is_of_up() {
-        true => "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop",
-        false => "labkit task, labkit check, labkit watch, labkit hint, labkit stop",
+    let commands = match place.mode().has_tasks() {
+        false => "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop",
+        true => "labkit task, labkit check, labkit watch, labkit hint, labkit stop",
     };
     screen.print_prose(text!("Commands: {commands}", "명령: {commands}"));
 }

@@ -8,7 +8,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::process::{Command, Stdio};
 
-use labkit_lab::{LabFolder, Text, text};
+use labkit_lab::{LabFolder, Mode, Text, text};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
@@ -20,20 +20,24 @@ use crate::daemon::{self, Announcement};
 use crate::files::{cannot_write, executable};
 use crate::progress_bar::Progress;
 use crate::state::{LabState, RunLock, State};
+use crate::work_folder;
 use start_point::StartPoint;
 
 pub(super) use banner::{Started, print_connected};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
     let found = course::find(global, &arguments.lab)?;
-    let place = State::open()?.lab(&found.folder.lab.metadata.name);
+    let state = State::open()?;
+    let place = state.lab(found.folder.name());
     if place.is_running() {
+        require_same_lab(&place, &found)?;
         return Err(running_already(&place));
     }
-    let start = StartPoint::of(arguments, &found.folder)?;
     if arguments.foreground {
-        return foreground(screen, arguments, found, place, start);
+        return foreground(screen, arguments, found);
     }
+    let journals = work_folder::open(screen, &state, &found.owner(), &found.folder);
+    let start = StartPoint::of(arguments, &found.folder, journals)?;
     let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
     let (exam, has_switched) = (ready.exam, link::switch_to(&place)?);
     Started::new(&found.folder, ready, start).print(screen);
@@ -50,10 +54,12 @@ pub(super) fn continue_or_start(
     screen: &Screen,
     global: &Global,
     arguments: &StartArguments,
-    lab: LabFolder,
+    found: SelectedLab,
     place: &LabState,
 ) -> Result<Started, Failure> {
-    let start = StartPoint::continuing(arguments, &lab)?;
+    let journals = work_folder::open(screen, &State::open()?, &found.owner(), &found.folder);
+    let lab = found.folder;
+    let start = StartPoint::continuing(arguments, &lab, journals)?;
     let ready = background(screen, global, arguments, &lab, place, &start)?;
     Ok(Started::new(&lab, ready, start))
 }
@@ -68,21 +74,56 @@ pub(super) fn running_already(place: &LabState) -> Failure {
     Failure::failed(message).next(next)
 }
 
-fn claim(place: &LabState) -> Result<RunLock, Failure> {
-    let claimed = place.claim().map_err(|error| cannot_write(&place.dir, &error))?;
-    claimed.ok_or_else(|| running_already(place))
+/// Fails if the running lab has the name of `found`, but belongs to another course or has another mode.
+pub(super) fn require_same_lab(place: &LabState, found: &SelectedLab) -> Result<(), Failure> {
+    let name = &place.name;
+    match place.occupant() {
+        Some(running) if !running.owner.is(&found.owner()) => {
+            let course = running.owner.course.title;
+            let message = match running.owner.mode {
+                Mode::Practice => text!(
+                    "{name} is already running as a practice lab from another folder ({course})",
+                    "다른 폴더에서 시작한 연습용 {name} 실습이 이미 실행 중입니다({course})"
+                ),
+                Mode::Exam => text!(
+                    "{name} is already running as an exam from another folder ({course}); to continue the exam, go to that folder",
+                    "다른 폴더에서 시작한 {name} 시험이 이미 실행 중입니다({course}). 시험을 계속하려면 그 폴더로 이동하세요"
+                ),
+                Mode::Free => return Err(running_already(place)),
+            };
+            Err(must_stop_first(place, message))
+        }
+        _ => Ok(()),
+    }
 }
 
-fn foreground(
+pub(super) fn must_stop_first(place: &LabState, message: Text) -> Failure {
+    let name = &place.name;
+    Failure::failed(message).next(text!(
+        "run labkit stop --lab {name}, and then this command again",
+        "labkit stop --lab {name} 명령으로 끝낸 뒤 다시 실행하세요"
+    ))
+}
+
+/// Locks the lab for this process, and decides where it begins.
+fn prepare(
     screen: &Screen,
     arguments: &StartArguments,
-    found: SelectedLab,
-    place: LabState,
-    start: StartPoint,
-) -> Outcome {
-    let running = claim(&place)?;
-    let lab = found.folder.clone();
-    let options = start.clone().options(screen, arguments, found, place.clone(), true)?;
+    found: &SelectedLab,
+) -> Result<(RunLock, StartPoint), Failure> {
+    let state = State::open()?;
+    let place = state.lab(found.folder.name());
+    let claimed = place.claim().map_err(|error| cannot_write(&place.dir, &error))?;
+    let (running, owner) = (claimed.ok_or_else(|| running_already(&place))?, found.owner());
+    let journals = work_folder::open(screen, &state, &owner, &found.folder);
+    running.occupy(owner, &journals.name)?;
+    Ok((running, StartPoint::of(arguments, &found.folder, journals)?))
+}
+
+fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -> Outcome {
+    let (running, start) = prepare(screen, arguments, &found)?;
+    let (lab, place) = (found.folder.clone(), running.lab().clone());
+    let options = start.clone().options(screen, found, place.clone(), true)?;
     let progress = Progress::spinning(screen);
     progress.set_message(booting(&lab));
     daemon::run(options, running, |ready| {
@@ -180,11 +221,10 @@ pub fn daemon(screen: &Screen, global: &Global, arguments: &StartArguments) -> O
 
 fn detached(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
     let found = course::find(global, &arguments.lab)?;
-    let place = State::open()?.lab(&found.folder.lab.metadata.name);
-    let running = claim(&place)?;
+    let (running, start) = prepare(screen, arguments, &found)?;
+    let place = running.lab().clone();
     let (dir, log) = (place.dir.clone(), place.log());
-    let start = StartPoint::of(arguments, &found.folder)?;
-    let options = start.options(screen, arguments, found, place, false)?;
+    let options = start.options(screen, found, place, false)?;
     daemon::run(options, running, |ready| {
         announce(&Announcement::Ready(ready.clone()))?;
         // The terminal closes the pipe now. Later output goes to the log.

@@ -16,7 +16,7 @@ use crate::daemon::DaemonOptions;
 use crate::files::cannot_read;
 use crate::journal::{CurrentJournal, JournalSummary, Journals};
 use crate::real_time;
-use crate::state::{LabState, State};
+use crate::state::LabState;
 use crate::terminal::variable;
 use crate::unfinished::{describe_end, is_unfinished};
 
@@ -25,6 +25,7 @@ use crate::unfinished::{describe_end, is_unfinished};
 pub struct StartPoint {
     student: Option<String>,
     from: Origin,
+    pub journals: Journals,
     /// Messages about the previous lab, one paragraph each.
     pub messages: Vec<Text>,
 }
@@ -43,37 +44,51 @@ impl StartPoint {
             || matches!(&self.from, Origin::Journal(found) if found.header.student.is_some())
     }
 
-    pub fn of(arguments: &StartArguments, lab: &LabFolder) -> Result<StartPoint, Failure> {
+    pub fn of(
+        arguments: &StartArguments,
+        lab: &LabFolder,
+        journals: Journals,
+    ) -> Result<StartPoint, Failure> {
         let student = student(arguments);
         let (from, messages) = match &arguments.snapshot {
-            Some(name) => (Origin::Snapshot(restore::find(&Disk::of(lab.name())?, name)?), Vec::new()),
-            None => {
-                let journals = Journals::of(&State::open()?, lab.name());
-                match (arguments.fresh, arguments.continue_last) {
-                    (true, _) => (Origin::Beginning, Vec::new()),
-                    (_, true) => (Origin::Journal(latest(lab, &journals)?), Vec::new()),
-                    _ => continue_interrupted(lab, &journals, student.as_deref()),
-                }
-            }
+            Some(name) => (
+                Origin::Snapshot(restore::find(
+                    &Disk { lab: lab.name().to_owned(), journals: journals.clone() },
+                    name,
+                )?),
+                Vec::new(),
+            ),
+            None if arguments.fresh => (Origin::Beginning, Vec::new()),
+            None if arguments.continue_last => (Origin::Journal(latest(lab, &journals)?), Vec::new()),
+            None => continue_interrupted(lab, &journals, student.as_deref()),
         };
         if !matches!(from, Origin::Journal(_)) {
             let next = format!("labkit shell {} --student ID", lab.name());
             LiveOptions::require_student(lab, student.as_deref()).map_err(|failure| failure.next(next))?;
         }
-        Ok(StartPoint { student, from, messages })
+        Ok(StartPoint { student, from, journals, messages })
     }
 
     /// Like [`StartPoint::of`], but continues a lab that was stopped.
-    pub fn continuing(arguments: &StartArguments, lab: &LabFolder) -> Result<StartPoint, Failure> {
-        let (journals, student) = (Journals::of(&State::open()?, lab.name()), student(arguments));
+    pub fn continuing(
+        arguments: &StartArguments,
+        lab: &LabFolder,
+        journals: Journals,
+    ) -> Result<StartPoint, Failure> {
+        let student = student(arguments);
         let stopped = latest(lab, &journals).ok().filter(|found| {
             !arguments.fresh
                 && !is_unfinished(found)
                 && !matches!(journals.current(), CurrentJournal::Damaged(_))
                 && why_not_continue(lab, &journals, found, student.as_deref()).is_none()
         });
-        let Some(found) = stopped else { return StartPoint::of(arguments, lab) };
-        Ok(StartPoint { student, messages: vec![resuming(lab, &found)], from: Origin::Journal(found) })
+        let Some(found) = stopped else { return StartPoint::of(arguments, lab, journals) };
+        Ok(StartPoint {
+            student,
+            journals,
+            messages: vec![resuming(lab, &found)],
+            from: Origin::Journal(found),
+        })
     }
 
     /// Flags that make `labkit daemon` choose the same starting point.
@@ -102,12 +117,11 @@ impl StartPoint {
     pub fn options(
         self,
         screen: &Screen,
-        arguments: &StartArguments,
         found: SelectedLab,
         place: LabState,
         foreground: bool,
     ) -> Result<DaemonOptions, Failure> {
-        let (lab, course, language) = (found.folder, found.course, screen.language);
+        let (SelectedLab { folder: lab, course, path }, language) = (found, screen.language);
         let file = match &self.from {
             Origin::Beginning => None,
             Origin::Snapshot(file) => Some(file),
@@ -121,7 +135,7 @@ impl StartPoint {
         if let (Origin::Journal(found), Some(work)) = (&self.from, &mut work) {
             work.snapshot.at_ms = found.resume_at_ms();
         }
-        let journals = Journals::of(&State::open()?, lab.name());
+        let journals = self.journals;
         let student = match self.from {
             Origin::Journal(found) => {
                 if found.is_fallback
@@ -136,14 +150,9 @@ impl StartPoint {
                 self.student
             }
         };
-        let path = if course.is_of_labs_by_path() {
-            std::fs::canonicalize(&arguments.lab).ok().map(|path| path.display().to_string())
-        } else {
-            None
-        };
         let mut live = LiveOptions::new(lab, student, language);
         Ok(DaemonOptions {
-            lab_argument: path.unwrap_or_else(|| live.lab.name().to_owned()),
+            lab_argument: path.map_or_else(|| live.lab.name().to_owned(), |path| path.display().to_string()),
             snapshot: work.map(|work| live.adopt(work, real_time::date())),
             live,
             course,
@@ -174,7 +183,7 @@ fn latest(lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failur
         _ => None,
     };
     let name = lab.name();
-    // Another course, such as an exam's handout, may have a lab with the same name.
+    // The lab's files may have been changed, and changed back.
     let mut archived = journals.all_previous().into_iter().map(|(_, found)| found);
     let stopped = || archived.find(|found| found.is_compatible_with(lab)).or_else(|| journals.previous());
     let message = match left.or_else(stopped) {

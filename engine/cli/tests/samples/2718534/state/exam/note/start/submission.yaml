@@ -1,0 +1,3 @@
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: note

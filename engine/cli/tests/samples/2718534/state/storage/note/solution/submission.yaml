@@ -1,0 +1,5 @@
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: note
+steps: [{etcdctl: put topic storage}]
+answers: {size: 1}
