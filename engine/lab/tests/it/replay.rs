@@ -6,7 +6,8 @@ use http::Method;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::{Client, Pipe};
 use labkit_cluster::etcd::{
-    AuthRequest, Compare, PutRequest, RangeRequest, Request, RequestOp, TxnRequest, WatchRequest,
+    AuthRequest, Compare, DeleteRangeRequest, PutRequest, RangeRequest, Request, RequestOp, TxnRequest,
+    WatchRequest,
 };
 use labkit_lab::duration::LabDuration;
 use labkit_lab::grade::grade_and_record;
@@ -275,6 +276,31 @@ fn a_compaction_at_the_current_revision_is_repeated_after_more_or_fewer_writes()
         let (_, recording) = grade_and_record(&with_writes(count), &submission, &GradeOptions::default());
         assert_eq!(json!(recording.store)["oldest"], 1 + count + 2);
     }
+}
+
+#[test]
+fn a_read_at_a_typed_revision_is_repeated_at_the_same_write() {
+    let checks = [
+        "trace: {order: [{kind: RangeResponse, to: etcdctl, fields: {count: 1}}]}",
+        "trace: {order: [{kind: Range, fields: {key: setup, revision: 2}}]}",
+        "trace: {order: [{kind: WatchResponse, to: etcdctl, fields: {events: [{type: PUT}]}}]}",
+    ];
+    check(&lab(ETCD, "[{etcdctl: put other x}]", &checks), async |session| {
+        let etcdctl = session.cluster().etcd_client("etcdctl");
+        // The replay lacks these writes, so its revisions differ.
+        for _ in 0..3 {
+            session.cluster().etcd_client("other").put(PutRequest::new("other", "x")).await.unwrap();
+        }
+        let revision = etcdctl.put(PutRequest::new("a", "x")).await.unwrap().header.revision;
+        etcdctl.send(Request::DeleteRange(DeleteRangeRequest::prefix("a"))).await.unwrap();
+        wait(1).await;
+        etcdctl.range(RangeRequest { revision, ..RangeRequest::key("a") }).await.unwrap();
+        etcdctl.range(RangeRequest { revision: 2, ..RangeRequest::key("setup") }).await.unwrap();
+        let mut watch =
+            etcdctl.watch(WatchRequest { start_revision: revision, ..WatchRequest::key("a") }).await.unwrap();
+        let events = async { while watch.next().await.is_some() {} };
+        let _ = tokio::time::timeout(Duration::from_secs(1), events).await;
+    });
 }
 
 #[test]

@@ -38,6 +38,8 @@ pub(super) struct Follower {
     origins: BTreeMap<RecordId, RecordId>,
     /// The paths of the reads that were recorded because they store default objects.
     default_paths: BTreeSet<String>,
+    /// The revision of etcd after the lab's setup.
+    first_revision: i64,
 }
 
 struct Pending {
@@ -53,7 +55,18 @@ impl Follower {
         let patterns = all().flat_map(|check| check.verb().1.patterns()).cloned().collect();
         let records_all = lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests);
         let (pending, origins, default_paths) = Default::default();
-        Follower { run, recorder, checks, patterns, records_all, pending, origins, default_paths }
+        let first_revision = run.etcd_revision();
+        Follower {
+            first_revision,
+            run,
+            recorder,
+            checks,
+            patterns,
+            records_all,
+            pending,
+            origins,
+            default_paths,
+        }
     }
 
     /// Records the requests after the trace record `seen`, until the lab ends.
@@ -123,7 +136,11 @@ impl Follower {
             };
             requests::step_of(sent, code, is_needed(code))
         } else if is_reply || (*is_needed && is_etcd_watch(request)) {
-            Ok(etcd::step_of(&self.run, request, &latest.payload.fields(), *is_needed))
+            let mut step = etcd::step_of(&self.run, request, &latest.payload.fields(), *is_needed);
+            if let Some(request) = step.as_mut().and_then(|step| step.etcd_request.as_mut()) {
+                request.keep_distance(&self.run, self.first_revision);
+            }
+            Ok(step)
         } else {
             return false;
         };

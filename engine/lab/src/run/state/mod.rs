@@ -199,6 +199,11 @@ impl Run {
         self.cluster.etcd_client(ETCDCTL).with_common_name("root")
     }
 
+    /// The highest revision of any etcd member. Reading it sends no message.
+    pub fn etcd_revision(&self) -> i64 {
+        self.cluster.etcd().members().iter().map(|member| member.revision).max().unwrap_or(0)
+    }
+
     /// API client for checks. It has a short timeout, so that a check quickly detects an unavailable API server.
     pub fn grader(&self) -> Result<Client, String> {
         let client = self.cluster.client(GRADER).ok_or_else(no_api_server)?;

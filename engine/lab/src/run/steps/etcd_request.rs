@@ -40,6 +40,10 @@ pub struct EtcdRequest {
     /// because revisions can differ in a replay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub succeeded: Option<bool>,
+    /// For Range and Watch: the number of revisions between the requested revision and the current one. If set, it
+    /// replaces the revision in the body, because revisions can differ in a replay.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub revisions_ago: Option<i32>,
 }
 
 impl EtcdRequest {
@@ -58,14 +62,27 @@ impl EtcdRequest {
         .expect("a request is an enum");
         // A body is always an object, also for `Auth: Enable`.
         let body = body.map(|body| body.as_str().map_or_else(|| body.clone(), |name| json!({name: null})));
-        EtcdRequest { method, body, members, succeeded }
+        EtcdRequest { method, body, members, succeeded, revisions_ago: None }
     }
 
     /// Creates the step that opens a watch on the keys in these fields of a trace record.
     pub(crate) fn watch(fields: &Value, member: &str) -> EtcdRequest {
         let range_end = fields["rangeEnd"].as_str().unwrap_or_default();
-        let body = Some(json!({"key": fields["key"], "range_end": range_end}));
-        EtcdRequest { method: WATCH.to_owned(), body, members: vec![member.to_owned()], succeeded: None }
+        let mut body = json!({"key": fields["key"], "range_end": range_end});
+        if fields["startRevision"] != 0 {
+            body["revision"] = fields["startRevision"].clone();
+        }
+        let (method, members) = (WATCH.to_owned(), vec![member.to_owned()]);
+        EtcdRequest { method, body: Some(body), members, ..EtcdRequest::default() }
+    }
+
+    /// Makes a read keep its distance from the current revision. Revisions up to `fixed` are the same in every run.
+    pub(crate) fn keep_distance(&mut self, run: &Run, fixed: i64) {
+        if let Ok(Request::Range(RangeRequest { revision, .. })) = self.request()
+            && revision > fixed
+        {
+            self.revisions_ago = i32::try_from(run.etcd_revision() - revision).ok();
+        }
     }
 
     /// Parses the request. A watch is returned as the read of its keys.
@@ -131,9 +148,14 @@ impl StepVerb for EtcdRequest {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let client = run.etcdctl().with_members(&self.members).map_err(|error| error.to_string())?;
-            match self.request()? {
-                Request::Range(RangeRequest { key, range_end, .. }) if self.method == WATCH => {
-                    let request = WatchRequest { key, range_end, ..WatchRequest::default() };
+            let mut request = self.request()?;
+            if let (Request::Range(range), Some(ago)) = (&mut request, self.revisions_ago) {
+                range.revision = (run.etcd_revision() - i64::from(ago)).max(1);
+            }
+            match request {
+                Request::Range(RangeRequest { key, range_end, revision, .. }) if self.method == WATCH => {
+                    let request =
+                        WatchRequest { key, range_end, start_revision: revision, ..WatchRequest::default() };
                     let mut watch = client.watch(request).await.map_err(|error| error.to_string())?;
                     run.component().spawn(async move { while watch.next().await.is_some() {} });
                 }
