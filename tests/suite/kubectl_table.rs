@@ -88,7 +88,7 @@ fn masked(text: &str) -> String {
 }
 
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("suite/kubectl_table")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../book/kubectl")
 }
 
 #[track_caller]

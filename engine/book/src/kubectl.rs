@@ -1,4 +1,4 @@
-//! Reference tables of kubectl commands. They come from the end-to-end tests and include the actual output.
+//! Reference tables of kubectl commands, with their output. The end-to-end tests run each command with the real kubectl.
 
 use std::collections::BTreeMap;
 
@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 
 /// Name and content of each table, in the order of the page.
 const TABLES: [(&str, &str); 7] = [
-    ("reads", include_str!("../../../tests/suite/kubectl_table/reads.yaml")),
-    ("writes", include_str!("../../../tests/suite/kubectl_table/writes.yaml")),
-    ("workloads", include_str!("../../../tests/suite/kubectl_table/workloads.yaml")),
-    ("nodes", include_str!("../../../tests/suite/kubectl_table/nodes.yaml")),
-    ("access", include_str!("../../../tests/suite/kubectl_table/access.yaml")),
-    ("streams", include_str!("../../../tests/suite/kubectl_table/streams.yaml")),
-    ("metrics", include_str!("../../../tests/suite/kubectl_table/metrics.yaml")),
+    ("reads", include_str!("../../../book/kubectl/reads.yaml")),
+    ("writes", include_str!("../../../book/kubectl/writes.yaml")),
+    ("workloads", include_str!("../../../book/kubectl/workloads.yaml")),
+    ("nodes", include_str!("../../../book/kubectl/nodes.yaml")),
+    ("access", include_str!("../../../book/kubectl/access.yaml")),
+    ("streams", include_str!("../../../book/kubectl/streams.yaml")),
+    ("metrics", include_str!("../../../book/kubectl/metrics.yaml")),
 ];
 
 /// The parts of a table file that are shown.

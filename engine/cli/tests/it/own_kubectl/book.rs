@@ -59,7 +59,7 @@ pub fn scripts() -> Vec<(String, String)> {
     }
     scripts.extend(pages.into_iter().map(|(name, page)| (name, chapter(&page))));
     scripts.extend(
-        read("tests/suite/kubectl_table", ".yaml").into_iter().map(|(name, text)| (name, table(&text))),
+        read("book/kubectl", ".yaml").into_iter().map(|(name, text)| (name, table(&text))),
     );
     scripts
 }
@@ -104,7 +104,7 @@ fn chapter(page: &str) -> String {
     format!("# up: --nodes=3\n{}", lines.map(|line| command(&line) + "advance 5s\n").collect::<String>())
 }
 
-/// Returns the script for a file of `tests/suite/kubectl_table`.
+/// Returns the script for a file of `book/kubectl`.
 fn table(text: &str) -> String {
     let table: Value = serde_yaml::from_str(text).unwrap();
     let flag = |field: &str, flag| if table[field] == true { flag } else { "" };
