@@ -1,8 +1,9 @@
 //! Runs a real etcd (Debian's `etcd-server`) on loopback with its default settings.
 
-use std::process::{Child, Command};
+use std::process::Child;
 use std::time::Duration;
 
+use labkit_test_host::isolated;
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -43,7 +44,7 @@ impl RealEtcd {
             ports.iter().enumerate().map(|(n, (_, peer))| format!("{}={}", name(n), url(*peer))).collect();
         let start = |(number, (client, peer)): (usize, &(u16, u16))| {
             let log = std::fs::File::create(folder.path().join(format!("{number}.log"))).expect("as above");
-            let mut etcd = Command::new("etcd");
+            let mut etcd = isolated("etcd");
             etcd.args(["--name", &name(number), "--data-dir"]).arg(folder.path().join(name(number)));
             etcd.args(["--listen-client-urls", &url(*client), "--advertise-client-urls", &url(*client)]);
             etcd.args(["--listen-peer-urls", &url(*peer), "--initial-advertise-peer-urls", &url(*peer)]);

@@ -145,7 +145,8 @@ rows:
     deployment.apps/web
 - run: kubectl get --raw /readyz
   out: ok
-- run: kubectl get pods -w --request-timeout=1s --no-headers
+- run: kubectl get pods --watch --no-headers
+  stop_after_lines: 2
   out: |
     web-<hash>-<id>  1/1  Running  0  <age>
     web-<hash>-<id>  1/1  Running  0  <age>
@@ -258,7 +259,7 @@ rows:
         Type:  Projected (a volume that contains injected data from multiple sources)
         TokenExpirationSeconds:  3607
         ConfigMapName:  kube-root-ca.crt
-        ConfigMapOptional:  <nil>
+        Optional:  false
         DownwardAPI:  true
     QoS Class:  BestEffort
     Node-Selectors:  <none>
@@ -339,7 +340,8 @@ rows:
       ephemeral-storage  0 (0%)  0 (0%)
       hugepages-1Gi  0 (0%)  0 (0%)
       hugepages-2Mi  0 (0%)  0 (0%)
-- run: kubectl describe service kubernetes
+- since: 31
+  run: kubectl describe service kubernetes
   out: |
     Name:  kubernetes
     Namespace:  default
@@ -513,7 +515,7 @@ rows:
 - run: kubectl config current-context
   out: |
     kubernetes-admin@labkit
-- run: kubectl proxy --unix-socket=proxy.sock >proxy.log & sleep 2; curl -s --unix-socket proxy.sock http://localhost/readyz; kill $!
+- run: kubectl proxy --unix-socket=proxy.sock >proxy.log & until curl -s --unix-socket proxy.sock http://localhost/readyz; do sleep 0.1; done; kill $!
   out: ok
 - run: kubectl cluster-info dump --namespaces=kube-public --output-directory=dump && ls dump
   out: |

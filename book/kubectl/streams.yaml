@@ -34,8 +34,7 @@ rows:
   err: |
     Error from server (NotFound): deployments.apps "nope" not found
 - run: kubectl logs web -f
-  stop_after: 2
-  code: 124
+  stop_after_lines: 1
   out: |
     start worker processes
 - before: kubectl create -f talk.yaml && kubectl wait --for=condition=Ready pod/talk --timeout=60s
@@ -47,8 +46,7 @@ rows:
       metadata: {name: talk}
       spec:
         containers: [{name: c, image: busybox:1.36, command: [cat], stdin: true}]
-  stop_after: 3
-  code: 124
+  stop_after_lines: 1
   out: |
     hello
   err: |
@@ -73,7 +71,7 @@ rows:
     tar: /tmp/nope: No such file or directory
     tar: error exit delayed from previous errors
     command terminated with exit code 1
-- run: kubectl port-forward pod/web :80 >ports.log & sleep 2; curl -s http://127.0.0.1:$(sed -nE 's/.*127.0.0.1:([0-9]+).*/\1/p' ports.log); kill $!
+- run: kubectl port-forward pod/web :80 >ports.log & until grep -qs Forwarding ports.log; do sleep 0.1; done; curl -s http://127.0.0.1:$(sed -nE 's/.*127.0.0.1:([0-9]+).*/\1/p' ports.log); kill $!
   out: |
     <h1>Welcome to nginx!</h1>
 - run: kubectl debug web --image=busybox:1.36 --target=web --container=probe --profile=general -- sleep 1d

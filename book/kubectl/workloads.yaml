@@ -52,7 +52,8 @@ rows:
   run: kubectl scale deployment web --replicas=1 --current-replicas=2
   out: |
     deployment.apps/web scaled
-- run: kubectl scale --replicas=2 deployment/nope
+- since: 32
+  run: kubectl scale --replicas=2 deployment/nope
   code: 1
   err: |
     error: no objects passed to scale deployments.apps "nope" not found

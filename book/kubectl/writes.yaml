@@ -139,7 +139,7 @@ rows:
     user:  3 bytes
 - run: kubectl create configmap kept --save-config -o jsonpath='{.metadata.annotations}{"\n"}'
   out: |
-    {"kubectl.kubernetes.io/last-applied-configuration":"{\"kind\":\"ConfigMap\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"kept\",\"creationTimestamp\":null}}\n"}
+    {"kubectl.kubernetes.io/last-applied-configuration":"{\"kind\":\"ConfigMap\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"kept\"}}\n"}
 - run: kubectl apply -f -
   code: 1
   err: |

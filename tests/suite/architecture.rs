@@ -4,6 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use labkit_test_host::isolated;
+
 /// Each crate with its dependencies, in the order of the layers.
 const LAYERS: &[(&str, &[&str])] = &[
     ("sim", &[]),
@@ -91,4 +93,23 @@ fn only_the_cli_has_a_binary() {
         }
     }
     assert_eq!(binaries, ["cli"]);
+}
+
+/// Fails if a Rust file below these paths matches a regular expression.
+#[track_caller]
+fn check_absent(pattern: &str, paths: &str) {
+    let mut shell = isolated("sh");
+    shell.args(["-c", &format!("grep -rnE --include='*.rs' '{pattern}' {paths}")]);
+    let output = shell.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("..")).output().unwrap();
+    assert_eq!(output.status.code(), Some(1), "\n{}", String::from_utf8_lossy(&output.stdout));
+}
+
+#[test]
+fn tests_start_programs_and_skip_only_through_labkit_test_host() {
+    check_absent(r"Command::new\(|SKIP[P]ED", "engine/*/tests tests/*.rs tests/suite");
+}
+
+#[test]
+fn the_product_includes_no_file_of_the_tests() {
+    check_absent(r"include_\w+!.*\.\./\.\./tests/", "engine/*/src");
 }

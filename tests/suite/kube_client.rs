@@ -12,7 +12,9 @@ use serde_json::json;
 
 async fn client(kubeconfig: &str) -> Client {
     let kubeconfig = Kubeconfig::from_yaml(kubeconfig).unwrap();
-    let config = Config::from_custom_kubeconfig(kubeconfig, &KubeConfigOptions::default()).await.unwrap();
+    let mut config = Config::from_custom_kubeconfig(kubeconfig, &KubeConfigOptions::default()).await.unwrap();
+    // Unlike client-go, kube sends even requests for the loopback to the proxy in `HTTPS_PROXY`.
+    config.proxy_url = None;
     Client::try_from(config).unwrap()
 }
 

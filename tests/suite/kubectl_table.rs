@@ -1,17 +1,20 @@
-//! Runs every kubectl command in a table of YAML files, and compares its output with the table. `LABKIT_BLESS=1`
-//! updates the table. The book shows the same files.
+//! Runs tables of commands with the real kubectl, and compares their output with the tables. The book shows those in
+//! `book/kubectl`. Those beside this file cover further cases. `LABKIT_BLESS=1` updates them.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
 use std::time::Duration;
 
 use labkit_cluster::ClusterSpec;
-use labkit_tests::live::{ClientOutput, LiveCluster, has, with_cluster};
-use regex::Regex;
+use labkit_test_host::masks::{Masks, kubectl_differences};
+use labkit_test_host::{has, is_kubectl_in};
+use labkit_tests::live::{ClientOutput, LiveCluster, with_cluster};
 use serde::{Deserialize, Serialize};
 
-/// A file of the table. Its rows run one after another on the same cluster.
+const BOOK: &str = "../book/kubectl";
+const FURTHER: &str = "suite/kubectl_table";
+
+/// A table. Its rows run one after another on the same cluster.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Table {
@@ -23,6 +26,9 @@ struct Table {
     /// Whether to install a metrics server.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     metrics_server: bool,
+    /// Whether to run without controllers, whose writes could conflict with those of kubectl.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    without_controllers: bool,
     rows: Vec<Row>,
 }
 
@@ -30,6 +36,12 @@ struct Table {
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Row {
+    /// What the row shows, if the command does not make that clear.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    about: String,
+    /// The minor version of the oldest kubectl that supports the command.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    since: Option<u32>,
     /// Seconds to fast-forward the cluster before the command.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     forward: Option<u64>,
@@ -41,9 +53,9 @@ struct Row {
     /// Files to write before the command.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     files: BTreeMap<String, String>,
-    /// Seconds after which the command is stopped, if it does not end by itself.
+    /// For a command that does not end by itself: the number of lines after which it is stopped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    stop_after: Option<u64>,
+    stop_after_lines: Option<usize>,
     #[serde(default, skip_serializing_if = "is_zero")]
     code: i32,
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -57,46 +69,14 @@ fn is_zero(code: &i32) -> bool {
     *code == 0
 }
 
-/// Replacements for output that differs between runs.
-static MASKS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
-    let masks = [
-        (r"/tmp/[^ ]*\.yaml", "<file>"),
-        (r"\beyJ[\w-]+\.[\w-]+\.[\w-]+", "<token>"),
-        (r"\b([0-9a-f]{64}|[0-9a-f]{32})\b", "<id>"),
-        (r"(JTI|X509SHA256)=[0-9a-f-]+", "$1=<id>"),
-        (r"\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b", "<uid>"),
-        (r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", "<time>"),
-        (r"[A-Z][a-z]{2}, \d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d [+-]\d{4}", "<date>"),
-        (r"\b(127\.0\.0\.1|localhost):\d+", "$1:<port>"),
-        (r"-[0-9bcdf-hj-np-tv-xz]{8,10}-[bcdfghjklmnpqrstvwxz2456789]{5}\b", "-<hash>-<id>"),
-        (r"-[bcdfghjklmnpqrstvwxz2456789]{5}([\s:]|$)", "-<id>$1"),
-        (r"\b10\.(9[6-9]|1[01]\d)\.\d+\.\d+\b", "<service-ip>"),
-        (r"\b10\.244\.\d+\.\d+\b", "<pod-ip>"),
-        (r"(resourceVersion: ?)?(\x22resourceVersion\x22: ?)?\x22\d+\x22", "$1$2\"<n>\""),
-        (r":3\d{4}/TCP", ":<node-port>/TCP"),
-        (r"(NodePort: +\S* +)\d+/", "$1<node-port>/"),
-        (r"\b(\d+h)?(\d+m)?\d+(\.\d+)?s\b|\b\d+m\b|<invalid>", "<age>"),
-        (r"Client Version: .*", "Client Version: <client>"),
-        (r"(?m)([^ \n]) {2,}", "$1  "),
-        (r"(?m)[ \t]+$", ""),
-    ];
-    masks.map(|(pattern, by)| (Regex::new(pattern).expect("a constant"), by)).into()
-});
-
-fn masked(text: &str) -> String {
-    MASKS.iter().fold(text.to_owned(), |text, (pattern, by)| pattern.replace_all(&text, *by).into_owned())
+fn folder(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(name)
 }
 
-fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../book/kubectl")
-}
-
-#[track_caller]
-fn check(name: &str) {
-    if !has("kubectl") || !has("openssl") {
+fn check(path: PathBuf) {
+    if !["kubectl", "openssl", "curl"].into_iter().all(has) {
         return;
     }
-    let path = folder().join(name);
     let mut table: Table = serde_yaml::from_str(&std::fs::read_to_string(&path).unwrap()).unwrap();
     let mut spec = ClusterSpec::whole(1, table.nodes.max(1));
     if table.nodes == 0 {
@@ -107,15 +87,23 @@ fn check(name: &str) {
         let flags = &mut spec.api_server.as_mut().unwrap().flags;
         flags.insert("authorization-mode".to_owned(), "Node,RBAC".to_owned());
     }
+    spec.controller_manager.take_if(|_| table.without_controllers);
+    // A table may have been written with any version of kubectl, so the masks of all versions apply.
+    let versions = Masks::parse(&kubectl_differences(), 0);
+    let runs = Masks::parse(include_str!("kubectl_table/masks.txt"), 0);
     with_cluster(spec, |live| async move {
         let mut wrong = Vec::new();
         for row in &mut table.rows {
+            if !is_kubectl_in(row.since.unwrap_or(0)..=u32::MAX, &row.run) {
+                continue;
+            }
             let ClientOutput { code, stdout, stderr } = run(&live, row).await;
-            let found = (code, masked(&stdout), masked(&stderr));
-            let expected = (row.code, row.out.clone(), row.err.clone());
+            let (out, err) = (runs.apply(&stdout), runs.apply(&stderr));
+            let found = (code, versions.apply(&out), versions.apply(&err));
+            let expected = (row.code, versions.apply(&row.out), versions.apply(&row.err));
             if found != expected {
                 wrong.push(format!("$ {}\n--- the table:\n{expected:#?}\n--- printed:\n{found:#?}", row.run));
-                (row.code, row.out, row.err) = found;
+                (row.code, row.out, row.err) = (code, out, err);
             }
         }
         if !labkit_sim::testing::bless(&path, serde_yaml::to_string(&table).unwrap()) {
@@ -125,108 +113,38 @@ fn check(name: &str) {
 }
 
 async fn run(live: &LiveCluster, row: &Row) -> ClientOutput {
-    for (name, text) in &row.files {
-        std::fs::create_dir_all(live.folder().join(name).parent().unwrap()).unwrap();
-        live.file(name, text);
-    }
+    row.files.iter().for_each(|(name, text)| live.file(name, text));
     if let Some(seconds) = row.forward {
         live.world.clock().fast_forward(Duration::from_secs(seconds)).await;
     }
     if !row.before.is_empty() {
-        let before = live.shell(&row.before, None).await;
+        let before = live.shell(&row.before).await;
         assert_eq!(before.code, 0, "{}: {}", row.before, before.stderr);
     }
-    live.shell(&row.run, row.stop_after.map(Duration::from_secs)).await
+    live.shell_until(&row.run, row.stop_after_lines).await
 }
 
-#[test]
-fn kubectl_reads_objects() {
-    check("reads.yaml");
+macro_rules! tables {
+    ($folder:ident: $($name:ident)*) => {$(
+        #[test]
+        fn $name() {
+            check(folder($folder).join(concat!(stringify!($name), ".yaml")));
+        }
+    )*};
 }
 
-#[test]
-fn kubectl_creates_and_changes_objects() {
-    check("writes.yaml");
-}
+tables!(BOOK: access metrics nodes reads streams workloads writes);
+tables!(FURTHER: containers controllers custom_resources updates);
 
 #[test]
-fn kubectl_manages_workloads() {
-    check("workloads.yaml");
-}
-
-#[test]
-fn kubectl_manages_nodes() {
-    check("nodes.yaml");
-}
-
-#[test]
-fn kubectl_checks_permissions() {
-    check("access.yaml");
-}
-
-#[test]
-fn kubectl_shows_resource_usage() {
-    check("metrics.yaml");
-}
-
-#[test]
-fn kubectl_runs_commands_in_containers() {
-    check("streams.yaml");
-}
-
-#[test]
-fn every_verb_of_kubectl_has_a_row() {
+fn the_book_shows_every_verb_of_kubectl() {
     // Without `completion`, `options` and `plugin`, which do not use the API server.
-    const VERBS: &[&str] = &[
-        "annotate",
-        "api-resources",
-        "api-versions",
-        "apply",
-        "attach",
-        "auth",
-        "autoscale",
-        "certificate",
-        "cluster-info",
-        "config",
-        "cordon",
-        "cp",
-        "create",
-        "debug",
-        "delete",
-        "describe",
-        "diff",
-        "drain",
-        "edit",
-        "events",
-        "exec",
-        "explain",
-        "expose",
-        "get",
-        "kustomize",
-        "label",
-        "logs",
-        "patch",
-        "port-forward",
-        "proxy",
-        "replace",
-        "rollout",
-        "run",
-        "scale",
-        "set",
-        "taint",
-        "top",
-        "uncordon",
-        "version",
-        "wait",
-    ];
-    let mut lines = String::new();
-    for entry in std::fs::read_dir(folder()).unwrap() {
-        lines += &std::fs::read_to_string(entry.unwrap().path()).unwrap();
-    }
-    for verb in VERBS {
-        assert!(
-            lines.contains(&format!("kubectl {verb} ")) || lines.contains(&format!("kubectl {verb}\n")),
-            "{verb}"
-        );
+    const VERBS: &str = "annotate api-resources api-versions apply attach auth autoscale certificate cluster-info \
+        config cordon cp create debug delete describe diff drain edit events exec explain expose get kustomize label \
+        logs patch port-forward proxy replace rollout run scale set taint top uncordon version wait";
+    let files = std::fs::read_dir(folder(BOOK)).unwrap();
+    let tables: String = files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
+    for verb in VERBS.split(' ') {
+        assert!([' ', '\n'].iter().any(|end| tables.contains(&format!("kubectl {verb}{end}"))), "{verb}");
     }
 }

@@ -1,6 +1,7 @@
 //! Runs an unchanged script with the official Python client, PyPI's `kubernetes`. `./tests/run` installs it.
 
 use labkit_cluster::ClusterSpec;
+use labkit_test_host::installed_client;
 use labkit_tests::live::with_cluster;
 
 const PRINTS: &str = "\
@@ -21,14 +22,10 @@ deleted True
 
 #[test]
 fn the_official_python_client_works_unchanged() {
-    let Ok(python) = std::env::var("LABKIT_PYTHON") else {
-        assert!(std::env::var_os("CI").is_none(), "LABKIT_PYTHON is not set: use ./tests/run");
-        eprintln!("SKIPPED: LABKIT_PYTHON is not set: use ./tests/run");
-        return;
-    };
+    let Some(python) = installed_client("LABKIT_PYTHON") else { return };
     with_cluster(ClusterSpec::whole(1, 2), |live| async move {
         live.file("client.py", include_str!("clients/python_client.py"));
-        let printed = live.shell(&format!("'{python}' client.py"), None).await;
+        let printed = live.shell(&format!("'{python}' client.py")).await;
         assert_eq!((printed.code, printed.stdout.as_str()), (0, PRINTS), "{}", printed.stderr);
     });
 }

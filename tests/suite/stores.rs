@@ -10,7 +10,7 @@ use labkit_cluster::etcd::{self, Etcd, EtcdConfig, EtcdError, KeyValue, RangeReq
 use labkit_cluster::spec::{ApiServerSpec, EtcdSpec, ExternalEtcd};
 use labkit_cluster::{BootError, Cluster, ClusterSpec, resources};
 use labkit_sim::{Pace, World, run};
-use labkit_tests::live::has;
+use labkit_test_host::has;
 use labkit_tests::real_etcd::RealEtcd;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;

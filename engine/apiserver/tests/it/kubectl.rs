@@ -1,10 +1,11 @@
-//! Tests with the real kubectl over TLS, in real time. Skipped if kubectl is not installed, except in CI.
+//! Tests with the real kubectl over TLS, in real time. The tables of `tests/suite` cover the usual commands.
 
 use std::path::PathBuf;
 use std::process::Stdio;
 
 use labkit_apiserver::edge::ServerTls;
 use labkit_pki::{Authority, LeafSpec, kubeconfig};
+use labkit_test_host::{has, isolated};
 use tokio::io::{AsyncBufReadExt, BufReader, Lines};
 use tokio::process::{Child, ChildStdout, Command};
 
@@ -47,9 +48,9 @@ impl LiveServer {
 
     /// Returns the command `kubectl ARGUMENTS`, which is stopped after a minute.
     fn command(&self, arguments: &str) -> Command {
-        let mut command = Command::new("timeout");
+        let mut command = Command::from(isolated("timeout"));
         command.args(["60", "kubectl", "--kubeconfig"]).arg(&self.config).args(arguments.split(' '));
-        command.env("HOME", self.home.path()).env_remove("KUBECONFIG");
+        command.env("HOME", self.home.path());
         command
     }
 
@@ -92,90 +93,14 @@ impl Watch {
     }
 }
 
-/// Whether kubectl is installed. Panics in CI if it is not.
-fn has_kubectl() -> bool {
-    let found = std::process::Command::new("kubectl").arg("version").arg("--client").output().is_ok();
-    assert!(
-        found || std::env::var_os("CI").is_none(),
-        "kubectl >= 1.30 is needed: https://kubernetes.io/releases/download"
-    );
-    if !found {
-        eprintln!("SKIPPED: there is no kubectl on the PATH");
-    }
-    found
-}
-
 pub(super) fn run_live<Fut: Future<Output = ()>>(body: impl FnOnce(LiveServer) -> Fut) {
-    if !has_kubectl() {
+    if !has("kubectl") {
         return;
     }
     labkit_sim::run(Pace::Wall, 1, |world| async move {
         let live = LiveServer::boot(&world).await;
         body(live).await;
         assert_eq!(world.bugs(), [""; 0]);
-    });
-}
-
-const DEPLOYMENT: &str = "
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web, labels: {app: web}}
-spec:
-  replicas: 2
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec: {containers: [{name: c, image: 'nginx:1.27'}]}
-";
-
-#[test]
-fn kubectl_applies_scales_labels_and_deletes_a_deployment() {
-    run_live(|live| async move {
-        live.shows("get deployments", "", &["No resources found in default namespace."]).await;
-        live.shows("apply -f INPUT", DEPLOYMENT, &["deployment.apps/web created"]).await;
-        live.shows("apply -f INPUT", DEPLOYMENT, &["deployment.apps/web unchanged"]).await;
-        let changed = DEPLOYMENT.replace("1.27", "1.28").replace("replicas: 2", "replicas: 3");
-        live.shows("apply -f INPUT", &changed, &["deployment.apps/web configured"]).await;
-        live.shows(
-            "get deploy web -o wide",
-            "",
-            &["CONTAINERS   IMAGES       SELECTOR", "0/3", "nginx:1.28   app=web"],
-        )
-        .await;
-        live.shows("scale deploy web --replicas=5", "", &["deployment.apps/web scaled"]).await;
-        live.shows("get deploy web -o jsonpath={.spec.replicas}", "", &["5"]).await;
-        live.shows("label deploy web tier=front", "", &["deployment.apps/web labeled"]).await;
-        live.shows("get deploy -l tier=front --show-labels", "", &["app=web,tier=front"]).await;
-        live.shows("annotate deploy web a=b", "", &["deployment.apps/web annotated"]).await;
-        live.shows("set image deploy web c=nginx:1.29", "", &["deployment.apps/web image updated"]).await;
-        live.shows(
-            "describe deploy web",
-            "",
-            &["Name:                   web", "Replicas:               5 desired", "nginx:1.29"],
-        )
-        .await;
-        live.shows("delete deploy web", "", &["deployment.apps \"web\" deleted"]).await;
-        live.shows(
-            "get deploy web",
-            "",
-            &["Error from server (NotFound): deployments.apps \"web\" not found"],
-        )
-        .await;
-    });
-}
-
-#[test]
-fn kubectl_creates_with_protobuf() {
-    run_live(|live| async move {
-        live.shows("create deployment cd --image=nginx", "", &["deployment.apps/cd created"]).await;
-        live.shows("create configmap c1 --from-literal=a=b", "", &["configmap/c1 created"]).await;
-        live.shows("create namespace shop", "", &["namespace/shop created"]).await;
-        live.shows("get cm c1 -o jsonpath={.data.a}", "", &["b"]).await;
-        live.shows("expose deploy cd --port=80", "", &["service/cd exposed"]).await;
-        live.shows("create service nodeport np --tcp=80:80", "", &["service/np created"]).await;
-        live.shows("get svc", "", &["kubernetes", "10.96.0.1", "443/TCP", "NodePort"]).await;
-        live.shows("describe svc cd", "", &["Selector:", "app=cd"]).await;
-        live.shows("get all", "", &["deployment.apps/cd", "service/kubernetes"]).await;
     });
 }
 
@@ -213,7 +138,7 @@ fn kubectl_sees_discovery_nodes_and_events() {
         live.shows("api-resources", "", &["deployments", "deploy", "apps/v1", "true         Deployment"])
             .await;
         live.shows("api-versions", "", &["coordination.k8s.io/v1"]).await;
-        live.shows("cluster-info", "", &["Kubernetes control plane is running at"]).await;
+        live.shows("cluster-info", "", &["Kubernetes control plane", " is running at "]).await;
         live.cluster.post("/api/v1/nodes", json!({"metadata": {"name": "worker1"}})).await;
         live.shows("get nodes -o wide", "", &["CONTAINER-RUNTIME", "worker1   Unknown   <none>"]).await;
         live.shows("cordon worker1", "", &["node/worker1 cordoned"]).await;
@@ -271,34 +196,6 @@ fn killing_the_server_closes_its_connections() {
         let timed_out = Some(124);
         assert_ne!(watch.0.wait().await.unwrap().code(), timed_out, "kubectl waits for a dead server");
         live.shows("get ns", "", &["was refused"]).await;
-    });
-}
-
-#[test]
-fn kubectl_shows_the_servers_errors() {
-    run_live(|live| async move {
-        let unknown = DEPLOYMENT.replace("replicas: 2", "replicas: 2\n  foo: 1");
-        let text = "Deployment in version \"v1\" cannot be handled as a Deployment: strict decoding error: unknown field \"spec.foo\"";
-        live.shows(
-            "apply -f INPUT",
-            &unknown,
-            &["Error from server (BadRequest): error when creating", text],
-        )
-        .await;
-        let negative = DEPLOYMENT.replace("replicas: 2", "replicas: -2");
-        let text = "The Deployment \"web\" is invalid: spec.replicas: Invalid value: -2: must be greater than or equal to 0";
-        live.shows("create -f INPUT", &negative, &[text]).await;
-        live.shows("create -f INPUT", DEPLOYMENT, &["deployment.apps/web created"]).await;
-        live.shows(
-            "create -f INPUT",
-            DEPLOYMENT,
-            &[
-                "Error from server (AlreadyExists): error when creating",
-                "deployments.apps \"web\" already exists",
-            ],
-        )
-        .await;
-        live.shows("delete ns default", "", &["Error from server (Forbidden): namespaces \"default\" is forbidden: this namespace may not be deleted"]).await;
     });
 }
 

@@ -5,6 +5,8 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
+use labkit_test_host::{has, isolated, skip};
+
 use crate::home::{CommandOutput, Home, interrupt};
 
 /// Writes the course `notes`. Its book is quick to build, because it has only one lab to grade.
@@ -180,13 +182,12 @@ fn the_book_and_the_events_of_a_running_lab_are_served() {
 
 /// Returns a command that loads a page in Chromium and prints its HTML.
 fn chromium(home: &Home, address: &str) -> Command {
-    let mut browser = Command::new("chromium");
-    // Chromium refuses to start as root with its sandbox.
-    browser.args(nix::unistd::geteuid().is_root().then_some("--no-sandbox"));
-    browser.args(["--headless", "--disable-gpu", "--disable-quic", "--no-first-run"]);
+    let mut browser = isolated("chromium");
+    // Its sandbox works neither for root nor where user namespaces are restricted.
+    browser.args(["--no-sandbox", "--headless", "--disable-gpu", "--disable-quic", "--no-first-run"]);
     browser.args(["--disable-background-networking", "--disable-component-update", "--disable-sync"]);
     browser.arg(format!("--user-data-dir={}", home.path().join("chromium").display()));
-    browser.args(["--dump-dom", address]);
+    browser.args(["--dump-dom", address]).env("HOME", home.path());
     browser
 }
 
@@ -216,7 +217,7 @@ fn check_diagrams_and_slides(home: &Home, language: &str, passed: &str) {
 /// This is the only test that builds the book of the whole course, which means grading all labs.
 #[test]
 fn chromium_shows_diagrams_and_slides() {
-    if !crate::live::has("chromium") {
+    if !has("chromium") {
         return;
     }
     let home = Home::new();
@@ -229,17 +230,19 @@ fn chromium_shows_diagrams_and_slides() {
 /// The script also checks that markup stays text, that endless output can be interrupted, and that work survives a reload.
 #[test]
 fn a_lab_is_played_in_its_page_and_the_download_earns_full_marks() {
-    if !(crate::live::has("chromium") && crate::live::has("npm")) {
+    if !(has("chromium") && has("node")) {
         return;
     }
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    CommandOutput::of(Command::new(root.join(".ci/npm")).output().unwrap()).exits_with(0);
+    if !root.join("node_modules/playwright-core").exists() {
+        return skip("Playwright is not installed: run npm ci");
+    }
     let home = Home::new();
     small_course(&home);
     let (mut child, address, token) = serve(&home, &["--course", "notes"]);
-    let mut script = Command::new("node");
+    let mut script = isolated("node");
     script.arg(root.join("tests/browser/served.js")).arg(format!("http://{address}/#token={token}"));
-    let played = CommandOutput::of(script.output().unwrap());
+    let played = CommandOutput::of(script.env("HOME", home.path()).output().unwrap());
     assert_eq!(interrupt(&mut child), Some(0));
     home.write("download/submission.yaml", played.exits_with(0).out);
     let graded = home.json(&["run", "two-replicas", "--course", "notes", "--submission", "download"]);

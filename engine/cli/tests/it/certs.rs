@@ -1,11 +1,9 @@
 //! Tests `labkit certs`, and kubeadm's certificate files with openssl.
 
-use std::process::Command;
-
+use labkit_test_host::{has, isolated};
 use serde_json::Value;
 
 use crate::home::{CommandOutput, Home};
-use crate::live::has;
 use crate::playground::Playground;
 
 /// Certificates, their authorities, and what they are for.
@@ -34,7 +32,7 @@ fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
         home.write("ca.crt", file(authority));
         let line = format!("verify -CAfile ca.crt -purpose {purpose} leaf.crt");
         CommandOutput::of(
-            Command::new("openssl").args(line.split(' ')).current_dir(home.path()).output().unwrap(),
+            isolated("openssl").args(line.split(' ')).current_dir(home.path()).output().unwrap(),
         )
     };
     let (listed, json) = (run(&["certs", "check-expiration"]), run(&["certs", "check-expiration", "--json"]));
@@ -80,7 +78,7 @@ fn the_handshake_names_the_authority_of_clients() {
     let home = Home::new();
     let cluster = Playground::start(&home, &["--nodes", "0"]);
     let address = cluster.ready["apiServer"].as_str().unwrap().strip_prefix("https://").unwrap();
-    let output = Command::new("openssl").args(["s_client", "-connect", address]).output().unwrap();
+    let output = isolated("openssl").args(["s_client", "-connect", address]).output().unwrap();
     let printed = String::from_utf8_lossy(&output.stdout).replace(" = ", "=");
     assert!(printed.contains("Acceptable client certificate CA names\nCN=kubernetes\n"), "{printed}");
 }

@@ -5,8 +5,8 @@
 //! it, answered in the exam and stopped it, and took a snapshot and answered in `storage`, whose process was then killed.
 
 use std::fs;
-use std::process::Command;
 
+use labkit_test_host::isolated;
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
@@ -18,7 +18,7 @@ const DATA: &str = ".local/share/labkit";
 fn home() -> Home {
     let home = Home::new();
     let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/2718534/state/.");
-    assert!(Command::new("cp").args(["-R", samples]).arg(home.path()).status().unwrap().success());
+    assert!(isolated("cp").args(["-R", samples]).arg(home.path()).status().unwrap().success());
     home
 }
 

@@ -3,11 +3,10 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdin, ChildStdout, Stdio};
 
+use labkit_test_host::{has, isolated};
 use serde_json::{Value, json};
-
-use crate::live::has;
 
 const SERVER: &str = "yaml-language-server";
 
@@ -28,7 +27,7 @@ impl Drop for Editor {
 
 impl Editor {
     fn open(root: &Path) -> Editor {
-        let mut command = Command::new(SERVER);
+        let mut command = isolated(SERVER);
         command.arg("--stdio").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
         let mut process = command.spawn().expect("the server starts");
         let requests = process.stdin.take().expect("it was asked for");

@@ -3,9 +3,10 @@
 
 use std::fs::File;
 use std::os::unix::fs::PermissionsExt;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::Duration;
 
+use labkit_test_host::{isolated, skip};
 use nix::sys::signal::Signal;
 
 use crate::home::{CommandOutput, Home, send_signal, wait_for};
@@ -28,7 +29,7 @@ fn the_binary_runs_without_other_files() {
     let folder = home.path().join("empty");
     std::fs::create_dir(&folder).unwrap();
     let bare = |words: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_labkit"));
+        let mut command = isolated(env!("CARGO_BIN_EXE_labkit"));
         command.args(words).current_dir(&folder).stdin(Stdio::null()).env_clear().env("TMPDIR", home.path());
         CommandOutput::of(command.output().unwrap())
     };
@@ -84,7 +85,7 @@ fn a_read_only_folder_is_reported() {
 #[test]
 fn a_full_disk_is_reported() {
     if std::fs::metadata("/dev/full").is_err() {
-        return eprintln!("SKIPPED: there is no /dev/full");
+        return skip("there is no /dev/full");
     }
     let home = Home::new();
     let report = home.run(&["run", "kill-the-leader", "--report", "/dev/full"]).exits_with(2);

@@ -2,8 +2,9 @@
 //! disk.
 
 use std::fs;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
+use labkit_test_host::isolated;
 use nix::sys::signal::Signal;
 use serde_json::Value;
 
@@ -205,7 +206,7 @@ fn a_full_disk_is_reported_and_leaves_no_partial_files() {
     three_students(&home);
     // Limit files to 4 KiB. The full reports exceed this limit; the other files fit.
     let limited = "trap '' XFSZ; ulimit -f 8; exec \"$0\" grade vault class --out grades";
-    let mut command = Command::new("sh");
+    let mut command = isolated("sh");
     command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
     let ran = CommandOutput::of(command.output().unwrap()).exits_with(1);
     assert!(ran.err.contains("cannot write all reports") && ran.err.contains("--resume"), "{}", ran.err);
@@ -246,7 +247,7 @@ fn a_limit_that_the_system_refuses_is_one_warning() {
     // The hard limit of 32 GiB is below the wanted one. macOS may refuse it, but also refuses that of the workers.
     let limited =
         "ulimit -d 33554432; exec \"$0\" grade vault class --memory 65536 --jobs 2 --renewed-after 1";
-    let mut command = Command::new("sh");
+    let mut command = isolated("sh");
     command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
     let ran = CommandOutput::of(command.output().unwrap()).exits_with(0);
     assert_eq!(ran.err.matches("warning: some resource limits").count(), 1, "{}", ran.err);

@@ -2,11 +2,12 @@
 
 use std::process::Stdio;
 
+use labkit_test_host::has;
 use serde_json::{Value, json};
 
 use crate::class::{HEAD, full_marks, read_vault, row, vault};
 use crate::home::{CommandOutput, Home};
-use crate::live::{has, start};
+use crate::live::start;
 
 const JOB: [&str; 8] = [
     "grade",

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
+use labkit_test_host::{find_program, isolated};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::Value;
@@ -30,14 +31,10 @@ impl Home {
         self.folder.path()
     }
 
-    /// Returns a `labkit` command without a terminal and with an otherwise empty environment.
+    /// Returns a `labkit` command without a terminal.
     pub fn command(&self, words: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_labkit"));
-        command.args(words).current_dir(self.path()).stdin(Stdio::null());
-        command
-            .env_clear()
-            .env("HOME", self.path())
-            .env("PATH", std::env::var_os("PATH").unwrap_or_default());
+        let mut command = isolated(env!("CARGO_BIN_EXE_labkit"));
+        command.args(words).current_dir(self.path()).env("HOME", self.path()).stdin(Stdio::null());
         command
     }
 
@@ -109,11 +106,6 @@ impl CommandOutput {
         assert_eq!(self.code, Some(code), "stdout:\n{}\nstderr:\n{}", self.out, self.err);
         self
     }
-}
-
-pub fn find_program(program: &str) -> Option<PathBuf> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path).map(|folder| folder.join(program)).find(|file| file.is_file())
 }
 
 fn pid_of(pid: u64) -> Pid {

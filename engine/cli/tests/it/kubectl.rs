@@ -3,7 +3,9 @@
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
+
+use labkit_test_host::isolated;
 
 use crate::home::{CommandOutput, Home, interrupt};
 use crate::live::start;
@@ -66,7 +68,7 @@ fn a_link_named_kubectl_runs_it_and_a_closed_pipe_ends_it_quietly() {
     let link = home.path().join("kubectl");
     std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_labkit"), &link).unwrap();
     let help =
-        |stdout: Stdio| CommandOutput::of(Command::new(&link).arg("--help").stdout(stdout).output().unwrap());
+        |stdout: Stdio| CommandOutput::of(isolated(&link).arg("--help").stdout(stdout).output().unwrap());
     assert!(help(Stdio::piped()).exits_with(0).out.contains("kubectl COMMAND"));
     let (_, closed) = std::io::pipe().unwrap();
     assert_eq!(help(closed.into()).exits_with(141).err, "");

@@ -1,8 +1,9 @@
 //! Types command lines of the lectures, in a cluster whose control plane runs as pods.
 
+use labkit_test_host::has;
+
 use self::Place::{Computer, Node, NodeUntilStopped, ThreeMasters};
 use crate::home::{Home, wait_for};
-use crate::live::has;
 use crate::playground::{Playground, STOPPED};
 
 const TLS: &str = "--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \

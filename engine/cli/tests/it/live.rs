@@ -1,9 +1,10 @@
 //! Tests running labs: starting, using and stopping them. A stopped lab must leave no process and no files.
 
 use std::os::unix::fs::PermissionsExt;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
-use crate::home::{CommandOutput, Home, find_program, interrupt, is_alive, send_signal, wait_for};
+use crate::home::{CommandOutput, Home, interrupt, is_alive, send_signal, wait_for};
+use labkit_test_host::{has, isolated};
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
@@ -25,21 +26,12 @@ fn check_nothing_is_left(home: &Home, lab: &str, pid: u64) {
     );
 }
 
-/// Whether a client program is installed. In CI a missing one is a failure.
-pub fn has(program: &str) -> bool {
-    let found = find_program(program).is_some();
-    assert!(found || std::env::var_os("CI").is_none(), "{program} is not installed");
-    if !found {
-        eprintln!("SKIPPED: {program} is not installed");
-    }
-    found
-}
-
 /// Runs a client with the variables from `labkit start`. Returns its stdout, or its stderr if it fails.
 pub fn client(ready: &Value, program: &str, line: &str) -> Result<String, String> {
-    let mut command = Command::new(program);
+    let mut command = isolated(program);
     let env = ready["env"].as_array().unwrap();
-    command.args(line.split(' '));
+    let home = tempfile::tempdir().unwrap();
+    command.args(line.split(' ')).env("HOME", home.path());
     command.envs(env.iter().map(|pair| (pair[0].as_str().unwrap(), pair[1].as_str().unwrap())));
     let output = command.stdin(Stdio::null()).output().unwrap();
     if output.status.success() {

@@ -4,6 +4,7 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::Stdio;
 
+use labkit_test_host::isolated;
 use nix::sys::signal::Signal;
 use serde_json::json;
 
@@ -66,7 +67,7 @@ fn a_book_for_students_has_pictures_but_no_answers() {
     // The search index and the print page are among the files that grep reads.
     let secrets = |flags: &[&str]| {
         home.run(&[&["book", "build", "--course", "notes", "--out", "site"], flags].concat()).exits_with(0);
-        let mut grep = std::process::Command::new("grep");
+        let mut grep = isolated("grep");
         grep.args(["-rhoE", "secret-[0-9]|class=\"results\"|who-made-them: ", "site"])
             .current_dir(home.path());
         let found = String::from_utf8(grep.output().unwrap().stdout).unwrap();

@@ -1,7 +1,9 @@
 //! `labkit node`: the user's editor, and line editing in a real terminal.
 
+use labkit_test_host::has;
+
 use crate::home::{CommandOutput, Home, wait_for};
-use crate::live::{has, start};
+use crate::live::start;
 use crate::running_lab::tmux;
 
 /// Starts a lab whose task is to write `on` into a file of a node.

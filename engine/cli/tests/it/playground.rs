@@ -3,6 +3,7 @@
 use std::io::BufReader;
 use std::process::{Child, Command, Stdio};
 
+use labkit_test_host::isolated;
 use serde_json::Value;
 
 use crate::home::{Home, interrupt, wait_for};
@@ -35,10 +36,9 @@ impl<'a> Playground<'a> {
         let env = env.map(|(name, value)| (name, value.as_str().unwrap()));
         let folder = std::path::Path::new(env!("CARGO_BIN_EXE_labkit")).parent().unwrap();
         let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap());
-        let mut shell = Command::new("sh");
+        let mut shell = isolated("sh");
         shell
             .args(["-c", line])
-            .env_clear()
             .env("HOME", self.home.path())
             .env("PATH", path)
             .envs(env)

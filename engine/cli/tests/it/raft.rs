@@ -1,7 +1,9 @@
 //! Tests `labkit raft`.
 
+use labkit_test_host::has;
+
 use crate::home::Home;
-use crate::live::{client, has, start};
+use crate::live::{client, start};
 
 #[test]
 fn a_put_is_delivered_message_by_message_while_time_is_paused() {

@@ -2,15 +2,17 @@
 //! computer without them. A student who follows the page and answers correctly must get full marks, in the running lab and
 //! in grading. The student with the built-in clients works in Korean.
 
+use std::fs::File;
+use std::net::TcpListener;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
+use labkit_test_host::{has, isolated};
 use serde_json::Value;
 
-use crate::home::{CommandOutput, Home};
-use crate::live::has;
+use crate::home::{CommandOutput, Home, wait_for};
 
 /// Commands that do not end by themselves, and therefore run in the background.
 const LONG_RUNNING: [&str; 3] = ["--watch", "etcdctl watch", "sh controller.sh"];
@@ -42,6 +44,8 @@ struct Walkthrough {
     solution: PathBuf,
     /// Its answers. They are used for questions whose answer is constant.
     answers: Value,
+    /// The address for `labkit etcd`. An etcd on this computer may have taken the default one, which the page names.
+    etcd_url: String,
     watching: Vec<Child>,
 }
 
@@ -50,8 +54,15 @@ impl Walkthrough {
         if self.clients == Clients::Workstation {
             return self.home.command(&["node", "workstation", "--", script]);
         }
-        let mut shell = Command::new("bash");
-        shell.args(["-c", script]).current_dir(self.home.path()).env_clear().stdin(Stdio::null());
+        let script = script.replace("http://127.0.0.1:2379", &self.etcd_url);
+        let mut shell = isolated("bash");
+        shell.args(["-c", &script]).current_dir(self.home.path()).stdin(Stdio::null());
+        shell.envs(
+            ["ETCD_LISTEN_CLIENT_URLS", "ETCD_ADVERTISE_CLIENT_URLS"].map(|name| (name, &self.etcd_url)),
+        );
+        shell.env("ETCD_LISTEN_PEER_URLS", "http://127.0.0.1:0");
+        // The student is behind a proxy that never answers.
+        shell.envs(["http_proxy", "HTTPS_PROXY", "ALL_PROXY"].map(|name| (name, "http://127.0.0.1:0")));
         shell.env("HOME", self.home.path()).envs(self.env.iter().cloned());
         shell
     }
@@ -60,31 +71,46 @@ impl Walkthrough {
         let lines = block.replace("|\n", "| ").replace("\\\n", " ");
         if LONG_RUNNING.iter().any(|watch| block.contains(watch)) {
             for line in lines.lines() {
-                let shown = std::fs::File::create(self.home.path().join(OUTPUT_FILE)).unwrap();
+                let shown = File::create(self.home.path().join(OUTPUT_FILE)).unwrap();
                 let mut shell = self.shell(&format!("exec 2>/dev/null; {line}"));
                 self.watching.push(shell.stdout(shown).process_group(0).spawn().unwrap());
-            }
-            if block.starts_with("labkit etcd ") {
-                // A student sees when it is ready.
-                let mut health =
-                    self.shell("ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl endpoint health");
-                assert!((0..20).any(|_| {
-                    std::thread::sleep(Duration::from_millis(500));
-                    health.output().unwrap().status.success()
-                }));
             }
             return;
         }
         let lines: Vec<String> = lines.lines().map(|line| self.with_answer(line)).collect();
         for line in lines {
-            let ran = CommandOutput::of(self.shell(&line).output().unwrap());
             // These commands may fail, because the labs stop components on purpose. `labkit check` fails until the lab
             // is complete.
             let may_fail = ["kubectl create deployment without-", "etcdctl endpoint status", "labkit check"];
-            assert!(
-                ran.code == Some(0) || may_fail.iter().any(|known| line.starts_with(known)),
-                "{line}\n{ran:?}"
-            );
+            if may_fail.iter().any(|known| line.starts_with(known)) {
+                self.shell(&line).output().unwrap();
+            } else {
+                self.run(&line, || self.shell(&line));
+            }
+        }
+    }
+
+    /// Runs a command that must succeed, and returns its output. If it may depend on a command in the background, which
+    /// runs in real time, it is repeated until it succeeds.
+    fn run(&self, what: &str, command: impl Fn() -> Command) -> String {
+        let mut out = String::new();
+        wait_for(what, || {
+            let ran = CommandOutput::of(command().output().unwrap());
+            let has_succeeded = ran.code == Some(0);
+            if !has_succeeded {
+                eprintln!("{what}\n{ran:?}");
+                assert!(!self.watching.is_empty(), "{what} has failed");
+            }
+            out = ran.out;
+            has_succeeded
+        });
+        out
+    }
+
+    /// Advances the lab's clock by the time that a student needs to read a paragraph.
+    fn read_on(&self) {
+        if self.home.json(&["clock"])["paused"] == false {
+            self.home.run(&["clock", "+3s"]).exits_with(0);
         }
     }
 
@@ -108,17 +134,17 @@ impl Walkthrough {
     /// Finds an answer as a student would, with the clients: runs the lab's script `solution/find/ID.sh`.
     fn find_answer(&self, id: &str) -> String {
         let script = self.solution.join(format!("find/{id}.sh"));
-        let mut shell = self.shell(&format!("sh {}", script.display()));
-        if self.clients == Clients::Workstation {
-            shell =
-                self.shell(&format!("cat > {OUTPUT_FILE}\n{}", std::fs::read_to_string(&script).unwrap()));
-            shell.stdin(
-                std::fs::File::open(self.home.path().join(OUTPUT_FILE)).map_or(Stdio::null(), Stdio::from),
-            );
-        }
-        let ran = CommandOutput::of(shell.output().unwrap());
-        let answer = ran.out.trim().to_owned();
-        assert!(ran.code == Some(0) && !answer.is_empty(), "{}: {ran:?}", script.display());
+        let find = || {
+            if self.clients != Clients::Workstation {
+                return self.shell(&format!("sh {}", script.display()));
+            }
+            let text = std::fs::read_to_string(&script).unwrap();
+            let mut shell = self.shell(&format!("cat > {OUTPUT_FILE}\n{text}"));
+            shell.stdin(File::open(self.home.path().join(OUTPUT_FILE)).map_or(Stdio::null(), Stdio::from));
+            shell
+        };
+        let answer = self.run(&script.display().to_string(), find).trim().to_owned();
+        assert!(!answer.is_empty(), "{} has found nothing", script.display());
         answer
     }
 
@@ -204,8 +230,6 @@ fn connect(home: &Home, lab: &str, clients: Clients) -> Vec<(String, String)> {
         serde_json::from_value(home.json(&["start", lab, "--student", STUDENT])["env"].take()).unwrap();
     let folder = Path::new(env!("CARGO_BIN_EXE_labkit")).parent().unwrap();
     env.push(("PATH".to_owned(), format!("{}:{}", folder.display(), std::env::var("PATH").unwrap())));
-    // See tests/run.
-    env.extend(std::env::vars().filter(|(name, _)| name == "GOGC" || name == "GOMEMLIMIT"));
     env
 }
 
@@ -216,12 +240,12 @@ fn follow_readme(lab: &Path, clients: Clients) {
     let home = Home::new();
     let env = connect(&home, name, clients);
     let answers = solution["answers"].clone();
-    let mut play =
-        Walkthrough { home, clients, env, solution: lab.join("solution"), answers, watching: Vec::new() };
+    let etcd_url = format!("http://{}", TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap());
+    let (solution, watching) = (lab.join("solution"), Vec::new());
+    let mut play = Walkthrough { home, clients, env, solution, answers, etcd_url, watching };
     for block in blocks(&read(if clients == Clients::BuiltIn { "README.ko.md" } else { "README.md" })) {
         play.run_block(&block);
-        // A student needs some time to read.
-        std::thread::sleep(Duration::from_secs(3));
+        play.read_on();
     }
     play.take_turn();
     play.submit_and_compare(name, clients);

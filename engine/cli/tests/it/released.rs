@@ -3,18 +3,18 @@
 //! The student kim worked through `two-replicas`, took the snapshot `deployed` before answering, and submitted. Then the
 //! lab's process was killed. The timeline in kim's report and the pages of `the-first-pod` are shortened.
 
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
+use labkit_test_host::{has, isolated};
 use serde_json::json;
 
 use crate::home::{Home, wait_for};
-use crate::live::has;
 
 /// Returns a home folder with the course, the class and kim's data.
 fn home() -> Home {
     let home = Home::new();
     let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/b510a86a/.");
-    assert!(Command::new("cp").args(["-R", samples]).arg(home.path()).status().unwrap().success());
+    assert!(isolated("cp").args(["-R", samples]).arg(home.path()).status().unwrap().success());
     std::fs::create_dir_all(home.path().join(".local/share")).unwrap();
     std::fs::rename(home.path().join("data"), home.path().join(".local/share/labkit")).unwrap();
     home
@@ -76,7 +76,7 @@ fn a_data_directory_of_etcd_is_served() {
     let mut values = Vec::new();
     wait_for("the member answers", || {
         let get = ["--endpoints", &client, "get", "k/", "--prefix", "--print-value-only"];
-        values = Command::new("etcdctl").args(get).output().unwrap().stdout;
+        values = isolated("etcdctl").args(get).output().unwrap().stdout;
         !values.is_empty()
     });
     member.kill().unwrap();

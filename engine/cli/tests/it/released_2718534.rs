@@ -5,8 +5,8 @@
 //! `engine/live/tests/it/released.rs` opens the files in `browser/`.
 
 use std::fs;
-use std::process::Command;
 
+use labkit_test_host::isolated;
 use serde_json::json;
 
 use crate::home::Home;
@@ -16,7 +16,7 @@ const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/271853
 fn home() -> Home {
     let home = Home::new();
     assert!(
-        Command::new("cp").arg("-R").arg(format!("{SAMPLES}/.")).arg(home.path()).status().unwrap().success()
+        isolated("cp").arg("-R").arg(format!("{SAMPLES}/.")).arg(home.path()).status().unwrap().success()
     );
     home
 }

@@ -2,9 +2,9 @@
 //! spreadsheets.
 
 use std::fs;
-use std::process::Command;
 
 use labkit_lab::student_seed;
+use labkit_test_host::isolated;
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
@@ -206,7 +206,7 @@ fn a_missing_summary_is_not_announced() {
     home.write("class/kim/submission.yaml", HEAD);
     // Limits the size of files to 512 bytes.
     let limited = "trap '' XFSZ; ulimit -f 1; exec \"$0\" grade vault class --out grades";
-    let mut command = Command::new("sh");
+    let mut command = isolated("sh");
     command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
     let ran = CommandOutput::of(command.output().unwrap()).exits_with(1);
     assert!(ran.out.contains("kim    0/10") && !ran.out.contains("summary.csv"), "{}", ran.out);

@@ -3,11 +3,12 @@
 use std::fs;
 use std::net::TcpListener;
 
+use labkit_test_host::has;
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
 use crate::home::{CommandOutput, Home, is_alive, send_signal, wait_for};
-use crate::live::{client, has, start};
+use crate::live::{client, start};
 use crate::running_lab::tiny;
 
 fn end_process(pid: &Value, signal: Signal) {

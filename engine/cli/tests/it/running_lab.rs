@@ -1,12 +1,13 @@
 //! Tests the commands that control and show a running lab: watch, reset, pause, step, snapshot and timeline.
 
 use std::io::{BufRead, BufReader, Read};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
+use labkit_test_host::{has, isolated};
 use serde_json::{Value, json};
 
 use crate::home::{Home, interrupt, wait_for};
-use crate::live::{client, has, start};
+use crate::live::{client, start};
 
 const LAB: &str = "kill-the-leader";
 
@@ -325,11 +326,10 @@ fn a_student_has_the_same_variants_in_the_lab_and_in_grading() {
 
 /// Runs tmux with its own server, whose socket is in the home folder.
 pub fn tmux(home: &Home, words: &[&str]) -> String {
-    let mut command = Command::new("tmux");
-    command.arg("-S").arg(home.path().join("tmux.sock")).args(words).env_clear().env("HOME", home.path());
+    let mut command = isolated("tmux");
+    command.arg("-S").arg(home.path().join("tmux.sock")).args(words).env("HOME", home.path());
     command.envs([("LC_ALL", "C.UTF-8"), ("TERM", "screen-256color"), ("SHELL", "/bin/sh")]);
-    let output =
-        command.env("PATH", std::env::var_os("PATH").unwrap()).stdin(Stdio::null()).output().unwrap();
+    let output = command.stdin(Stdio::null()).output().unwrap();
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 

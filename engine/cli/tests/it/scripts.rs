@@ -1,12 +1,10 @@
 //! Tests submissions that are scripts. They are refused without `--allow-scripts`, and otherwise run in a sandbox.
 
-use std::process::Command;
-
+use labkit_test_host::{has, isolated, skip};
 use serde_json::Value;
 
 use crate::class::{HEAD, LAB, row};
 use crate::home::{CommandOutput, Home};
-use crate::live::has;
 
 /// Writes a class with a valid script, and with scripts that try to break out.
 fn class(home: &Home) {
@@ -84,10 +82,10 @@ fn has_bubblewrap() -> bool {
     if !(has("bwrap") && has("kubectl") && has("etcdctl")) {
         return false;
     }
-    let works = Command::new("bwrap").args(["--unshare-user", "--ro-bind", "/", "/", "true"]).status();
+    let works = isolated("bwrap").args(["--unshare-user", "--ro-bind", "/", "/", "true"]).status();
     let works = works.is_ok_and(|status| status.success());
     if !works {
-        eprintln!("SKIPPED: bubblewrap may make no namespaces on this machine");
+        skip("bubblewrap cannot create user namespaces on this computer");
     }
     works
 }

@@ -2,8 +2,9 @@
 
 use std::os::unix::fs::PermissionsExt;
 
-use crate::home::{CommandOutput, Home, find_program, wait_for};
-use crate::live::has;
+use labkit_test_host::{find_program, has};
+
+use crate::home::{CommandOutput, Home, wait_for};
 use crate::running_lab::tmux;
 
 const TASKS: &str = "\

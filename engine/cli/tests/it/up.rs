@@ -2,11 +2,12 @@
 
 use std::io::{BufRead, BufReader};
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use crate::home::{Home, interrupt, send_signal, wait_for};
-use crate::live::{has, start};
+use crate::live::start;
 use crate::playground::Playground;
+use labkit_test_host::{has, isolated};
 use nix::sys::signal::Signal;
 
 #[test]
@@ -53,7 +54,7 @@ fn up_accepts_clients_of_another_ca() {
         format!("req -x509 {key} -keyout other.key -out other.crt -subj /CN=elsewhere"),
         "x509 -req -in bo.csr -CA other.crt -CAkey other.key -CAcreateserial -out forged.crt".to_owned(),
     ] {
-        let mut openssl = Command::new("openssl");
+        let mut openssl = isolated("openssl");
         let ran = openssl.args(line.split(' ')).current_dir(home.path()).output().unwrap();
         assert!(ran.status.success(), "{line}: {}", String::from_utf8_lossy(&ran.stderr));
     }
@@ -103,14 +104,14 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
     let home = Home::new();
     let (client, peer) = (free_port(), free_port());
     let (client, peer) = (format!("http://127.0.0.1:{client}"), format!("http://127.0.0.1:{peer}"));
-    let mut etcd = Command::new("etcd");
+    let mut etcd = isolated("etcd");
     etcd.args(["--data-dir"]).arg(home.path().join("etcd-data"));
     etcd.args(["--listen-client-urls", &client, "--advertise-client-urls", &client]);
     etcd.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
     etcd.args(["--initial-cluster", &format!("default={peer}")]);
     let mut etcd = etcd.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
     let etcdctl = |words: &str| {
-        let mut etcdctl = Command::new("etcdctl");
+        let mut etcdctl = isolated("etcdctl");
         etcdctl.args(["--endpoints", &client]).args(words.split(' ')).env("ETCDCTL_API", "3");
         String::from_utf8(etcdctl.output().unwrap().stdout).unwrap()
     };

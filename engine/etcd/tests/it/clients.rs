@@ -1,7 +1,7 @@
 //! Third-party clients. Each one runs a script against labkit's store and against a real etcd, and must get the same
 //! results. `./tests/run` builds the clients and sets the variables with their paths.
 
-use std::process::Command;
+use labkit_test_host::{installed_client, isolated};
 
 use super::golden::{TestCluster, with_labkit, with_real_etcd};
 
@@ -84,19 +84,8 @@ lock: gone: None
 lock: UNKNOWN: etcdserver: requested lease not found
 "#;
 
-/// Returns the path of a client. In CI, the variable must be set.
-fn program(variable: &str) -> Option<String> {
-    let found = std::env::var(variable).ok();
-    if found.is_none() {
-        let hint = format!("{variable} is not set: ./tests/run builds the client and sets it");
-        assert!(std::env::var_os("CI").is_none(), "{hint}");
-        println!("SKIPPED: {hint}");
-    }
-    found
-}
-
 async fn check(bench: TestCluster, program: String, arguments: Vec<String>, expected: &str) {
-    let mut client = Command::new(program);
+    let mut client = isolated(program);
     client.args(arguments).arg(bench.members[0].1.trim_start_matches("http://127.0.0.1:"));
     let output = tokio::task::spawn_blocking(move || client.output()).await.unwrap().unwrap();
     let (found, errors) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
@@ -105,13 +94,13 @@ async fn check(bench: TestCluster, program: String, arguments: Vec<String>, expe
 }
 
 async fn check_rust(bench: TestCluster) {
-    if let Some(program) = program(RUST) {
+    if let Some(program) = installed_client(RUST) {
         check(bench, program, vec![], RUST_OUTPUT).await;
     }
 }
 
 async fn check_python(bench: TestCluster) {
-    if let Some(program) = program(PYTHON) {
+    if let Some(program) = installed_client(PYTHON) {
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/clients/etcd3_script.py");
         check(bench, program, vec![script.to_owned()], PYTHON_OUTPUT).await;
     }

@@ -1,10 +1,10 @@
 //! The real etcdctl with the gRPC API, at wall-clock pace, with and without TLS. The expected texts are those of
 //! etcdctl 3.4 with a real etcd.
 
-use std::process::Command;
 use std::sync::Arc;
 
 use labkit_etcd::grpc;
+use labkit_test_host::{has, isolated};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 use rustls::RootCertStore;
 use rustls::pki_types::{PrivateKeyDer, PrivatePkcs8KeyDer};
@@ -12,17 +12,6 @@ use rustls::server::WebPkiClientVerifier;
 use tokio::net::TcpListener;
 
 use super::*;
-
-/// Whether a program is installed. In CI, it must be.
-pub(super) fn is_installed(program: &str, package: &str) -> bool {
-    let found = Command::new(program).arg("--version").env("ETCDCTL_API", "2").output().is_ok();
-    if !found {
-        let hint = format!("{program} is not on the PATH: apt-get install {package}");
-        assert!(std::env::var_os("CI").is_none(), "{hint}");
-        println!("SKIPPED: {hint}");
-    }
-    found
-}
 
 /// A directory with the client's certificates and keys. Dropping it removes the directory.
 struct Files(std::path::PathBuf);
@@ -127,7 +116,7 @@ impl ServedStore {
     }
 
     async fn run_at(&self, endpoints: &str, command: &str) -> Output {
-        let mut process = Command::new("sh");
+        let mut process = isolated("sh");
         process.arg("-c").arg(command).env("ETCDCTL_API", "3").env("ETCDCTL_ENDPOINTS", endpoints);
         if let Some(Tls { files, .. }) = &self.tls {
             process.env("ETCDCTL_CACERT", files.0.join("ca.crt"));
@@ -168,7 +157,7 @@ impl ServedStore {
 }
 
 fn with_store<Fut: Future>(members: u8, tls: Option<Tls>, body: impl FnOnce(World, ServedStore) -> Fut) {
-    if !is_installed("etcdctl", "etcd-client") {
+    if !has("etcdctl") {
         return;
     }
     labkit_sim::run(Pace::Wall, 1, |world| async move {
@@ -289,11 +278,14 @@ fn leases() {
 fn watches_report_past_and_new_events_and_end_at_a_compaction() {
     with_store(3, None, |_, store| async move {
         store.check("etcdctl put foo 1 && etcdctl put foo 2", "OK\nOK\n").await;
-        let watch = store
-            .run("timeout 2 etcdctl watch foo --rev=2 --prev-kv & sleep 1; etcdctl del foo >/dev/null; wait");
+        let watch = store.run(
+            "shown=$(mktemp); timeout 60 etcdctl watch foo --rev=2 --prev-kv >$shown & \
+             printed() { while [ $(wc -l <$shown) -lt $1 ] && kill -0 $!; do sleep 0.05; done; }; \
+             printed 8; etcdctl del foo >/dev/null; printed 13; kill $!; cat $shown; rm $shown",
+        );
         assert_eq!(watch.await.stdout, "PUT\nfoo\n1\nPUT\nfoo\n1\nfoo\n2\nDELETE\nfoo\n2\nfoo\n\n");
         store.check("etcdctl compaction 4", "compacted revision 4\n").await;
-        let canceled = store.run("timeout 2 etcdctl watch foo --rev=2").await;
+        let canceled = store.run("timeout 60 etcdctl watch foo --rev=2").await;
         let expected = "watch was canceled (etcdserver: mvcc: required revision has been compacted)\n\
                         Error: watch is canceled by the server\n";
         assert_eq!((canceled.stderr.as_str(), canceled.code), (expected, 5));
@@ -302,7 +294,7 @@ fn watches_report_past_and_new_events_and_end_at_a_compaction() {
         store.check_fails("etcdctl get foo --rev=3", compacted, 1).await;
         let empty =
             "watch was canceled (mvcc: watcher range is empty)\nError: watch is canceled by the server\n";
-        store.check_fails("timeout 5 etcdctl watch z a", empty, 5).await;
+        store.check_fails("timeout 60 etcdctl watch z a", empty, 5).await;
     });
 }
 

@@ -3,16 +3,16 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::process::{Child, Command};
+use std::process::Child;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use labkit_etcd::grpc;
 use labkit_etcd::process::tls::TlsFiles;
 use labkit_etcd::process::{Listeners, MemberConfig, Process};
+use labkit_test_host::{has, isolated};
 use regex::{Captures, Regex};
 use tokio::net::TcpListener;
 
-use super::etcdctl::is_installed;
 use super::*;
 
 const COMMANDS: &str = include_str!("../golden/etcdctl-3.4.23.txt");
@@ -181,7 +181,7 @@ impl TestCluster {
             let data = directory.join(format!("d{}", number + 1));
             std::fs::create_dir_all(&data).unwrap();
             let log = std::fs::File::create(directory.join(format!("log{number}"))).unwrap();
-            let mut etcd = Command::new("etcd");
+            let mut etcd = isolated("etcd");
             etcd.args(["--name", name, "--data-dir"]).arg(&data).args(["--enable-v2", "--logger=zap"]);
             etcd.args(["--quota-backend-bytes", QUOTA_BYTES_OF_REAL]);
             etcd.args(["--listen-client-urls", &url(*client), "--advertise-client-urls", &url(*client)]);
@@ -204,7 +204,7 @@ impl TestCluster {
     /// Runs a command with all members as endpoints. Returns its combined output and exit code.
     async fn run(&self, command: &str) -> (String, i32) {
         let endpoints: Vec<&str> = self.members.iter().map(|(_, url)| url.as_str()).collect();
-        let mut process = Command::new("bash");
+        let mut process = isolated("bash");
         process.arg("-c").arg(format!("exec 2>&1; {command}")).current_dir(&self.directory);
         process.env("ETCDCTL_API", "3");
         if !command.contains("--endpoints") {
@@ -297,7 +297,7 @@ impl TestCluster {
                 let number = self.members.iter().position(|(member, _)| member == name).unwrap();
                 let signal = if pause { "-STOP" } else { "-CONT" };
                 let id = children[number].id().to_string();
-                assert!(Command::new("kill").args([signal, &id]).status().unwrap().success());
+                assert!(isolated("kill").args([signal, &id]).status().unwrap().success());
             }
         }
     }
@@ -451,6 +451,7 @@ async fn check_quorum(mut bench: TestCluster) {
         line.split(',').next().unwrap().to_owned()
     };
     bench.ids.insert("8775b1f93917bbe6".to_owned(), id_of(&other));
+    // etcd counts a member as healthy after it has been connected for five seconds.
     tokio::time::sleep(Duration::from_secs(6)).await;
     let stay =
         format!("etcdctl --endpoints {},{} endpoint health", bench.url_of(&first), bench.url_of(&leader));
@@ -465,7 +466,7 @@ async fn check_quorum(mut bench: TestCluster) {
 }
 
 pub(super) fn with_labkit<Fut: Future<Output = ()>>(members: u8, body: impl FnOnce(TestCluster) -> Fut) {
-    if is_installed("etcdctl", "etcd-client") {
+    if has("etcdctl") {
         labkit_sim::run(Pace::Wall, 1, |world| async move {
             body(TestCluster::ours(&world, members).await).await;
             assert!(world.bugs().is_empty(), "{:?}", world.bugs());
@@ -474,7 +475,7 @@ pub(super) fn with_labkit<Fut: Future<Output = ()>>(members: u8, body: impl FnOn
 }
 
 fn with_processes<Fut: Future<Output = ()>>(names: &[&str], body: impl FnOnce(TestCluster) -> Fut) {
-    if is_installed("etcdctl", "etcd-client") {
+    if has("etcdctl") {
         labkit_sim::run(Pace::Wall, 1, |world| async move {
             body(TestCluster::processes(&world, names).await).await;
             assert!(world.bugs().is_empty(), "{:?}", world.bugs());
@@ -491,7 +492,7 @@ pub(super) fn with_real_etcd<Fut: Future<Output = ()>>(
     names: &[&str],
     body: impl FnOnce(TestCluster) -> Fut,
 ) {
-    if is_installed("etcdctl", "etcd-client") && is_installed("etcd", "etcd-server") {
+    if has("etcdctl") && has("etcd") {
         labkit_sim::run(Pace::Wall, 1, |_| async move { body(TestCluster::real(names).await).await });
     }
 }

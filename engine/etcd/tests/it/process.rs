@@ -8,11 +8,11 @@ use labkit_etcd::grpc::{Endpoints, Watcher};
 use labkit_etcd::process::tls::TlsFiles;
 use labkit_etcd::process::{Listeners, MemberConfig, Process, ProcessError, StopReason};
 use labkit_etcd::{LeaseTimeToLiveResponse, MemberChange, WatchRequest};
+use labkit_test_host::{has, isolated};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-use super::etcdctl::is_installed;
 use super::*;
 
 /// Peer URLs of the initial members, and their common settings.
@@ -258,7 +258,7 @@ fn a_slow_watch_is_paused_and_misses_no_event() {
 
 #[test]
 fn etcdctl_connects_to_a_process_over_tls() {
-    if !is_installed("etcdctl", "etcd-client") {
+    if !has("etcdctl") {
         return;
     }
     labkit_sim::run(Pace::Wall, 1, |world| async move {
@@ -270,7 +270,7 @@ fn etcdctl_connects_to_a_process_over_tls() {
         let listeners = Listeners { peers, clients: vec![(client, true)], client_tls: tls.clone() };
         let _m1 = Process::start(&world, founders.config("m1"), listeners).await.unwrap();
         let etcdctl = |with_certificate: bool| {
-            let mut command = std::process::Command::new("etcdctl");
+            let mut command = isolated("etcdctl");
             command.env("ETCDCTL_API", "3").args([
                 "--endpoints",
                 &endpoint,
@@ -480,7 +480,7 @@ async fn ids_of_real(
     let (name, urls) = peers.first_key_value().unwrap();
     let listed = |urls: &Vec<String>| urls.join(",");
     let all = peers.iter().flat_map(|(name, urls)| urls.iter().map(move |url| format!("{name}={url}")));
-    let mut etcd = std::process::Command::new("etcd");
+    let mut etcd = isolated("etcd");
     etcd.args(["--name", name, "--initial-cluster", &all.collect::<Vec<_>>().join(",")]);
     etcd.args(["--initial-cluster-token", token, "--data-dir"]).arg(folder.join("real"));
     etcd.args(["--listen-peer-urls", &urls[0], "--initial-advertise-peer-urls", &listed(urls)]);
@@ -514,7 +514,7 @@ async fn ids_of_real(
 
 #[test]
 fn member_and_cluster_ids_equal_those_of_a_real_etcd() {
-    if !is_installed("etcd", "etcd-server") {
+    if !has("etcd") {
         return;
     }
     labkit_sim::run(Pace::Wall, 1, |world| async move {

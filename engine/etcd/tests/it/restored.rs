@@ -2,20 +2,18 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::Command;
 
 use labkit_etcd::process::tls::TlsFiles;
 use labkit_etcd::process::{Listeners, MemberConfig, Process, ProcessError, RestoredError};
+use labkit_test_host::{has, isolated};
 use tokio::net::TcpListener;
 
-use super::etcdctl::is_installed;
 use super::golden::free_port;
 use super::*;
 
 #[track_caller]
 fn run(folder: &Path, command: &str) -> String {
-    let output =
-        Command::new("sh").args(["-c", command]).current_dir(folder).env("ETCDCTL_API", "3").output();
+    let output = isolated("sh").args(["-c", command]).current_dir(folder).env("ETCDCTL_API", "3").output();
     let output = output.unwrap();
     assert!(output.status.success(), "{command}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).into_owned()
@@ -43,7 +41,7 @@ async fn start(world: &World, data_dir: &Path, peer: &str) -> Result<Process, Pr
 
 #[test]
 fn members_start_on_directories_restored_by_etcdctl() {
-    if !is_installed("etcdctl", "etcd-client") {
+    if !has("etcdctl") {
         return;
     }
     labkit_sim::run(Pace::Wall, 1, |world| async move {
@@ -98,14 +96,14 @@ fn members_start_on_directories_restored_by_etcdctl() {
 
 #[test]
 fn a_directory_used_by_etcd_is_rejected_and_not_changed() {
-    if !is_installed("etcdctl", "etcd-client") || !is_installed("etcd", "etcd-server") {
+    if !has("etcdctl") || !has("etcd") {
         return;
     }
     labkit_sim::run(Pace::Wall, 1, |world| async move {
         let folder = tempfile::tempdir().unwrap();
         let (client, peer) = (free_port().await, free_port().await);
         let (client, peer) = (format!("http://127.0.0.1:{client}"), format!("http://127.0.0.1:{peer}"));
-        let mut etcd = Command::new("etcd");
+        let mut etcd = isolated("etcd");
         etcd.args(["--name", "used", "--data-dir", "used", "--listen-client-urls", &client]);
         etcd.args(["--advertise-client-urls", &client, "--listen-peer-urls", &peer]);
         etcd.args(["--initial-advertise-peer-urls", &peer, "--initial-cluster", &format!("used={peer}")]);

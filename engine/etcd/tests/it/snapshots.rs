@@ -1,11 +1,11 @@
 //! Snapshots of labkit's store with etcd's own tools: etcdctl checks and restores them, and a real etcd serves them.
 
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use labkit_etcd::{DeleteRangeRequest, grpc};
+use labkit_test_host::{has, isolated};
 use tokio::net::TcpListener;
 
-use super::etcdctl::is_installed;
 use super::golden::free_port;
 use super::*;
 
@@ -21,7 +21,7 @@ impl Drop for RunningEtcd {
 }
 
 async fn sh(directory: &std::path::Path, command: String) -> (String, bool) {
-    let mut process = Command::new("sh");
+    let mut process = isolated("sh");
     process.arg("-c").arg(&command).current_dir(directory).env("ETCDCTL_API", "3");
     let output = tokio::task::spawn_blocking(move || process.output()).await.unwrap().unwrap();
     let text = [output.stdout, output.stderr].concat();
@@ -30,7 +30,7 @@ async fn sh(directory: &std::path::Path, command: String) -> (String, bool) {
 
 #[test]
 fn a_real_etcd_restores_a_labkit_snapshot() {
-    if !is_installed("etcdctl", "etcd-client") || !is_installed("etcd", "etcd-server") {
+    if !has("etcdctl") || !has("etcd") {
         return;
     }
     labkit_sim::run(Pace::Wall, 1, |world| async move {
@@ -65,7 +65,7 @@ fn a_real_etcd_restores_a_labkit_snapshot() {
         );
         let restored = sh(&directory, restore).await;
         assert!(restored.1, "{}", restored.0);
-        let mut process = Command::new("etcd");
+        let mut process = isolated("etcd");
         process.args(["--name", "n1", "--data-dir", "d", "--listen-client-urls", &real]);
         process.args(["--advertise-client-urls", &real, "--listen-peer-urls", &peer]);
         process.current_dir(&directory).stdout(Stdio::null()).stderr(Stdio::null());
@@ -90,7 +90,7 @@ fn a_real_etcd_restores_a_labkit_snapshot() {
 
 #[test]
 fn etcdctl_rejects_a_truncated_or_changed_snapshot() {
-    if !is_installed("etcdctl", "etcd-client") {
+    if !has("etcdctl") {
         return;
     }
     labkit_sim::run(Pace::Wall, 2, |world| async move {

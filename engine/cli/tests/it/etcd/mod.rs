@@ -12,12 +12,12 @@ use std::time::{Duration, Instant};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use labkit_test_host::{has, isolated};
 use nix::sys::signal::Signal;
 use serde_json::Value;
 
 use crate::home::{CommandOutput, Home, now, send_signal, wait_for};
 use crate::linearizability::{Call, Operation, Outcome, check};
-use crate::live::has;
 use writers::Writers;
 
 /// Returns the number of rounds of kills: LABKIT_SEEDS, from 3 to 1000.
@@ -130,7 +130,7 @@ impl Drop for Members {
 
 /// Runs etcdctl. Returns its stdout, or its stderr if it fails.
 fn etcdctl(endpoints: &str, line: &str, input: &str) -> Result<String, String> {
-    let mut command = Command::new("etcdctl");
+    let mut command = isolated("etcdctl");
     command.env("ETCDCTL_API", "3").args([
         "--endpoints",
         endpoints,
@@ -455,10 +455,10 @@ fn a_full_disk_ends_the_member_until_there_is_room() {
     let mut members = Members::new(1, 200);
     let limited = {
         let member = members.command("etcd1");
-        let mut limited = Command::new("sh");
+        let mut limited = isolated("sh");
         limited.args(["-c", "trap '' XFSZ; ulimit -f 100; exec \"$0\" \"$@\""]);
         limited.arg(member.get_program()).args(member.get_args());
-        limited.env_clear().envs(member.get_envs().filter_map(|(name, value)| Some((name, value?))));
+        limited.envs(member.get_envs().filter_map(|(name, value)| Some((name, value?))));
         limited.current_dir(members.home.path()).stdin(Stdio::null()).stderr(Stdio::piped());
         limited.stdout(Stdio::null()).spawn().unwrap()
     };

@@ -1,13 +1,14 @@
 //! Tests `labkit etcdctl`: it prints what the real etcdctl prints, and a lab records the same steps for both.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
+use labkit_test_host::{has, isolated};
 use regex::Regex;
 
 use super::Members;
 use crate::home::{CommandOutput, Home};
-use crate::live::{has, start};
+use crate::live::start;
 
 const LAB: &str = "any-request";
 
@@ -26,7 +27,7 @@ tasks:
     let (ready, _) = start(home, &format!("./{LAB}"));
     let path = format!("{}:{}", home.path().join("bin").display(), std::env::var("PATH").unwrap());
     let variables = ready["env"].as_array().unwrap().iter();
-    let mut shell = Command::new("bash");
+    let mut shell = isolated("bash");
     shell.args(["-c", include_str!("commands.sh")]).current_dir(home.path()).stdin(Stdio::null());
     shell.env("PATH", path).env("SNAPSHOT", snapshot);
     shell.envs(variables.map(|pair| (pair[0].as_str().unwrap(), pair[1].as_str().unwrap())));

@@ -1,7 +1,9 @@
 //! Tests `labkit explain packet`, and services with the real kubectl.
 
+use labkit_test_host::has;
+
 use crate::home::{Home, wait_for};
-use crate::live::{client, has, start};
+use crate::live::{client, start};
 use crate::playground::Playground;
 
 const LAB: &str = "\

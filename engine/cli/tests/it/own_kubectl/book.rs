@@ -58,9 +58,7 @@ pub fn scripts() -> Vec<(String, String)> {
         scripts.extend(labs.into_iter().map(|folder| (folder.clone(), lab(&folder))));
     }
     scripts.extend(pages.into_iter().map(|(name, page)| (name, chapter(&page))));
-    scripts.extend(
-        read("book/kubectl", ".yaml").into_iter().map(|(name, text)| (name, table(&text))),
-    );
+    scripts.extend(read("book/kubectl", ".yaml").into_iter().map(|(name, text)| (name, table(&text))));
     scripts
 }
 
@@ -118,7 +116,7 @@ fn table(text: &str) -> String {
         script += &command(row["before"].as_str().unwrap_or_default());
         script += &format!("advance {}s\n", row["forward"].as_u64().unwrap_or(1));
         let run = row["run"].as_str().unwrap();
-        let never_ends = row["stop_after"].is_u64() && !run.contains("--watch");
+        let never_ends = row["stop_after_lines"].is_u64() && !run.contains("--watch");
         script += &command(&run.replacen("kubectl ", "following 1 kubectl ", never_ends.into()));
     }
     script

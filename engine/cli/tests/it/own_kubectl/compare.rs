@@ -1,45 +1,25 @@
 //! Compares the calls of two runs of a script, after it has masked the text that may differ.
 
 use jiff::{SignedDuration, Timestamp};
-use regex::Regex;
+use labkit_test_host::masks::{Masks, kubectl_differences};
 
 use super::cluster::AGE;
-use super::data;
 use super::script::Call;
 
 /// Maximum number of lines that a report shows for one side of a call.
 const LINES_SHOWN_MAX: usize = 8;
 const LINE_LENGTH_MAX: usize = 400;
 
-struct Masks(Vec<(Regex, String)>);
-
-impl Masks {
-    fn load(script: &str, minor: u32, start: Timestamp) -> Masks {
-        let day = |hours: i64| (start + AGE + SignedDuration::from_hours(hours)).strftime("%F").to_string();
-        let today = format!("(?:{}|{})", day(0), day(24));
-        let text = std::fs::read_to_string(data("masks.txt")).unwrap().replace("TODAY", &today);
-        let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
-        let lines = lines.chain(script.lines().filter_map(|line| line.strip_prefix("# mask: ")));
-        let masks = lines.filter_map(|line| {
-            let (versions, mask) = line.split_once(' ').unwrap();
-            let (pattern, replacement) = mask.trim_start().split_once(" =>").unwrap();
-            let replacement = replacement.strip_prefix(' ').unwrap_or_default().replace("\\n", "\n");
-            let applies = versions.strip_prefix('<').is_none_or(|below| minor < below.parse().unwrap());
-            applies.then(|| (Regex::new(&format!("(?m){pattern}")).unwrap(), replacement))
-        });
-        Masks(masks.collect())
-    }
-
-    fn apply(&self, text: &str) -> String {
-        self.0
-            .iter()
-            .fold(text.to_owned(), |text, (pattern, new)| pattern.replace_all(&text, new).into_owned())
-    }
+fn masks(script: &str, minor: u32, start: Timestamp) -> Masks {
+    let day = |hours: i64| (start + AGE + SignedDuration::from_hours(hours)).strftime("%F").to_string();
+    let common = include_str!("masks.txt").replace("TODAY", &format!("(?:{}|{})", day(0), day(24)));
+    let own: Vec<&str> = script.lines().filter_map(|line| line.strip_prefix("# mask: ")).collect();
+    Masks::parse(&[common, kubectl_differences(), own.join("\n")].join("\n"), minor)
 }
 
 /// Returns a report for each call that differs.
 pub fn differences(script: &str, real: &[Call], own: &[Call], minor: u32, start: Timestamp) -> Vec<String> {
-    let masks = Masks::load(script, minor, start);
+    let masks = masks(script, minor, start);
     let mut reports = Vec::new();
     for (real, own) in real.iter().zip(own).filter(|(call, _)| !call.has("differs")) {
         let parts = parts(real).into_iter().zip(parts(own)).filter(|(real, own)| real != own);

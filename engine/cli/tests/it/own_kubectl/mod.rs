@@ -36,7 +36,8 @@
 //! `LABKIT_PAGES=all`, as in `just soak`.
 //!
 //! These prefixes can be combined. Requests for discovery and OpenAPI are not compared. `masks.txt` lists the text that
-//! is masked, and the differences of older versions of kubectl. A line `# mask:` adds a mask for one script.
+//! is masked, and `tests/host/kubectl-differences.txt` the differences of older versions of kubectl. A line
+//! `# mask:` adds a mask for one script.
 //!
 //! - `cluster`: the cluster with its stopped clock. `script`: runs a script and records its calls. `requests`: their
 //!   requests as text. `compare`: masks and reports. `book`: scripts from the commands in the book.
@@ -48,23 +49,16 @@ mod requests;
 mod script;
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
+
+use labkit_test_host::{KUBECTL_MINOR, find_program, has, is_kubectl_in};
 
 use self::script::{Call, Side};
 
+/// The minor version that labkit's kubectl imitates. A newer kubectl is no reference for it.
+const OWN_MINOR: u32 = 36;
+
 fn data(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/own_kubectl").join(name)
-}
-
-/// Returns the path and the minor version of the real kubectl.
-fn real_kubectl() -> (PathBuf, u32) {
-    let folders = std::env::var_os("PATH").unwrap();
-    let mut paths = std::env::split_paths(&folders).map(|folder| folder.join("kubectl"));
-    let path = paths.find(|path| path.is_file()).unwrap();
-    let output =
-        Command::new(&path).args(["version", "--client"]).env("KUBECONFIG", "/dev/null").output().unwrap();
-    let minor = String::from_utf8(output.stdout).unwrap().split('.').nth(1).unwrap().parse().unwrap();
-    (path, minor)
 }
 
 /// Runs a script with both programs. Returns its calls of labkit's kubectl, and a report for each one that differs.
@@ -81,14 +75,14 @@ fn compare(script: &str, installed: &Path, minor: u32) -> (Vec<Call>, Vec<String
 
 /// Compares scripts, which are pairs of a name and a text, and prints the numbers of their commands.
 fn check(scripts: impl Iterator<Item = (String, String)>) {
-    if !crate::live::has("kubectl") {
+    if !has("kubectl") || !is_kubectl_in(0..=OWN_MINOR, "the comparison with labkit's kubectl") {
         return;
     }
-    let ((installed, minor), mut compared, mut declared, mut left_out, mut failed) =
-        (real_kubectl(), 0, 0, 0, 0);
+    let (installed, minor) = (find_program("kubectl").unwrap(), *KUBECTL_MINOR);
+    let (mut compared, mut declared, mut left_out, mut failed) = (0, 0, 0, 0);
     for (name, script) in scripts {
         let (mut calls, differences) = compare(&script, &installed, minor);
-        calls.retain(|call| !call.has("uncompared"));
+        calls.retain(|call| is_kubectl_in(call.since()..=OWN_MINOR, &format!("kubectl {}", call.arguments)));
         let known = calls.iter().filter(|call| call.has("differs") || call.has("refused"));
         declared += known
             .inspect(|call| println!("{name}: declared as different: kubectl {}", call.arguments))

@@ -9,6 +9,7 @@ use jiff::Timestamp;
 use labkit_cluster::client::HttpResponse;
 use labkit_sim::duration::parse_duration;
 use labkit_sim::{Pace, RecordId, World};
+use labkit_test_host::isolated;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -55,6 +56,11 @@ impl Call {
 
     pub fn lines_followed(&self) -> Option<usize> {
         self.modes.split(' ').find_map(|mode| mode.strip_prefix("following=")?.parse().ok())
+    }
+
+    /// The minor version of the oldest kubectl that the call is compared with.
+    pub fn since(&self) -> u32 {
+        self.modes.split(' ').find_map(|mode| mode.strip_prefix("since=")?.parse().ok()).unwrap_or(0)
     }
 }
 
@@ -104,9 +110,9 @@ impl Runner {
         ["calls", "work", "tmp"].iter().for_each(|name| fs::create_dir(path(name)).unwrap());
         fs::write(path("kubeconfig"), &self.cluster.kubeconfig).unwrap();
         fs::write(path("script"), script).unwrap();
-        let mut shell = Command::new("sh");
+        let mut shell = Command::from(isolated("sh"));
         shell.args(["-c", r#"exec 8<&0 9>&1 </dev/null >>"$CALLS/rest" 2>&1; . "$0""#]).arg(path("script"));
-        shell.current_dir(path("work")).env_clear().stdin(Stdio::piped()).stdout(Stdio::piped());
+        shell.current_dir(path("work")).stdin(Stdio::piped()).stdout(Stdio::piped());
         shell.env("PATH", format!("{}:{}", data("bin").display(), std::env::var("PATH").unwrap()));
         shell.env("HOME", &self.folder).env("KUBECONFIG", path("kubeconfig")).env("TMPDIR", path("tmp"));
         shell.env("CALLS", path("calls")).env("LABKIT", env!("CARGO_BIN_EXE_labkit")).env("TZ", "UTC");
@@ -114,8 +120,6 @@ impl Runner {
         shell.env("INSTALLED_KUBECTL", side.installed).env("MINOR", side.minor.to_string());
         let is_soak = std::env::var("LABKIT_PAGES").is_ok_and(|pages| pages == "all");
         shell.env("SOAK", is_soak.to_string());
-        // See tests/run.
-        shell.envs(std::env::vars().filter(|(name, _)| name == "GOGC" || name == "GOMEMLIMIT"));
         shell.kill_on_drop(true).spawn().unwrap()
     }
 

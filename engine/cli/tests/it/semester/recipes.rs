@@ -2,13 +2,12 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
+use labkit_test_host::{has, isolated};
 use serde_json::Value;
 
 use super::course::Course;
 use crate::home::{CommandOutput, Home};
-use crate::live::has;
 
 /// Returns the code block that contains `marker`, for a lab of the test. Both languages must have the same one.
 fn recipe(marker: &str) -> String {
@@ -26,7 +25,7 @@ fn recipe(marker: &str) -> String {
 /// Runs a script with labkit on its path.
 fn bash(folder: &Path, script: &str, variables: &[(&str, &str)]) -> CommandOutput {
     let programs = Path::new(env!("CARGO_BIN_EXE_labkit")).parent().unwrap().display();
-    let mut command = Command::new("bash");
+    let mut command = isolated("bash");
     command.args(["-ec", script]).current_dir(folder).envs(variables.iter().copied());
     CommandOutput::of(
         command.env("PATH", format!("{programs}:{}", std::env::var("PATH").unwrap())).output().unwrap(),

@@ -25,8 +25,8 @@ END
 kubectl create -f several.yaml -l wanted=no
 kubectl create -f - < several.yaml
 kubectl create -f blog.yaml
-kubectl create
-kubectl create pod web
+since 32 kubectl create
+since 32 kubectl create pod web
 kubectl create service clusterip shop --tcp=80 --dry-run=client -o json > shop.json
 kubectl create --raw /api/v1/namespaces/default/services -f shop.json
 if $SOAK; then

@@ -260,7 +260,7 @@ kubectl describe horizontalpodautoscalers.v1.autoscaling idle
 kubectl describe pdb web
 kubectl describe priorityclass high
 kubectl describe nodes --show-events
-kubectl describe service web
+since 31 kubectl describe service web
 if $SOAK; then
   kubectl describe svc headless outside kubernetes --show-events
   kubectl describe endpoints web headless --show-events
@@ -272,7 +272,7 @@ if $SOAK; then
   kubectl describe ingressclass edge
   kubectl describe networkpolicy deny
 fi
-kubectl describe netpol allow
+since 32 kubectl describe netpol allow
 TZ=Asia/Seoul kubectl describe netpol/deny job/once --show-events
 since 34 kubectl describe configmap settings
 kubectl describe cm binary

@@ -140,7 +140,7 @@ if $SOAK; then
 fi
 
 # top
-kubectl top nodes
+since 32 kubectl top nodes
 kubectl top node worker1 --show-capacity --no-headers
 kubectl top pods -A --sort-by=memory --sum
 if $SOAK; then
@@ -155,7 +155,7 @@ kubectl api-resources -o wide
 kubectl api-resources --namespaced=false --verbs=list,delete --sort-by=kind -o name
 since 34 kubectl api-resources --api-group=example.com -o json
 kubectl api-versions
-kubectl cluster-info -n default
+since 32 kubectl cluster-info -n default
 kubectl explain pods
 kubectl explain deployments.apps.spec.strategy --recursive
 if $SOAK; then

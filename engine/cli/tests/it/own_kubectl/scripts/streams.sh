@@ -61,7 +61,7 @@ unordered kubectl logs two --all-containers --prefix
 unordered kubectl logs --selector app=web --prefix
 kubectl logs -l app=none
 kubectl logs deployment/shop
-unordered kubectl logs deploy/shop --all-pods
+since 31 unordered kubectl logs deploy/shop --all-pods
 kubectl logs svc/web
 if $SOAK; then
   kubectl logs web -p
@@ -79,7 +79,7 @@ kubectl exec web -- cat /etc/hostname
 kubectl exec two -- sh -c 'echo out; echo error >&2; exit 3'
 kubectl exec deploy/shop -- hostname
 printf 'a\nb c\n' | kubectl exec -it two -c side -- wc -w
-kubectl exec web cat /etc/hostname
+since 31 kubectl exec web cat /etc/hostname
 kubectl exec web
 if $SOAK; then
   kubectl exec once -- true
@@ -111,10 +111,10 @@ kubectl debug web --profile=netadmin --image=busybox -c second --target=web --en
 differs "debug rejects a used name itself" kubectl debug web --profile=general --image=busybox -c second 2>errors
 cat errors
 echo 'securityContext: {runAsUser: 0}' > root.yaml
-kubectl debug two --profile=sysadmin --image=busybox -c root --custom=root.yaml
+since 31 kubectl debug two --profile=sysadmin --image=busybox -c root --custom=root.yaml
 since 34 kubectl debug two --profile=general --image=busybox -c more --copy-to=copy
-kubectl debug two --profile=restricted -c app --copy-to=other --keep-labels --same-node --share-processes=false -- sleep 5
-kubectl debug once --profile=baseline --copy-to=again '--set-image=*=alpine' --replace
+since 31 kubectl debug two --profile=restricted -c app --copy-to=other --keep-labels --same-node --share-processes=false -- sleep 5
+since 31 kubectl debug once --profile=baseline --copy-to=again '--set-image=*=alpine' --replace
 since 34 kubectl debug node/worker1 --profile=general --image=busybox -- sh -c 'ls /host'
 since 36 kubectl debug node/worker1 --image=busybox
 kubectl debug web
