@@ -1,4 +1,4 @@
-# Runs the tests on Linux, and builds and tests the binary and the wheel of each system. A tag such as v1.2.0 also
+# Runs all tests on Linux, and builds and tests the binary and the wheel of each system. A tag such as v1.2.0 also
 # attaches these files to a release.
 name: build
 
@@ -19,6 +19,12 @@ env:
 
 jobs:
   test:
+    name: test (kubectl ${{ matrix.kubectl }})
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest kubectl that the manual names, the one that labkit's own kubectl imitates, and the newest.
+        kubectl: [stable-1.30, stable-1.36, stable]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:
@@ -27,9 +33,46 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+      - run: .ci/runner "$RELEASE"
+        env:
+          RELEASE: ${{ matrix.kubectl }}
+      - run: .ci/run tests
+
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --component clippy,rustfmt
       - run: .ci/runner
-      - run: .ci/run
+      - run: .ci/run check
+      - run: .ci/wasm clippy --no-deps -- -D warnings
+
+  # The mutants of all labs, the budgets, and every lab in its page.
+  thorough:
+    name: just ${{ matrix.recipe }}
+    strategy:
+      fail-fast: false
+      matrix:
+        recipe: [labs, bench budgets, test-pages]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+      - run: .ci/runner
+      - run: xargs just <<<"$RECIPE"
+        env:
+          RECIPE: ${{ matrix.recipe }}
 
   # The binaries of all systems contain the same module.
   engine:
@@ -89,7 +132,7 @@ jobs:
 
   release:
     if: startsWith(github.ref, 'refs/tags/v')
-    needs: [test, dist]
+    needs: [test, check, thorough, dist]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

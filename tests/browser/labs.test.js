@@ -1,14 +1,14 @@
 // Plays every lab by clicking the commands of its page, on a plain web server. A student who answers correctly must get
 // full marks, in the page and from the native program. Counterpart: engine/cli/tests/it/readmes.rs.
+// LABKIT_PAGES selects labs, and LABKIT_BROWSERS browsers.
 
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
 import { launch, serveFolder } from "./browser.js";
-import { grade, SITE } from "./site.js";
+import { chosen, grade, SITE } from "./site.js";
 import { Student } from "./student.js";
 
 /** Blocks whose commands do not end by themselves. Their output goes to the file `shown`, where `find` scripts read it. */
@@ -16,12 +16,16 @@ const LONG_RUNNING = /--watch|etcdctl watch|sh controller\.sh/;
 /** These labs start programs that only the native labkit has. */
 const NATIVE = ["session-2/restore-a-snapshot"];
 const IN_FIREFOX = ["session-1/the-first-pod", "session-2/kill-the-leader", "session-3/who-are-you"];
-const READING_TIME_MS = 3000;
+const BROWSERS = (process.env.LABKIT_BROWSERS ?? "chromium,firefox").split(",");
+/** Advances the lab's clock by the time that a student needs to read a paragraph. */
+const READ_ON = `labkit clock --json | grep -q '"paused": *true' || labkit clock +3s`;
 
-const labs = readdirSync("labs", { recursive: true, encoding: "utf8" })
-  .flatMap((path) => path.match(/^([^/]+\/[^/]+)\/lab\.yaml$/)?.[1] ?? [])
-  .filter((lab) => !NATIVE.includes(lab))
-  .sort();
+const labs = chosen(
+  readdirSync("labs", { recursive: true, encoding: "utf8" })
+    .flatMap((path) => path.match(/^([^/]+\/[^/]+)\/lab\.yaml$/)?.[1] ?? [])
+    .filter((lab) => !NATIVE.includes(lab))
+    .sort(),
+);
 
 /** Returns the rest of the command `labkit answer ID`. @param {string} lab @param {string} id */
 function answer(lab, id) {
@@ -35,16 +39,20 @@ function answer(lab, id) {
 /** @param {Student} student @param {string} lab @param {import("playwright-core").Locator} button @param {string} block */
 async function follow(student, lab, button, block) {
   const command = (await button.getAttribute("value")) ?? "";
-  await student.click(button);
   const question = command.match(/^labkit answer (\S+) /)?.[1];
-  if (question) {
-    await student.page.keyboard.press("Control+u");
-    await student.run(`labkit answer ${question} ${answer(lab, question)}`);
-  } else if (LONG_RUNNING.test(block)) {
-    await student.enter(" > shown");
-  } else {
-    await student.run();
-  }
+  if (question) return runInstead(student, button, `labkit answer ${question} ${answer(lab, question)}`);
+  await student.click(button);
+  await (LONG_RUNNING.test(block) ? student.enter(" > shown") : student.run());
+}
+
+/**
+ * Runs a command in the free terminal that a button opens.
+ * @param {Student} student @param {import("playwright-core").Locator} button @param {string} command
+ */
+async function runInstead(student, button, command) {
+  await student.click(button);
+  await student.page.keyboard.press("Control+u");
+  await student.run(command);
 }
 
 /** @param {Student} student @param {string} url @param {string} lab */
@@ -53,9 +61,9 @@ async function play(student, url, lab) {
   const folded = student.page.locator("details:is(.solution, .fold, .afterwards) > summary");
   for (const summary of await folded.all()) await summary.click();
   for (const block of await student.page.locator("main pre > code:not([class*=language-])").all()) {
-    for (const button of await block.locator(".lab-insert").all())
-      await follow(student, lab, button, await block.innerText());
-    await sleep(READING_TIME_MS);
+    const buttons = await block.locator(".lab-insert").all();
+    for (const button of buttons) await follow(student, lab, button, await block.innerText());
+    if (buttons.length > 0) await runInstead(student, buttons[0], READ_ON);
   }
   if (await student.page.locator("#task-your-turn").count()) await student.sees(".lab-task", /Your turn|직접 해 보기/);
   await student.page.locator(".xterm:visible").first().click();
@@ -66,10 +74,9 @@ async function play(student, url, lab) {
   assert.deepEqual(student.errors, []);
 }
 
-for (const [name, chosen] of /** @type {const} */ ([
-  ["chromium", labs],
-  ["firefox", IN_FIREFOX],
-])) {
+for (const name of BROWSERS) {
+  assert.ok(name === "chromium" || name === "firefox", `unknown browser ${name}`);
+  const played = labs.filter((lab) => name === "chromium" || IN_FIREFOX.includes(lab));
   // The labs run at the same time, because they wait most of the time. In Firefox, only one page can have the focus.
   describe(name, { concurrency: name === "firefox" ? 1 : 3 }, () => {
     /** @type {ReturnType<typeof launch> | undefined} */
@@ -91,7 +98,7 @@ for (const [name, chosen] of /** @type {const} */ ([
       await student.sees(".lab-explanation", "kubectl get deployments");
       await student.page.close();
     });
-    for (const [language, lab] of ["en", "ko"].flatMap((language) => chosen.map((lab) => [language, lab]))) {
+    for (const [language, lab] of ["en", "ko"].flatMap((language) => played.map((lab) => [language, lab]))) {
       test(`${language}/${lab} in ${name}`, async (context) => {
         browser ??= launch(name);
         const page = await (await browser).newPage();

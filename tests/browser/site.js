@@ -1,5 +1,6 @@
 // The playable book that `just site` has built, and the native program. LABKIT_SITE and LABKIT override their paths.
 
+import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -9,6 +10,18 @@ import { promisify } from "node:util";
 const target = process.env.CARGO_TARGET_DIR ?? "target";
 const labkit = resolve(process.env.LABKIT ?? `${target}/debug/labkit`);
 export const SITE = process.env.LABKIT_SITE ?? `${target}/book`;
+
+/**
+ * Returns the folders of the labs that LABKIT_PAGES names, separated by commas. The default is `all`.
+ * @param {string[]} folders
+ */
+export function chosen(folders) {
+  const names = process.env.LABKIT_PAGES ?? "all";
+  if (names === "all") return folders;
+  return names
+    .split(",")
+    .map((name) => folders.find((folder) => folder.endsWith(name)) ?? assert.fail(`no lab ${name}`));
+}
 
 /**
  * Grades a submission with the native program.

@@ -53,7 +53,6 @@ test("labs start from the stored module", async (context) => {
   const tabs = await browser.newContext();
   const first = new Student(await tabs.newPage());
   await first.start(`${site.url}en/${LABS[0]}`);
-  await sleep(5000);
   await first.page.close();
   for (const lab of LABS) {
     const student = new Student(await tabs.newPage());

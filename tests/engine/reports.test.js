@@ -8,6 +8,7 @@ import path from "node:path";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { instantiate } from "../../book/theme/engine/wasi.js";
+import { chosen } from "../browser/site.js";
 
 const target = process.env.CARGO_TARGET_DIR ?? "target";
 const labkit = process.env.LABKIT ?? `${target}/debug/labkit`;
@@ -67,7 +68,7 @@ test("a panic is reported with its message", async () => {
   assert.throws(() => engine.call("grade_solution", ["{}"], 1), /panicked at .*\n.*missing field `folder`/);
 });
 
-test("the reports of all solutions equal the native ones", async (context) => {
+test("the reports of the solutions equal the native ones", async (context) => {
   const home = fs.mkdtempSync(path.join(os.tmpdir(), "labkit-"));
   context.after(() => fs.rmSync(home, { recursive: true }));
   const files = fs.readdirSync("labs", { recursive: true, encoding: "utf8" });
@@ -76,7 +77,7 @@ test("the reports of all solutions equal the native ones", async (context) => {
     .map((file) => `labs/${path.dirname(file)}`);
   assert.ok(folders.length > 0);
   const seconds = { native: 0, module: 0 };
-  for (const folder of folders.sort()) {
+  for (const folder of chosen(folders.sort())) {
     await context.test(folder, async () => {
       for (let seed = 1; seed <= seeds; seed++) {
         const [native, own] = [gradeNatively(folder, seed, home), await gradeInModule(folder, seed)];
