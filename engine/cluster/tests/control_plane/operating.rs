@@ -200,5 +200,14 @@ fn the_kubelet_reads_its_unit_and_its_configuration_when_it_starts() {
         assert!(said.starts_with("activating\n") && said.contains("status=203/EXEC"), "{said}");
         let said = restart("ln -s $(which kubelet) /usr/local/bin/kubelet").await;
         assert!(said.starts_with("active\n"), "{said}");
+        let said = worker("systemctl restart containerd").await;
+        assert!(said.contains("use `labkit fault stop|start cri/worker1`"), "{said}");
+        let said = on_node(
+            &cluster,
+            "master",
+            "rm /usr/bin/kubelet; systemctl restart kubelet; systemctl status kubelet",
+        )
+        .await;
+        assert!(said.contains("status=203/EXEC"), "{said}");
     });
 }

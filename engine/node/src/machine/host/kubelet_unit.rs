@@ -94,7 +94,7 @@ impl Machine {
         }
         let command = self.kubelet_command();
         let program = command.first().map_or("", String::as_str);
-        if program != PROGRAM && self.system_files().read(program).as_deref() != Ok(PROGRAM_FILE) {
+        if self.system_files().read(program).as_deref() != Ok(PROGRAM_FILE) {
             return Err(StartError::Exec(program.to_owned()));
         }
         let path = flag_value(&command, "config");
