@@ -7,6 +7,7 @@ use std::path::Path;
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::Value;
 
+use crate::commands::CommandPage;
 use crate::directive::{Scope, expand};
 use crate::error::{BookError, DirectiveError};
 use crate::glossary::Glossary;
@@ -28,6 +29,7 @@ pub struct Contents {
     pub audience: Audience,
     /// JSON schemas by file name: `lab.schema.json`.
     pub schemas: BTreeMap<String, Value>,
+    pub commands: Vec<CommandPage>,
     /// Files that the pages link to, by their path in the book.
     pub files: BTreeMap<String, Vec<u8>>,
 }
@@ -36,8 +38,15 @@ pub struct Contents {
 pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> {
     let templates = Templates::new(contents.language);
     let (course, schemas) = (&contents.course, &contents.schemas);
-    let scope =
-        Scope { templates: &templates, course, audience: contents.audience, depth: 0, lab: None, schemas };
+    let scope = Scope {
+        templates: &templates,
+        course,
+        audience: contents.audience,
+        depth: 0,
+        lab: None,
+        schemas,
+        commands: &contents.commands,
+    };
     let mut errors: Vec<DirectiveError> = Vec::new();
     if contents.pages.is_some() {
         book.items = custom_course::keep_student_chapters(std::mem::take(&mut book.items), course);

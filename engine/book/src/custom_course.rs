@@ -23,6 +23,7 @@ const STUDENT_CHAPTERS: &[&str] = &[
     "students/up.md",
     "students/kubectl.md",
     "labs/index.md",
+    "reference/commands.md",
     "reference/submission.md",
     "reference/kubectl.md",
 ];

@@ -12,6 +12,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::Audience;
+use crate::commands::CommandPage;
 use crate::diagram::Diagram;
 use crate::error::DirectiveError;
 use crate::figure;
@@ -43,6 +44,7 @@ pub struct Scope<'a> {
     pub lab: Option<&'a LabPage>,
     /// JSON schemas by file name: `lab.schema.json`.
     pub schemas: &'a BTreeMap<String, Value>,
+    pub commands: &'a [CommandPage],
 }
 
 /// Expands the directives of a chapter. Returns all errors if there are any.
@@ -145,6 +147,7 @@ fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<Strin
             let (up, course) = ("../".repeat(scope.depth), scope.course);
             Ok(templates.render(name, &json!({"up": up, "course": course, "first": course.first_lab()})))
         }
+        ("commands", None) => Ok(templates.render(name, &scope.commands)),
         ("drills", None) => {
             Ok(scope.course.drills.iter().map(|drills| templates.render(name, drills)).collect())
         }
@@ -171,12 +174,12 @@ fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<Strin
         ("kubectl", None) => Err("{{kubectl}} requires a table name: {{kubectl reads}}".to_owned()),
         ("schema", None) => Err("{{schema}} requires the name of a file in schemas/".to_owned()),
         (
-            "afterwards" | "begin" | "drills" | "fold" | "labs" | "course" | "notes" | "objectives" | "quiz"
-            | "results" | "solution" | "timeline",
+            "afterwards" | "begin" | "commands" | "drills" | "fold" | "labs" | "course" | "notes"
+            | "objectives" | "quiz" | "results" | "solution" | "timeline",
             Some(_),
         ) => Err(format!("{{{{{name}}}}} takes no argument")),
         _ => Err(format!(
-            "unknown directive {{{{{name}}}}}; available: afterwards, begin, course, diagram, diagram LAB, drills, fold, hints ID, kubectl TABLE, labs, notes, objectives, picture, picture LAB, quiz, results, schema FILE, solution, task ID, timeline"
+            "unknown directive {{{{{name}}}}}; available: afterwards, begin, commands, course, diagram, diagram LAB, drills, fold, hints ID, kubectl TABLE, labs, notes, objectives, picture, picture LAB, quiz, results, schema FILE, solution, task ID, timeline"
         )),
     }
 }
@@ -281,6 +284,7 @@ mod tests {
             depth: 0,
             lab: Some(&lab),
             schemas: &contents.schemas,
+            commands: &contents.commands,
         };
         expand("labs/x/README.md", content, scope)
     }
@@ -368,7 +372,7 @@ mod tests {
         let errors: Vec<String> = errors.iter().map(DirectiveError::to_string).collect();
         let expected = [
             "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
-            "labs/x/README.md:3: unknown directive {{taks}}; available: afterwards, begin, course, diagram, diagram LAB, drills, fold, hints ID, kubectl TABLE, labs, notes, objectives, picture, picture LAB, quiz, results, schema FILE, solution, task ID, timeline",
+            "labs/x/README.md:3: unknown directive {{taks}}; available: afterwards, begin, commands, course, diagram, diagram LAB, drills, fold, hints ID, kubectl TABLE, labs, notes, objectives, picture, picture LAB, quiz, results, schema FILE, solution, task ID, timeline",
             "labs/x/README.md:4: {{hints}} requires a task id: {{hints ID}}",
             "labs/x/README.md:5: {{results}} takes no argument",
             "labs/x/README.md:6: unknown schema y; available: cause.schema.json, course.schema.json, grading.schema.json, lab.schema.json, submission.schema.json",

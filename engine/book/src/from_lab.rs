@@ -27,6 +27,7 @@ pub(crate) struct BookInput<'a> {
     /// Runs of the reference solutions, by lab name.
     pub runs: &'a BTreeMap<String, ReferenceRun>,
     pub audience: Audience,
+    pub program: crate::Program<'a>,
 }
 
 /// Converts a course to the contents of the book in one language. `languages` are all languages of the book.
@@ -81,7 +82,8 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
         welcome.into_iter().chain(written).collect()
     });
     let schemas = labkit_lab::schemas().into_iter().map(|(file, schema)| (file.to_owned(), schema)).collect();
-    Contents { language, languages: languages.to_vec(), course, pages, audience, schemas, files }
+    let commands = crate::commands::pages((input.program)(language));
+    Contents { language, languages: languages.to_vec(), course, pages, audience, schemas, commands, files }
 }
 
 /// Prefixes the title of a session with the number that its labs share, unless the author has numbered it.

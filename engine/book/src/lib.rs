@@ -4,7 +4,7 @@
 //! - `page`: types for the templates, in one language. `from_lab` creates them from the lab engine's types.
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
 //! - `figure`: the player or the diagram of a run. `diagram` draws diagrams as SVG, and `timeline` lists the messages.
-//! - `schema`: reference tables for lab files, from their JSON schemas.
+//! - `schema`: reference tables for lab files, from their JSON schemas. `commands`: those for the commands, from clap.
 //! - `quiz`: the parts of a quiz. `plain`: formats titles and hints.
 //! - `glossary` links terms to their explanation, and `lab_numbers` links the numbers of labs to their pages.
 //! - `search`: the text of each section, for the search dialog.
@@ -19,6 +19,7 @@
 
 mod assets;
 mod chapters;
+mod commands;
 mod custom_course;
 mod diagram;
 mod directive;
@@ -84,7 +85,11 @@ pub struct BuildOptions<'a> {
     pub engine: Option<Engine>,
     /// Runs of the reference solutions, by lab name. The page of a lab without a run says so.
     pub runs: BTreeMap<String, ReferenceRun>,
+    pub program: Program<'a>,
 }
+
+/// Returns labkit's commands with their help in a language.
+pub type Program<'a> = &'a dyn Fn(Language) -> clap::Command;
 
 /// The run of a lab's reference solution.
 #[derive(Debug, Clone)]
@@ -109,6 +114,7 @@ pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
         pages: options.pages.as_deref(),
         runs,
         audience: options.audience,
+        program: options.program,
     };
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
     let languages: Vec<Language> = course.languages().into_iter().filter(is_authored).collect();
@@ -148,9 +154,16 @@ pub fn preprocess(
     input: &str,
     course: &LoadedCourse,
     runs: &BTreeMap<String, ReferenceRun>,
+    program: Program<'_>,
 ) -> Result<String, BookError> {
     // mdBook empties the output folder after its preprocessors have run, so linked files cannot be copied here.
-    let book_input =
-        BookInput { course, files: &MemoryFiles::default(), pages: None, runs, audience: Audience::Everyone };
+    let book_input = BookInput {
+        course,
+        files: &MemoryFiles::default(),
+        pages: None,
+        runs,
+        audience: Audience::Everyone,
+        program,
+    };
     preprocess::process(input, |language| from_lab::contents(book_input, language, &course.languages()))
 }

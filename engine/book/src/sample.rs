@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use clap::Command;
 use labkit_lab::picture::Excerpt;
 use labkit_lab::{Report, Verdict};
 use serde_json::{Value, json};
@@ -20,6 +21,9 @@ pub(crate) fn contents(language: Language) -> Contents {
         pages: None,
         audience: Audience::Everyone,
         schemas: schemas(),
+        commands: crate::commands::pages(
+            Command::new("labkit").subcommands(["etcd", "grade", "up"].map(Command::new)),
+        ),
         files: BTreeMap::new(),
     }
 }

@@ -12,6 +12,7 @@ use crate::words::Words;
 /// Name and content of each template.
 const TEMPLATES: &[(&str, &str)] = &[
     ("begin", include_str!("../../../book/templates/begin.hbs")),
+    ("commands", include_str!("../../../book/templates/commands.hbs")),
     ("course", include_str!("../../../book/templates/course.hbs")),
     ("diagram", include_str!("../../../book/templates/diagram.hbs")),
     ("drills", include_str!("../../../book/templates/drills.hbs")),

@@ -41,6 +41,14 @@ fn a_new_course_has_one_language_and_its_own_book() {
         let guide = text(&home, &format!("site/{language}/students/lab.html"));
         assert!(guide.contains("labkit submit") && guide.contains("labkit shell two-replicas"));
         assert!(text(&home, &format!("site/{language}/using/student.html")).contains("../students/lab.html"));
+        let commands = text(&home, &format!("site/{language}/reference/commands.html"));
+        for part in
+            ["<h3 id=\"labkit-fault-kill\"", "--memory &lt;MIB&gt;", "<code>512</code>", "labkit stop --all"]
+        {
+            assert!(commands.contains(part), "{part}");
+        }
+        assert_eq!(commands.contains("Stop the running lab"), language == "en");
+        assert_eq!(commands.matches("<code>--no-color</code>").count(), 1);
         for labkits in [
             "contributors",
             "contributing",

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
-use labkit_lab::{GradeOptions, LoadedCourse, Report, grade_with_excerpt, text};
+use labkit_lab::{GradeOptions, Language, LoadedCourse, Report, grade_with_excerpt, text};
 use labkit_live::layout::{format_duration, truncate};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
@@ -102,6 +102,7 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
         engine,
         audience: if arguments.for_students { Audience::Students } else { Audience::Everyone },
         runs: by_lab(&runs),
+        program: &|language| program(screen, language),
     });
     drop(progress);
     if interrupted.load(Ordering::Relaxed) {
@@ -133,6 +134,10 @@ fn graded(screen: &Screen, course: &OpenCourse) -> Vec<ReferenceRun> {
         progress.step();
         ReferenceRun { report, excerpt: excerpt.into() }
     })
+}
+
+fn program(screen: &Screen, language: Language) -> clap::Command {
+    crate::help::command(&Screen::new(screen.terminal.clone(), language))
 }
 
 fn by_lab(runs: &[ReferenceRun]) -> BTreeMap<String, ReferenceRun> {
@@ -282,6 +287,7 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let course = course::open(&global)?;
     let runs = graded(&screen.with_json(true), &course);
     let loaded: &LoadedCourse = &course.loaded;
-    screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&runs)).map_err(failure)?);
+    let program = |language| program(screen, language);
+    screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&runs), &program).map_err(failure)?);
     Ok(Exit::Passed)
 }

@@ -1,0 +1,95 @@
+//! The reference of labkit's commands, from the definitions that clap parses and prints as help.
+
+use clap::{Arg, Command};
+use serde::Serialize;
+
+use crate::plain;
+
+/// A command for the template.
+#[derive(Debug, Serialize)]
+pub struct CommandPage {
+    /// The words that call it: `labkit book build`.
+    name: String,
+    anchor: String,
+    /// 0 for labkit itself, 1 for `labkit book`, and so on.
+    depth: usize,
+    summary: String,
+    /// In Markdown.
+    description: String,
+    usage: String,
+    arguments: Vec<Argument>,
+    examples: Vec<String>,
+}
+
+#[derive(Debug, Serialize)]
+struct Argument {
+    /// `[LAB]`, or `-c, --command <LINE>`.
+    name: String,
+    description: String,
+    values: Vec<String>,
+    defaults: Vec<String>,
+}
+
+/// Lists a program and its commands alphabetically. Each is followed by its subcommands.
+pub fn pages(mut program: Command) -> Vec<CommandPage> {
+    program.build();
+    with_subcommands(&program, &[])
+}
+
+fn with_subcommands(command: &Command, parents: &[&Command]) -> Vec<CommandPage> {
+    let path = [parents, &[command]].concat();
+    let words: Vec<&str> = path.iter().map(|command| command.get_name()).collect();
+    // A global option is listed only where it is declared.
+    let is_inherited = |argument: &Arg| {
+        let mut above = parents.iter().flat_map(|parent| parent.get_arguments());
+        above.any(|other| other.is_global_set() && other.get_id() == argument.get_id())
+    };
+    let arguments =
+        command.get_arguments().filter(|argument| !argument.is_hide_set() && !is_inherited(argument));
+    let usage = command.clone().render_usage().to_string();
+    let page = CommandPage {
+        name: words.join(" "),
+        anchor: words.join("-"),
+        depth: parents.len(),
+        summary: text(command.get_about()),
+        description: plain::to_markdown(&text(command.get_long_about().or(command.get_about()))),
+        usage: Vec::from_iter(usage.trim_start_matches("Usage:").lines().map(str::trim)).join("\n"),
+        arguments: arguments.map(argument).collect(),
+        // The examples are indented below their heading.
+        examples: text(command.get_after_help())
+            .lines()
+            .filter_map(|line| Some(line.strip_prefix("  ")?.to_owned()))
+            .collect(),
+    };
+    let mut subcommands = Vec::from_iter(
+        command.get_subcommands().filter(|below| !below.is_hide_set() && below.get_name() != "help"),
+    );
+    subcommands.sort_by_key(|below| below.get_name());
+    [page]
+        .into_iter()
+        .chain(subcommands.into_iter().flat_map(|below| with_subcommands(below, &path)))
+        .collect()
+}
+
+fn argument(argument: &Arg) -> Argument {
+    let short = argument.get_long().and(argument.get_short()).map(|short| format!("-{short}, "));
+    let values = argument
+        .get_possible_values()
+        .into_iter()
+        .filter(|value| !value.is_hide_set() && !argument.is_hide_possible_values_set());
+    // A switch has the default `false`.
+    let defaults = argument
+        .get_default_values()
+        .iter()
+        .filter(|_| argument.get_action().takes_values() && !argument.is_hide_default_value_set());
+    Argument {
+        name: format!("{}{argument}", short.unwrap_or_default()),
+        description: text(argument.get_help()),
+        values: values.map(|value| value.get_name().to_owned()).collect(),
+        defaults: defaults.map(|value| value.to_string_lossy().into_owned()).collect(),
+    }
+}
+
+fn text(styled: Option<&clap::builder::StyledStr>) -> String {
+    styled.map(ToString::to_string).unwrap_or_default()
+}
