@@ -19,4 +19,5 @@ tasks:
       - {id: log, title: {en: L, ko: 엘}, points: 1, can: {as: bob, verb: get, resource: pods/log}}
       - {id: sent, title: {en: S, ko: 에스}, points: 1, requests: {verb: DELTE, resource: gadget}}
       - {id: wrote, title: {en: W, ko: 더블유}, points: 1, wrote: {by: scheduler/2, since: faults.crush}}
+      - {id: both, title: {en: B, ko: 비}, points: 1, can: {as: bob, verb: get, resource: pods, name: a, except: [b]}}
       - {id: named, title: {en: N, ko: 엔}, points: 1, answer: {id: leader, equals: "etcd.leader.name"}}

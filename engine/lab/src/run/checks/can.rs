@@ -148,9 +148,10 @@ impl CanCheck {
         self.verb.split(',').map(str::trim)
     }
 
-    /// Returns the object names to ask about. `None` stands for every name that no role lists.
+    /// Returns the object names to ask about. `None` stands for every name that no role lists for this resource.
     async fn names(&self, run: &Run) -> Result<BTreeSet<Option<String>>, String> {
         let mut names = BTreeSet::from([self.name.clone()]);
+        let RbacTarget::Resource { plural, .. } = RbacTarget::of(&self.resource) else { return Ok(names) };
         if self.except.is_empty() {
             return Ok(names);
         }
@@ -159,6 +160,7 @@ impl CanCheck {
                 ObjectRef { kind: kind.into(), namespace: self.namespace.clone(), ..Default::default() };
             let roles = run.read(&wanted).await?;
             let rules = objects_of(&roles).iter().filter_map(|role| role["rules"].as_array()).flatten();
+            let rules = rules.filter(|rule| applies_to(rule, plural, self.subresource.as_deref()));
             let listed = rules.filter_map(|rule| rule["resourceNames"].as_array()).flatten();
             names.extend(listed.map(|name| name.as_str().map(str::to_owned)));
         }
@@ -226,5 +228,29 @@ impl CanCheck {
         let place = self.namespace.as_ref().map(|name| text!(" in {name}", " (네임스페이스 {name})"));
         let place = place.unwrap_or_default();
         text!("{user} {may} {verb} {what}{place}", "{user}: {what} {verb} {may}{place}", may, what, place)
+    }
+}
+
+/// Whether the `resources` of an RBAC rule include a resource or its subresource.
+fn applies_to(rule: &Value, plural: &str, subresource: Option<&str>) -> bool {
+    let suffix = subresource.map(|subresource| format!("/{subresource}")).unwrap_or_default();
+    let mut resources = rule["resources"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    resources.any(|listed| {
+        listed == "*" || listed.strip_suffix(&suffix).is_some_and(|of| of == plural || of == "*")
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_rules_for_the_resource_supply_names() {
+        let applying = |subresource| {
+            let listed = ["*", "pods", "secrets", "pods/log", "*/log", "pods/exec"].into_iter();
+            Vec::from_iter(listed.filter(|one| applies_to(&json!({"resources": [one]}), "pods", subresource)))
+        };
+        assert_eq!(applying(None), ["*", "pods"]);
+        assert_eq!(applying(Some("log")), ["*", "pods/log", "*/log"]);
     }
 }
