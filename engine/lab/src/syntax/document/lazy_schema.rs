@@ -73,9 +73,13 @@ impl Keyword for Reference {
 
 #[cfg(test)]
 mod tests {
+    use std::path::PathBuf;
+
     use serde_json::json;
 
     use super::*;
+    use crate::syntax::document::Document;
+    use crate::syntax::template::escaped;
 
     #[test]
     fn only_the_definitions_in_use_are_compiled() {
@@ -86,6 +90,44 @@ mod tests {
         assert!(schema.is_valid(&json!({"size": 1, "next": {"size": 2}})));
         assert!(!schema.is_valid(&json!({"size": 1, "next": {"size": 0}})));
         assert!(schema.0["#/$defs/Name"].1.get().is_none());
+    }
+
+    /// The value, and each variation of it in which one part is replaced.
+    fn variations(value: &Value) -> Vec<Value> {
+        let parts: Vec<String> = match value {
+            Value::Object(fields) => fields.keys().map(|name| format!("/{}", escaped(name))).collect(),
+            Value::Array(items) => (0..items.len()).map(|index| format!("/{index}")).collect(),
+            _ => Vec::new(),
+        };
+        let mut all = vec![value.clone(), json!(null), json!(-1), json!(""), json!({}), json!({"x": 1})];
+        for pointer in parts {
+            for part in variations(value.pointer(&pointer).unwrap()).into_iter().skip(1) {
+                let mut varied = value.clone();
+                *varied.pointer_mut(&pointer).unwrap() = part;
+                all.push(varied);
+            }
+        }
+        all
+    }
+
+    #[test]
+    fn the_test_data_gets_the_same_verdicts_as_from_the_whole_schema() {
+        let testdata = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata");
+        let read =
+            |path: PathBuf| Some(Document::parse("", &std::fs::read_to_string(path).ok()?).ok()?.value());
+        let bad = std::fs::read_dir(testdata.join("bad")).unwrap().map(|entry| entry.unwrap().path());
+        let mut values: Vec<Value> =
+            bad.filter(|path| path.extension().unwrap() == "yaml").filter_map(read).collect();
+        for good in ["good/lab.yaml", "good/solution/submission.yaml", "good/wrong/one/submission.yaml"] {
+            values.extend(variations(&read(testdata.join(good)).unwrap()));
+        }
+        for schema in [crate::files::schema::lab(), crate::files::schema::submission()] {
+            let (whole, lazy) = (options().build(&schema).unwrap(), LazySchema::new(schema));
+            for value in &values {
+                assert_eq!(lazy.is_valid(value), whole.is_valid(value), "{value}");
+            }
+            assert!((1..values.len()).contains(&values.iter().filter(|value| whole.is_valid(value)).count()));
+        }
     }
 
     #[test]
