@@ -16,6 +16,7 @@ use crate::failure::{Failure, Stop};
 use crate::library::authorizer::{self, Answer, Question};
 use crate::library::{self, conversions, labs, members, patterns};
 use crate::macros::{ACCUMULATOR, MAP_INSERT};
+use crate::numerals;
 use crate::value::{List, Map, Value};
 
 /// Maximum depth of the recursion, and of a value. It protects the stack.
@@ -51,6 +52,8 @@ pub(crate) struct Interpreter<'a, 's> {
     pub iterations_left: u64,
     /// The functions of the `cel` crate, which only lab files have.
     pub lab_functions: Option<&'s Arc<cel::Env>>,
+    /// Whether the variables can contain numerals.
+    pub has_answers: bool,
     /// Variables of loops, the innermost last. An accumulator can hold a failure.
     locals: Vec<(&'s str, Outcome)>,
     /// Regular expressions that have been paid for.
@@ -65,6 +68,7 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
             meter: Meter::new(cost_max),
             iterations_left: u64::MAX,
             lab_functions: None,
+            has_answers: false,
             locals: Vec::new(),
             patterns: BTreeSet::new(),
             depth: 0,
@@ -300,7 +304,11 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
         };
         let mut arguments = self.all(&call.args)?;
         arguments.splice(..0, receiver);
-        self.apply(qualified.as_deref().unwrap_or(&call.func_name), call, &arguments)
+        let name = qualified.as_deref().unwrap_or(&call.func_name);
+        if self.has_answers {
+            return numerals::call(name, &arguments, |arguments| self.apply(name, call, arguments));
+        }
+        self.apply(name, call, &arguments)
     }
 
     #[inline(never)]

@@ -20,6 +20,7 @@ mod interpreter;
 mod library;
 mod limits;
 mod macros;
+mod numerals;
 mod scope;
 mod value;
 
@@ -36,6 +37,7 @@ use initializers::ResultType;
 use interpreter::{Interpreter, Shared};
 pub use library::authorizer::{Answer, Question};
 pub use library::time::{parse_duration, parse_timestamp};
+use numerals::ANSWERS;
 pub use scope::{NoValue, OUT_OF_BUDGET, Scope};
 pub use value::{Identity, Value};
 
@@ -161,17 +163,21 @@ impl Expression {
         outcome.map_err(|why| ExprError::Evaluate(why.upstream_message()))
     }
 
-    /// Evaluates an expression of a lab with these variables.
+    /// Evaluates an expression of a lab with these variables. In the variable `answers`, a value such as `1.20` is both
+    /// a text and a number (`numerals`).
     pub fn eval(&self, variables: &BTreeMap<String, Json>) -> Result<Json, ExprError> {
         self.eval_within(variables, failure::ITERATIONS_MAX)
     }
 
     fn eval_within(&self, variables: &BTreeMap<String, Json>, iterations: u64) -> Result<Json, ExprError> {
         let used = variables.iter().filter(|(name, _)| self.variables.contains(name));
-        let variables = used.map(|(name, value)| (name.as_str(), Value::from(value))).collect();
+        let convert =
+            |name: &str, json: &Json| if name == ANSWERS { numerals::answers(json) } else { json.into() };
+        let variables = used.map(|(name, json)| (name.as_str(), convert(name, json))).collect();
         let mut shared = Shared { variables, ..Shared::default() };
         let mut interpreter = Interpreter::new(&mut shared, budget::LAB_COST_MAX);
         (interpreter.iterations_left, interpreter.lab_functions) = (iterations, Some(&self.env));
+        interpreter.has_answers = self.variables.iter().any(|name| name == ANSWERS);
         interpreter.run(&self.tree).map_err(|why| ExprError::Evaluate(why.lab_message()))
     }
 }

@@ -15,6 +15,7 @@ use crate::library::quantities::Amount;
 use crate::library::semver::Version;
 use crate::library::time;
 use crate::library::urls::Url;
+use crate::numerals::Numeral;
 
 /// Text of this length has the weight of one node.
 const BYTES_PER_WEIGHT: usize = 16;
@@ -46,6 +47,8 @@ pub enum Value {
     /// The authorizer, or a question to it that is not complete yet.
     Authorizer(Stage, Arc<Question>),
     Decision(Arc<Answer>),
+    /// An answer in a lab that is both a text and a number.
+    Numeral(Arc<Numeral>),
     /// `variables` in a policy. Its fields are evaluated when they are read.
     Variables,
     /// A field that does not have the format of its schema. Reading it fails with this message.
@@ -184,6 +187,7 @@ impl Value {
             Value::List(list) => list.extent.enclosed(),
             Value::Map(map) => map.extent.enclosed(),
             Value::Optional(Some(value)) => value.extent().enclosed(),
+            Value::Numeral(numeral) => numeral.text.extent(),
             Value::Url(url) => of_bytes(url.text.len()),
             Value::Semver(version) => of_bytes(version.prerelease.len()),
             Value::Authorizer(_, question) => of_bytes(question.bytes()),
@@ -214,6 +218,7 @@ impl Value {
             Value::Format(_) => "kubernetes.NamedFormat",
             Value::Authorizer(stage, _) => stage.type_name(),
             Value::Decision(_) => "kubernetes.authorization.Decision",
+            Value::Numeral(numeral) => numeral.given.type_name(),
             Value::Variables => "kubernetes.variables",
             Value::Invalid(_) => "error",
         }
@@ -254,6 +259,9 @@ impl Value {
             (Value::Bytes(left), Value::Bytes(right)) => left.cmp(right),
             (Value::Duration(left), Value::Duration(right)) => left.cmp(right),
             (Value::Timestamp(left, _), Value::Timestamp(right, _)) => left.cmp(right),
+            (Value::Numeral(left), Value::String(_)) => left.text.compare(other)?,
+            (Value::Numeral(left), _) => left.number.compare(other)?,
+            (_, Value::Numeral(_)) => other.compare(self)?.reverse(),
             (Value::Double(_), _) | (_, Value::Double(_)) => self.double()?.partial_cmp(&other.double()?)?,
             _ => self.integer()?.cmp(&other.integer()?),
         })
@@ -263,6 +271,7 @@ impl Value {
         match self {
             Value::Int(number) => Some((*number).into()),
             Value::Uint(number) => Some((*number).into()),
+            Value::Numeral(numeral) => numeral.number.integer(),
             _ => None,
         }
     }
@@ -287,6 +296,7 @@ impl Value {
             Value::Bytes(bytes) => base64::engine::general_purpose::STANDARD.encode(bytes).into(),
             Value::Timestamp(time, offset) => time::format_timestamp(*time, *offset).replace('Z', utc).into(),
             Value::Optional(Some(value)) => value.to_json(utc)?,
+            Value::Numeral(numeral) => numeral.given.to_json(utc)?,
             Value::List(list) => {
                 Json::Array(list.items.iter().map(|item| item.to_json(utc)).collect::<Option<_>>()?)
             }
@@ -305,6 +315,7 @@ impl Value {
     pub(crate) fn to_text(&self) -> String {
         match self {
             Value::String(text) => text.to_string(),
+            Value::Numeral(numeral) => numeral.text.to_text(),
             other => other.to_json("Z").map_or_else(|| other.type_name().to_owned(), |json| json.to_string()),
         }
     }

@@ -64,6 +64,7 @@ pub(crate) fn call(functions: &Arc<cel::Env>, name: &str, arguments: &[Value]) -
 fn to_foreign(value: &Value) -> Foreign {
     match value {
         Value::Null => Foreign::Null,
+        Value::Numeral(numeral) => to_foreign(&numeral.given),
         Value::Bool(bool) => Foreign::Bool(*bool),
         Value::Int(number) => Foreign::Int(*number),
         Value::Uint(number) => Foreign::UInt(*number),

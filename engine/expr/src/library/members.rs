@@ -42,6 +42,7 @@ pub(crate) fn missing(operand: &Value, key: &Value) -> Failure {
 pub(crate) fn key(value: &Value) -> Result<Value, Failure> {
     match value {
         Value::Bool(_) | Value::Int(_) | Value::Uint(_) | Value::String(_) => Ok(value.clone()),
+        Value::Numeral(numeral) => key(&numeral.given),
         other => Err(format!("unsupported key type: {}", other.type_name()).into()),
     }
 }

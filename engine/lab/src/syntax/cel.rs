@@ -48,30 +48,8 @@ impl Cel {
         &self.0
     }
 
-    /// Evaluates the expression. An answer such as `2.50` is text, but an expression may expect a number. If the
-    /// expression fails or is false, it is therefore evaluated again with such answers as numbers.
     pub(crate) fn eval(&self, variables: &BTreeMap<String, Value>) -> Result<Value, ExprError> {
-        let result = self.0.eval(variables);
-        let may_need_numbers = matches!(result, Err(_) | Ok(Value::Bool(false)));
-        let Some(answers) = variables.get("answers").filter(|_| may_need_numbers) else { return result };
-        let numbers = with_numbers(answers);
-        if numbers == *answers {
-            return result;
-        }
-        let mut variables = variables.clone();
-        variables.insert("answers".to_owned(), numbers);
-        self.0.eval(&variables).or(result)
-    }
-}
-
-fn with_numbers(value: &Value) -> Value {
-    match value {
-        Value::String(text) => text.parse().map_or_else(|_| value.clone(), Value::Number),
-        Value::Array(items) => items.iter().map(with_numbers).collect(),
-        Value::Object(fields) => {
-            fields.iter().map(|(name, field)| (name.clone(), with_numbers(field))).collect()
-        }
-        _ => value.clone(),
+        self.0.eval(variables)
     }
 }
 
@@ -201,24 +179,5 @@ impl JsonSchema for Condition {
             "description": DESCRIPTION,
             "anyOf": [cel, with_objects]
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn an_answer_is_text_or_a_number_as_the_expression_requires() {
-        let variables = BTreeMap::from([("answers".to_owned(), json!({"a": "2.50"}))]);
-        let eval = |source| Cel::compile(source).unwrap().eval(&variables).unwrap();
-        for source in
-            ["answers.a == '2.50'", "answers.a == 2.5", "answers.a > 2.0", "double(answers.a) == 2.5"]
-        {
-            assert_eq!(eval(source), true, "{source}");
-        }
-        assert_eq!([eval("answers.a == '2.5'"), eval("answers.a * 2.0")], [json!(false), json!(5.0)]);
     }
 }

@@ -400,3 +400,16 @@ fn a_lab_boots_from_a_kubeadm_file() {
         "{warnings:?}"
     );
 }
+
+#[test]
+fn an_answer_that_equals_a_text_does_not_differ_from_it() {
+    let tasks = r#"
+  - id: one
+    checks:
+      - {id: asked, title: A, points: 1, answer: {id: version, equals: "'1.20'"}}
+      - {id: text, title: T, points: 1, cel: "answers.version == '1.20'"}
+      - {id: number, title: N, points: 1, cel: "answers.version == 1.2"}
+      - {id: other, title: O, points: 1, cel: "answers.version != '1.20'"}"#;
+    let report = grade_solution("{etcd: {members: 1}}", " []", tasks, " []\nanswers: {version: 1.20}");
+    assert_eq!(report.failed(), ["one/other"]);
+}
