@@ -56,6 +56,8 @@ pub struct Expression {
     /// The syntax tree, with maps for object initializers.
     tree: Arc<cel::IdedExpr>,
     variables: Arc<[String]>,
+    /// Each variable with a field that is read, or with `None` if it is used as a whole.
+    uses: Arc<[(String, Option<String>)]>,
     env: Arc<cel::Env>,
 }
 
@@ -117,13 +119,21 @@ impl Environment {
         }
         limits::check(source)?;
         let program = self.env.compile(source).map_err(|errors| compile_error(source, &errors))?;
-        let variables = free_variables::of(program.expression()).into_iter().map(str::to_owned).collect();
+        let uses = free_variables::of(program.expression()).into_iter();
+        let uses: Arc<[_]> = uses.map(|(name, field)| (name.to_owned(), field.map(str::to_owned))).collect();
+        let variables = uses.chunk_by(|one, next| one.0 == next.0).map(|same| same[0].0.clone()).collect();
         let mut tree = program.expression().clone();
         if let Some(result) = self.result {
             initializers::check_result(&tree, result).map_err(ExprError::ResultType)?;
             initializers::replace_all(&mut tree).map_err(|error| located(&program, error))?;
         }
-        Ok(Expression { source: source.to_owned(), tree: Arc::new(tree), variables, env: self.env.clone() })
+        Ok(Expression {
+            source: source.to_owned(),
+            tree: Arc::new(tree),
+            variables,
+            uses,
+            env: self.env.clone(),
+        })
     }
 }
 
@@ -139,16 +149,18 @@ impl Expression {
 
     /// Whether the expression may read this field of a variable. Returns false if it only reads other fields.
     pub fn reads(&self, variable: &str, field: &str) -> bool {
-        let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
-        self.source.match_indices(variable).any(|(at, _)| {
-            let (before, after) = (&self.source[..at], &self.source[at + variable.len()..]);
-            if before.ends_with(|letter| is_word(letter) || letter == '.') || after.starts_with(is_word) {
-                return false;
-            }
-            let name = after.strip_prefix('.').filter(|rest| rest.starts_with(is_word));
-            let taken = name.map(|rest| &rest[..rest.find(|letter| !is_word(letter)).unwrap_or(rest.len())]);
-            taken.is_none_or(|taken| taken == field)
-        })
+        self.uses
+            .iter()
+            .any(|(name, read)| name == variable && read.as_ref().is_none_or(|read| read == field))
+    }
+
+    /// Returns the fields that the expression selects from a variable by name, sorted.
+    pub fn fields(&self, variable: &str) -> Vec<&str> {
+        self.uses
+            .iter()
+            .filter(|(name, _)| name == variable)
+            .filter_map(|(_, field)| field.as_deref())
+            .collect()
     }
 
     /// Evaluates an expression that shares no budget with others, with upstream's cost limit and error messages.
@@ -267,6 +279,7 @@ mod tests {
         assert!(reads("etcd.term > 1") && reads("[1].map(m, etcd)[0].term > 1") && reads("etcd['term'] > 1"));
         assert!(reads("etcd.revision > 1 && etcd.term > 1"));
         assert!(!reads("etcd.terms > 1 && m.etcd.x == 1 && my_etcd == 1 && etcdctl == 1"));
+        assert!(!reads("'etcd.term' == etcd['leader'] && [1].all(etcd, etcd.term)"));
     }
 
     #[test]

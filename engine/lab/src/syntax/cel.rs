@@ -44,6 +44,11 @@ impl Cel {
         self.0.source()
     }
 
+    /// Returns the value of an expression that has no variables.
+    pub fn constant(&self) -> Option<Value> {
+        self.0.variables().is_empty().then(|| self.eval(&BTreeMap::new()).ok())?
+    }
+
     pub(crate) fn expression(&self) -> &Expression {
         &self.0
     }

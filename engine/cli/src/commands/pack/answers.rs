@@ -35,56 +35,30 @@ pub fn obfuscate(text: &str) -> Option<String> {
     found.then(|| format!("{schema}{}", to_yaml(&lab)))
 }
 
-/// Obfuscates an expression that consists of literals only. Returns `None` for an expression that depends on the run.
+/// Obfuscates a constant expression. Returns `None` for one that depends on the run or on a variant.
 fn obfuscate_expression(source: &str) -> Option<String> {
-    let (mut out, mut rest) = (String::new(), source);
-    while let Some(first) = rest.chars().next() {
-        let (end, obfuscated) = match first {
-            '\'' | '"' => {
-                let (raw, length) = string_literal(rest, first)?;
-                (length, obfuscated(&raw))
-            }
-            '0'..='9' => {
-                let end = rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '.').unwrap_or(rest.len());
-                let kind =
-                    if rest[..end].bytes().all(|byte| byte.is_ascii_digit()) { "int" } else { "double" };
-                (end, format!("{kind}({})", obfuscated(&rest[..end])))
-            }
-            letter if letter.is_alphabetic() || letter == '_' => {
-                let end = rest.find(|c: char| !c.is_alphanumeric()).unwrap_or(rest.len());
-                let word = Some(&rest[..end]).filter(|word| ["true", "false"].contains(word))?;
-                (end, format!("({} == 'true')", obfuscated(word)))
-            }
-            other => (other.len_utf8(), other.to_string()),
-        };
-        out.push_str(&obfuscated);
-        rest = &rest[end..];
-    }
-    // The original stays if the result is too long, or contains a literal that this function does not parse.
-    (out != source && !out.contains("${") && Cel::compile(&out).is_ok()).then_some(out)
+    let constant = |source: &str| Cel::compile(source).ok().filter(|_| !source.contains("${"))?.constant();
+    let value = constant(source)?;
+    // The original stays if the result exceeds the limits of an expression.
+    Some(spelled(&value)).filter(|spelled| constant(spelled).as_ref() == Some(&value))
 }
 
-/// Parses the string literal at the beginning of `source`. Returns its value and its length in the source. `None` for a
-/// text with `${...}`, which the lab replaces for each student.
-fn string_literal(source: &str, quote: char) -> Option<(String, usize)> {
-    let (mut text, mut is_escaped) = (String::new(), false);
-    for (at, letter) in source.char_indices().skip(1) {
-        match letter {
-            _ if is_escaped => {
-                text.push(match letter {
-                    'n' => '\n',
-                    't' => '\t',
-                    '\\' | '\'' | '"' | '`' | '?' => letter,
-                    _ => return None,
-                });
-                is_escaped = false;
-            }
-            '\\' => is_escaped = true,
-            end if end == quote => return Some((text, at + 1)).filter(|(text, _)| !text.contains("${")),
-            other => text.push(other),
+/// Returns an obfuscated expression that evaluates to the value.
+fn spelled(value: &Value) -> String {
+    match value {
+        Value::Null => "null".to_owned(),
+        Value::Bool(bool) => format!("({} == 'true')", obfuscated(&bool.to_string())),
+        Value::Number(number) => {
+            format!("{}({})", if number.is_f64() { "double" } else { "int" }, obfuscated(&number.to_string()))
+        }
+        Value::String(text) => obfuscated(text),
+        Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(spelled)).join(", ")),
+        Value::Object(fields) => {
+            let entries =
+                fields.iter().map(|(name, field)| format!("{}: {}", obfuscated(name), spelled(field)));
+            format!("{{{}}}", Vec::from_iter(entries).join(", "))
         }
     }
-    None
 }
 
 /// Returns an expression that evaluates to the text.
@@ -133,8 +107,19 @@ mod tests {
         {
             assert_eq!(obfuscate_expression(source), None, "{source}");
         }
-        for source in ["'etcd3'", "4300", "2.5", "['a', \"it's\"]", "true", "-3", "'가나'", r"'a\'b'", "''"]
-        {
+        for source in [
+            "'etcd3'",
+            "4300",
+            "2.5",
+            "['a', \"it's\"]",
+            "true",
+            "-3",
+            "string(4300)",
+            "{'a': 2.0}",
+            "'가나'",
+            r"'a\'b'",
+            "''",
+        ] {
             let obfuscated = obfuscate_expression(source).unwrap_or_else(|| panic!("{source} is readable"));
             assert_eq!(obfuscate_expression(source), Some(obfuscated.clone()), "the same each time");
             assert!(

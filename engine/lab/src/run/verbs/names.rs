@@ -1,9 +1,5 @@
 //! Names that are available in a lab's expressions, and validation of expressions against them.
 
-use std::sync::LazyLock;
-
-use regex::Regex;
-
 use crate::syntax::cel::{Cel, VARIABLES};
 use crate::syntax::document::suggestion;
 use crate::text::{Text, text};
@@ -40,23 +36,12 @@ impl KnownNames {
                 ));
             }
         }
-        // Compiling the pattern is a twentieth of a short run.
-        if !["faults", "load", "answers"].iter().any(|name| source.contains(name)) {
-            return None;
-        }
-        let faults = self.faults.iter().chain(&self.earlier_faults).chain(more_faults);
-        let faults: Vec<&str> = faults.map(String::as_str).collect();
-        let loads: Vec<&str> = self.loads.iter().map(String::as_str).collect();
-        let answers: Vec<&str> = self.answers.iter().map(String::as_str).collect();
-        for member in MEMBER.captures_iter(source) {
-            let (of, name) = (&member[1], member.get(2).or(member.get(3)).map_or("", |name| name.as_str()));
-            let known = match of {
-                "faults" => &faults,
-                "load" => &loads,
-                _ => &answers,
-            };
-            if !known.contains(&name) {
-                let help = suggestion(name, known.iter().copied());
+        let faults = [&self.faults[..], &self.earlier_faults[..], more_faults].concat();
+        for (of, known) in [("faults", &faults), ("load", &self.loads), ("answers", &self.answers)] {
+            if let Some(name) =
+                cel.expression().fields(of).into_iter().find(|name| known.iter().all(|known| known != name))
+            {
+                let help = suggestion(name, known.iter().map(String::as_str));
                 return Some(text!(
                     "`{of}.{name}` is not defined; {help}",
                     "`{of}.{name}`은(는) 없습니다. {help}",
@@ -75,9 +60,3 @@ fn variant_message(name: &str) -> Text {
         "`{name}`은(는) 변수가 아니라 변형 값입니다. 별도의 템플릿으로 쓰세요: ${{{name}}}"
     )
 }
-
-/// Matches `faults.crash` and `faults["crash-2"]`.
-static MEMBER: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r#"(?:^|[^.[:word:]])(faults|load|answers)(?:\.([A-Za-z_][[:word:]]*)|\[["']([^"']+)["']\])"#)
-        .expect("the pattern is valid")
-});
