@@ -17,6 +17,7 @@ use crate::library::authorizer::{self, Answer, Question};
 use crate::library::{self, conversions, labs, members, patterns};
 use crate::macros::{ACCUMULATOR, MAP_INSERT};
 use crate::numerals;
+use crate::trace::Tracer;
 use crate::value::{List, Map, Value};
 
 /// Maximum depth of the recursion, and of a value. It protects the stack.
@@ -54,6 +55,7 @@ pub(crate) struct Interpreter<'a, 's> {
     pub lab_functions: Option<&'s Arc<cel::Env>>,
     /// Whether the variables can contain numerals.
     pub has_answers: bool,
+    pub tracer: Option<Tracer>,
     /// Variables of loops, the innermost last. An accumulator can hold a failure.
     locals: Vec<(&'s str, Outcome)>,
     /// Regular expressions that have been paid for.
@@ -69,6 +71,7 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
             iterations_left: u64::MAX,
             lab_functions: None,
             has_answers: false,
+            tracer: None,
             locals: Vec::new(),
             patterns: BTreeSet::new(),
             depth: 0,
@@ -100,6 +103,10 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
             Expr::Unspecified => Err("the expression is incomplete".into()),
         };
         self.depth -= 1;
+        if let Some(tracer) = &mut self.tracer {
+            let is_local = |name: &str| self.locals.iter().any(|(own, _)| *own == name);
+            tracer.add(node, self.depth, outcome.as_ref().ok(), &is_local);
+        }
         match outcome? {
             Value::Invalid(message) => Err((*message).into()),
             value if value.extent().depth > DEPTH_MAX => Err(Failure::Stopped(Stop::Depth)),

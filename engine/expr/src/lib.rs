@@ -4,7 +4,8 @@
 //! (`library`). [`Environment::new`] is the language of lab files, which also has the crate's functions for math and
 //! base64. [`Environment::rules`] is the language of the API server, with a [`Checker`] for types and
 //! costs. The languages for mutating admission policies add object initializers to it (`initializers`). The size of an
-//! expression and the cost of an evaluation are limited (`budget`).
+//! expression and the cost of an evaluation are limited (`budget`). `trace` records an evaluation, so that a lab can
+//! explain its result.
 //!
 //! Invariant: an evaluation depends only on its variables. Loops visit a map in the order of its keys.
 
@@ -22,6 +23,7 @@ mod limits;
 mod macros;
 mod numerals;
 mod scope;
+mod trace;
 mod value;
 
 use std::collections::BTreeMap;
@@ -39,6 +41,8 @@ pub use library::authorizer::{Answer, Question};
 pub use library::time::{parse_duration, parse_timestamp};
 use numerals::ANSWERS;
 pub use scope::{NoValue, OUT_OF_BUDGET, Scope};
+use trace::Tracer;
+pub use trace::{Operation, Step};
 pub use value::{Identity, Value};
 
 /// The functions that are available to expressions.
@@ -181,16 +185,38 @@ impl Expression {
         self.eval_within(variables, failure::ITERATIONS_MAX)
     }
 
+    /// Evaluates an expression like [`Self::eval`] and returns its steps, unless there are too many.
+    pub fn trace(&self, variables: &BTreeMap<String, Json>) -> Option<Step> {
+        let mut shared = self.lab_variables(variables);
+        let tracer = Tracer::new(&shared.variables);
+        let mut interpreter = self.lab_interpreter(&mut shared, failure::ITERATIONS_MAX);
+        interpreter.tracer = Some(tracer);
+        // A failure is explained by its steps, too.
+        let _ = interpreter.run(&self.tree);
+        interpreter.tracer?.finish()
+    }
+
     fn eval_within(&self, variables: &BTreeMap<String, Json>, iterations: u64) -> Result<Json, ExprError> {
+        let mut shared = self.lab_variables(variables);
+        let outcome = self.lab_interpreter(&mut shared, iterations).run(&self.tree);
+        outcome.map_err(|why| ExprError::Evaluate(why.lab_message()))
+    }
+
+    fn lab_variables<'a>(&self, variables: &'a BTreeMap<String, Json>) -> Shared<'a> {
         let used = variables.iter().filter(|(name, _)| self.variables.contains(name));
         let convert =
             |name: &str, json: &Json| if name == ANSWERS { numerals::answers(json) } else { json.into() };
-        let variables = used.map(|(name, json)| (name.as_str(), convert(name, json))).collect();
-        let mut shared = Shared { variables, ..Shared::default() };
-        let mut interpreter = Interpreter::new(&mut shared, budget::LAB_COST_MAX);
+        Shared {
+            variables: used.map(|(name, json)| (name.as_str(), convert(name, json))).collect(),
+            ..Shared::default()
+        }
+    }
+
+    fn lab_interpreter<'a, 's>(&'s self, shared: &'s mut Shared<'a>, iterations: u64) -> Interpreter<'a, 's> {
+        let mut interpreter = Interpreter::new(shared, budget::LAB_COST_MAX);
         (interpreter.iterations_left, interpreter.lab_functions) = (iterations, Some(&self.env));
         interpreter.has_answers = self.variables.iter().any(|name| name == ANSWERS);
-        interpreter.run(&self.tree).map_err(|why| ExprError::Evaluate(why.lab_message()))
+        interpreter
     }
 }
 
