@@ -106,7 +106,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
 
 fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let Judgement { result, passed, at } = judged;
-    let explanation = if passed { None } else { check.verb().1.explain(&result) };
+    let explanation = if passed { None } else { check.verb().1.explain(&result, &check.secrets) };
     let result = check.secrets.hide(CheckResult { actual: explanation.unwrap_or(result.actual), ..result });
     let points = match (passed, check.partial) {
         (true, _) => check.points,

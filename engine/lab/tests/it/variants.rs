@@ -67,6 +67,39 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
 }
 
 #[test]
+fn every_kind_of_check_masks_the_values_that_it_reads_but_not_its_own_words() {
+    let checks = [
+        ("etcd: {keys: [{key: '${v}'}]}", "a key is missing"),
+        ("etcd: {keys: [{key: '/v/${v}', value: x}]}", "key /v/*** = ***"),
+        ("count: {of: {kind: Pod, labelSelector: 'app=${v}'}, is: 1}", "Pods -l app=***: 0"),
+        ("condition: {of: {kind: ConfigMap, name: '${v}'}, type: Ready}", "*** has no condition Ready"),
+        ("resource: {of: {kind: ConfigMap, name: '${v}'}, object: {data: {a: x}}}", r#"data.***: "***""#),
+        ("logs: {of: {pod: '${v}'}, output: {contains: x}}", "Pod ***: not running"),
+        ("exec: {in: {node: worker1}, command: 'echo ${v}', exitCode: 1}", r#"exit code 0; output: "***""#),
+        ("trace: {order: [{from: '${v}'}]}", "no message from ***"),
+        ("can: {as: '${v}', verb: get, resource: pods}", "*** may not get pods"),
+        (
+            r#"cel: {cel: "all.all(m, m.metadata.name != '${v}' || !has(m.data))", objects: {all: {kind: ConfigMap}}}"#,
+            r#"ConfigMap (name not shown): data has ***: "***""#,
+        ),
+    ];
+    let cluster =
+        "{etcd: {members: 1}, apiServer: {flags: {authorization-mode: 'Node,RBAC'}}, nodes: {count: 1}}
+variants: {v: {choice: [a]}}";
+    let listed = checks
+        .iter()
+        .enumerate()
+        .map(|(id, (check, _))| format!("\n      - {{id: c{id}, title: T, points: 1, {check}}}"));
+    let tasks = format!("\n  - id: one\n    checks:{}", String::from_iter(listed));
+    let steps = "\n  - etcdctl: put /v/a a\n  - kubectl: create configmap a --from-literal=a=a\n  - wait: 5s";
+    let report = crate::grade_solution(cluster, " []", &tasks, steps);
+    assert_eq!(
+        Vec::from_iter(report.checks().map(|(_, check)| check.actual.as_str())),
+        checks.map(|(_, actual)| actual)
+    );
+}
+
+#[test]
 fn a_recording_refers_to_variants_but_keeps_coincidences_and_shell_variables() {
     let check = |fixed: &str| {
         format!("

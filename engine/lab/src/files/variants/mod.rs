@@ -19,6 +19,7 @@ use unicode_normalization::UnicodeNormalization;
 use crate::syntax::duration::{LabDuration, millis};
 use crate::syntax::template::plain_text;
 
+pub(crate) use secrets::MASK;
 pub use secrets::Secrets;
 pub(crate) use templates::{template_names, template_values};
 

@@ -1,5 +1,8 @@
 //! Keeps the values of variants out of the results of checks. A student has to find them in the cluster, unless a title
 //! states them.
+//!
+//! A check masks each value where it reads it, before it builds a sentence. labkit's own words are never masked: in
+//! `*** key is missing`, a reader would recognize the variant `a`.
 
 use std::collections::BTreeMap;
 
@@ -10,10 +13,10 @@ use crate::run::verbs::CheckResult;
 use crate::syntax::template::{Piece, expressions, pieces, plain_text};
 use crate::text::Text;
 
-const MASK: &str = "***";
+pub(crate) const MASK: &str = "***";
 
 /// The secret variants that a check uses.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Secrets {
     /// Each value with the adjacent characters of its template, such as `web-7` for `web-${n}`, and its masked form.
     words: Vec<(String, String)>,
@@ -32,27 +35,45 @@ impl Secrets {
         Secrets { words: texts.flat_map(|text| words(&pieces(text).unwrap_or_default(), secret)).collect() }
     }
 
-    /// Removes the expected value and the evidence of a result, and masks the variants in the rest.
+    /// Masks a text from the check, such as a name, a selector or a key.
+    pub(crate) fn written(&self, text: &str) -> String {
+        self.words.iter().fold(text.to_owned(), |text, (word, masked)| replace_word(&text, word, masked))
+    }
+
+    /// Masks a text from the cluster, such as a value or a log. A number by itself stays, because masking it would show
+    /// that it equals the variant. In `app=17` and `/orders/17`, it is a part of a name.
+    pub(crate) fn found(&self, text: &str) -> String {
+        self.words.iter().fold(text.to_owned(), |text, (word, masked)| {
+            let signs: &[&str] = if word.parse::<i64>().is_ok() { &["=", "/"] } else { &[""] };
+            signs.iter().fold(text, |text, sign| {
+                replace_word(&text, &format!("{sign}{word}"), &format!("{sign}{masked}"))
+            })
+        })
+    }
+
+    /// Masks the strings and the keys of a value from the cluster.
+    pub(crate) fn found_in(&self, value: &Value) -> Value {
+        match value {
+            Value::String(text) => self.found(text).into(),
+            Value::Array(items) => items.iter().map(|item| self.found_in(item)).collect(),
+            Value::Object(fields) => {
+                fields.iter().map(|(name, field)| (self.found(name), self.found_in(field))).collect()
+            }
+            other => other.clone(),
+        }
+    }
+
+    /// Removes the expected value and the evidence of a result, and masks the error that the cluster returned.
     pub(crate) fn hide(&self, result: CheckResult) -> CheckResult {
         if self.words.is_empty() {
             return result;
         }
-        let mask_word = |text: String, (word, masked): &(String, String)| match word.parse::<i64>() {
-            // A number by itself is a value that was found, and masking it would show that it equals the variant. The
-            // numbers in `ports[port=8080]`, `app=17` and `/orders/17` come from the check.
-            Ok(_) => ["=", "/"].iter().fold(text, |text, sign| {
-                replace_word(&text, &format!("{sign}{word}"), &format!("{sign}{masked}"))
-            }),
-            Err(_) => replace_word(&text, word, masked),
-        };
-        let mask = |text: &str| self.words.iter().fold(text.to_owned(), mask_word);
         CheckResult {
             expected: Text::new(
                 "not shown, because it differs for each student",
                 "학생마다 다른 값이라 보여 주지 않습니다",
             ),
-            actual: Text { en: mask(&result.actual.en), ko: mask(&result.actual.ko) },
-            error: result.error.as_deref().map(mask),
+            error: result.error.as_deref().map(|error| self.found(error)),
             evidence: Default::default(),
             ..result
         }
@@ -83,26 +104,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_is_masked_as_the_key_of_a_list_item() {
-        let check = json!({"resource": {"object": {"ports": [{"port": "${port}"}]}}});
-        let secrets = Secrets::of(&check, &[], &BTreeMap::from([("port".to_owned(), json!(8080))]));
-        let found = CheckResult::one(false, "", "ports[port=8080]: absent (port: 80); targetPort: 8080");
-        assert_eq!(secrets.hide(found).actual.en, "ports[port=***]: absent (port: 80); targetPort: 8080");
-    }
-
-    #[test]
-    fn a_number_is_masked_in_a_selector() {
-        let check = json!({"count": {"of": {"labelSelector": "app=${app}"}}});
-        let secrets = Secrets::of(&check, &[], &BTreeMap::from([("app".to_owned(), json!(17))]));
-        let found = CheckResult::one(false, "", "Pod with app=17: 17");
-        assert_eq!(secrets.hide(found).actual.en, "Pod with app=***: 17");
-    }
-
-    #[test]
-    fn a_number_is_masked_in_an_etcd_key() {
+    fn a_number_is_masked_unless_it_was_found_by_itself() {
         let check = json!({"etcd": {"keys": [{"key": "/orders/${order}"}]}});
         let secrets = Secrets::of(&check, &[], &BTreeMap::from([("order".to_owned(), json!(17))]));
-        let found = CheckResult::one(false, "", "key /orders/17 = 17; key /orders/170 = 1");
-        assert_eq!(secrets.hide(found).actual.en, "key /orders/*** = 17; key /orders/170 = 1");
+        assert_eq!(
+            secrets.written("17 /orders/17 ports[port=17] 170"),
+            "*** /orders/*** ports[port=***] 170"
+        );
+        assert_eq!(secrets.found("17 /orders/17 app=17 /orders/170"), "17 /orders/*** app=*** /orders/170");
     }
 }

@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::steps::Identity;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
@@ -86,14 +87,14 @@ impl CheckVerb for CanCheck {
         Input::State
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let groups = if self.groups.is_empty() {
                 run.cluster.certified_groups(&self.user)
             } else {
                 self.groups.clone()
             };
-            let expected = self.statement(&self.verb, self.name.as_deref(), self.is);
+            let expected = self.statement(&self.verb, self.name.as_deref(), self.is, secrets);
             let names = match self.names(run).await {
                 Ok(names) => names,
                 Err(error) => return CheckResult::failed(expected, error),
@@ -112,7 +113,8 @@ impl CheckVerb for CanCheck {
                 }
             }
             let may = status["allowed"] == true;
-            let (actual, listed) = (self.statement(shown.0, shown.1, may), groups.join(", "));
+            let (actual, listed) =
+                (self.statement(shown.0, shown.1, may, secrets), secrets.found(&groups.join(", ")));
             let actual = if groups == self.groups {
                 actual
             } else {
@@ -213,20 +215,20 @@ impl CanCheck {
     }
 
     /// For example `bob may delete pods in shop`.
-    fn statement(&self, verb: &str, name: Option<&str>, may: bool) -> Text {
-        let user = &self.user;
+    fn statement(&self, verb: &str, name: Option<&str>, may: bool, secrets: &Secrets) -> Text {
         let mut what = self.resource.clone();
         what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
         what.extend(name.map(|name| format!(" {name}")));
-        let except = self.except.join(", ");
+        let [user, verb, what, except] =
+            [self.user.as_str(), verb, &what, &self.except.join(", ")].map(|text| secrets.written(text));
         let what = if name.is_none() && !except.is_empty() {
             text!("{what} other than {except}", "{except} 이외의 {what}")
         } else {
             Text::plain(what)
         };
         let may = if may { Text::new("may", "권한 있음") } else { Text::new("may not", "권한 없음") };
-        let place = self.namespace.as_ref().map(|name| text!(" in {name}", " (네임스페이스 {name})"));
-        let place = place.unwrap_or_default();
+        let place = self.namespace.as_ref().map(|name| secrets.written(name));
+        let place = place.map(|name| text!(" in {name}", " (네임스페이스 {name})")).unwrap_or_default();
         text!("{user} {may} {verb} {what}{place}", "{user}: {what} {verb} {may}{place}", may, what, place)
     }
 }

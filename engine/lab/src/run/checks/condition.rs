@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::ObjectRef;
@@ -63,17 +64,19 @@ impl CheckVerb for ConditionCheck {
         vec![&self.of]
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let found = run.read(&self.of).await;
-            let description = self.of.description();
+            let description = secrets.written(&self.of.description());
             match found.as_deref().map(objects_of) {
                 Err(error) => CheckResult::failed(self.expected(&description), error),
                 Ok([]) => {
                     let actual = text!("no {description}", "{description} 없음");
                     CheckResult::one(false, self.expected(&description), actual)
                 }
-                Ok(objects) => CheckResult::all(objects.iter().map(|object| self.judge(object)).collect()),
+                Ok(objects) => {
+                    CheckResult::all(objects.iter().map(|object| self.judge(object, secrets)).collect())
+                }
             }
         })
     }
@@ -90,20 +93,20 @@ impl ConditionCheck {
         Text::plain(format!("{object}: {}: {}{reason}", self.condition_type, self.status.name()))
     }
 
-    fn judge(&self, object: &Value) -> CheckResult {
-        let name = object["metadata"]["name"].as_str().unwrap_or_default();
+    fn judge(&self, object: &Value, secrets: &Secrets) -> CheckResult {
+        let name = secrets.found(object["metadata"]["name"].as_str().unwrap_or_default());
         let expected = self.expected(&format!("{} {name}", self.of.kind));
         let conditions = object["status"]["conditions"].as_array();
         let condition = conditions.into_iter().flatten().find(|one| one["type"] == self.condition_type);
         let Some(condition) = condition else {
-            let of = &self.condition_type;
+            let of = secrets.written(&self.condition_type);
             return CheckResult::one(
                 false,
                 expected,
                 text!("{name} has no condition {of}", "{name}에 {of} 컨디션 없음"),
             );
         };
-        let shown = super::cel::condition(condition).unwrap_or_default();
+        let shown = super::cel::condition(&secrets.found_in(condition)).unwrap_or_default();
         if is_outdated(object, condition) {
             let actual = text!(
                 "{name}: {shown}, observed before the last spec change",

@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::ObjectRef;
@@ -38,7 +39,7 @@ impl CheckVerb for Count {
         vec![&self.of]
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let expected =
                 expected(self.is, self.at_least, self.at_most, &Text::plain(self.of.description()));
@@ -57,9 +58,9 @@ impl CheckVerb for Count {
         })
     }
 
-    fn explain(&self, result: &CheckResult) -> Option<Text> {
+    fn explain(&self, result: &CheckResult, secrets: &Secrets) -> Option<Text> {
         let count = result.evidence["names"].as_array()?.len();
-        Some(Text::plain(format!("{}: {count}", self.of.description())))
+        Some(Text::plain(format!("{}: {count}", secrets.written(&self.of.description()))))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {

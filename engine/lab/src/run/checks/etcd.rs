@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::count::{expected, within};
+use crate::files::variants::Secrets;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input};
@@ -65,7 +66,7 @@ impl CheckVerb for EtcdCheck {
         Input::State
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let began = run.task_start();
             let members = run.cluster.etcd().members();
@@ -120,7 +121,7 @@ impl CheckVerb for EtcdCheck {
                 ));
             }
             for keys in &self.keys {
-                conditions.push(keys.evaluate(run).await);
+                conditions.push(keys.evaluate(run, secrets).await);
             }
             let evidence = json!({
                 "leader": leader, "term": term, "leaderBefore": began.leader, "termBefore": began.term,
@@ -141,13 +142,12 @@ fn leader_text(leader: Option<&str>) -> Text {
 }
 
 impl KeysCheck {
-    async fn evaluate(&self, run: &Arc<Run>) -> CheckResult {
-        let (request, what) = match (&self.key, &self.prefix) {
-            (Some(key), _) => (RangeRequest::key(key.clone()), text!("key {key}", "키 {key}")),
-            (None, prefix) => {
-                let prefix = prefix.clone().unwrap_or_default();
-                (RangeRequest::prefix(prefix.clone()), text!("keys under {prefix}", "{prefix} 아래의 키"))
-            }
+    async fn evaluate(&self, run: &Arc<Run>, secrets: &Secrets) -> CheckResult {
+        let name = self.key.clone().or_else(|| self.prefix.clone()).unwrap_or_default();
+        let (key, prefix) = (secrets.written(&name), secrets.written(&name));
+        let (request, what) = match self.key {
+            Some(_) => (RangeRequest::key(name), text!("key {key}", "키 {key}")),
+            None => (RangeRequest::prefix(name), text!("keys under {prefix}", "{prefix} 아래의 키")),
         };
         let at_least = self.at_least.or(self.count.is_none().then_some(1));
         let mut description = expected(self.count, at_least, None, &what);
@@ -161,7 +161,7 @@ impl KeysCheck {
                 let first = found.kvs.first().map(|kv| String::from_utf8_lossy(&kv.value).into_owned());
                 let holds = within(count, self.count, at_least, None)
                     && (self.value.is_none() || self.value == first);
-                let actual = match (&self.value, first) {
+                let actual = match (&self.value, first.map(|value| secrets.found(&value))) {
                     (Some(_), Some(value)) => text!("{what} = {value}", "{what} = {value}", what),
                     _ if holds => text!("{count} found", "{count}개 있음"),
                     // No key is named: finding it may be the task, and the report then omits the expected value.

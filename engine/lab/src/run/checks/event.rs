@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::ObjectRef;
@@ -38,7 +39,7 @@ impl CheckVerb for EventCheck {
         Some(ObjectRef { field_selector: Some(format!("reason={}", self.reason)), ..ObjectRef::all_events() })
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let expected = self.description();
             match run.read(&ObjectRef::all_events()).await {
@@ -46,14 +47,16 @@ impl CheckVerb for EventCheck {
                 Ok(events) => {
                     let events = objects_of(&events);
                     let matching: Vec<&Value> = events.iter().filter(|event| self.matches(event)).collect();
-                    let same_reason: Vec<&str> = events
+                    let same_reason: Vec<String> = events
                         .iter()
                         .filter(|e| e["reason"] == self.reason)
-                        .filter_map(|e| e["message"].as_str())
+                        .filter_map(|e| Some(secrets.found(e["message"].as_str()?)))
                         .take(3)
                         .collect();
                     let actual = match (matching.first(), same_reason.as_slice()) {
-                        (Some(event), _) => Text::plain(event["message"].as_str().unwrap_or_default()),
+                        (Some(event), _) => {
+                            Text::plain(secrets.found(event["message"].as_str().unwrap_or_default()))
+                        }
                         (None, []) => Text::new(
                             &format!("none of the {} events has this reason", events.len()),
                             &format!("이벤트 {}개 중 reason이 같은 것이 없음", events.len()),

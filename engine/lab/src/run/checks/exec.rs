@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::pod_or_node::PodOrNode;
 use super::text_match::{TextMatch, excerpt};
+use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
@@ -40,11 +41,14 @@ impl CheckVerb for ExecCheck {
         true
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         let preview = move |host: &PreviewHost| {
             run.cluster.preview_command(host, ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec())
         };
-        Box::pin(self.place.judge_each(run, self.expected(), preview, |output| self.judge(&output)))
+        Box::pin(
+            self.place
+                .judge_each(run, secrets, self.expected(), preview, |output| self.judge(&output, secrets)),
+        )
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -69,11 +73,15 @@ impl ExecCheck {
         }
     }
 
-    fn judge(&self, CommandOutput { code, stdout, stderr }: &CommandOutput) -> (bool, Text) {
+    fn judge(
+        &self,
+        CommandOutput { code, stdout, stderr }: &CommandOutput,
+        secrets: &Secrets,
+    ) -> (bool, Text) {
         let holds = *code == i32::from(self.exit_code)
             && self.output.as_ref().is_none_or(|output| output.holds(stdout));
-        let output = excerpt(self.output.as_ref().map_or(stdout.as_str(), |output| output.relevant(stdout)));
-        let error = excerpt(stderr);
+        let output = self.output.as_ref().map_or(stdout.as_str(), |output| output.relevant(stdout));
+        let (output, error) = (excerpt(&secrets.found(output)), excerpt(&secrets.found(stderr)));
         let parts = [
             Some(text!("exit code {code}", "종료 코드 {code}")),
             (self.output.is_some() || !stdout.is_empty())

@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use crate::files::variants::Secrets;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
@@ -37,7 +38,7 @@ impl CheckVerb for LoadCheck {
         Input::State
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let Some(load) = run.load(&self.id) else {
                 return CheckResult::failed(

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::pod_or_node::PodOrNode;
 use super::text_match::{TextMatch, excerpt};
+use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
@@ -31,7 +32,7 @@ impl CheckVerb for LogsCheck {
         Input::Containers
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let (place, conditions) = (self.of.description(), self.output.description());
             let expected =
@@ -42,12 +43,14 @@ impl CheckVerb for LogsCheck {
             let logs: Vec<_> = self.of.containers(run).iter().filter_map(read).collect();
             if !logs.iter().any(Result::is_ok) {
                 let error = logs.iter().find_map(|log| log.as_ref().err());
-                let actual =
-                    error.map_or_else(|| self.of.not_running(), |error| Text::plain(error.to_string()));
+                let actual = error.map_or_else(
+                    || self.of.not_running(secrets),
+                    |error| secrets.found(&error.to_string()).into(),
+                );
                 return CheckResult::one(false, expected, actual);
             }
             let log: String = logs.into_iter().flatten().collect();
-            let shown = excerpt(self.output.relevant(&log));
+            let shown = excerpt(&secrets.found(self.output.relevant(&log)));
             CheckResult::one(self.output.holds(&log), expected, text!("log: {shown}", "로그: {shown}", shown))
         })
     }

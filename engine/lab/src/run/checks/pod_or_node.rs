@@ -7,6 +7,7 @@ use labkit_cluster::{PreviewError, PreviewHost};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, Validator, exclusive_fields};
 use crate::text::{Text, text};
@@ -67,6 +68,7 @@ impl PodOrNode {
     pub(super) async fn judge_each<T, F: Future<Output = Result<T, PreviewError>>>(
         &self,
         run: &Run,
+        secrets: &Secrets,
         expected: Text,
         preview: impl Fn(&PreviewHost) -> F,
         judge: impl Fn(T) -> (bool, Text),
@@ -75,12 +77,12 @@ impl PodOrNode {
             Some(node) => vec![PreviewHost::Node(node.clone())],
             None => self.containers(run).into_iter().map(PreviewHost::Container).collect(),
         };
-        let mut last = (false, self.not_running());
+        let mut last = (false, self.not_running(secrets));
         for host in hosts {
             let (holds, actual) = match preview(&host).await {
                 Ok(result) => judge(result),
                 Err(PreviewError::NotRunning) => continue,
-                Err(PreviewError::CannotStart(why)) => (false, Text::plain(why)),
+                Err(PreviewError::CannotStart(why)) => (false, Text::plain(secrets.found(&why))),
                 Err(PreviewError::DoesNotEnd) => (
                     false,
                     Text::new(
@@ -91,7 +93,7 @@ impl PodOrNode {
             };
             last = match host {
                 PreviewHost::Container(PodContainer { pod, .. }) if self.pod.is_none() => {
-                    let pod = pod.name;
+                    let pod = secrets.found(&pod.name);
                     (holds, text!("{pod}: {actual}", "{pod}: {actual}", actual))
                 }
                 _ => (holds, actual),
@@ -103,8 +105,11 @@ impl PodOrNode {
         CheckResult::one(last.0, expected, last.1)
     }
 
-    pub(super) fn not_running(&self) -> Text {
-        let place = self.description();
+    pub(super) fn not_running(&self, secrets: &Secrets) -> Text {
+        let fields = [&self.pod, &self.label_selector, &self.node, &self.namespace, &self.container];
+        let [pod, label_selector, node, namespace, container] =
+            fields.map(|field| field.as_deref().map(|text| secrets.written(text)));
+        let place = PodOrNode { pod, label_selector, node, namespace, container }.description();
         text!("{place}: not running", "{place}: 실행 중이 아님", place)
     }
 

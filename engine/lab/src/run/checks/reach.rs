@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::pod_or_node::PodOrNode;
 use super::text_match::{TextMatch, excerpt};
+use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
 use crate::text::{Text, text};
@@ -42,7 +43,7 @@ impl CheckVerb for ReachCheck {
         Input::Containers
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let Some((server, message)) = parse_target(&self.to) else {
                 return CheckResult::failed(self.expected(), invalid_target(&self.to));
@@ -50,7 +51,9 @@ impl CheckVerb for ReachCheck {
             let preview =
                 |host: &PreviewHost| run.cluster.preview_message(host, server.clone(), message.clone());
             self.from
-                .judge_each(run, self.expected(), preview, |results: Vec<_>| self.judge_endpoints(&results))
+                .judge_each(run, secrets, self.expected(), preview, |results: Vec<_>| {
+                    self.judge_endpoints(&results, secrets)
+                })
                 .await
         })
     }
@@ -100,9 +103,9 @@ impl ReachCheck {
         Text::joined(parts.iter().flatten(), "; ")
     }
 
-    fn judge_endpoints(&self, results: &[Result<Reply, Unreachable>]) -> (bool, Text) {
+    fn judge_endpoints(&self, results: &[Result<Reply, Unreachable>], secrets: &Secrets) -> (bool, Text) {
         let (mut right, mut wrong): (Vec<_>, Vec<_>) =
-            results.iter().map(|result| self.judge(result)).partition(|(holds, _)| *holds);
+            results.iter().map(|result| self.judge(result, secrets)).partition(|(holds, _)| *holds);
         let (failed, all) = (wrong.len(), results.len());
         match wrong.pop() {
             Some((_, actual)) if failed < all => (
@@ -117,15 +120,15 @@ impl ReachCheck {
         }
     }
 
-    fn judge(&self, result: &Result<Reply, Unreachable>) -> (bool, Text) {
+    fn judge(&self, result: &Result<Reply, Unreachable>, secrets: &Secrets) -> (bool, Text) {
         match result {
             Ok(Reply::Http(response)) => {
                 let (status, body) = (response.status(), String::from_utf8_lossy(response.body()));
                 let holds = !self.blocked
                     && self.code.map_or(status.as_u16() < 400, |code| code == status.as_u16())
                     && self.body.as_ref().is_none_or(|conditions| conditions.holds(&body));
-                let body =
-                    excerpt(self.body.as_ref().map_or(&*body, |conditions| conditions.relevant(&body)));
+                let body = self.body.as_ref().map_or(&*body, |conditions| conditions.relevant(&body));
+                let body = excerpt(&secrets.found(body));
                 (holds, text!("{status}; body: {body}", "{status}; 본문: {body}", body))
             }
             Ok(_) => (!self.blocked, Text::new("the port is open", "포트가 열려 있음")),

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use super::count::{expected, within};
 use super::request_info::{METHODS, RequestInfo, VERBS, is_dry_run};
+use crate::files::variants::Secrets;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
@@ -89,7 +90,7 @@ impl CheckVerb for RequestsCheck {
         self.selects(request) && self.accepts(request, code)
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let add = |exchanges: &mut Exchanges, record: &Record| self.add(exchanges, record);
             let (count, shown) = run.trace_folds().fold(self, add, |exchanges| self.count(exchanges));

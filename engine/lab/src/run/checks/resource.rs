@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::compare::{compare, summary};
+use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
 use crate::syntax::objects::ObjectRef;
@@ -37,9 +38,9 @@ impl CheckVerb for ResourceCheck {
         vec![&self.of]
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let description = self.of.description();
+            let description = secrets.written(&self.of.description());
             let expected = match (&self.object, self.absent) {
                 (_, true) => text!("no {description}", "{description} 없음"),
                 (None, _) => Text::plain(description.clone()),
@@ -49,7 +50,7 @@ impl CheckVerb for ResourceCheck {
                 Err(error) => CheckResult::failed(expected, error),
                 Ok(Value::Null) => CheckResult::one(self.absent, expected, absent_text(&description)),
                 Ok(_) if self.absent => CheckResult::one(false, expected, present_text(&description)),
-                Ok(actual) => compare_object(&description, self.object.as_ref(), actual),
+                Ok(actual) => compare_object(&description, self.object.as_ref(), actual, secrets),
             }
         })
     }
@@ -82,7 +83,12 @@ fn present_text(description: &str) -> Text {
     text!("{description} exists", "{description} 있음")
 }
 
-fn compare_object(description: &str, expected: Option<&Value>, actual: &Value) -> CheckResult {
+fn compare_object(
+    description: &str,
+    expected: Option<&Value>,
+    actual: &Value,
+    secrets: &Secrets,
+) -> CheckResult {
     let Some(expected) = expected else {
         return CheckResult::one(true, description, present_text(description));
     };
@@ -90,7 +96,9 @@ fn compare_object(description: &str, expected: Option<&Value>, actual: &Value) -
     let side = |of: fn(&super::compare::Difference) -> &str| {
         differences
             .iter()
-            .map(|difference| format!("{}: {}", difference.path, of(difference)))
+            .map(|difference| {
+                format!("{}: {}", secrets.written(&difference.path), secrets.found(of(difference)))
+            })
             .collect::<Vec<_>>()
             .join("; ")
     };

@@ -16,6 +16,7 @@ use labkit_sim::{Record, RecordId};
 
 use super::compare::compare;
 use super::request_info::is_dry_run;
+use crate::files::variants::Secrets;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input};
@@ -115,16 +116,18 @@ impl CheckVerb for TraceCheck {
         &self.order
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let add = |messages: &mut Messages, record: &Record| self.add(messages, record);
             let matched = run.trace_folds().fold(self, add, |messages| self.matched(messages));
             let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
             let held = u32::try_from(matched.len()).unwrap_or(total);
-            let line = |entry: &TimelineEntry| format!("{} → {}: {}", entry.from, entry.to, entry.text);
-            let missing = self.order.get(matched.len()).map(MessagePattern::description);
+            let line = |entry: &TimelineEntry| {
+                secrets.found(&format!("{} → {}: {}", entry.from, entry.to, entry.text))
+            };
+            let missing = self.order.get(matched.len()).map(|pattern| pattern.description(secrets));
             let order: Vec<Text> =
-                self.order.iter().map(MessagePattern::description).map(Text::plain).collect();
+                self.order.iter().map(|pattern| Text::plain(pattern.description(secrets))).collect();
             let expected = Text::joined(&order, " → ");
             let actual = match (missing, matched.last()) {
                 (None, _) => Text::new("in that order", "그 순서대로임"),
@@ -163,15 +166,15 @@ impl MessagePattern {
         self.to.as_deref() == Some(client) && self.kind.as_deref().is_none_or(is_event)
     }
 
-    fn description(&self) -> String {
-        let mut text = self.kind.clone().unwrap_or_else(|| "message".to_owned());
+    fn description(&self, secrets: &Secrets) -> String {
+        let mut text = self.kind.as_ref().map_or_else(|| "message".to_owned(), |kind| secrets.written(kind));
         for (word, value) in [("from", &self.from), ("to", &self.to), ("with", &self.text)] {
             if let Some(value) = value {
-                text.push_str(&format!(" {word} {value}"));
+                text.push_str(&format!(" {word} {}", secrets.written(value)));
             }
         }
         if let Some(fields) = &self.fields {
-            text.push_str(&format!(" {fields}"));
+            text.push_str(&format!(" {}", secrets.written(&fields.to_string())));
         }
         text
     }

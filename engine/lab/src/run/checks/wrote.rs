@@ -12,6 +12,7 @@ use serde_json::json;
 
 use super::count::{expected, missing_number, within};
 use super::request_info::RequestInfo;
+use crate::files::variants::Secrets;
 use crate::results::report::FaultReport;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
@@ -69,7 +70,7 @@ impl CheckVerb for WroteCheck {
         Input::ComponentMessages
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let description = expected(self.is, self.at_least, self.at_most, &self.description());
             // The writer and the period may depend on a fault that has not been injected yet, so all writes are kept.

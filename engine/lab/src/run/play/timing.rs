@@ -42,7 +42,9 @@ pub(crate) struct Watch {
 pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
     let (_, verb) = check.verb();
     match check.timing() {
-        Timing::AtTheEnd | Timing::Throughout => judgement(run, verb.evaluate(run).await, |holds| holds),
+        Timing::AtTheEnd | Timing::Throughout => {
+            judgement(run, verb.evaluate(run, &check.secrets).await, |holds| holds)
+        }
         Timing::Eventually(span) => evaluate_until_wanted(run, check, span.0, |holds| holds).await,
         Timing::Always(span) => evaluate_during(run, check, span.0, |holds| !holds).await,
         Timing::Never(span) => {
@@ -55,7 +57,7 @@ pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
 /// Evaluates a check once.
 pub(crate) async fn evaluate_once(run: &Arc<Run>, check: &Check) -> Judgement {
     let (_, verb) = check.verb();
-    let result = verb.evaluate(run).await;
+    let result = verb.evaluate(run, &check.secrets).await;
     match check.timing() {
         Timing::Never(_) => negated(judgement(run, result, |holds| !holds)),
         _ => judgement(run, result, |holds| holds),
@@ -137,7 +139,7 @@ async fn evaluate_until(
     let deadline = Instant::now() + at_most.min(FOREVER);
     loop {
         let seen = run.change_count();
-        let result = verb.evaluate(run).await;
+        let result = verb.evaluate(run, &check.secrets).await;
         if stop(result.holds()) || Instant::now() >= deadline {
             return judgement(run, result, |holds| holds);
         }

@@ -5,26 +5,28 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 use super::variables::{SharedVariables, Variables};
+use crate::files::variants::Secrets;
 use crate::run::verbs::CheckResult;
 
-/// Results with the variables that led to them, by the source of their expression.
+/// Results with the variables that led to them, by the source of their expression and the values masked in them.
 #[derive(Debug, Default)]
-pub(crate) struct CelResults(Mutex<BTreeMap<String, (SharedVariables, CheckResult)>>);
+pub(crate) struct CelResults(Mutex<BTreeMap<(String, Secrets), (SharedVariables, CheckResult)>>);
 
 impl CelResults {
     /// Returns the last result of an expression if its variables are unchanged. Otherwise calls `judge`.
     pub fn get_or_judge(
         &self,
-        source: &str,
+        (source, secrets): (&str, &Secrets),
         variables: SharedVariables,
         judge: impl FnOnce(Variables) -> CheckResult,
     ) -> CheckResult {
         let results = || self.0.lock().expect("the lock is not poisoned");
-        if let Some((_, result)) = results().get(source).filter(|(before, _)| *before == variables) {
+        let key = (source.to_owned(), secrets.clone());
+        if let Some((_, result)) = results().get(&key).filter(|(before, _)| *before == variables) {
             return result.clone();
         }
         let result = judge(variables.copied());
-        results().insert(source.to_owned(), (variables, result.clone()));
+        results().insert(key, (variables, result.clone()));
         result
     }
 }

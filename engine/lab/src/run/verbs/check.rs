@@ -7,6 +7,7 @@ use labkit_cluster::client::HttpRequest;
 use serde_json::Value;
 
 use super::validator::Validator;
+use crate::files::variants::Secrets;
 use crate::run::checks::MessagePattern;
 use crate::run::state::Run;
 use crate::syntax::objects::ObjectRef;
@@ -90,11 +91,12 @@ pub(crate) enum Input {
 pub(crate) trait CheckVerb: Send + Sync {
     fn input(&self) -> Input;
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult>;
+    /// Every name and value in `actual` must pass through `secrets`. The caller hides the rest of the result.
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult>;
 
     /// Returns a more detailed `actual` for a result that fails the check. It is computed only for a report, whereas
     /// `evaluate` runs after every change in the cluster.
-    fn explain(&self, _result: &CheckResult) -> Option<Text> {
+    fn explain(&self, _result: &CheckResult, _secrets: &Secrets) -> Option<Text> {
         None
     }
 

@@ -10,6 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::cel::Condition;
@@ -51,7 +52,7 @@ impl CheckVerb for AnswerCheck {
         Input::State
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let id = &self.id;
             let hidden = text!("the correct answer to the question `{id}`", "질문 `{id}`의 정답");

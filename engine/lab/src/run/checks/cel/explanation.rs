@@ -1,188 +1,150 @@
-//! Explains why an expression has the wrong result: finds the conditions that decided it, and states the values that they
-//! read. It never states what they are compared with.
-
-use std::collections::BTreeMap;
+//! Explains why an expression has the wrong result. It states the values that the deciding conditions read, and never
+//! what they are compared with.
 
 use serde_json::Value;
 
-use super::source::{Shape, left_operand, paths, shape};
-use super::values::{condition, event, statement};
+use super::findings::{Finding, Scope};
+use super::values::{condition, event, is_write, statement};
+use crate::files::variants::{MASK, Secrets};
 use crate::run::state::Variables;
-use crate::syntax::cel::{Cel, Condition};
+use crate::syntax::cel::Condition;
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 /// Maximum number of values in an explanation.
 const FINDINGS_MAX: usize = 4;
-/// Maximum number of a list's items that are examined.
-const ITEMS_MAX: usize = 50;
 
 /// Returns the values because of which a condition is not `wanted`, or `None` if it reads none.
-pub(super) fn explain(condition: &Condition, variables: Variables, wanted: bool) -> Option<Text> {
-    let subject = |name: &String| match condition.objects.get(name) {
-        Some(object) => Subject { object: Some(object.description()), path: String::new() },
-        None => Subject { object: None, path: name.clone() },
-    };
-    let subjects = variables.keys().map(|name| (name.clone(), subject(name))).collect();
-    let mut unique: Vec<Text> = Vec::new();
-    for finding in (Scope { variables, subjects }).findings(condition.cel.source(), wanted) {
-        if !unique.contains(&finding) {
-            unique.push(finding);
-        }
-    }
-    if unique.len() > FINDINGS_MAX {
-        unique.splice(FINDINGS_MAX.., [Text::plain("…")]);
-    }
-    (!unique.is_empty()).then(|| Text::joined(&unique, "; "))
-}
-
-/// The name of a value in a report: `Pod web: spec.containers[0]`.
-#[derive(Debug, Clone)]
-struct Subject {
-    object: Option<String>,
-    path: String,
-}
-
-impl Subject {
-    fn with_key(mut self, key: &Value) -> Subject {
-        match key {
-            Value::String(field) if self.path.is_empty() => self.path.clone_from(field),
-            Value::String(field) => self.path += &format!(".{field}"),
-            index => self.path += &format!("[{index}]"),
-        }
-        self
-    }
-
-    /// The name of an item of this list.
-    fn of_item(&self, index: usize, item: &Value) -> Subject {
-        if let Some(event) = event(item) {
-            return Subject { object: Some(format!("Event {event}")), path: String::new() };
-        }
-        if let (Some(kind), Some(name)) = (item["kind"].as_str(), item["metadata"]["name"].as_str()) {
-            return Subject { object: Some(format!("{kind} {name}")), path: String::new() };
-        }
-        let key =
-            item.get("name").map_or_else(|| index.to_string(), |name| format!("name={}", plain_text(name)));
-        Subject { object: self.object.clone(), path: format!("{}[{key}]", self.path) }
-    }
-
-    fn statement(&self, value: Option<&Value>) -> Text {
-        match (&self.object, self.path.as_str(), value) {
-            (Some(object), "", Some(Value::Null)) => text!("{object} does not exist", "{object} 없음"),
-            (Some(objects), "", Some(Value::Array(items))) if items.is_empty() => {
-                text!("no {objects}", "{objects} 없음")
+pub(super) fn explain(
+    condition: &Condition,
+    variables: &Variables,
+    wanted: bool,
+    secrets: &Secrets,
+) -> Option<Text> {
+    let evaluation = condition.cel.expression().trace(variables)?;
+    let reader = Reader { condition, variables, secrets };
+    let is_name = |path: &[Value]| reader.is_name(path);
+    let findings = Scope::new(&is_name).why(&evaluation, wanted);
+    let mut stated: Vec<Text> = Vec::new();
+    for finding in findings {
+        let statement = match finding {
+            Finding::Read(path) => reader.state(path).filter(|statement| !stated.contains(statement)),
+            Finding::Kept(0) => Some(text!("none of them meets the condition", "그중 조건에 맞는 것 없음")),
+            Finding::Kept(1) => Some(text!("one of them meets the condition", "그중 조건에 맞는 것 1개")),
+            Finding::Kept(count) => {
+                Some(text!("{count} of them meet the condition", "그중 조건에 맞는 것 {count}개"))
             }
-            (Some(object), "", _) => statement(object, value),
-            (Some(object), path, _) => statement(&format!("{object}: {path}"), value),
-            (None, path, _) => statement(path, value),
-        }
-    }
-}
-
-/// The variables of an expression, including those of the enclosing loops.
-#[derive(Clone)]
-struct Scope {
-    variables: Variables,
-    subjects: BTreeMap<String, Subject>,
-}
-
-impl Scope {
-    fn evaluate(&self, source: &str) -> Option<Value> {
-        Cel::compile(source).ok()?.eval(&self.variables).ok()
-    }
-
-    fn is(&self, source: &str, wanted: bool) -> bool {
-        self.evaluate(source) == Some(Value::Bool(wanted))
-    }
-
-    /// Explains an expression that is not `wanted`.
-    fn findings(&self, source: &str, wanted: bool) -> Vec<Text> {
-        let (operands, needs_all) = match shape(source) {
-            Shape::And(operands) => (operands, wanted),
-            Shape::Or(operands) => (operands, !wanted),
-            Shape::Not(operand) => return self.findings(operand, !wanted),
-            Shape::Loop { range, variable, body } => {
-                return self.of_items(range, variable, body, wanted).unwrap_or_else(|| self.values(source));
-            }
-            Shape::Other(source) => return self.values(source),
         };
-        // If all operands are needed, the first wrong one is enough. It often guards the others, as in `has(a.b) && a.b`.
-        let wrong = operands.into_iter().filter(|operand| !self.is(operand, wanted));
-        wrong
-            .take(if needs_all { 1 } else { usize::MAX })
-            .flat_map(|operand| self.findings(operand, wanted))
-            .collect()
-    }
-
-    /// Explains a loop by the wrong items that meet the most conditions of its body. Returns `None` if the list as a
-    /// whole says more.
-    fn of_items(&self, range: &str, variable: &str, body: &str, wanted: bool) -> Option<Vec<Text>> {
-        let items = self.evaluate(range)?;
-        let items = items.as_array().filter(|items| !items.iter().all(|item| condition(item).is_some()))?;
-        let (list, whole) = paths(range).iter().find_map(|(name, keys)| self.look_up(name, keys))?;
-        let conditions = match shape(body) {
-            Shape::And(operands) => operands,
-            _ => Vec::new(),
-        };
-        let (mut scope, mut most_met, mut findings) = (self.clone(), 0, Vec::new());
-        for (index, item) in items.iter().enumerate().take(ITEMS_MAX) {
-            scope.variables.insert(variable.to_owned(), item.clone());
-            // `[value].all(name, ...)` only gives a value a name.
-            let is_renamed = whole == Some(item) || (items.len() == 1 && !whole.is_some_and(Value::is_array));
-            scope.subjects.insert(
-                variable.to_owned(),
-                if is_renamed { list.clone() } else { list.of_item(index, item) },
-            );
-            if scope.is(body, wanted) {
-                continue;
-            }
-            let met = conditions.iter().take_while(|operand| scope.is(operand, true)).count();
-            if met > most_met {
-                (most_met, findings) = (met, Vec::new());
-            }
-            if met == most_met && findings.len() <= FINDINGS_MAX {
-                findings.extend(scope.findings(body, wanted));
-            }
+        // A count needs the list that it refers to.
+        stated.extend(statement.filter(|_| matches!(finding, Finding::Read(_)) || !stated.is_empty()));
+        if stated.len() > FINDINGS_MAX {
+            stated[FINDINGS_MAX] = Text::plain("…");
+            break;
         }
-        // An Event that meets no condition is about something else.
-        let is_unrelated = wanted && most_met == 0 && items.iter().all(|item| event(item).is_some());
-        (!findings.is_empty() && !is_unrelated).then_some(findings)
     }
+    (!stated.is_empty()).then(|| Text::joined(&stated, "; "))
+}
 
-    /// States the values that an expression reads.
-    fn values(&self, source: &str) -> Vec<Text> {
-        let filtered =
-            left_operand(source).filter(|left| left.contains(".filter(") && left.contains("size("));
-        let count = filtered.and_then(|left| self.evaluate(left)?.as_u64());
-        let count = count.map(|count| text!("matching items: {count}", "조건에 맞는 항목 {count}개"));
-        let found = paths(source).into_iter().filter_map(|(name, keys)| self.look_up(name, &keys));
-        let stated = found.map(|(subject, value)| {
-            subject.statement(value.map(|value| mentioned_conditions(source, value)).as_ref())
-        });
-        count.into_iter().chain(stated).collect()
-    }
+/// Reads the values at paths. Each name, key and value is masked as it is read.
+struct Reader<'a> {
+    condition: &'a Condition,
+    variables: &'a Variables,
+    secrets: &'a Secrets,
+}
 
-    /// Returns the name and the value of a path, if it starts at a variable. If the variable is an object that does not
-    /// exist, the path ends there.
-    fn look_up(&self, name: &str, keys: &[Value]) -> Option<(Subject, Option<&Value>)> {
-        let (root, subject) = (self.variables.get(name)?, self.subjects.get(name)?.clone());
-        let keys = if root.is_null() { &[][..] } else { keys };
-        let value = keys.iter().try_fold(root, |value, key| match key {
+impl Reader<'_> {
+    fn value(&self, path: &[Value]) -> Option<&Value> {
+        let (variable, keys) = path.split_first()?;
+        keys.iter().try_fold(self.variables.get(variable.as_str()?)?, |value, key| match key {
             Value::String(field) => value.get(field),
             index => value.get(usize::try_from(index.as_u64()?).ok()?),
-        });
-        Some((keys.iter().fold(subject, Subject::with_key), value))
+        })
+    }
+
+    /// Whether a path leads to a field by which an item of a list is recognized.
+    fn is_name(&self, path: &[Value]) -> bool {
+        let Some(index) = path.iter().rposition(Value::is_number) else { return false };
+        let Some(item) = self.value(&path[..=index]) else { return false };
+        match Vec::from_iter(path[index + 1..].iter().filter_map(Value::as_str))[..] {
+            ["name"] | ["metadata", "name"] => true,
+            ["type"] => condition(item).is_some(),
+            ["reason" | "message" | "involvedObject", ..] => event(item).is_some(),
+            _ => false,
+        }
+    }
+
+    /// States the value at a path: `Pod web: spec.containers[name=web].image is "nginx"`.
+    fn state(&self, path: &[Value]) -> Option<Text> {
+        let variable = path.first()?.as_str()?;
+        let (root, object) = (self.variables.get(variable)?, self.condition.objects.get(variable));
+        let is_etcd = variable == "etcd" && object.is_none();
+        let mut owner = match object {
+            Some(object) => Some(named(self.secrets.written(&object.description()))),
+            None => is_etcd.then(|| Text::plain("etcd")),
+        };
+        match (&owner, root) {
+            (Some(object), Value::Null) => {
+                return Some(text!("{object} does not exist", "{object} 없음", object));
+            }
+            (Some(objects), Value::Array(items)) if items.is_empty() => {
+                return Some(text!("no {objects}", "{objects} 없음", objects));
+            }
+            _ if is_etcd
+                && path.get(1).is_some_and(|key| key == "leader")
+                && root["leader"]["name"] == "" =>
+            {
+                return Some(text!("etcd has no leader", "etcd에 리더가 없음"));
+            }
+            _ => {}
+        }
+        let mut field = if owner.is_some() { String::new() } else { variable.to_owned() };
+        for (end, key) in path.iter().enumerate().skip(1) {
+            let Some(index) = key.as_u64() else {
+                field.extend((!field.is_empty()).then_some('.'));
+                field += &self.secrets.written(&plain_text(key));
+                continue;
+            };
+            let item = self.secrets.found_in(self.value(&path[..=end]).unwrap_or(&Value::Null));
+            let next = path.get(end + 1).and_then(Value::as_str);
+            let name = item["name"].as_str();
+            if let Some(own) = owner_of(&item, index, &field, is_etcd) {
+                (owner, field) = (Some(own), String::new());
+            } else if let (Some(state), Some("type" | "status" | "reason")) = (condition(&item), next) {
+                let owner = owner.unwrap_or_else(|| Text::plain(field));
+                return Some(text!("{owner} has the condition {state}", "{owner}의 컨디션 {state}", owner));
+            } else if let Some(name) = name.filter(|_| next != Some("name")) {
+                field += &format!("[name={name}]");
+            } else {
+                field += &format!("[{index}]");
+            }
+        }
+        let parts = [owner, (!field.is_empty()).then(|| Text::plain(field))];
+        let value = self.value(path).map(|value| self.secrets.found_in(value));
+        Some(statement(&Text::joined(parts.iter().flatten(), ": "), value.as_ref()))
     }
 }
 
-/// Keeps only the conditions whose type the expression mentions, if there are any.
-fn mentioned_conditions(source: &str, value: &Value) -> Value {
-    let is_named = |item: &&Value| {
-        let of = item["type"].as_str().unwrap_or_default();
-        source.contains(&format!("'{of}'")) || source.contains(&format!("\"{of}\""))
-    };
-    let named: Vec<Value> = value.as_array().into_iter().flatten().filter(is_named).cloned().collect();
-    if named.is_empty() { value.clone() } else { Value::Array(named) }
+/// Returns the name of an item that a reader knows without its list, such as `Pod web`.
+fn owner_of(item: &Value, index: u64, list: &str, is_etcd: bool) -> Option<Text> {
+    if let Some(event) = event(item) {
+        return Some(Text::plain(format!("Event {event}")));
+    }
+    if is_write(item) {
+        let number = index + 1;
+        return Some(text!("write {number} to {list}", "{list}에 대한 {number}번째 쓰기"));
+    }
+    if let Some(name) = item["name"].as_str().filter(|_| is_etcd) {
+        return Some(text!("etcd member {name}", "etcd 멤버 {name}"));
+    }
+    Some(named(format!("{} {}", item["kind"].as_str()?, item["metadata"]["name"].as_str()?)))
+}
+
+/// Turns `Pod ***` into words.
+fn named(object: String) -> Text {
+    match object.split_once(' ') {
+        Some((kind, MASK)) => text!("{kind} (name not shown)", "{kind}(이름 숨김)"),
+        _ => Text::plain(object),
+    }
 }
 
 #[cfg(test)]
@@ -197,7 +159,9 @@ mod tests {
             json!({
                 "kind": "Pod",
                 "metadata": {"name": name, "labels": {"app.kubernetes.io/name": "web", "tier": "front"}},
-                "spec": {"containers": [{"name": "log", "image": "busybox"}, {"name": "web", "image": image}]},
+                "spec": {"containers": [{"name": "log", "image": "busybox"}, {"name": "web", "image": image}],
+                    "topologySpreadConstraints": [{"topologyKey": "zone", "maxSkew": 2}],
+                    "antiAffinity": [{"topologyKey": "hostname", "labelSelector": {}}]},
                 "status": {"phase": phase, "conditions": [
                     {"type": "Initialized", "status": "True"},
                     {"type": "Ready", "status": "False", "reason": "ContainersNotReady"},
@@ -212,7 +176,9 @@ mod tests {
             })
         };
         let variables = json!({
-            "web": pods[0], "pods": pods, "gone": null, "none": [], "etcd": {"term": 2},
+            "web": pods[0], "pods": pods, "gone": null, "none": [],
+            "etcd": {"term": 2, "leader": {"name": ""}, "members": [{"name": "etcd1", "running": false}]},
+            "color": [{"revision": 7, "version": 1, "value": "blue"}],
             "events": [event("Started", "a"), event("Pulling", "b")],
         });
         let condition = json!({"cel": source, "objects": {
@@ -221,24 +187,27 @@ mod tests {
         }});
         let (condition, variables) =
             (serde_json::from_value(condition).unwrap(), serde_json::from_value(variables).unwrap());
-        assert_eq!(explain(&condition, variables, true).unwrap_or_default().en, expected);
+        assert_eq!(
+            explain(&condition, &variables, true, &Secrets::default()).unwrap_or_default().en,
+            expected
+        );
     }
 
     #[test]
     fn only_the_values_of_the_failing_condition_are_stated() {
         check(
             "web != null && web.spec.containers[1].image == 'web.x' && etcd.term > 5",
-            r#"Pod a: spec.containers[1].image is "nginx:1.19""#,
+            r#"Pod a: spec.containers[name=web].image is "nginx:1.19""#,
         );
-        check("etcd.term > 5 || has(web.spec.nodeName)", "etcd.term is 2; Pod a: spec.nodeName is not set");
-        check("!(etcd.term == 2 || etcd.term == 3)", "etcd.term is 2");
+        check("etcd.term > 5 || has(web.spec.nodeName)", "etcd: term is 2; Pod a: spec.nodeName is not set");
+        check("!(etcd.term == 2 || etcd.term == 3)", "etcd: term is 2");
         check(
             "web.metadata.?labels['tier'].orValue('') == 'back'",
             r#"Pod a: metadata.labels.tier is "front""#,
         );
         check(
             "size(web.metadata.labels) == 1",
-            r#"Pod a: metadata.labels: app.kubernetes.io/name: "web", tier: "front""#,
+            r#"Pod a: metadata.labels has app.kubernetes.io/name: "web", tier: "front""#,
         );
         check("1 == 2", "");
     }
@@ -267,11 +236,42 @@ mod tests {
         );
         check(
             "web.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')",
-            "Pod a: status.conditions: Ready: False (ContainersNotReady)",
+            "Pod a has the condition Ready: False (ContainersNotReady)",
         );
         check(
             "pods.filter(p, p.status.phase == 'Running').size() == 2",
-            "matching items: 1; Pods: a (Running), b (Pending)",
+            "Pods: a (Running), b (Pending); one of them meets the condition",
         );
+        check("pods.exists(p, p.metadata.name == 'c')", "Pods: a (Running), b (Pending)");
+        check(
+            "pods.map(p, p.status.phase) == []",
+            r#"Pod a: status.phase is "Running"; Pod b: status.phase is "Pending""#,
+        );
+    }
+
+    #[test]
+    fn a_computed_list_is_explained_by_the_items_that_it_came_from() {
+        check(
+            "[web.spec.antiAffinity.filter(r, r.topologyKey == 'hostname'),
+              web.spec.?topologySpreadConstraints.orValue([]).filter(r, r.topologyKey == 'zone' && r.maxSkew == 1)
+             ].all(rules, rules.exists(r, has(r.labelSelector)))",
+            "Pod a: spec.topologySpreadConstraints[0].maxSkew is 2",
+        );
+        check(
+            "(1 == 2 ? none : pods).all(p, p.status.phase == 'Running')",
+            r#"Pod b: status.phase is "Pending""#,
+        );
+        check(
+            "1 == 2 ? gone != null : pods.filter(p, true)[1].status.phase == ''",
+            r#"Pod b: status.phase is "Pending""#,
+        );
+    }
+
+    #[test]
+    fn the_state_of_etcd_is_put_into_words() {
+        check("etcd.leader.name != ''", "etcd has no leader");
+        check("etcd.members.all(m, m.running)", "etcd member etcd1: running is false");
+        check("color.exists(write, write.value == 'red')", r#"write 1 to color: value is "blue""#);
+        check("color.size() == 2", "writes to the key: 1");
     }
 }

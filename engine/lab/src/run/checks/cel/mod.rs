@@ -1,10 +1,10 @@
 //! `cel`: evaluates a CEL expression, which must be true.
 //!
-//! - `explanation`: finds the values that made an expression fail. `source`: splits an expression into its parts.
+//! - `findings`: finds the values that made an expression fail. `explanation`: puts them into words.
 //! - `values`: formats values for a report.
 
 mod explanation;
-mod source;
+mod findings;
 mod values;
 
 use std::sync::Arc;
@@ -16,6 +16,7 @@ use serde_json::Value;
 
 pub(super) use self::values::condition;
 use self::values::name_values;
+use crate::files::variants::Secrets;
 use crate::run::state::{Run, Variables};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::cel::Condition;
@@ -40,20 +41,21 @@ impl CheckVerb for CelCheck {
         self.0.objects.values().collect()
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let expected = self.0.cel.source();
             let variables = match run.variables(&self.0).await {
                 Ok(variables) => variables,
                 Err(error) => return CheckResult::failed(expected, error),
             };
-            run.cel_results.get_or_judge(expected, variables, |variables| self.judge(variables))
+            run.cel_results
+                .get_or_judge((expected, secrets), variables, |variables| self.judge(variables, secrets))
         })
     }
 
-    fn explain(&self, result: &CheckResult) -> Option<Text> {
+    fn explain(&self, result: &CheckResult, secrets: &Secrets) -> Option<Text> {
         let variables = result.evidence.as_object()?.clone().into_iter().collect();
-        explanation::explain(&self.0, variables, !result.holds())
+        explanation::explain(&self.0, &variables, !result.holds(), secrets)
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -62,7 +64,7 @@ impl CheckVerb for CelCheck {
 }
 
 impl CelCheck {
-    fn judge(&self, variables: Variables) -> CheckResult {
+    fn judge(&self, variables: Variables, secrets: &Secrets) -> CheckResult {
         let expected = self.0.cel.source();
         let (holds, error) = match self.0.cel.eval(&variables) {
             Ok(Value::Bool(holds)) => (holds, None),
@@ -72,7 +74,7 @@ impl CelCheck {
             }
             Err(error) => (false, Some(error.to_string())),
         };
-        CheckResult { error, ..CheckResult::one(holds, expected, name_values(&variables)) }
+        CheckResult { error, ..CheckResult::one(holds, expected, secrets.found(&name_values(&variables))) }
             .with_evidence(variables.into_iter().collect())
     }
 }

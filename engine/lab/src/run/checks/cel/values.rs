@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::run::checks::compare::leaves;
+use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 /// Describes the variables of an expression. Objects are shown by name only.
@@ -23,55 +24,63 @@ pub(super) fn name_values(variables: &BTreeMap<String, Value>) -> String {
 }
 
 /// States a value: `spec.replicas is 2`. `None` is a field that does not exist.
-pub(super) fn statement(subject: &str, value: Option<&Value>) -> Text {
+pub(super) fn statement(subject: &Text, value: Option<&Value>) -> Text {
     let shown = match value {
-        None | Some(Value::Null) => return text!("{subject} is not set", "{subject}: 설정되지 않음"),
-        Some(value) if *value == json!([]) || *value == json!({}) => {
-            return text!("{subject} is empty", "{subject}: 비어 있음");
+        None | Some(Value::Null) => {
+            return text!("{subject} is not set", "{subject}: 설정되지 않음", subject);
+        }
+        Some(value) if [json!([]), json!({}), json!("")].contains(value) => {
+            return text!("{subject} is empty", "{subject}: 비어 있음", subject);
         }
         Some(value @ Value::Object(_)) if object(value).is_some() => {
-            return text!("{subject} exists", "{subject} 있음");
+            return text!("{subject} exists", "{subject} 있음", subject);
         }
         Some(Value::Array(items)) if items.iter().all(is_write) => {
             let count = items.len();
             return text!("writes to the key: {count}", "키에 대한 쓰기 {count}건");
         }
-        Some(value @ Value::Array(items))
-            if items.iter().all(|item| object(item).or(condition(item)).is_some()) =>
-        {
-            brief(value)
+        Some(value @ Value::Array(items)) if items.iter().all(|item| object(item).is_some()) => {
+            return Text::joined([subject, &Text::plain(brief(value))], ": ");
         }
-        Some(Value::Array(items)) if !items.iter().all(Value::is_object) => {
-            join_fitting(&items.iter().map(brief).collect::<Vec<_>>())
-        }
-        Some(value @ (Value::Array(_) | Value::Object(_))) => fields_or_names(value),
+        Some(Value::Array(items)) => list(items),
+        Some(value @ Value::Object(_)) => join_fitting(&leaves(value)),
         Some(scalar) => {
             let shown = brief(scalar);
-            return text!("{subject} is {shown}", "{subject}: {shown}");
+            return text!("{subject} is {shown}", "{subject}: {shown}", subject);
         }
     };
-    Text::plain(format!("{subject}: {shown}"))
+    text!("{subject} has {shown}", "{subject}: {shown}", subject)
 }
 
 /// Maximum length of a displayed value, in characters.
 const SHOWN_MAX: usize = 160;
 
 /// Whether a value is an entry in the history of a key.
-fn is_write(value: &Value) -> bool {
+pub(super) fn is_write(value: &Value) -> bool {
     ["revision", "version", "value"].iter().all(|field| value.get(field).is_some())
 }
 
-/// Lists the fields of a value. If those of a list do not fit, and its items have names, lists the names.
-fn fields_or_names(value: &Value) -> String {
-    let fields = leaves(value);
+/// Lists items with their fields: `MODE (value: "fast")`. References to objects, and items that do not fit, are
+/// listed by name.
+fn list(items: &[Value]) -> String {
+    let whole = |item: &Value| {
+        let Some(mut fields) = item.as_object().filter(|fields| !fields.is_empty()).cloned() else {
+            return brief(item);
+        };
+        let name = fields.shift_remove("name").map(|name| plain_text(&name));
+        let fields = (!fields.is_empty()).then(|| format!("({})", leaves(&fields.into()).join(", ")));
+        Vec::from_iter(name.into_iter().chain(fields)).join(" ")
+    };
     let name = |item: &Value| {
         let name = item["name"].as_str()?;
         let detail = item["kind"].as_str().or(item["role"].as_str());
         Some(detail.map_or_else(|| name.to_owned(), |detail| format!("{name} ({detail})")))
     };
-    let too_long = value.as_array().filter(|_| fields.join(", ").chars().count() > SHOWN_MAX);
-    let names: Option<Vec<String>> = too_long.and_then(|items| items.iter().map(name).collect());
-    join_fitting(&names.unwrap_or(fields))
+    let all = Vec::from_iter(items.iter().map(|item| condition(item).unwrap_or_else(|| whole(item))));
+    let is_too_long = all.join(", ").chars().count() > SHOWN_MAX;
+    let are_references = items.iter().all(|item| item["kind"].is_string());
+    let names: Option<Vec<String>> = items.iter().map(name).collect();
+    join_fitting(&names.filter(|_| is_too_long || are_references).unwrap_or(all))
 }
 
 /// Summarizes a value: objects by name, conditions by status, anything else as JSON. Parts that do not fit are replaced
@@ -163,13 +172,14 @@ mod tests {
 
     #[test]
     fn a_list_whose_fields_do_not_fit_is_shown_by_its_names() {
-        let shown = |list: Value| statement("list", Some(&list)).en;
+        let shown = |list: Value| statement(&"list".into(), Some(&list)).en;
         let member = |name: &str, role: &str| json!({"name": name, "role": role, "id": "f".repeat(80)});
         assert_eq!(
             shown(json!([member("etcd1", "leader"), member("etcd2", "learner")])),
-            "list: etcd1 (leader), etcd2 (learner)"
+            "list has etcd1 (leader), etcd2 (learner)"
         );
-        assert!(shown(json!([{"name": "MODE", "value": "fast"}])).ends_with(r#"[name=MODE].value: "fast""#));
+        assert_eq!(shown(json!([{"name": "MODE", "value": "fast"}])), r#"list has MODE (value: "fast")"#);
+        assert_eq!(shown(json!([{"name": "web", "kind": "Job", "uid": "1"}])), "list has web (Job)");
         assert_eq!(shown(json!([{"revision": 7, "version": 1, "value": {}}])), "writes to the key: 1");
     }
 
@@ -177,13 +187,13 @@ mod tests {
     fn long_values_are_shortened_at_item_boundaries() {
         let data: serde_json::Map<String, Value> =
             (0..40).map(|index| (format!("key-{index:02}"), json!("a value of some length"))).collect();
-        let shown = statement("data", Some(&json!(data))).en;
+        let shown = statement(&"data".into(), Some(&json!(data))).en;
         assert!(shown.ends_with(r#"key-03: "a value of some length", … (+36)"#), "{shown}");
         assert!(brief(&json!(data)).ends_with(r#""key-03":"a value of some length",…}"#));
         let pods: Vec<Value> = (0..30)
             .map(|index| json!({"metadata": {"name": format!("web-{index:02}")}, "status": {"phase": "Running"}}))
             .collect();
-        let shown = statement("pods", Some(&json!(pods))).en;
+        let shown = statement(&"pods".into(), Some(&json!(pods))).en;
         assert!(shown.ends_with("web-08 (Running), … (+21)"), "{shown}");
         assert_eq!(brief(&json!("가".repeat(200))), format!("\"{}…\"", "가".repeat(100)));
     }

@@ -1,0 +1,134 @@
+//! Finds the conditions that gave an expression the wrong result, and the values that they read.
+
+use labkit_expr::{Operation, Step};
+use serde_json::Value;
+
+/// Maximum number of a list's items that are examined.
+const ITEMS_MAX: usize = 50;
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Finding<'a> {
+    /// The value at a path.
+    Read(&'a [Value]),
+    /// The number of items that a filter kept from the list before this finding.
+    Kept(usize),
+}
+
+/// The surroundings of a step.
+#[derive(Clone, Copy)]
+pub(super) struct Scope<'s, 'a> {
+    /// Whether a path leads to a field that names an item of a list.
+    is_name: &'s dyn Fn(&[Value]) -> bool,
+    /// The variable of the innermost loop, the step that its value comes from, and the scope of that step.
+    binding: Option<(&'a str, &'a Step, &'s Scope<'s, 'a>)>,
+}
+
+impl<'s, 'a> Scope<'s, 'a> {
+    pub fn new(is_name: &'s dyn Fn(&[Value]) -> bool) -> Scope<'s, 'a> {
+        Scope { is_name, binding: None }
+    }
+
+    /// Explains a step whose result is not `wanted`.
+    pub fn why(&self, step: &'a Step, wanted: bool) -> Vec<Finding<'a>> {
+        match (&step.operation, step.parts.as_slice()) {
+            (Operation::Not, [operand]) => self.why(operand, !wanted),
+            (Operation::And | Operation::Or, operands) => {
+                // If all operands are needed, the first wrong one is enough. It often guards the others, as in
+                // `has(a.b) && a.b`.
+                let needs_all = (step.operation == Operation::And) == wanted;
+                let wrong = operands.iter().filter(|operand| operand.truth != Some(wanted));
+                wrong
+                    .take(if needs_all { 1 } else { 2 })
+                    .flat_map(|operand| self.why(operand, wanted))
+                    .collect()
+            }
+            (Operation::Choice, [condition, branch]) => {
+                or_else(self.why(branch, wanted), || self.reads(condition))
+            }
+            (Operation::Test(variable), [range, bodies @ ..]) => {
+                self.of_items(variable, range, bodies, wanted)
+            }
+            _ => self.reads(step),
+        }
+    }
+
+    /// Explains a loop by the wrong items that meet the most conditions of its body. If only their names are wrong,
+    /// the list as a whole says more.
+    fn of_items(
+        &self,
+        variable: &'a str,
+        range: &'a Step,
+        bodies: &'a [Step],
+        wanted: bool,
+    ) -> Vec<Finding<'a>> {
+        let wrong = || bodies.iter().enumerate().filter(|(_, body)| body.truth != Some(wanted));
+        let most = wrong().map(|(_, body)| conditions_met(body)).max();
+        let closest = wrong().filter(|(_, body)| Some(conditions_met(body)) == most).take(ITEMS_MAX);
+        let found = closest.flat_map(|(index, body)| self.in_loop(variable, range, index).why(body, wanted));
+        let found = found.filter(|finding| !matches!(finding, Finding::Read(path) if (self.is_name)(path)));
+        or_else(found.collect(), || {
+            let (scope, range) = self.origin(range);
+            match (&range.operation, range.parts.as_slice()) {
+                // The item that the loop looks for did not pass the filter.
+                (Operation::Filter(variable), [all, conditions @ ..]) if wanted && bodies.is_empty() => {
+                    scope.of_items(variable, all, conditions, true)
+                }
+                _ => scope.reads(range),
+            }
+        })
+    }
+
+    /// Returns the values that a step reads. A filter is only counted, so that an author can keep its fields out of a
+    /// report.
+    fn reads(&self, step: &'a Step) -> Vec<Finding<'a>> {
+        let (scope, step) = self.origin(step);
+        match (&step.operation, step.parts.as_slice()) {
+            _ if !step.path.is_empty() => vec![Finding::Read(&step.path)],
+            (Operation::Filter(_), [range, bodies @ ..]) => {
+                let kept = bodies.iter().filter(|body| body.truth == Some(true)).count();
+                scope
+                    .reads(range)
+                    .into_iter()
+                    .chain((!bodies.is_empty()).then_some(Finding::Kept(kept)))
+                    .collect()
+            }
+            (Operation::Test(variable) | Operation::Transform(variable), [range, bodies @ ..]) => {
+                let bodies = bodies.iter().enumerate().take(ITEMS_MAX);
+                let found =
+                    bodies.flat_map(|(index, body)| scope.in_loop(variable, range, index).reads(body));
+                or_else(found.collect(), || scope.reads(range))
+            }
+            (_, parts) => parts.iter().flat_map(|part| scope.reads(part)).collect(),
+        }
+    }
+
+    fn in_loop<'t>(&'t self, variable: &'a str, range: &'a Step, index: usize) -> Scope<'t, 'a> {
+        let item = range.parts.get(index).filter(|_| range.operation == Operation::List);
+        Scope { is_name: self.is_name, binding: Some((variable, item.unwrap_or(range), self)) }
+    }
+
+    /// For a loop's variable with a computed value, returns the step that computed it. Any other step is its own origin.
+    fn origin(&self, step: &'a Step) -> (Scope<'s, 'a>, &'a Step) {
+        match (&step.operation, self.binding) {
+            (Operation::Variable(name), Some((variable, source, outer))) if step.path.is_empty() => {
+                outer.origin(if name == variable { source } else { step })
+            }
+            _ => (*self, step),
+        }
+    }
+}
+
+/// Counts the operands of `a && b && ...` that are true, up to the first one that is not.
+fn conditions_met(step: &Step) -> usize {
+    match (&step.operation, step.parts.as_slice()) {
+        (Operation::And, [left, right]) if left.truth == Some(true) => {
+            conditions_met(left) + conditions_met(right)
+        }
+        (Operation::And, [left, ..]) => conditions_met(left),
+        _ => usize::from(step.truth == Some(true)),
+    }
+}
+
+fn or_else<'a>(findings: Vec<Finding<'a>>, other: impl FnOnce() -> Vec<Finding<'a>>) -> Vec<Finding<'a>> {
+    if findings.is_empty() { other() } else { findings }
+}
