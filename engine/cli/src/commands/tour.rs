@@ -173,7 +173,9 @@ impl Tour<'_> {
                 format!("{} {title}  {}/{}", screen.paint(style, mark), check.points, check.points_max),
             );
             if !check.verdict.is_good() {
-                screen.print_lines(row(screen, text!("expected", "기대"), check.expected_in(language)));
+                if !check.expects_code {
+                    screen.print_lines(row(screen, text!("expected", "기대"), check.expected_in(language)));
+                }
                 screen.print_lines(row(screen, text!("found", "실제"), check.actual_in(language)));
                 let hint = check.hint.as_ref().map(|hint| hint.for_language(language)).unwrap_or_default();
                 screen.print_lines(row(screen, text!("look at", "살펴볼 것"), hint));

@@ -155,7 +155,7 @@ fn grade_with(
             .tasks
             .iter_mut()
             .flat_map(|task| &mut task.checks)
-            .for_each(|check| check.secrets = Secrets::default());
+            .for_each(|check| (check.secrets, check.is_revealed) = (Secrets::default(), true));
     }
     let own = options.trusted.then(|| submission.with_variants(&variants));
     let submission = own.as_ref().unwrap_or(submission);

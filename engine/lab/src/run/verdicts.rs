@@ -92,6 +92,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
             CheckReport {
                 verdict: Verdict::Skipped,
                 points: 0,
+                expects_code: check.expects_code() && !check.is_revealed,
                 error: None,
                 hint: None,
                 evidence: Value::Null,
@@ -122,6 +123,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let report = CheckReport {
         points,
         verdict: if passed { Verdict::Passed } else { Verdict::Failed },
+        expects_code: !passed && check.expects_code() && !check.is_revealed,
         error: result.error.filter(|_| !passed),
         hint: hint.filter(|_| !passed),
         at_ms: millis(at),
@@ -140,6 +142,7 @@ pub(crate) fn failed_check(check: &Check) -> CheckReport {
         points_max: check.points,
         verdict: Verdict::Failed,
         expected: String::new(),
+        expects_code: false,
         actual: String::new(),
         in_korean: None,
         error: None,

@@ -413,3 +413,19 @@ fn an_answer_that_equals_a_text_does_not_differ_from_it() {
     let report = grade_solution("{etcd: {members: 1}}", " []", tasks, " []\nanswers: {version: 1.20}");
     assert_eq!(report.failed(), ["one/other"]);
 }
+
+#[test]
+fn only_an_author_sees_the_expression_of_a_failed_check() {
+    use labkit_lab::{GradeOptions, Language, grade};
+    let tasks =
+        "\n  - id: one\n    checks: [{id: late, title: A late term, points: 1, cel: 'etcd.term == 77'}]";
+    let lab = crate::lab_from_yaml("{etcd: {members: 1}}", " []", tasks, " []");
+    for reveal_answers in [false, true] {
+        let report = grade(&lab, &lab.start, &GradeOptions { reveal_answers, ..GradeOptions::default() });
+        for shown in [report.to_text(Language::En, 80), report.to_markdown(Language::Ko)] {
+            assert!(shown.contains("A late term") && shown.contains("etcd: term"), "{shown}");
+            assert_eq!(shown.contains("== 77"), reveal_answers, "{shown}");
+        }
+        assert_eq!(report.tasks[0].checks[0].expected, "etcd.term == 77");
+    }
+}

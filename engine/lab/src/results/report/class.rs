@@ -323,6 +323,7 @@ pub(super) mod tests {
             points_max: 2,
             verdict,
             expected: "a".to_owned(),
+            expects_code: false,
             actual: "b".to_owned(),
             in_korean: None,
             error: None,

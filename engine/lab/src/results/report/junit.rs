@@ -69,7 +69,7 @@ fn case(whose: &str, task: &str, check: &CheckReport) -> String {
         Verdict::Passed | Verdict::SoFar => format!("{head}/>\n"),
         Verdict::Skipped => format!("{head}><skipped/></testcase>\n"),
         Verdict::Failed | Verdict::NotYet => {
-            let message = if check.expected.is_empty() {
+            let message = if check.expected.is_empty() || check.expects_code {
                 check.actual.clone()
             } else {
                 format!("expected {}; actual {}", check.expected, check.actual)

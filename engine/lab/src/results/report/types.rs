@@ -68,6 +68,9 @@ pub struct CheckReport {
     pub verdict: Verdict,
     /// English text. `in_korean` has the translation, if it differs.
     pub expected: String,
+    /// Whether the check has failed and `expected` is an expression or a command. Readers see the title instead.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub expects_code: bool,
     pub actual: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub in_korean: Option<InKorean>,
@@ -91,8 +94,10 @@ pub struct InKorean {
 }
 
 impl CheckReport {
+    /// Returns the expected value for a reader. It is empty if the title takes its place.
     pub fn expected_in(&self, language: Language) -> &str {
         match (&self.in_korean, language) {
+            _ if self.expects_code => "",
             (Some(korean), Language::Ko) => &korean.expected,
             _ => &self.expected,
         }

@@ -83,6 +83,9 @@ verbs! {
         /// The values of variants that a report must not show.
         #[serde(skip)]
         pub secrets: Secrets,
+        /// Whether the report is for the lab's author, who also sees expressions and commands.
+        #[serde(skip)]
+        pub is_revealed: bool,
     }
     verbs {
         /// Checks the fields of an object, or that it does not exist.
