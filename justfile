@@ -19,7 +19,7 @@ fix:
 protos:
     cargo run --quiet --manifest-path .ci/protos/Cargo.toml --target-dir target/protos
 
-# The whole suite, as CI runs it; or the tests whose name contains FILTER.
+# The Rust tests, or those whose name contains FILTER.
 test *FILTER:
     ./tests/run {{FILTER}}
 
