@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use labkit_lab::page::{Directive, Page};
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::Value;
 
@@ -139,7 +140,8 @@ fn session_chapters(
 }
 
 fn has_labs(item: &BookItem) -> bool {
-    matches!(item, BookItem::Chapter(chapter) if chapter.content.lines().any(|line| line.trim() == "{{labs}}"))
+    let BookItem::Chapter(chapter) = item else { return false };
+    Page::parse(&chapter.content).blocks.iter().any(|block| block.directive() == Some(Directive::Labs))
 }
 
 fn lab_chapter(lab: &LabPage, language: Language, scope: Scope<'_>) -> Result<Chapter, Vec<DirectiveError>> {
@@ -150,7 +152,7 @@ fn lab_chapter(lab: &LabPage, language: Language, scope: Scope<'_>) -> Result<Ch
     let head = scope.templates.render("lab", lab);
     let number = lab.number.as_ref().map(|number| format!("<span class=\"number\">{number}</span> "));
     let title = number.unwrap_or_default() + &plain::to_markdown(&lab.name);
-    let content = format!("# {title}\n\n{head}\n\n{}", without_title(&prose));
+    let content = format!("# {title}\n\n{head}\n\n{prose}");
     chapter(&lab.title, content, &place, &lab.linked_pages, scope)
 }
 
@@ -180,7 +182,7 @@ fn chapter(
             &linked_page.text,
             Scope { depth: depth(&linked_page.place), ..scope },
         )?;
-        let name = heading(&content).unwrap_or(&linked_page.file).to_owned();
+        let name = Page::parse(&linked_page.text).title().unwrap_or(&linked_page.file).to_owned();
         let mut below = Chapter::new(&name, content, &linked_page.place, vec![title.to_owned()]);
         below.source_path = None;
         chapter.sub_items.push(below.into());
@@ -191,20 +193,6 @@ fn chapter(
 /// Number of folders between the book's root and a chapter.
 fn depth(place: &str) -> usize {
     place.matches('/').count()
-}
-
-/// Text of the first heading.
-pub fn heading(text: &str) -> Option<&str> {
-    text.lines().find_map(|line| line.strip_prefix("# ")).map(str::trim)
-}
-
-/// Removes the title of a README, because the chapter's title comes from lab.yaml.
-fn without_title(prose: &str) -> &str {
-    let prose = prose.trim_start();
-    match prose.strip_prefix("# ") {
-        Some(rest) => rest.split_once('\n').map_or("", |(_, rest)| rest),
-        None => prose,
-    }
 }
 
 /// Links to the translations of a page. The theme's script moves them to the header.

@@ -2,12 +2,8 @@
 //! blocks are not changed, except that `mermaid` blocks become diagrams.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
-use labkit_lab::fold::block_length;
-use labkit_lab::quoted::Quoted;
-use labkit_lab::solution::heading_level;
-use regex::Regex;
+use labkit_lab::page::{Block, Directive, Kind, Page, without_title};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -23,14 +19,8 @@ use crate::schema::Schema;
 use crate::templates::Templates;
 use crate::timeline::timeline;
 
-/// Matches `{{name}}`, `{{name argument}}` and `{{name argument option=value}}`. mdBook's own directives begin with `{{#` and are not matched.
-static DIRECTIVE: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^\s*\{\{\s*([A-Za-z]+)(?:\s+(\S+|(?:\S+\s+)?\w+=.*?))?\s*\}\}\s*$")
-        .expect("the pattern is valid")
-});
-
 /// Closes a collapsed section.
-const DETAILS_END: &str = "\n</details>\n";
+const DETAILS_END: &str = "\n</details>\n\n";
 
 /// Data for the directives of a chapter.
 #[derive(Debug, Clone, Copy)]
@@ -49,139 +39,92 @@ pub struct Scope<'a> {
 
 /// Expands the directives of a chapter. Returns all errors if there are any.
 pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec<DirectiveError>> {
-    let mut expanded = String::with_capacity(content.len());
-    let mut errors = Vec::new();
-    let mut fence: Option<Fence> = None;
-    // The level of the last heading, and the level of the collapsed section if this line is inside one.
-    let (mut section, mut folded) = (0, None);
-    let mut lines = (1..).zip(content.lines());
-    while let Some((number, line)) = lines.next() {
-        if let Some(open) = &mut fence {
-            if !open.is_closed_by(line) {
-                open.push(line, &mut expanded);
-                continue;
+    let blocks = Page::parse(content).blocks_for(scope.audience.reader());
+    // The title of a lab's chapter comes from lab.yaml.
+    let mut rest = if scope.lab.is_some() { without_title(&blocks) } else { &blocks };
+    let (mut expanded, mut errors) = (String::with_capacity(content.len()), Vec::new());
+    // The offsets at which the open `<details>` end, with the innermost last.
+    let mut open = Vec::new();
+    while let Some(block) = rest.split_off_first() {
+        while open.pop_if(|end| *end <= block.start).is_some() {
+            expanded.push_str(DETAILS_END);
+        }
+        let mut body: &[Block<'_>] = &[];
+        match block.directive() {
+            Some(Directive::Fold | Directive::Solution | Directive::Afterwards) => open.push(block.scope.end),
+            _ => (body, rest) = rest.split_at(rest.partition_point(|next| next.start < block.scope.end)),
+        }
+        match text_of(block, body, scope) {
+            Ok(text) => expanded.extend(text.lines().flat_map(|line| [line, "\n"])),
+            Err(message) => {
+                let line = content[..block.start].lines().count() + 1;
+                errors.push(DirectiveError { file: file.to_owned(), line, message });
             }
-            open.close(line, scope, &mut expanded);
-            fence = None;
-        } else if let Some(open) = Fence::opened_by(line) {
-            if !open.is_mermaid {
-                push_line(&mut expanded, line);
-            }
-            fence = Some(open);
-        } else if let Some(directive) = DIRECTIVE.captures(line) {
-            let argument = directive.get(2).map(|argument| argument.as_str());
-            if matches!(&directive[1], "solution" | "afterwards") && folded.is_none() {
-                folded = Some(section);
-            }
-            let text = match (&directive[1], argument) {
-                (name @ ("notes" | "quiz"), None) => quoted(name, &mut lines, scope),
-                ("fold", None) => fold(&mut lines, scope),
-                (name, argument) => text_of(name, argument, scope),
-            };
-            match text {
-                Ok(text) => push_line(&mut expanded, &format!("\n{}\n", text.trim_end())),
-                Err(message) => errors.push(DirectiveError { file: file.to_owned(), line: number, message }),
-            }
-        } else {
-            section = heading_level(line).unwrap_or(section);
-            if heading_level(line).is_some_and(|level| folded.is_some_and(|folded| level <= folded)) {
-                folded = None;
-                push_line(&mut expanded, DETAILS_END);
-            }
-            push_line(&mut expanded, line);
         }
     }
-    if folded.is_some() {
-        push_line(&mut expanded, DETAILS_END);
-    }
+    expanded.push_str(&DETAILS_END.repeat(open.len()));
     if errors.is_empty() { Ok(expanded) } else { Err(errors) }
 }
 
-fn push_line(text: &mut String, line: &str) {
-    text.push_str(line);
-    text.push('\n');
-}
-
-/// Expands a directive that applies to the lines after it, and consumes these lines.
-fn quoted<'a>(
-    name: &str,
-    lines: &mut (impl Iterator<Item = (usize, &'a str)> + Clone),
-    scope: Scope<'_>,
-) -> Result<String, String> {
-    let quoted = Quoted::parse(lines.clone().map(|(_, line)| line)).ok_or_else(|| {
-        format!("{{{{{name}}}}} must be followed by a quotation: lines that start with `>`")
-    })?;
-    lines.nth(quoted.line_count() - 1);
-    Ok(match (name, scope.audience) {
-        ("quiz", _) => scope.templates.render("quiz", &Quiz::new(&quoted)?),
-        (_, Audience::Students) => String::new(),
-        _ => format!(
-            "<aside class=\"notes\" hidden>\n\n{}\n\n</aside>",
-            [quoted.lead, quoted.quotation].concat().join("\n")
-        ),
-    })
-}
-
-/// Collapses the next code block, and consumes its lines.
-fn fold<'a>(
-    lines: &mut (impl Iterator<Item = (usize, &'a str)> + Clone),
-    scope: Scope<'_>,
-) -> Result<String, String> {
-    let length = block_length(lines.clone().map(|(_, line)| line))
-        .ok_or("{{fold}} must be followed by a code block")?;
-    let block: Vec<&str> = lines.take(length).map(|(_, line)| line).collect();
-    Ok(format!("{}\n\n{}\n{DETAILS_END}", details("fold", scope), block.join("\n")))
-}
-
-/// Opens the collapsed section of a directive.
-fn details(name: &str, scope: Scope<'_>) -> String {
-    format!("<details class=\"{name}\"><summary>{}</summary>", scope.templates.words.get(name))
-}
-
-fn text_of(name: &str, argument: Option<&str>, scope: Scope<'_>) -> Result<String, String> {
-    let templates = scope.templates;
-    match (name, argument) {
-        // `chapters` inserts the lab chapters here.
-        ("labs", None) => Ok(String::new()),
-        ("begin" | "course", None) => {
-            let (up, course) = ("../".repeat(scope.depth), scope.course);
-            Ok(templates.render(name, &json!({"up": up, "course": course, "first": course.first_lab()})))
+/// `body` is what a quiz or speaker notes consist of.
+fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, String> {
+    match &block.kind {
+        Kind::Directive(directive) => Ok(format!("\n{}\n\n", render(*directive, body, scope)?.trim_end())),
+        Kind::Code { language: Some(language), code } if language == "mermaid" => {
+            // An empty line would end the HTML block of the diagram.
+            let code: String = code.split_inclusive('\n').filter(|line| !line.trim().is_empty()).collect();
+            Ok(scope.templates.render("diagram", &Diagram::of_mermaid(&code, scope.templates.words)) + "\n")
         }
-        ("commands", None) => Ok(templates.render(name, &scope.commands)),
-        ("drills", None) => {
-            Ok(scope.course.drills.iter().map(|drills| templates.render(name, drills)).collect())
+        Kind::Invalid(message) => Err(message.en.clone()),
+        Kind::Unknown(name) => {
+            let known = [&Directive::IN_LABS[..], &Directive::IN_CHAPTERS].concat().join(", ");
+            Err(format!("unknown directive `{name}`; available: {known}"))
         }
-        ("schema", Some(file)) => schema(file, scope),
-        ("kubectl", Some(table)) => Ok(templates.render("kubectl", &commands(table, templates.words.0)?)),
-        ("objectives", None) => Ok(templates.render("objectives", lab(name, scope)?)),
-        ("task", Some(id)) => Ok(templates.render("task", task(id, lab(name, scope)?)?)),
-        ("hints", Some(id)) => Ok(templates.render("hints", task(id, lab(name, scope)?)?)),
-        ("solution" | "afterwards", None) => lab(name, scope).map(|_| details(name, scope)),
-        ("results", None) if scope.audience == Audience::Students => Ok(String::new()),
-        ("results", None) => Ok(render_run("results", lab(name, scope)?, scope, RunPage::clone)),
-        ("timeline", None) => Ok(render_run("timeline", lab(name, scope)?, scope, |run| {
-            timeline(&run.excerpt, templates.words)
-        })),
-        ("diagram" | "picture", arguments) => {
-            let (id, options) = figure::split_lab(arguments.unwrap_or_default());
-            let lab = id.map_or_else(|| lab(name, scope), |id| lab_of_course(id, scope))?;
-            lab.run
-                .as_ref()
-                .map_or_else(|| Ok(not_run(scope)), |run| figure::render(name, options, run, templates))
-                .map_err(|error| error.en)
-        }
-        ("task" | "hints", None) => Err(format!("{{{{{name}}}}} requires a task id: {{{{{name} ID}}}}")),
-        ("kubectl", None) => Err("{{kubectl}} requires a table name: {{kubectl reads}}".to_owned()),
-        ("schema", None) => Err("{{schema}} requires the name of a file in schemas/".to_owned()),
-        (
-            "afterwards" | "begin" | "commands" | "drills" | "fold" | "labs" | "course" | "notes"
-            | "objectives" | "quiz" | "results" | "solution" | "timeline",
-            Some(_),
-        ) => Err(format!("{{{{{name}}}}} takes no argument")),
-        _ => Err(format!(
-            "unknown directive {{{{{name}}}}}; available: afterwards, begin, commands, course, diagram, diagram LAB, drills, fold, hints ID, kubectl TABLE, labs, notes, objectives, picture, picture LAB, quiz, results, schema FILE, solution, task ID, timeline"
-        )),
+        _ => Ok(block.source.to_string()),
     }
+}
+
+fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, String> {
+    let (templates, course) = (scope.templates, scope.course);
+    let details =
+        |name: &str| format!("<details class=\"{name}\"><summary>{}</summary>", templates.words.get(name));
+    let of_course = |name| {
+        templates.render(
+            name,
+            &json!({"up": "../".repeat(scope.depth), "course": course, "first": course.first_lab()}),
+        )
+    };
+    Ok(match directive {
+        // `chapters` inserts the lab chapters here.
+        Directive::Labs => String::new(),
+        Directive::Begin => of_course("begin"),
+        Directive::Commands => templates.render("commands", &scope.commands),
+        Directive::Course => of_course("course"),
+        Directive::Drills => course.drills.iter().map(|drills| templates.render("drills", drills)).collect(),
+        Directive::Schema(file) => schema(file, scope)?,
+        Directive::Kubectl(table) => templates.render("kubectl", &commands(table, templates.words.0)?),
+        Directive::Objectives => templates.render("objectives", lab("objectives", scope)?),
+        Directive::Task(id) => templates.render("task", task(id, lab("task", scope)?)?),
+        Directive::Hints(id) => templates.render("hints", task(id, lab("hints", scope)?)?),
+        Directive::Fold => details("fold"),
+        Directive::Solution => lab("solution", scope).map(|_| details("solution"))?,
+        Directive::Afterwards => lab("afterwards", scope).map(|_| details("afterwards"))?,
+        Directive::Quiz => templates.render("quiz", &Quiz::new(body)?),
+        Directive::Notes => {
+            let notes: String = body.iter().map(Block::unquoted).collect();
+            format!("<aside class=\"notes\" hidden>\n\n{}\n\n</aside>", notes.trim_end())
+        }
+        Directive::Results => render_run("results", lab("results", scope)?, scope, RunPage::clone),
+        Directive::Timeline => render_run("timeline", lab("timeline", scope)?, scope, |run| {
+            timeline(&run.excerpt, templates.words)
+        }),
+        Directive::Figure { name, lab: id, options } => {
+            match &id.map_or_else(|| lab(name, scope), |id| lab_of_course(id, scope))?.run {
+                Some(run) => figure::render(name, options, run, templates).map_err(|error| error.en)?,
+                None => not_run(scope),
+            }
+        }
+    })
 }
 
 fn lab<'a>(name: &str, scope: Scope<'a>) -> Result<&'a LabPage, String> {
@@ -225,45 +168,6 @@ fn render_run<D: Serialize>(
 
 fn not_run(scope: Scope<'_>) -> String {
     format!("<p class=\"absent\">{}</p>", scope.templates.words.get("notRun"))
-}
-
-/// An open code block.
-struct Fence {
-    mark: String,
-    /// Whether this is a mermaid block. Its content is collected and rendered as a diagram.
-    is_mermaid: bool,
-    body: String,
-}
-
-impl Fence {
-    fn opened_by(line: &str) -> Option<Fence> {
-        let start = line.trim_start();
-        let character = start.chars().next().filter(|c| ['`', '~'].contains(c))?;
-        let mark: String = start.chars().take_while(|c| *c == character).collect();
-        let is_mermaid = start[mark.len()..].trim() == "mermaid";
-        (mark.len() >= 3).then_some(Fence { mark, is_mermaid, body: String::new() })
-    }
-
-    fn is_closed_by(&self, line: &str) -> bool {
-        let line = line.trim();
-        line.starts_with(&self.mark) && line.chars().all(|c| self.mark.starts_with(c))
-    }
-
-    fn push(&mut self, line: &str, expanded: &mut String) {
-        // Skip empty lines, because they would end the HTML block of the diagram.
-        if !(self.is_mermaid && line.trim().is_empty()) {
-            push_line(if self.is_mermaid { &mut self.body } else { expanded }, line);
-        }
-    }
-
-    fn close(&self, line: &str, scope: Scope<'_>, expanded: &mut String) {
-        if self.is_mermaid {
-            let diagram = Diagram::of_mermaid(&self.body, scope.templates.words);
-            push_line(expanded, &scope.templates.render("diagram", &diagram));
-        } else {
-            push_line(expanded, line);
-        }
-    }
 }
 
 #[cfg(test)]
@@ -342,6 +246,15 @@ mod tests {
     }
 
     #[test]
+    fn nested_sections_are_all_closed() {
+        let text =
+            expanded(Language::En, "## A\n{{afterwards}}\n{{solution}}\n{{fold}}\n~~~\n# a\n~~~\n## B\n")
+                .unwrap();
+        let after_code = text.split_once("# a\n").unwrap().1.split_once("## B").unwrap();
+        assert_eq!((after_code.0.matches("</details>").count(), after_code.1), (3, "\n"), "{text}");
+    }
+
+    #[test]
     fn a_quiz_and_speaker_notes_end_with_their_quotation() {
         let quiz =
             "{{quiz}}\n\nWhich **color**?\n\n- [ ] `red`,\n  <or> pink\n- [x] blue\n\n> It is blue.\n\n";
@@ -349,7 +262,7 @@ mod tests {
         let errors = expanded(Language::En, "{{quiz}}\n- [ ] a\n> b\n\n{{notes}}\nc\n").unwrap_err();
         let expected = [
             "labs/x/README.md:1: the quiz has no right option; mark one with `- [x]`",
-            "labs/x/README.md:5: {{notes}} must be followed by a quotation: lines that start with `>`",
+            "labs/x/README.md:5: `notes` must be followed by a quotation: lines that start with `>`",
         ];
         assert_eq!(errors.iter().map(DirectiveError::to_string).collect::<Vec<_>>(), expected);
     }
@@ -372,9 +285,9 @@ mod tests {
         let errors: Vec<String> = errors.iter().map(DirectiveError::to_string).collect();
         let expected = [
             "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
-            "labs/x/README.md:3: unknown directive {{taks}}; available: afterwards, begin, commands, course, diagram, diagram LAB, drills, fold, hints ID, kubectl TABLE, labs, notes, objectives, picture, picture LAB, quiz, results, schema FILE, solution, task ID, timeline",
-            "labs/x/README.md:4: {{hints}} requires a task id: {{hints ID}}",
-            "labs/x/README.md:5: {{results}} takes no argument",
+            "labs/x/README.md:3: unknown directive `taks`; available: hints, task, diagram, picture, afterwards, fold, notes, objectives, quiz, results, solution, timeline, begin, commands, course, drills, kubectl, labs, schema",
+            "labs/x/README.md:4: `hints` requires a task id: {{hints ID}}",
+            "labs/x/README.md:5: `results` takes no argument",
             "labs/x/README.md:6: unknown schema y; available: cause.schema.json, course.schema.json, grading.schema.json, lab.schema.json, submission.schema.json",
         ];
         assert_eq!(errors, expected);

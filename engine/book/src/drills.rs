@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_lab::drills::Catalogue;
-use labkit_lab::fold::without_folded;
-use labkit_lab::solution::without_solution;
+use labkit_lab::page::{Kind, Page, Reader};
 use serde::Serialize;
 
 use crate::Language;
@@ -28,10 +27,15 @@ impl DrillsPage {
             }
         }
         let readme = catalogue.readme.get(&language).or(catalogue.readme.values().next());
-        let readme = without_folded(&without_solution(readme.map_or("", String::as_str)), "");
-        let lines: Vec<&str> = readme.lines().filter(|line| !line.starts_with("{{")).collect();
-        // The title becomes the heading of a section.
-        let text = format!("{}{}", if readme.starts_with("# ") { "#" } else { "" }, lines.join("\n"));
+        let blocks =
+            Page::parse(readme.map_or("", String::as_str)).blocks_for(Reader::Terminal { commands: false });
+        let text = blocks.into_iter().map(|block| match block.kind {
+            // The title becomes the heading of a section.
+            Kind::Heading { level: 1, text } => format!("## {text}\n"),
+            Kind::Directive(_) => "\n".to_owned(),
+            _ => block.source.into_owned(),
+        });
+        let text = text.collect();
         DrillsPage { numbers: serde_json::json!(numbers).to_string(), text }
     }
 }

@@ -13,12 +13,6 @@ use crate::words::Words;
 const DIAGRAM_MAX: usize = 36;
 const PICTURE_MAX: usize = 90;
 
-/// Splits the arguments of a directive into the name of a lab, if there is one, and the options.
-pub fn split_lab(arguments: &str) -> (Option<&str>, &str) {
-    let (first, rest) = arguments.split_once(char::is_whitespace).unwrap_or((arguments, ""));
-    if first.is_empty() || first.contains('=') { (None, arguments) } else { (Some(first), rest) }
-}
-
 pub fn render(directive: &str, options: &str, run: &RunPage, templates: &Templates) -> Result<String, Text> {
     let (excerpt, words) = (&run.excerpt, templates.words);
     let diagram = match Figure::parse(directive, options)? {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Task, Text, Verdict};
 
 use crate::ReferenceRun;
-use crate::chapters::{Contents, heading};
+use crate::chapters::Contents;
 use crate::custom_course;
 use crate::drills::DrillsPage;
 use crate::links::{LinkedFiles, Places, Source, follow_links};
@@ -127,7 +127,7 @@ fn author_page(page: &Page, default_title: &str, language: Language) -> Option<A
     Some(AuthorPage {
         file,
         place: place(page),
-        title: heading(text).unwrap_or(other).to_owned(),
+        title: labkit_lab::page::Page::parse(text).title().unwrap_or(other).to_owned(),
         is_untranslated: *written_in != language,
         text: text.clone(),
         linked_pages: Vec::new(),

@@ -51,6 +51,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use from_lab::BookInput;
+use labkit_lab::page::Reader;
 use labkit_lab::picture::Excerpt;
 use labkit_lab::{Files, LoadedCourse, MemoryFiles, Page, Report};
 
@@ -66,6 +67,12 @@ pub enum Audience {
     Everyone,
     /// The book has no results of reference runs, solutions, speaker notes or pages for lecturers.
     Students,
+}
+
+impl Audience {
+    fn reader(self) -> Reader {
+        if self == Audience::Students { Reader::StudentBook } else { Reader::Book }
+    }
 }
 
 /// Options for building a book.

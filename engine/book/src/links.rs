@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use labkit_lab::Files;
-use labkit_lab::links::{Link, links, within};
-use labkit_lab::solution::without_solution;
+use labkit_lab::page::{Link, Page, within};
 
 use crate::Audience;
 use crate::page::LinkedPage;
@@ -44,9 +43,9 @@ pub fn follow_links(files: &dyn Files, places: &Places, page: Source<'_>) -> (St
 fn follow_page(files: &dyn Files, places: &Places, page: Source<'_>, linked: &mut LinkedFiles) -> String {
     let (folder, place) = (folder_of(page.file), folder_of(page.place));
     let is_for_students = page.audience == Audience::Students;
-    let mut text = if is_for_students { without_solution(page.text) } else { page.text.to_owned() };
+    let mut text = Page::parse(page.text).markdown_for(page.audience.reader());
     // Replace the links from the end, so that the positions of the others do not change.
-    for link in links(&text).into_iter().rev() {
+    for link in Page::parse(&text).links.into_iter().rev() {
         let Some(file) = link.file() else { continue };
         let Some(source) = within(folder, &file) else { continue };
         match places.get(&source) {

@@ -1,6 +1,6 @@
-//! Converts the lines after `{{quiz}}` to the data of its template.
+//! Converts the blocks of a `{{quiz}}` to the data of its template.
 
-use labkit_lab::quoted::{Quoted, option};
+use labkit_lab::page::{Block, Kind};
 use serde::Serialize;
 
 /// A question that the reader answers before the page reveals the outcome. Its texts are Markdown.
@@ -20,24 +20,21 @@ struct QuizOption {
 }
 
 impl Quiz {
-    pub fn new(quoted: &Quoted<'_>) -> Result<Quiz, String> {
-        let (mut question, mut options) = (Vec::new(), Vec::new());
-        for line in &quoted.lead {
-            match (option(line), options.last_mut()) {
+    pub fn new(blocks: &[Block<'_>]) -> Result<Quiz, String> {
+        let (mut question, mut options, mut outcome) = (String::new(), Vec::new(), String::new());
+        for block in blocks {
+            match (block.option(), options.last_mut()) {
+                _ if block.kind == Kind::Quote => outcome.push_str(block.unquoted()),
                 (Some((is_right, text)), _) => options.push(QuizOption { text: text.to_owned(), is_right }),
                 (None, Some(QuizOption { text, .. })) => {
-                    *text = format!("{text} {}", line.trim()).trim_end().to_owned()
+                    *text = format!("{text} {}", block.source.trim()).trim_end().to_owned()
                 }
-                (None, None) => question.push(*line),
+                (None, None) => question.push_str(&block.source),
             }
         }
         if !options.is_empty() && !options.iter().any(|option| option.is_right) {
             return Err("the quiz has no right option; mark one with `- [x]`".to_owned());
         }
-        Ok(Quiz {
-            question: question.join("\n").trim().to_owned(),
-            options,
-            outcome: quoted.quotation.join("\n"),
-        })
+        Ok(Quiz { question: question.trim().to_owned(), options, outcome: outcome.trim_end().to_owned() })
     }
 }

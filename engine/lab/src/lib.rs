@@ -30,7 +30,7 @@ pub use files::schema::{schema_text, schemas};
 pub use files::source::{FILE_BYTES_MAX, Files, MemoryFiles};
 pub use files::submission::{Equivalent, Expect, Played, PlayedTask, Submission};
 pub use files::variants::student_seed;
-pub use files::{drills, fold, kubeadm, links, policy, quoted, schema, solution};
+pub use files::{drills, kubeadm, page, policy, schema};
 pub use proof::executor;
 pub use proof::lint::{LintOptions, LintResult, Pasted, Survivor, lint_lab, lint_with, lint_without_mutants};
 pub use proof::lint_drills::lint_drills;

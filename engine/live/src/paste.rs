@@ -10,8 +10,7 @@ use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::node::SessionOptions;
-use labkit_lab::fold::without_folded;
-use labkit_lab::solution::without_solution;
+use labkit_lab::page::{Block, Kind, Page, Reader, by_task};
 use labkit_lab::{GradeOptions, LabFolder, Language, Pasted, Report, Submission, Text};
 use labkit_sim::World;
 
@@ -32,14 +31,17 @@ const PATIENCE_WITH_CLOCK: Duration = Duration::from_secs(2 * 3600);
 pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<Pasted>> {
     Box::pin(async move {
         let options = LiveOptions::new(lab.clone(), None, Language::En);
-        let page = without_folded(&without_solution(lab.readme.get(&Language::En)?), "");
+        let page = lab.readme.get(&Language::En)?;
         let cluster = Cluster::boot(&world, &lab.lab.cluster).await.ok()?;
         let (session, _) = options.start_session(cluster, None).await;
         let live = Arc::new(LiveLab::new(session.clone(), options, Forgetful));
-        for (number, part) in session.fill_in_variants(&page).split("\n{{task ").enumerate() {
+        let page = session.fill_in_variants(page);
+        let (blocks, mut number) = (Page::parse(&page).blocks_for(Reader::Terminal { commands: false }), 0);
+        for (task, blocks) in by_task(&blocks).collect::<Vec<_>>() {
+            number += usize::from(task.is_some());
             session.wait_for_setup().await;
             while live.task_number() < number && session.next().await.is_ok() {}
-            for script in scripts(part) {
+            for script in blocks.iter().filter_map(script) {
                 run(&live, script).await;
                 tokio::time::sleep(READING_TIME).await;
             }
@@ -61,17 +63,15 @@ async fn run(live: &Arc<LiveLab>, script: String) {
     let _ = tokio::time::timeout(patience, ended).await;
 }
 
-/// Returns the code blocks that the book lets a reader click.
-fn scripts(page: &str) -> impl Iterator<Item = String> {
-    page.split("\n```").skip(1).step_by(2).filter_map(|block| {
-        let mut lines = block.lines();
-        let commands: Vec<&str> = match lines.next()?.trim() {
-            "" | "sh" | "bash" | "shell" => lines.collect(),
-            "console" => lines.filter_map(|line| line.strip_prefix("$ ")).collect(),
-            _ => return None,
-        };
-        Some(commands.join("\n"))
-    })
+/// Returns the commands of a code block that the book lets a reader click.
+fn script(block: &Block<'_>) -> Option<String> {
+    let Kind::Code { language, code } = &block.kind else { return None };
+    let commands: Vec<&str> = match language.as_deref().unwrap_or_default() {
+        "" | "sh" | "bash" | "shell" => code.lines().collect(),
+        "console" => code.lines().filter_map(|line| line.strip_prefix("$ ")).collect(),
+        _ => return None,
+    };
+    Some(commands.join("\n"))
 }
 
 /// A host that stores nothing, and whose real time is the lab's.

@@ -1,100 +1,60 @@
-//! Extracts plain text from a lab's README, for a terminal: the introduction, or one task. The book's directives
-//! (`{{results}}`, `{{diagram}}`) are removed.
+//! Formats a part of a lab's page as plain text, for a terminal.
 
-use labkit_lab::Language;
-use labkit_lab::fold::without_folded;
-use labkit_lab::quoted::{without_notes, without_outcomes};
-use labkit_lab::solution::without_solution;
+use labkit_lab::page::{Block, Directive, Kind, Page, Reader, by_task, up_to_next_section, without_title};
+use labkit_lab::{Language, text};
 
-/// Returns a page in which a notice replaces each folded block.
-pub fn folded(readme: &str, language: Language) -> String {
-    without_folded(
-        readme,
-        language.pick(
-            "(To see the commands, run `labkit task --commands`.)",
-            "(명령 보기: `labkit task --commands`)",
-        ),
-    )
+/// Returns the text of a task or, without an id, the introduction. Unless `commands` is set, a notice replaces each
+/// folded block.
+pub fn part(readme: &str, task: Option<&str>, language: Language, commands: bool) -> String {
+    let blocks = Page::parse(readme).blocks_for(Reader::Terminal { commands });
+    let Some((_, blocks)) = by_task(without_title(&blocks)).find(|(id, _)| *id == task) else {
+        return String::new();
+    };
+    let notice = text!(
+        "(To see the commands, run `labkit task --commands`.)",
+        "(명령 보기: `labkit task --commands`)"
+    );
+    plain(up_to_next_section(blocks), (!commands).then(|| notice.for_language(language)))
 }
 
-/// Returns the text before the first task, without the title.
-pub fn introduction(readme: &str) -> String {
-    let readme = without_outcomes(&without_notes(readme));
-    let lines = readme.lines().skip_while(|line| line.is_empty() || line.starts_with("# "));
-    plain(lines.take_while(|line| !line.starts_with("{{task ") && !line.starts_with("## ")))
-}
-
-/// Returns the text after `{{task ID}}`.
-pub fn task(readme: &str, id: &str) -> String {
-    let readme = without_outcomes(&without_solution(readme));
-    let directive = format!("{{{{task {id}}}}}");
-    let lines = readme.lines().skip_while(|line| line.trim() != directive).skip(1);
-    plain(lines.take_while(|line| !line.starts_with("{{task ") && !line.starts_with("## ")))
-}
-
-/// Joins each paragraph into one line, indents code, and keeps lists.
-fn plain<'a>(lines: impl Iterator<Item = &'a str>) -> String {
-    let mut out: Vec<String> = Vec::new();
-    let (mut in_code, mut joins, mut header) = (false, false, None);
-    for line in lines {
-        header = line.starts_with('|').then(|| header.unwrap_or(line));
-        if line.starts_with("```") {
-            in_code = !in_code;
-            joins = false;
-        } else if in_code {
-            out.push(format!("    {line}"));
-        } else if line.trim().is_empty() || line.starts_with("{{") {
-            joins = false;
-            if out.last().is_some_and(|last| !last.is_empty()) {
-                out.push(String::new());
+/// Joins each paragraph into one line, indents code, keeps lists, and leaves out directives.
+fn plain(blocks: &[Block<'_>], notice: Option<&str>) -> String {
+    let (mut lines, mut joins): (Vec<String>, _) = (Vec::new(), false);
+    for block in blocks {
+        let line = block.source.trim_end().replace("**", "");
+        match (&block.kind, lines.last_mut()) {
+            (Kind::Prose | Kind::Quote, Some(last)) if joins && !starts_item(&line) => {
+                last.extend([" ", line.trim_start()])
             }
-        } else {
-            let line = line.trim_end().replace("**", "");
-            let starts_block = line.starts_with("    ")
-                || line.trim_start().starts_with(['|', '-', '*', '#', '>'])
-                || is_numbered(line.trim_start());
-            match out.last_mut() {
-                Some(last) if joins && !starts_block => {
-                    last.push(' ');
-                    last.push_str(line.trim_start());
-                }
-                // The line above is the table's header, which a list does not need.
-                _ if is_rule(&line) => drop(out.pop()),
-                _ => out.push(table_row(&line, header.unwrap_or_default())),
-            }
-            joins = !line.starts_with('|');
+            (Kind::Prose | Kind::Quote | Kind::Heading { .. }, _) => lines.push(line),
+            (Kind::Code { code, .. }, _) => lines.extend(code.lines().map(|line| format!("    {line}"))),
+            (Kind::Table(rows), _) => lines.extend(rows[1..].iter().map(|row| list_item(row, &rows[0]))),
+            (Kind::Directive(Directive::Fold), _) => lines.extend(notice.map(str::to_owned)),
+            (_, Some(last)) if !last.is_empty() => lines.push(String::new()),
+            _ => {}
         }
+        joins = matches!(block.kind, Kind::Prose | Kind::Quote);
     }
-    while out.last().is_some_and(String::is_empty) {
-        out.pop();
-    }
-    out.join("\n")
+    lines.join("\n").trim_end_matches('\n').to_owned()
 }
 
-fn is_numbered(line: &str) -> bool {
-    line.split_once(". ").is_some_and(|(number, _)| number.parse::<u8>().is_ok())
+/// Whether a line keeps its own line in the terminal.
+fn starts_item(line: &str) -> bool {
+    let is_numbered =
+        line.split_once(". ").is_some_and(|(number, _)| number.trim_start().parse::<u8>().is_ok());
+    is_numbered || line.starts_with("    ") || line.trim_start().starts_with(['|', '-', '*', '#', '>'])
 }
 
-/// Whether a line separates a table's header from its rows.
-fn is_rule(line: &str) -> bool {
-    line.starts_with('|') && line.chars().all(|c| matches!(c, '|' | '-' | ':' | ' '))
-}
-
-/// Turns a table row into a list item, which names the columns if there are more than two. Other lines stay as they are.
-fn table_row(line: &str, header: &str) -> String {
-    match cells(line)[..] {
-        [] => line.to_owned(),
-        [first, ref others @ ..] if others.len() > 1 => {
-            let named = cells(header).into_iter().skip(1).zip(others).filter(|(_, cell)| !cell.is_empty());
+/// Turns a table row into a list item, which names the columns if there are more than two.
+fn list_item(row: &[&str], header: &[&str]) -> String {
+    let named = header.iter().zip(row).skip(1).filter(|(_, cell)| !cell.is_empty());
+    let item = match row {
+        [first, _, _, ..] => {
             named.fold(format!("- {first}"), |item, (name, cell)| format!("{item}\n  - {name}: {cell}"))
         }
-        ref cells => format!("- {}", cells.join(": ")),
-    }
-}
-
-fn cells(line: &str) -> Vec<&str> {
-    let row = line.trim_end().strip_prefix('|').and_then(|row| row.strip_suffix('|'));
-    row.into_iter().flat_map(|row| row.split('|')).map(str::trim).collect()
+        _ => format!("- {}", row.join(": ")),
+    };
+    item.replace("**", "").replace("\\|", "|")
 }
 
 #[cfg(test)]
@@ -103,6 +63,25 @@ mod tests {
 
     const README: &str = "# A title\n\nFirst line,\nsecond line.\n\n{{objectives}}\n\n| answer | what |\n|---|---|\n\
         | `a` | **all** |\n\n{{task one}}\n\nDo this:\n\n```\nkubectl get pods\n```\n\n{{hints one}}\n\n{{task two}}\n\nThen that.\n\n## What happened\n\nx\n";
+
+    fn introduction(readme: &str) -> String {
+        part(readme, None, Language::En, false)
+    }
+
+    fn task(readme: &str, id: &str) -> String {
+        part(readme, Some(id), Language::En, false)
+    }
+
+    #[test]
+    fn code_does_not_end_a_task() {
+        for fence in ["```", "~~~", "````"] {
+            let readme =
+                format!("{{{{ task  a }}}}\n{fence}\n## x\n{{{{task b}}}}\n{fence}\nEnd.\n\nNext\n--\nx");
+            for readme in [readme.replace('\n', "\r\n"), readme] {
+                assert_eq!(task(&readme, "a"), "    ## x\n    {{task b}}\nEnd.");
+            }
+        }
+    }
 
     #[test]
     fn introduction_and_tasks_are_extracted_as_plain_text() {

@@ -88,8 +88,9 @@ mod tests {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let mut drawn = 0;
         for path in ["book/src", "labs"].into_iter().flat_map(|folder| markdown_files(&root.join(folder))) {
-            for block in std::fs::read_to_string(&path).unwrap().split("\n```mermaid\n").skip(1) {
-                let source = block.split_once("```").unwrap().0;
+            let text = std::fs::read_to_string(&path).unwrap();
+            let page = labkit_lab::page::Page::parse(&text);
+            for (_, source) in page.fenced_code().filter(|(language, _)| *language == "mermaid") {
                 assert!(svg(source).is_some(), "{}:\n{source}", path.display());
                 drawn += 1;
             }

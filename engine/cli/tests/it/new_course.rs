@@ -165,8 +165,10 @@ fn book_serve_ends_on_signals() {
 
 #[test]
 fn the_example_lab_of_the_readme_passes_lint() {
-    let example =
-        |readme: &'static str| readme.split("```yaml\n").nth(1).unwrap().split("```").next().unwrap();
+    let example = |readme| {
+        let page = labkit_lab::page::Page::parse(readme);
+        page.fenced_code().find(|(language, _)| *language == "yaml").unwrap().1.to_owned()
+    };
     let lab = example(include_str!("../../../../README.md"));
     assert_eq!(lab, example(include_str!("../../../../README.ko.md")));
     let home = Home::new();

@@ -149,6 +149,23 @@ fn a_handout_has_only_the_files_that_its_lab_needs() {
 }
 
 #[test]
+fn no_page_of_a_handout_keeps_a_solution() {
+    let home = Home::new();
+    course_with_exam(&home);
+    let solution = "## Way\n\n{{solution}}\n\n~~~\n# a comment\nsecret\n~~~\n";
+    let tasks = "## Tasks\n\n{{task read}}\n\n[More](more.md)\n\n{{picture}}\n\n{{task elect}}\n";
+    home.write("final/README.md", format!("{solution}{tasks}"));
+    home.write("final/more.md", format!("# More\n\n{solution}"));
+    for (flag, expected) in [("--student", tasks.to_owned()), ("--exam", tasks.replace("{{picture}}\n", ""))]
+    {
+        home.run(&["pack", flag, "--out", &flag[2..]]).exits_with(0);
+        let folder = home.path().join(&flag[2..]).join("labs/final");
+        let read = |file| std::fs::read_to_string(folder.join(file)).unwrap();
+        assert_eq!([read("README.md"), read("more.md")], [&expected, "# More\n\n"]);
+    }
+}
+
+#[test]
 fn a_handout_that_would_not_load_is_not_written() {
     let home = Home::new();
     course_with_exam(&home);

@@ -211,9 +211,11 @@ fn marks(report: &Value) -> Vec<(String, Value)> {
 
 /// Returns the code blocks without a language, which contain the commands to type.
 fn blocks(page: &str) -> Vec<String> {
-    let parts: Vec<&str> = page.split("\n```").collect();
-    let fenced = parts.iter().skip(1).step_by(2);
-    fenced.filter_map(|block| block.strip_prefix('\n')).map(str::to_owned).collect()
+    let page = labkit_lab::page::Page::parse(page);
+    page.fenced_code()
+        .filter(|(language, _)| language.is_empty())
+        .map(|(_, code)| code.trim_end().to_owned())
+        .collect()
 }
 
 /// Starts a lab, and returns the variables of a terminal that is connected to it.

@@ -4,16 +4,13 @@
 pub(crate) mod course;
 pub mod drills;
 pub(crate) mod exam;
-pub mod fold;
 pub mod kubeadm;
 pub(crate) mod lab;
-pub mod links;
 pub(crate) mod load;
 pub(crate) mod mode;
+pub mod page;
 pub mod policy;
-pub mod quoted;
 pub mod schema;
-pub mod solution;
 pub(crate) mod source;
 pub(crate) mod submission;
 pub(crate) mod variants;

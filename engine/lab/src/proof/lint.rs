@@ -10,7 +10,8 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::files::kubeadm;
-use crate::files::load::{LabFolder, commands_by_task};
+use crate::files::load::LabFolder;
+use crate::files::page::{Block, Page, by_task};
 use crate::files::submission::Submission;
 use crate::files::variants;
 use crate::proof::executor::{self, Executor};
@@ -332,6 +333,22 @@ fn too_many_idle_points(idle: &Report) -> Option<Text> {
         "seed {seed}: a submission that does nothing gets {points} of {points_max} points from {paying}, which exceeds the limit of 20%. Use `after:` to make these checks depend on a check that requires the student's work",
         "시드 {seed}: 아무것도 하지 않은 제출물이 {points_max}점 중 {points}점을 받습니다. 점수를 준 검사: {paying}. 저절로 얻는 점수는 5분의 1을 넘을 수 없습니다. 학생이 무언가를 해야 통과하는 앞의 검사를 `after:`에 적으세요"
     ))
+}
+
+/// Returns the commands of each task, without comments and diagrams. Those before the first task have an empty id.
+fn commands_by_task(readme: &str) -> BTreeMap<String, Vec<String>> {
+    let mut commands: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for (task, blocks) in by_task(&Page::parse(readme).blocks) {
+        let code =
+            blocks.iter().filter_map(Block::fenced_code).filter(|(language, _)| *language != "mermaid");
+        let lines = code.flat_map(|(_, code)| code.lines()).filter_map(|line| line.trim().split(" #").next());
+        let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
+        commands
+            .entry(task.unwrap_or_default().to_owned())
+            .or_default()
+            .extend(lines.map(|line| line.trim_end().to_owned()));
+    }
+    commands
 }
 
 /// Reports commands that only one of README.md and README.ko.md has.

@@ -11,7 +11,6 @@ use crate::failure::Failure;
 use crate::host::BestScore;
 use crate::layout::millis;
 use crate::protocol::replies::{CheckResults, CheckUpdate, CheckView, HintView, Hints, Question, TaskView};
-use crate::readme;
 
 /// Maximum time between two checks of a client that waits for changes.
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
@@ -120,7 +119,7 @@ fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -
     TaskView {
         id: task.id.clone(),
         title: task.title.clone(),
-        text: tasks::from_page(live, false, |page| readme::task(page, &task.id)),
+        text: tasks::from_page(live, false, Some(&task.id)),
         begun,
         explanation: task.explanation.clone().filter(|_| checks.iter().all(|check| check.verdict.is_good())),
         checks: judged().map(|(check, report)| check_view(check, report, has_open_question)).collect(),

@@ -32,21 +32,17 @@ pub(super) async fn text(live: &LiveLab, wanted: Option<&str>, unfolds: bool) ->
         number: index + 1,
         current: current + 1,
         count: tasks.len(),
-        introduction: if index == 0 {
-            from_page(live, unfolds, readme::introduction)
-        } else {
-            Text::default()
-        },
-        text: from_page(live, unfolds, |page| readme::task(page, &task.id)),
+        introduction: if index == 0 { from_page(live, unfolds, None) } else { Text::default() },
+        text: from_page(live, unfolds, Some(&task.id)),
     })
 }
 
-/// Extracts a part of the lab's page in both languages, with the student's variants.
-pub(super) fn from_page(live: &LiveLab, unfolds: bool, part: impl Fn(&str) -> String) -> Text {
+/// Returns the text of a task, or the introduction, in both languages, with the student's variants.
+pub(super) fn from_page(live: &LiveLab, unfolds: bool, task: Option<&str>) -> Text {
     let in_language = |language| {
         let page = live.options.lab.readme.get(&language);
-        let page = page.map(|page| if unfolds { page.clone() } else { readme::folded(page, language) });
-        page.map(|page| live.session.fill_in_variants(&part(&page))).unwrap_or_default()
+        let part = page.map(|page| readme::part(page, task, language, unfolds));
+        live.session.fill_in_variants(&part.unwrap_or_default())
     };
     Text { en: in_language(Language::En), ko: in_language(Language::Ko) }
 }

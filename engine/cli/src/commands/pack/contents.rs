@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use labkit_lab::links::{self, Link};
+use labkit_lab::page::{Link, Page, Reader, within};
 use labkit_lab::{Files, LabFolder, Language};
 use labkit_live::Failure;
 
@@ -29,6 +29,7 @@ pub fn collect(
     source: &dyn Files,
     lab: &LabFolder,
     own: BTreeMap<String, String>,
+    reader: Reader,
 ) -> Result<Contents, Failure> {
     let folder = lab.dir.to_string_lossy();
     let path_of = |name: &str| format!("{folder}/{name}");
@@ -45,14 +46,18 @@ pub fn collect(
     let mut files: BTreeMap<String, Vec<u8>> =
         own.into_iter().map(|(name, text)| (path_of(&name), text.into_bytes())).collect();
     while let Some(text) = texts.pop() {
-        let linked: Vec<String> = links::links(&text).iter().filter_map(|link| target("", link)).collect();
+        let linked: Vec<String> =
+            Page::parse(&text).links.iter().filter_map(|link| target("", link)).collect();
         let is_needed = |name: &mut String| {
             let is_used = name.starts_with("start/") || linked.contains(name) || mentions(&text, name);
             is_used && !is_leftover(name)
         };
         for name in unused.extract_if(.., is_needed).collect::<Vec<_>>() {
             let path = path_of(&name);
-            let bytes = source.read(&path).map_err(|error| cannot_read(Path::new(&path), &error))?;
+            let mut bytes = source.read(&path).map_err(|error| cannot_read(Path::new(&path), &error))?;
+            if let Some(page) = str::from_utf8(&bytes).ok().filter(|_| name.ends_with(".md")) {
+                bytes = Page::parse(page).markdown_for(reader).into_bytes();
+            }
             texts.extend(String::from_utf8(bytes.clone()).ok());
             files.insert(path, bytes);
         }
@@ -77,7 +82,7 @@ pub fn resolve_links(
         let Some(mut page) = files.get(&path).map(|page| String::from_utf8_lossy(page).into_owned()) else {
             continue;
         };
-        for link in links::links(&page).into_iter().rev() {
+        for link in Page::parse(&page).links.into_iter().rev() {
             let Some(file) = target(&folder, &link).filter(|file| !files.contains_key(file)) else {
                 continue;
             };
@@ -93,7 +98,7 @@ pub fn resolve_links(
 }
 
 fn target(folder: &str, link: &Link) -> Option<String> {
-    links::within(folder, &link.file()?)
+    within(folder, &link.file()?)
 }
 
 /// Adds the file `name` to `found`, or all files below it if it is a folder.

@@ -7,7 +7,7 @@ mod exam;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use labkit_lab::solution::without_solution;
+use labkit_lab::page::{Page, Reader};
 use labkit_lab::{
     Files, LabFolder, MemoryFiles, Text, decode, drill_files, load_lab, schema_text, schemas, text,
 };
@@ -30,6 +30,12 @@ pub enum Handout {
     Practice,
     /// No checks and no hints. The default duration is that of the lab.
     Exam { minutes: Option<u32> },
+}
+
+impl Handout {
+    fn reader(self) -> Reader {
+        if matches!(self, Handout::Exam { .. }) { Reader::Exam } else { Reader::Handout }
+    }
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
@@ -100,7 +106,7 @@ pub fn practice_copy(source: &dyn Files, lab: &LabFolder) -> Result<MemoryFiles,
 fn of_lab(source: &dyn Files, lab: &LabFolder, handout: Handout) -> Result<Contents, Failure> {
     let drill = drill_files(source, &lab.dir.to_string_lossy()).map_err(Failure::diagnostics)?;
     let source = drill.as_ref().map_or(source, |drill| drill);
-    contents::collect(source, lab, own_files(source, lab, handout)?)
+    contents::collect(source, lab, own_files(source, lab, handout)?, handout.reader())
 }
 
 /// Returns the content of the handout's `labs/`.
@@ -154,11 +160,7 @@ fn own_files(
         if matches!(handout, Handout::Practice) { answers::obfuscate(&text).unwrap_or(text) } else { text }
     };
     let pages = lab.languages().iter().map(|language| {
-        let page = without_solution(&lab.readme[language]);
-        (
-            language.markdown_file("README"),
-            if matches!(handout, Handout::Exam { .. }) { exam::page(&page) } else { page },
-        )
+        (language.markdown_file("README"), Page::parse(&lab.readme[language]).markdown_for(handout.reader()))
     });
     Ok(pages.chain([("lab.yaml".to_owned(), definition)]).collect())
 }

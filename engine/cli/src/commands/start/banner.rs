@@ -40,13 +40,13 @@ impl Started {
         if screen.json {
             return screen.print_json(&Ready { resumed: start.resumed(), ..ready.clone() });
         }
-        let page = &lab.readme.get(&language).map(|page| readme::folded(page, language)).unwrap_or_default();
+        let page = lab.readme.get(&language).map_or("", String::as_str);
         screen.print_prose(screen.paint(Style::Bold, &lab.lab.title));
         for message in &start.messages {
             screen.print("");
             screen.print_prose(screen.paint(Style::Cyan, message));
         }
-        let introduction = readme::introduction(page);
+        let introduction = readme::part(page, None, language, false);
         // A student who continues has already read the introduction.
         if !introduction.is_empty() && start.resumed().is_none() {
             screen.print("");
@@ -61,7 +61,7 @@ impl Started {
                 screen,
                 (index + 1, lab.lab.tasks.len()),
                 title,
-                readme::task(page, &task.id),
+                readme::part(page, Some(&task.id), language, false),
             ));
         }
         if *needs_student {

@@ -76,11 +76,12 @@ pub fn files(folder: &Path, ending: &str) -> Vec<(String, String)> {
 
 /// Returns the commands in each code block of a page. The loop of a controller is also in a lab's `controller.sh`.
 fn blocks(page: &str) -> impl Iterator<Item = Vec<String>> {
-    page.split("\n```").skip(1).step_by(2).filter_map(|block| {
-        let block = block.replace("|\n", "| ").replace("\\\n", " ");
-        let (prompt, lines) = match block.split_once('\n')? {
-            ("" | "sh", lines) if !lines.starts_with("while true") => ("", lines),
-            ("console", lines) => ("$ ", lines),
+    labkit_lab::page::Page::parse(page).blocks.into_iter().filter_map(|block| {
+        let (language, code) = block.fenced_code()?;
+        let lines = code.replace("|\n", "| ").replace("\\\n", " ");
+        let prompt = match language {
+            "" | "sh" if !lines.starts_with("while true") => "",
+            "console" => "$ ",
             _ => return None,
         };
         Some(lines.lines().filter_map(|line| Some(line.strip_prefix(prompt)?.to_owned())).collect())

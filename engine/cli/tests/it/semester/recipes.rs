@@ -15,8 +15,9 @@ fn recipe(marker: &str) -> String {
         let page =
             format!("{}/../../book/src/{language}/instructors/autograders.md", env!("CARGO_MANIFEST_DIR"));
         let page = fs::read_to_string(page).unwrap();
-        let block = page.split("```").skip(1).step_by(2).find(|block| block.contains(marker)).unwrap();
-        block.split_once('\n').unwrap().1.replace("kill-the-leader", "lab-0")
+        let page = labkit_lab::page::Page::parse(&page);
+        let (_, code) = page.fenced_code().find(|(_, code)| code.contains(marker)).unwrap();
+        code.replace("kill-the-leader", "lab-0")
     });
     assert_eq!(english, korean);
     english

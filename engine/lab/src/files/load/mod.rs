@@ -37,7 +37,6 @@ pub use images::load_images;
 pub use pages::{Page, load_pages};
 pub use policy::PolicyFile;
 use reader::{FileKind, LoadedFile};
-pub(crate) use readme::commands_by_task;
 pub use scalars::{parse_answer, parse_lab};
 use submissions::CourseSubmissions;
 pub use submissions::load_submission;

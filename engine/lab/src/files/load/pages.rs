@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::readme::{broken_links, languages_of};
+use crate::files::page;
 use crate::files::source::{Files, join};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::text::{Language, Text};
@@ -54,7 +55,7 @@ pub(super) fn load_page(
         let path = join(folder, &language.markdown_file(name));
         match files.read(&path).map(String::from_utf8) {
             Ok(Ok(text)) => {
-                problems.extend(broken_links(files, folder, &path, &text));
+                problems.extend(broken_links(files, folder, &path, &page::Page::parse(&text)));
                 page.text.insert(language, text.trim_start_matches('\u{feff}').to_owned());
             }
             Ok(Err(_)) => problems
