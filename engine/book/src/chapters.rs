@@ -82,6 +82,9 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
         }
     }
     book.items.splice(0..0, pages);
+    if contents.pages.is_some() {
+        custom_course::unlink_omitted_pages(&mut book);
+    }
     book.for_each_chapter_mut(|chapter| {
         let Some(path) = &mut chapter.path else { return };
         // The theme builds its links from the paths.

@@ -1,9 +1,11 @@
 //! Adapts the book to a course other than labkit's own: the author's pages, the labs, and the chapters of labkit that
 //! students need.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
-use mdbook_preprocessor::book::BookItem;
+use labkit_lab::page::{Page, within};
+use mdbook_preprocessor::book::{Book, BookItem};
 use serde_json::json;
 
 use crate::page::{AuthorPage, CoursePage};
@@ -58,6 +60,24 @@ pub fn keep_student_chapters(items: Vec<BookItem>, course: &CoursePage) -> Vec<B
     kept
 }
 
+/// Turns the links from labkit's chapters to pages that the book omits into plain text.
+pub fn unlink_omitted_pages(book: &mut Book) {
+    let pages: BTreeSet<PathBuf> = book.chapters().filter_map(|chapter| chapter.path.clone()).collect();
+    book.for_each_chapter_mut(|chapter| {
+        let Some(folder) = chapter.source_path.as_deref().and_then(Path::parent) else { return };
+        for link in Page::parse(&chapter.content).links.into_iter().rev() {
+            let target = link.file().and_then(|file| within(&folder.to_string_lossy(), &file));
+            if target.is_some_and(|target| target.ends_with(".md") && !pages.contains(Path::new(&target))) {
+                link.markup
+                    .into_iter()
+                    .flatten()
+                    .rev()
+                    .for_each(|markup| chapter.content.replace_range(markup, ""));
+            }
+        }
+    });
+}
+
 /// The first page of a course without a README.
 pub fn welcome_page(course: &CoursePage, templates: &Templates) -> AuthorPage {
     let text = templates.render("welcome", &json!({"title": course.title}));
@@ -68,5 +88,27 @@ pub fn welcome_page(course: &CoursePage, templates: &Templates) -> AuthorPage {
         is_untranslated: false,
         text,
         linked_pages: Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mdbook_preprocessor::book::Chapter;
+
+    use crate::chapters::{Contents, complete};
+    use crate::{Language, sample};
+
+    #[test]
+    fn a_link_to_an_omitted_chapter_keeps_only_its_text() {
+        let kept = "[b](../playground.md#b) ![c](c.png) `[d](d.md)` [e](https://e.example/e.md)\n";
+        let chapter = |path, text: &str| Chapter::new("", text.to_owned(), path, Vec::new()).into();
+        let text = format!("[`a`\nz](../contributors/architecture.md#a) {kept}");
+        let chapters =
+            [("labs/index.md", &*text), ("playground.md", ""), ("contributors/architecture.md", "")];
+        let book = super::Book::new_with_items(chapters.map(|(path, text)| chapter(path, text)).into());
+        let contents = Contents { pages: Some(Vec::new()), ..sample::contents(Language::En) };
+        let book = complete(book, &contents).unwrap();
+        let text = &book.chapters().next().unwrap().content;
+        assert!(text.ends_with(&format!("`a`\nz {kept}")), "{text}");
     }
 }
