@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use labkit_grader::SubmissionFiles;
 use labkit_lab::drills::{self, Catalogue};
 use labkit_lab::{
-    Course, CourseSession, Diagnostic, Files, LabFolder, LoadedCourse, Submission, Text, did_you_mean,
-    load_course, load_drills, load_lab, load_lab_by_name, load_lab_names, load_outline, load_submission,
-    text,
+    Course, CourseSession, Diagnostic, Files, LabFolder, LabOutline, LoadedCourse, Submission, Text,
+    did_you_mean, load_course, load_drills, load_lab, load_lab_by_name, load_lab_names, load_outline,
+    load_submission, text,
 };
 use labkit_live::{Failure, Screen};
 
@@ -23,6 +23,13 @@ const SUGGESTIONS_MAX: usize = 4;
 #[derive(Debug)]
 pub struct OpenCourse {
     pub loaded: LoadedCourse,
+    outline: Outline,
+}
+
+/// The sessions and the numbered labs of a course, for lists.
+#[derive(Debug)]
+pub struct Outline {
+    pub course: Course,
     sessions: Vec<Session>,
     /// The folder of course.yaml. `None` for the built-in course.
     folder: Option<PathBuf>,
@@ -32,7 +39,7 @@ pub struct OpenCourse {
 #[derive(Debug)]
 pub struct Session {
     pub title: Text,
-    pub labs: Vec<(String, LabFolder)>,
+    pub labs: Vec<(String, LabOutline)>,
 }
 
 /// A lab that was selected on the command line.
@@ -65,32 +72,20 @@ impl SelectedLab {
 
 impl OpenCourse {
     fn new(loaded: LoadedCourse, folder: Option<PathBuf>) -> OpenCourse {
-        let sessions = loaded.course.sessions.iter().enumerate().map(|(index, session)| {
-            let own = session.id.rsplit('-').next().and_then(|number| number.parse().ok());
-            let number: usize = own.unwrap_or(index + 1);
-            let labs = session.labs.iter().filter_map(|path| loaded.labs.get(path)).cloned();
-            let labs = labs.enumerate().map(|(index, lab)| {
-                let own = lab.lab.metadata.number.clone();
-                (own.unwrap_or_else(|| format!("{number}.{}", index + 1)), lab)
-            });
-            Session { title: session.title.clone(), labs: labs.collect() }
-        });
-        let sessions = sessions.collect();
-        OpenCourse { loaded, sessions, folder }
-    }
-
-    /// Identifies the course in the record of best scores.
-    pub fn key(&self) -> CourseKey {
-        key(&self.loaded.course, self.folder.clone())
-    }
-
-    pub fn sessions(&self) -> &[Session] {
-        &self.sessions
+        let outline =
+            |(path, lab): (&String, &LabFolder)| LabOutline { path: path.clone(), lab: lab.lab.clone() };
+        let labs: Vec<_> = loaded.labs.iter().map(outline).collect();
+        OpenCourse { outline: Outline::new(loaded.course.clone(), &labs, folder), loaded }
     }
 
     /// Returns every lab with its number, in the course's order.
     pub fn labs(&self) -> impl Iterator<Item = (&str, &LabFolder)> {
-        self.sessions.iter().flat_map(|session| &session.labs).map(|(number, lab)| (number.as_str(), lab))
+        self.outline.labs().map(|(number, lab)| (number, &self.loaded.labs[&lab.path]))
+    }
+
+    /// Finds a lab by its name or number.
+    pub fn lab(&self, wanted: &str) -> Result<&LabFolder, Failure> {
+        Ok(&self.loaded.labs[&self.outline.lab(wanted)?.path])
     }
 
     /// Adds the drills among these names, as a further session.
@@ -98,19 +93,51 @@ impl OpenCourse {
         let mut labs = Vec::new();
         for name in names.iter().filter(|name| drills::number_of(name).is_some()) {
             if self.lab(name).is_err() && !labs.contains(name) {
-                let lab =
-                    load_lab(files(self.folder.as_deref()).as_ref(), name).map_err(Failure::diagnostics)?;
+                let lab = load_lab(files(self.outline.folder.as_deref()).as_ref(), name)
+                    .map_err(Failure::diagnostics)?;
                 self.loaded.labs.insert(name.clone(), lab);
                 labs.push(name.clone());
             }
         }
         let session = CourseSession { id: "drawn".to_owned(), title: text!("Drills", "장애 훈련"), labs };
         self.loaded.course.sessions.push(session);
-        Ok(OpenCourse::new(self.loaded, self.folder))
+        Ok(OpenCourse::new(self.loaded, self.outline.folder))
+    }
+}
+
+impl Outline {
+    fn new(course: Course, labs: &[LabOutline], folder: Option<PathBuf>) -> Outline {
+        let sessions = course.sessions.iter().enumerate().map(|(index, session)| {
+            let own = session.id.rsplit('-').next().and_then(|number| number.parse().ok());
+            let number: usize = own.unwrap_or(index + 1);
+            let labs =
+                session.labs.iter().filter_map(|path| labs.iter().find(|lab| lab.path == *path)).cloned();
+            let labs = labs.enumerate().map(|(index, lab)| {
+                let own = lab.lab.metadata.number.clone();
+                (own.unwrap_or_else(|| format!("{number}.{}", index + 1)), lab)
+            });
+            Session { title: session.title.clone(), labs: labs.collect() }
+        });
+        let sessions = sessions.collect();
+        Outline { course, sessions, folder }
+    }
+
+    /// Identifies the course in the record of best scores.
+    pub fn key(&self) -> CourseKey {
+        key(&self.course, self.folder.clone())
+    }
+
+    pub fn sessions(&self) -> &[Session] {
+        &self.sessions
+    }
+
+    /// Returns every lab with its number, in the course's order.
+    pub fn labs(&self) -> impl Iterator<Item = (&str, &LabOutline)> {
+        self.sessions.iter().flat_map(|session| &session.labs).map(|(number, lab)| (number.as_str(), lab))
     }
 
     /// Finds a lab by its name or number.
-    pub fn lab(&self, wanted: &str) -> Result<&LabFolder, Failure> {
+    pub fn lab(&self, wanted: &str) -> Result<&LabOutline, Failure> {
         let found = self.labs().find(|(number, lab)| *number == wanted || lab.name() == wanted);
         found.map(|(_, lab)| lab).ok_or_else(|| {
             let message =
@@ -154,8 +181,8 @@ pub fn open(global: &Global) -> Result<OpenCourse, Failure> {
 }
 
 /// Like [`open`], but faster. The labs can only be listed.
-pub fn outline(global: &Global) -> Result<OpenCourse, Failure> {
-    load(global, load_outline).map(|(loaded, place)| OpenCourse::new(loaded, place))
+pub fn outline(global: &Global) -> Result<Outline, Failure> {
+    load(global, load_outline).map(|((course, labs), place)| Outline::new(course, &labs, place))
 }
 
 /// Returns the names of the labs in the course that [`open`] would load.
@@ -246,12 +273,12 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
             found.push(SelectedLab { folder, course: key(&own, place), path: None });
             continue;
         }
-        let course: &OpenCourse = match &course {
+        let course: &Outline = match &course {
             Some(course) => course,
             None => course.insert(outline(global)?),
         };
-        let path = course.lab(lab)?.dir.to_string_lossy();
-        let (folder, _) = load(global, |files| load_lab(files, &path))?;
+        let path = &course.lab(lab)?.path;
+        let (folder, _) = load(global, |files| load_lab(files, path))?;
         found.push(SelectedLab { folder, course: course.key(), path: None });
     }
     Ok(found)

@@ -9,7 +9,7 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use labkit_lab::LabFolder;
+use labkit_lab::LabOutline;
 use labkit_live::commands::status::Scores;
 use labkit_live::protocol::replies::Status;
 use labkit_live::{BestScore, BestScores, Failure, Screen};
@@ -59,9 +59,9 @@ pub fn scores_of_running(status: &Status) -> Option<Scores> {
         return Some(Scores { lab, course: best.values().map(BestScore::counted).collect() });
     }
     let folder = state.lab(&status.lab).occupant()?.owner.course.folder;
-    let outline = labkit_lab::load_outline(crate::course::files(folder.as_deref()).as_ref()).ok()?;
-    let points = |lab: &LabFolder| Some(best.get(lab.name())?.points.min(lab.lab.points_max()));
-    Some(Scores { lab, course: outline.labs.values().filter_map(points).collect() })
+    let (_, labs) = labkit_lab::load_outline(crate::course::files(folder.as_deref()).as_ref()).ok()?;
+    let points = |lab: &LabOutline| Some(best.get(lab.name())?.points.min(lab.lab.points_max()));
+    Some(Scores { lab, course: labs.iter().filter_map(points).collect() })
 }
 
 /// Records the points of a lab if they are the best so far. An error is only a warning: it does not affect the grade.

@@ -21,8 +21,8 @@ pub use files::course::{Course, CourseSession};
 pub use files::exam::ExamAttempt;
 pub use files::lab::{Lab, Task};
 pub use files::load::{
-    LabFolder, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab, load_lab_by_name,
-    load_lab_names, load_outline, load_pages, load_submission,
+    LabFolder, LabOutline, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab,
+    load_lab_by_name, load_lab_names, load_outline, load_pages, load_submission,
 };
 pub use files::load::{add_lab_to_course, drill_files, load_drills, load_images, parse_answer, parse_lab};
 pub use files::mode::Mode;

@@ -1,6 +1,6 @@
 //! `labkit` without a command: shows the course, the student's progress, and the next command.
 
-use labkit_lab::{LabFolder, Mode, shell_quoted, text};
+use labkit_lab::{LabOutline, Mode, shell_quoted, text};
 use labkit_live::layout::{pad, truncate};
 use labkit_live::{BestScores, Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
@@ -27,7 +27,7 @@ struct StudentProgress {
 }
 
 impl StudentProgress {
-    fn of(course: &course::OpenCourse) -> Result<StudentProgress, Failure> {
+    fn of(course: &course::Outline) -> Result<StudentProgress, Failure> {
         let state = State::open()?;
         let owner = |name: &str| {
             let mode = course.labs().find(|(_, lab)| lab.name() == name).map(|(_, lab)| lab.lab.mode());
@@ -48,11 +48,11 @@ impl StudentProgress {
     }
 
     /// Returns the best points, limited to what the lab is worth today.
-    fn points(&self, lab: &LabFolder) -> Option<u32> {
+    fn points(&self, lab: &LabOutline) -> Option<u32> {
         self.best.get(lab.name()).map(|best| best.points.min(lab.lab.points_max()))
     }
 
-    fn is_running(&self, lab: &LabFolder) -> bool {
+    fn is_running(&self, lab: &LabOutline) -> bool {
         self.running.iter().any(|(is_own, name)| *is_own && name == lab.name())
     }
 }
@@ -63,9 +63,9 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
     // A script cannot use an interactive shell.
     let next = next(&course, &student, if screen.json { "start" } else { "shell" });
     if screen.json {
-        let is_unfinished = |lab: &LabFolder| student.unfinished.iter().any(|(name, _)| name == lab.name());
+        let is_unfinished = |lab: &LabOutline| student.unfinished.iter().any(|(name, _)| name == lab.name());
         screen.print_json(&json!({
-            "course": course.loaded.course.title,
+            "course": course.course.title,
             "labs": course.labs().map(|(number, lab)| json!({
                 "name": lab.name(), "number": number, "title": lab.lab.title, "minutes": lab.lab.minutes,
                 "points": student.points(lab), "pointsMax": lab.lab.points_max(),
@@ -107,10 +107,9 @@ pub fn labs(screen: &Screen, global: &Global) -> Result<Vec<String>, Failure> {
     Ok(page(screen, &course, &student))
 }
 
-fn page(screen: &Screen, course: &course::OpenCourse, student: &StudentProgress) -> Vec<String> {
+fn page(screen: &Screen, course: &course::Outline, student: &StudentProgress) -> Vec<String> {
     let language = screen.language;
-    let mut page =
-        screen.wrap("", screen.paint(Style::Bold, course.loaded.course.title.for_language(language)));
+    let mut page = screen.wrap("", screen.paint(Style::Bold, course.course.title.for_language(language)));
     let name_width = course.labs().map(|(_, lab)| lab.name().len()).max().unwrap_or(0);
     for session in course.sessions() {
         page.push(String::new());
@@ -128,7 +127,7 @@ fn page(screen: &Screen, course: &course::OpenCourse, student: &StudentProgress)
 }
 
 /// Returns the command that the student needs next. `start` is the command that starts a lab.
-fn next(course: &course::OpenCourse, student: &StudentProgress, start: &str) -> String {
+fn next(course: &course::Outline, student: &StudentProgress, start: &str) -> String {
     match student.running.as_slice() {
         [] => {}
         [_] => return "labkit check".to_owned(),
@@ -142,7 +141,7 @@ fn next(course: &course::OpenCourse, student: &StudentProgress, start: &str) -> 
 
 /// Returns the lab that was interrupted last, else the first one without full marks. The search begins at the lab of this
 /// terminal.
-fn open_lab(course: &course::OpenCourse, student: &StudentProgress) -> Option<String> {
+fn open_lab(course: &course::Outline, student: &StudentProgress) -> Option<String> {
     if let Some((_, found)) = student.unfinished.first() {
         return Some(found.header.lab_argument.clone());
     }
@@ -164,7 +163,7 @@ pub fn next_lab(global: &Global) -> Result<String, Failure> {
     })
 }
 
-fn sum(course: &course::OpenCourse, student: &StudentProgress) -> (u32, u32) {
+fn sum(course: &course::Outline, student: &StudentProgress) -> (u32, u32) {
     let all = course.labs().map(|(_, lab)| lab.lab.points_max()).sum();
     (course.labs().filter_map(|(_, lab)| student.points(lab)).sum(), all)
 }
@@ -173,7 +172,7 @@ fn sum(course: &course::OpenCourse, student: &StudentProgress) -> (u32, u32) {
 fn row(
     screen: &Screen,
     number: &str,
-    lab: &LabFolder,
+    lab: &LabOutline,
     student: &StudentProgress,
     name_width: usize,
 ) -> Vec<String> {

@@ -75,6 +75,20 @@ pub struct LoadedCourse {
     pub sessions: BTreeMap<String, SessionPages>,
 }
 
+/// A lab as a list shows it. Only its `lab.yaml` has been read, so it cannot be run.
+#[derive(Debug, Clone)]
+pub struct LabOutline {
+    /// Path of the lab's folder in course.yaml.
+    pub path: String,
+    pub lab: Lab,
+}
+
+impl LabOutline {
+    pub fn name(&self) -> &str {
+        &self.lab.metadata.name
+    }
+}
+
 /// Pages in the folder that has the id of a session as its name.
 #[derive(Debug, Clone, Default)]
 pub struct SessionPages {
@@ -269,27 +283,43 @@ impl LabFolder {
 
 /// Loads `course.yaml` and all its labs.
 pub fn load_course(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
-    load_course_with(files, |folder| load_lab(files, folder))
+    let mut problems = Vec::new();
+    let (course, labs) = load_labs_with(files, |folder| load_lab(files, folder), &mut problems)?;
+    let labs = BTreeMap::from_iter(labs.into_iter().map(|lab| (lab.dir.to_string_lossy().into_owned(), lab)));
+    let mut sessions = BTreeMap::new();
+    // If the folder of a session is a lab, its README.md belongs to the lab.
+    for id in course.sessions.iter().map(|session| &session.id).filter(|id| !labs.contains_key(*id)) {
+        let mut page = |name: &str| pages::load_page(files, id, name, &mut problems);
+        let pages = SessionPages { chapter: page(pages::CHAPTER), lecturer: page(pages::LECTURER) };
+        sessions.insert(id.clone(), pages);
+    }
+    if problems.is_empty() { Ok(LoadedCourse { course, labs, sessions }) } else { Err(problems) }
 }
 
-/// Loads a course quickly, for a list of its labs. They have only `dir` and `lab`, and cannot be run.
-pub fn load_outline(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
-    load_course_with(files, |folder| {
-        if drills::is_drill(files, folder) {
-            return load_lab(files, folder);
-        }
-        let lab = read_first_sample(files, &join(folder, "lab.yaml"))?.typed;
-        Ok(LabFolder { dir: folder.into(), lab, ..LabFolder::without_tasks("", ClusterSpec::default()) })
-    })
+/// Loads a course quickly, for a list of its labs.
+pub fn load_outline(files: &dyn Files) -> Result<(Course, Vec<LabOutline>), Vec<Diagnostic>> {
+    let outline = |folder: &str| {
+        let lab = if drills::is_drill(files, folder) {
+            load_lab(files, folder)?.lab
+        } else {
+            read_first_sample(files, &join(folder, "lab.yaml"))?.typed
+        };
+        Ok(LabOutline { path: folder.to_owned(), lab })
+    };
+    let mut problems = Vec::new();
+    let loaded = load_labs_with(files, outline, &mut problems)?;
+    if problems.is_empty() { Ok(loaded) } else { Err(problems) }
 }
 
-fn load_course_with(
+/// Reads `course.yaml`, and loads each of its labs.
+fn load_labs_with<L>(
     files: &dyn Files,
-    load: impl Fn(&str) -> Result<LabFolder, Vec<Diagnostic>>,
-) -> Result<LoadedCourse, Vec<Diagnostic>> {
+    load: impl Fn(&str) -> Result<L, Vec<Diagnostic>>,
+    problems: &mut Vec<Diagnostic>,
+) -> Result<(Course, Vec<L>), Vec<Diagnostic>> {
     let loaded: LoadedFile<Course> = reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?;
-    let mut problems = references::check_course(&loaded);
-    let mut labs = BTreeMap::new();
+    problems.extend(references::check_course(&loaded));
+    let mut labs = Vec::new();
     let paths = loaded.typed.sessions.iter().enumerate().flat_map(|(session, of)| {
         of.labs
             .iter()
@@ -308,27 +338,11 @@ fn load_course_with(
             continue;
         }
         match load(path) {
-            Ok(lab) => {
-                labs.insert(path.clone(), lab);
-            }
+            Ok(lab) => labs.push(lab),
             Err(of_lab) => problems.extend(of_lab),
         }
     }
-    let mut sessions = BTreeMap::new();
-    for id in loaded.typed.sessions.iter().map(|session| session.id.as_str()) {
-        if labs.contains_key(id) {
-            // The folder is a lab, and its README.md belongs to the lab.
-            continue;
-        }
-        let mut page = |name: &str| pages::load_page(files, id, name, &mut problems);
-        let pages = SessionPages { chapter: page(pages::CHAPTER), lecturer: page(pages::LECTURER) };
-        sessions.insert(id.to_owned(), pages);
-    }
-    if problems.is_empty() {
-        Ok(LoadedCourse { course: loaded.typed, labs, sessions })
-    } else {
-        Err(problems)
-    }
+    Ok((loaded.typed, labs))
 }
 
 /// Returns the names of the course's labs, in their order, without loading the labs.
