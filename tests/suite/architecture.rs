@@ -9,6 +9,7 @@ use labkit_test_host::isolated;
 /// Each crate with its dependencies, in the order of the layers.
 const LAYERS: &[(&str, &[&str])] = &[
     ("sim", &[]),
+    ("text", &["placeholders"]),
     ("api", &["sim"]),
     ("etcd", &["sim"]),
     ("client", &["api", "sim"]),
@@ -41,7 +42,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "node",
         ],
     ),
-    ("lab", &["cluster", "api", "sim", "expr"]),
+    ("lab", &["cluster", "api", "sim", "expr", "text"]),
     ("book", &["lab", "sim"]),
     ("live", &["lab", "cluster", "sim"]),
     ("grader", &["lab", "sim"]),

@@ -162,7 +162,7 @@ fn list<'a>(schema: &'a Value, key: &str) -> impl Iterator<Item = &'a Value> {
 fn description(schema: &Value, words: Words) -> String {
     let text = schema.get("description").and_then(Value::as_str).unwrap_or_default();
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    words.translate_schema(&text).to_owned()
+    words.translate_schema(&text)
 }
 
 fn plain(value: &Value) -> String {

@@ -28,8 +28,8 @@ impl Words {
 
     /// Translates a schema description. `text` must be on one line. It is returned unchanged if there is no
     /// translation.
-    pub fn translate_schema(self, text: &str) -> &str {
-        self.0.pick(text, labkit_lab::schema::korean(text).unwrap_or(text))
+    pub fn translate_schema(self, text: &str) -> String {
+        Text::translated(text).in_language(self.0)
     }
 
     /// Formats a duration: `0.12 s`, `40.0 s`, `5 min 40 s`.
@@ -50,7 +50,7 @@ mod tests {
     #[test]
     fn every_word_has_all_languages() {
         for (key, text) in WORDS.iter() {
-            assert!(text.en != text.ko || key == "etcd", "{key} is not translated");
+            assert!(text.en != text.for_language(Language::Ko) || key == "etcd", "{key} is not translated");
         }
     }
 

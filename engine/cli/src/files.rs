@@ -192,7 +192,10 @@ mod tests {
         );
         assert!(full.next.unwrap().en.starts_with("free up space"));
         let denied = io::Error::from(ErrorKind::PermissionDenied);
-        assert_eq!(cannot_create(path, &denied).next.unwrap().ko, "쓸 수 있는 폴더에서 실행하세요");
+        assert_eq!(
+            cannot_create(path, &denied).next.unwrap().for_language(labkit_lab::Language::Ko),
+            "쓸 수 있는 폴더에서 실행하세요"
+        );
         assert_eq!(cannot_read(path, &denied).next, None);
     }
 

@@ -14,7 +14,7 @@ use crate::run::checks::Check;
 use crate::run::faults::FaultSpec;
 use crate::run::steps::Step;
 use crate::syntax::duration::LabDuration;
-use crate::text::{Text, from_string_or_mapping, require_one_language};
+use crate::text::{Language, Text, from_string_or_mapping, with_languages};
 
 /// A lab defines a small cluster, the tasks to perform on it, and the checks that grade them.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -145,8 +145,8 @@ pub(crate) const YOUR_TURN: &str = "your-turn";
 
 /// A hint, as a string or a mapping. It is shown on request, or when the check in afterFailed fails.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, rename_all = "camelCase")]
-#[schemars(transform = require_one_language)]
+#[serde(rename_all = "camelCase")]
+#[schemars(transform = with_languages)]
 pub struct Hint {
     /// The id of a check in this task. The hint is shown if that check fails.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -154,14 +154,9 @@ pub struct Hint {
     /// The id of a check in this task. Once that check has passed, the hint is no longer shown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_passed: Option<String>,
-    /// The hint in English.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(min = 1))]
-    pub en: Option<String>,
-    /// The hint in Korean.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(min = 1))]
-    pub ko: Option<String>,
+    #[serde(flatten)]
+    #[schemars(skip)]
+    texts: BTreeMap<Language, String>,
 }
 
 fn hints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Hint>, D::Error> {
@@ -221,6 +216,6 @@ impl Lab {
 
 impl Hint {
     pub fn text(&self) -> Text {
-        Text::from_either(self.en.clone(), self.ko.clone()).unwrap_or_default()
+        Text::from_languages(self.texts.clone()).unwrap_or_default()
     }
 }

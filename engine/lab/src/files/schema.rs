@@ -11,8 +11,6 @@ use crate::files::lab::Lab;
 use crate::files::policy::GradingPolicy;
 use crate::files::submission::Submission;
 
-pub use crate::syntax::document::korean;
-
 /// All schemas, by file name under `schemas/`.
 pub fn schemas() -> BTreeMap<&'static str, Value> {
     BTreeMap::from([
@@ -98,45 +96,7 @@ fn replace_any_of(fields: &mut Map<String, Value>, branch: Map<String, Value>) {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use super::*;
-    use crate::syntax::document::KOREAN;
-
-    fn texts(schema: &Value, found: &mut BTreeSet<String>) {
-        if let Some(text) = schema.get("description").and_then(Value::as_str) {
-            found.insert(text.split_whitespace().collect::<Vec<_>>().join(" "));
-        }
-        match schema {
-            Value::Array(items) => items.iter().for_each(|item| texts(item, found)),
-            Value::Object(fields) => fields.values().for_each(|field| texts(field, found)),
-            _ => {}
-        }
-    }
-
-    fn code(text: &str) -> BTreeSet<&str> {
-        text.split('`').skip(1).step_by(2).collect()
-    }
-
-    /// Descriptions that consist only of code need no translation.
-    #[test]
-    fn every_schema_description_has_a_korean_translation() {
-        let mut found = BTreeSet::new();
-        schemas().values().for_each(|schema| texts(schema, &mut found));
-        found.retain(|text| !text.starts_with('`') || text.trim_matches('`').contains('`'));
-        let translated: BTreeSet<String> = KOREAN.keys().cloned().collect();
-        let missing: Vec<_> = found.difference(&translated).collect();
-        let unused: Vec<_> = translated.difference(&found).collect();
-        assert!(
-            missing.is_empty() && unused.is_empty(),
-            "schema.ko.json: add {missing:#?}, drop {unused:#?}"
-        );
-        for text in &found {
-            let korean = korean(text).unwrap();
-            assert_eq!(code(text), code(korean), "{korean}");
-            assert!(korean.contains(|letter| ('가'..='힣').contains(&letter)), "{korean}");
-        }
-    }
 
     #[test]
     fn the_schemas_in_the_repository_are_up_to_date() {

@@ -161,8 +161,8 @@ fn a_text_in_one_language_is_used_for_both() {
     let lab = lab.replace("en: Look at the table, ko: 표를 보세요", "en: Look at the table");
     files.0.insert("good/lab.yaml".to_owned(), lab.into_bytes());
     let lab = load_lab(&files, "good").unwrap().lab;
-    assert_eq!((lab.title.en.as_str(), lab.title.ko.as_str()), ("좋은 실습", "좋은 실습"));
-    assert_eq!(lab.tasks[0].hints[0].text().ko, "Look at the table");
+    assert_eq!((lab.title.en.as_str(), lab.title.for_language(Language::Ko)), ("좋은 실습", "좋은 실습"));
+    assert_eq!(lab.tasks[0].hints[0].text().for_language(Language::Ko), "Look at the table");
 }
 
 #[test]

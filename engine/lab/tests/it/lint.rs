@@ -60,7 +60,10 @@ fn declared_mutants_are_listed_as_equivalent() {
     lab.solution.equivalent.push(equivalent(&["without-step-1", "step-9.x"]));
     let problems = lint_lab(&lab, 1).problems;
     assert_eq!(problems.len(), 2, "{problems:?}");
-    assert!(problems[0].en.contains("names step-9.x") && problems[1].ko.contains("without-step-1"));
+    assert!(
+        problems[0].en.contains("names step-9.x")
+            && problems[1].for_language(Language::Ko).contains("without-step-1")
+    );
 }
 
 #[test]
@@ -87,7 +90,10 @@ fn a_submission_that_does_nothing_gets_at_most_a_fifth_of_the_points() {
     assert_eq!(lab(1, 4).problems, []);
     let result = lab(2, 6);
     check(&result, "a submission that does nothing gets 2 of 8 points from one/ticks (2)");
-    assert!(result.problems[0].ko.contains("8점 중 2점") && result.problems[0].ko.contains("`after:`"));
+    assert!(
+        result.problems[0].for_language(Language::Ko).contains("8점 중 2점")
+            && result.problems[0].for_language(Language::Ko).contains("`after:`")
+    );
 }
 
 #[test]

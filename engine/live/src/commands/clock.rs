@@ -114,6 +114,12 @@ mod tests {
         assert_eq!(step_ms("200ms").unwrap(), 200);
         assert_eq!(step_ms("+1m30s").unwrap(), 90_000);
         assert!(step_ms("0s").unwrap_err().exit == Exit::Usage);
-        assert!(step_ms("soon").unwrap_err().message.ko.contains("시간 길이가 아닙니다"));
+        assert!(
+            step_ms("soon")
+                .unwrap_err()
+                .message
+                .for_language(labkit_lab::Language::Ko)
+                .contains("시간 길이가 아닙니다")
+        );
     }
 }

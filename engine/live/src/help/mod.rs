@@ -106,7 +106,7 @@ fn with_protected_commands(mut command: Command) -> Command {
 fn print_help_or_error(screen: &Screen, error: &clap::Error) -> Exit {
     let in_korean = match screen.language {
         Language::Ko => korean_errors::report(error, screen),
-        Language::En => None,
+        _ => None,
     };
     let has_color = if error.use_stderr() { screen.color_errors } else { screen.color };
     let text = if has_color { error.render().ansi().to_string() } else { error.render().to_string() };

@@ -108,7 +108,10 @@ mod tests {
         check_suggestions("worker9", &["node/worker1", "kubelet/worker1"]);
         check_suggestions("frobnicator", &[]);
         let failure = unknown("worker1", &["node/worker1".to_owned()]);
-        assert_eq!(failure.next.unwrap().ko, "node/worker1인가요? 전체 목록: labkit fault");
+        assert_eq!(
+            failure.next.unwrap().for_language(labkit_lab::Language::Ko),
+            "node/worker1인가요? 전체 목록: labkit fault"
+        );
     }
 
     #[test]

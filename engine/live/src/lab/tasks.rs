@@ -1,6 +1,6 @@
 //! Finds a task by its number or id, and its text in the lab's page.
 
-use labkit_lab::{Language, Text, text};
+use labkit_lab::{Text, text};
 
 use super::{LiveLab, checks};
 use crate::failure::Failure;
@@ -44,5 +44,5 @@ pub(super) fn from_page(live: &LiveLab, unfolds: bool, task: Option<&str>) -> Te
         let part = page.map(|page| readme::part(page, task, language, unfolds));
         live.session.fill_in_variants(&part.unwrap_or_default())
     };
-    Text { en: in_language(Language::En), ko: in_language(Language::Ko) }
+    Text::from_fn(live.options.lab.readme.keys().copied(), in_language)
 }

@@ -157,7 +157,7 @@ impl Validator<'_> {
             self.report("/cluster/kubeadm", problem);
         }
         for problem in lab.cluster.problems() {
-            let message = Text { en: problem.message, ko: problem.korean };
+            let message = Text::new(&problem.message, &problem.korean);
             self.report(&format!("/cluster{}", problem.pointer), message);
         }
         for (index, verb) in lab.submission.allow.iter().enumerate() {

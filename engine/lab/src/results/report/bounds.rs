@@ -36,8 +36,11 @@ impl Report {
         }
         self.bugs.iter_mut().for_each(cut);
         for warning in &mut self.warnings {
-            cut(&mut warning.en);
-            cut(&mut warning.ko);
+            *warning = warning.map(|text| {
+                let mut text = text.to_owned();
+                cut(&mut text);
+                text
+            });
         }
         cut_all(&mut self.tables.answers);
         for entry in &mut self.timeline {

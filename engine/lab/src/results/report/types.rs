@@ -112,10 +112,10 @@ impl CheckReport {
 
     /// Sets the expected and the actual value.
     pub(crate) fn with_values(self, expected: &Text, actual: &Text) -> CheckReport {
-        let same = expected.en == expected.ko && actual.en == actual.ko;
-        let korean = || InKorean { expected: expected.ko.clone(), actual: actual.ko.clone() };
+        let [expected_ko, actual_ko] = [expected, actual].map(|text| text.in_language(Language::Ko));
+        let same = expected_ko == expected.en && actual_ko == actual.en;
         CheckReport {
-            in_korean: (!same).then(korean),
+            in_korean: (!same).then_some(InKorean { expected: expected_ko, actual: actual_ko }),
             expected: expected.en.clone(),
             actual: actual.en.clone(),
             ..self

@@ -101,14 +101,12 @@ impl EventCheck {
     }
 
     fn description(&self) -> Text {
-        let mut text = Text::new(&format!("an event {}", self.reason), &format!("이벤트 {}", self.reason));
+        let mut text = text!("an event {reason}", reason = self.reason);
         if let Some(regarding) = &self.regarding {
-            text.en.push_str(&format!(" about {}", regarding.description()));
-            text.ko.push_str(&format!(", 대상 {}", regarding.description()));
+            text = text!("{text} about {object}", object = regarding.description());
         }
         if let Some(contains) = &self.message_contains {
-            text.en.push_str(&format!(" with a message containing \"{contains}\""));
-            text.ko.push_str(&format!(", 메시지에 \"{contains}\" 포함"));
+            text = text!("{text} with a message containing \"{contains}\"");
         }
         text
     }

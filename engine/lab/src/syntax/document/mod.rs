@@ -11,9 +11,7 @@ mod suggest;
 mod tree;
 
 pub use decode::decode;
-#[cfg(test)]
-pub(crate) use korean::KOREAN;
-pub use korean::korean;
+
 pub(crate) use korean::noun;
 pub(crate) use lookalikes::{add_quote_help, with_plain_spaces};
 pub(crate) use manifest::parse_manifest;

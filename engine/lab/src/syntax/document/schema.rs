@@ -7,7 +7,7 @@ use jsonschema::error::{TypeKind, ValidationErrorKind};
 use jsonschema::{Draft, Keyword, ValidationError, ValidationOptions, Validator};
 use serde_json::{Map, Value};
 
-use super::korean::{korean, noun};
+use super::korean::noun;
 use super::lazy_schema::LazySchema;
 use super::suggest::{did_you_mean, list_of};
 use super::tree::{Document, PROBLEMS_MAX, Part};
@@ -94,6 +94,8 @@ impl Explainer {
             }
         }
         problems.sort_by_key(|problem| problem.span.start);
+        // A field can match both `properties` and `patternProperties`.
+        problems.dedup_by(|a, b| a.span == b.span && a.message == b.message);
         problems
     }
 
@@ -355,8 +357,7 @@ fn mismatch(name: &str, expected: Text, found: Text) -> Text {
 }
 
 fn join_with_or(texts: &[Text]) -> Text {
-    let joined = |separator: &str| Text::joined(texts, separator);
-    Text { en: joined(" or ").en, ko: joined(" 또는 ").ko }
+    Text::joined(texts, text!(" or "))
 }
 
 fn describe_value(value: &Value) -> Text {
@@ -373,10 +374,10 @@ fn describe_value(value: &Value) -> Text {
     }
 }
 
-/// A schema description on one line, in English and Korean.
+/// A schema description on one line, with its translations.
 fn translated(description: &str) -> Text {
     let line = description.split_whitespace().collect::<Vec<_>>().join(" ");
-    Text::new(&line, korean(&line).unwrap_or(&line))
+    Text::translated(&line)
 }
 
 /// Validates that exactly one field of a group is set. Reports nothing if an unknown field is set instead, because that
