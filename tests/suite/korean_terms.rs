@@ -38,14 +38,14 @@ fn files(path: PathBuf) -> Vec<PathBuf> {
     paths.into_iter().flat_map(files).collect()
 }
 
-/// The Korean parts of a line: all of it in Markdown, the text after `ko:` in YAML, strings in JSON and Rust.
+/// The Korean parts of a line: all of it in Markdown, the text after `ko:` in YAML, strings in catalogues, JSON and Rust.
 fn korean_parts<'a>(file: &Path, line: &'a str) -> Vec<&'a str> {
     let mut parts: Vec<&str> = match file.extension().and_then(OsStr::to_str) {
         // The glossary names the terms that the textbook and Kubernetes' documentation use instead.
         Some("md") if line.starts_with("다른 표현:") => Vec::new(),
         Some("md") => vec![line],
         Some("yaml") => line.split("ko:").skip(1).collect(),
-        Some("json" | "rs") => line.split('"').collect(),
+        Some("po" | "json" | "rs") => line.split('"').collect(),
         _ => Vec::new(),
     };
     parts.retain(|part| part.contains(|letter| ('가'..='힣').contains(&letter)));

@@ -2,6 +2,7 @@
 //! plane.
 
 mod architecture;
+mod catalogues;
 mod etcdctl;
 mod fuzz_corpora;
 mod hostile;

@@ -1,7 +1,7 @@
 //! The `labkit` binary: arguments, the terminal, files and sockets. A running lab is in `labkit-live`, and grading a class
 //! in `labkit-grader`.
 //!
-//! - [`arguments`]: the command line; [`help`]: its help texts in English and Korean.
+//! - [`arguments`]: the command line; [`help`]: its help texts.
 //! - [`commands`]: one file per command.
 //! - [`course`]: finds the course and the lab; [`files`]: reads them from a folder or from the binary, and writes files.
 //! - [`daemon`]: runs a lab; [`control`]: connects a terminal to it, unless it is [`suspended`].

@@ -167,20 +167,14 @@ impl CourseDownloads {
         for (lab, path) in misplaced {
             if !graded.contains(&(lab, path)) {
                 let path = readable(path.as_os_str());
-                self.warnings.push(text!(
-                    "{lab}: {path} was skipped because it is in the download of another lab; to grade it, move it into a folder named {lab}",
-                    "{lab}: {path}: 다른 실습의 제출물 사이에 있어 건너뜁니다. 채점하려면 {lab} 폴더에 넣으세요"
-                ));
+                self.warnings.push(text!("{lab}: {path} was skipped because it is in the download of another lab; to grade it, move it into a folder named {lab}"));
             }
         }
     }
 
     fn skip(&mut self, entry: &Upload) {
         let name = entry.file_name();
-        self.warnings.push(text!(
-            "{name} was skipped because no submission for a lab of this course was found in it; to see why, move it into a folder named after its lab",
-            "{name}: 이 강의의 실습 제출물을 찾지 못해 건너뜁니다. 이유를 보려면 실습 이름의 폴더에 넣으세요"
-        ));
+        self.warnings.push(text!("{name} was skipped because no submission for a lab of this course was found in it; to see why, move it into a folder named after its lab"));
     }
 }
 

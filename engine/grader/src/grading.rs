@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, Once};
 
 use labkit_lab::grade::empty;
-use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome, Text};
+use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome, text};
 
 use crate::class::StudentSubmission;
 use crate::pool::{GradeResult, Pool, StartError};
@@ -111,10 +111,7 @@ fn warn_about_practice(submissions: &mut [GradedSubmission]) {
         return;
     }
     for graded in submissions.iter_mut().filter(|graded| is_exam(graded) == Some(false)) {
-        graded.warnings.push(Text::new(
-            "unlike others in the class, this submission does not come from the exam handout; it may have been made with hints and without a time limit",
-            "다른 제출물과 달리 시험용 사본에서 만든 제출물이 아닙니다. 제한 시간 없이 힌트를 보며 풀었을 수 있습니다",
-        ));
+        graded.warnings.push(text!("unlike others in the class, this submission does not come from the exam handout; it may have been made with hints and without a time limit"));
     }
 }
 

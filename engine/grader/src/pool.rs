@@ -156,8 +156,7 @@ impl Pool {
                 WorkerReply::Interrupted => return Ok(None),
                 WorkerReply::TimedOut => {
                     let seconds = timeout.as_secs();
-                    let message =
-                        text!("no response within {seconds} s", "{seconds}초 안에 응답이 없었습니다");
+                    let message = text!("no response within {seconds} s");
                     return Ok(Some(self.failed(Outcome::OverLimit, &message)));
                 }
                 WorkerReply::Exited => own.end(),
@@ -179,10 +178,7 @@ impl Pool {
         interrupted: &AtomicBool,
     ) -> Option<Result<ScriptResult, (Outcome, Text)>> {
         let Some(sandbox) = &self.sandbox else {
-            let problem = text!(
-                "the submission is a script, which requires --allow-scripts",
-                "스크립트입니다. 스크립트는 --allow-scripts를 붙여야 실행합니다"
-            );
+            let problem = text!("the submission is a script, which requires --allow-scripts");
             return Some(Err((Outcome::Refused, problem)));
         };
         sandbox.run(script, &submitted.aliases[0], interrupted)
@@ -197,29 +193,22 @@ impl Pool {
         let Limits { cpu_seconds: seconds, memory_mib: mib } = limits;
         let over = |message: Text| (Outcome::OverLimit, message);
         match exit.status.signal() {
-            Some(signal) if signal == Signal::SIGXCPU as i32 => over(text!(
-                "the submission used more than {seconds} s of CPU time",
-                "CPU 시간을 {seconds}초 넘게 썼습니다"
-            )),
-            _ if says("memory allocation of") => over(text!(
-                "the submission used more than {mib} MiB of memory",
-                "메모리를 {mib} MiB 넘게 썼습니다"
-            )),
-            Some(signal) if signal == Signal::SIGKILL as i32 => over(text!(
-                "the system killed the grading process; the machine may be out of memory",
-                "시스템이 강제로 종료했습니다. 컴퓨터의 메모리가 부족할 수 있습니다"
-            )),
-            _ if says("overflowed its stack") => over(text!(
-                "the submission is nested too deeply and overflowed the grader's stack",
-                "채점 프로세스의 스택에 비해 너무 깊이 중첩되어 있습니다"
-            )),
+            Some(signal) if signal == Signal::SIGXCPU as i32 => {
+                over(text!("the submission used more than {seconds} s of CPU time"))
+            }
+            _ if says("memory allocation of") => {
+                over(text!("the submission used more than {mib} MiB of memory"))
+            }
+            Some(signal) if signal == Signal::SIGKILL as i32 => {
+                over(text!("the system killed the grading process; the machine may be out of memory"))
+            }
+            _ if says("overflowed its stack") => {
+                over(text!("the submission is nested too deeply and overflowed the grader's stack"))
+            }
             _ => {
                 let last = exit.stderr_tail.lines().last().unwrap_or_default();
                 let status = exit.status;
-                let message = text!(
-                    "the grading process died: {status}; {last}",
-                    "채점 프로세스가 죽었습니다: {status}; {last}"
-                );
+                let message = text!("the grading process died: {status}; {last}");
                 (Outcome::EngineBug, message)
             }
         }
@@ -237,10 +226,7 @@ impl Pool {
             }
             Answer::Panicked(message) => GradeResult::Failed(Outcome::EngineBug, vec![message]),
             Answer::Ready(_) | Answer::Long(_) | Answer::Script(_) => {
-                let message = text!(
-                    "the grading process sent an unexpected response",
-                    "채점 프로세스가 예상하지 못한 응답을 보냈습니다"
-                );
+                let message = text!("the grading process sent an unexpected response");
                 self.failed(Outcome::EngineBug, &message)
             }
         }

@@ -148,14 +148,8 @@ fn points_as_played(
         return None;
     }
     report.warnings.push(match student {
-        Some(_) => text!(
-            "with the variants of the id that it was made with, the submission earns {points}/{most}",
-            "실습할 때 쓴 id의 변형 값으로 채점하면 {points}/{most}점입니다"
-        ),
-        None => text!(
-            "the lab was started without --student; with the default variants, the submission earns {points}/{most}",
-            "--student 없이 시작한 실습입니다. 기본 변형 값으로 채점하면 {points}/{most}점입니다"
-        ),
+        Some(_) => text!("with the variants of the id that it was made with, the submission earns {points}/{most}"),
+        None => text!("the lab was started without --student; with the default variants, the submission earns {points}/{most}"),
     });
     Some(points)
 }
@@ -169,7 +163,7 @@ fn only_other_labs(outlines: &[Outline], lab: &str) -> Option<Text> {
     (labs.len() > 1 || is_filed).then(|| {
         let mut labs = readable(Vec::from_iter(labs).join(", ").as_ref());
         labs.truncate(labs.floor_char_boundary(PROBLEM_LENGTH_MAX));
-        text!("there are only submissions for other labs: {labs}", "다른 실습의 제출물만 있습니다: {labs}")
+        text!("there are only submissions for other labs: {labs}")
     })
 }
 
@@ -178,7 +172,7 @@ fn list_problems(problems: &[Diagnostic], language: Language) -> Vec<String> {
     let mut lines: Vec<String> = first.map(|problem| format_problem(problem, language)).collect();
     if problems.len() > PROBLEMS_MAX {
         let more = problems.len() - PROBLEMS_MAX;
-        lines.push(text!("and {more} more", "그 밖에 {more}개").for_language(language).to_owned());
+        lines.push(text!("and {more} more").for_language(language).to_owned());
     }
     lines
 }

@@ -121,12 +121,25 @@ pub fn grading_digest(lab: &Lab) -> u64 {
     labkit_sim::seed::fnv1a(lab.to_string().as_bytes())
 }
 
+fn remove_languages(texts: &mut Value) {
+    match texts {
+        Value::Object(fields) => fields.retain(|name, _| name.parse::<labkit_lab::Language>().is_err()),
+        Value::Array(items) => items.iter_mut().for_each(remove_languages),
+        _ => {}
+    }
+}
+
 /// Removes texts that only people read. The number of hints stays, because hints are counted.
 fn remove_prose(value: &mut Value) {
     match value {
         Value::Object(fields) => {
             fields.retain(|name, _| !["title", "hint", "minutes", "en", "ko"].contains(&name.as_str()));
-            fields.values_mut().for_each(remove_prose);
+            for (name, value) in fields {
+                if ["hints", "objectives", "explanation"].contains(&name.as_str()) {
+                    remove_languages(value);
+                }
+                remove_prose(value);
+            }
         }
         Value::Array(items) => items.iter_mut().for_each(remove_prose),
         _ => {}

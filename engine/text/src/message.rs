@@ -24,8 +24,6 @@ macro_rules! text {
         })
     };
     ($id:literal $(| $plural:literal)?, context = $context:literal $(, $name:ident = $value:expr)* $(,)?) => {{
-        #[allow(unused_imports)]
-        use $crate::AsText as _;
         $(let $name = &$value;)*
         $crate::Message { context: $context, id: $id, plural: concat!($($plural)?) }
             .format_counted(&$crate::values!($id $($plural)?))
@@ -40,20 +38,26 @@ pub trait AsText {
     fn as_text(&self) -> Cow<'_, Text>;
 }
 
-impl AsText for Text {
-    fn as_text(&self) -> Cow<'_, Text> {
-        Cow::Borrowed(self)
-    }
+macro_rules! borrowed_as_text {
+    ($($Text:ty),*) => {$(
+        impl AsText for $Text {
+            fn as_text(&self) -> Cow<'_, Text> {
+                Cow::Borrowed(self)
+            }
+        }
+    )*};
 }
 
-impl<T: Display + ?Sized> AsText for T {
+borrowed_as_text!(Text, &Text, &&Text, &&&Text);
+
+impl<T: Display> AsText for T {
     fn as_text(&self) -> Cow<'_, Text> {
         Cow::Owned(Text::plain(self.to_string()))
     }
 }
 
 /// The English source of a message: gettext's `msgid`, `msgctxt` and `msgid_plural`. The last two can be empty.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Message<'a> {
     pub id: &'a str,
     pub context: &'a str,
@@ -80,9 +84,10 @@ impl<'a> Message<'a> {
 
     /// Formats the message with the value of `{count}` as its count.
     #[doc(hidden)]
-    pub fn format_counted(self, values: &[(&str, Cow<'_, Text>)]) -> Text {
+    pub fn format_counted(self, values: &[(&str, &dyn AsText)]) -> Text {
+        let values: Vec<_> = values.iter().map(|(name, value)| (*name, value.as_text())).collect();
         let count = values.iter().find(|(name, _)| *name == "count");
-        self.format(count.and_then(|(_, count)| count.en.parse().ok()).unwrap_or_default(), values)
+        self.format(count.and_then(|(_, count)| count.en.parse().ok()).unwrap_or_default(), &values)
     }
 
     /// The templates in a language, one for each plural form, or else the English ones.

@@ -1,5 +1,5 @@
-//! The command line. clap prints the doc comments as English help; [`crate::help`] adds examples, groups and the Korean
-//! translation. The commands that also work on the workstation are in [`labkit_live::arguments`].
+//! The command line. clap prints the doc comments as English help; [`crate::help`] adds examples, groups and
+//! translations. The commands that also work on the workstation are in [`labkit_live::arguments`].
 
 mod certs;
 mod etcd;
@@ -246,6 +246,15 @@ pub enum NewCommand {
     /// Creates a folder with course.yaml, a working lab, and README.md, the first page of the course's book. The course
     /// uses the language selected by --lang. Run `labkit lint` to test it and `labkit book build` to build its book.
     Course(NewCourseArguments),
+    /// Create an empty catalogue for translating labkit's messages.
+    ///
+    /// Writes locales/LANGUAGE.po into the course, in gettext's format. The course then uses its translations in commands,
+    /// reports and the book.
+    Translation {
+        /// The language of the translation, such as ja or pt-BR.
+        #[arg(value_name = "LANGUAGE", value_parser = labkit_live::arguments::language)]
+        new_language: labkit_lab::Language,
+    },
 }
 
 #[derive(Debug, Args)]

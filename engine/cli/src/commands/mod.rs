@@ -58,6 +58,9 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Pack(arguments) => pack::run(screen, global, &arguments),
         Command::New(NewCommand::Lab(arguments)) => new::lab(screen, &arguments),
         Command::New(NewCommand::Course(arguments)) => new::course(screen, &arguments),
+        Command::New(NewCommand::Translation { new_language }) => {
+            new::translation(screen, global, new_language)
+        }
         Command::Schema(arguments) => schema::run(screen, global, &arguments),
         Command::Etcd(arguments) => etcd::run(screen, &arguments),
         #[cfg(feature = "book")]

@@ -1,4 +1,4 @@
-//! The help of the `labkit` program: its own examples and Korean texts, added to those of [`labkit_live::help`].
+//! The help of the `labkit` program: its own examples, added to those of [`labkit_live::help`].
 
 use std::ffi::OsString;
 
@@ -10,8 +10,6 @@ use labkit_live::{Exit, Failure, Screen};
 use crate::arguments::Arguments;
 use crate::arguments::etcd_flags;
 use crate::terminal::{self, language};
-
-mod korean;
 
 /// Examples for each command.
 const EXAMPLES: &[(&str, &[&str])] = &[
@@ -101,6 +99,7 @@ const EXAMPLES: &[(&str, &[&str])] = &[
     ("pack", &["labkit pack --student --out handout/", "labkit pack midterm --exam --minutes 60"]),
     ("new lab", &["labkit new lab lease-expires", "labkit new lab lease-expires --dir labs/session-2"]),
     ("new course", &["labkit new course storage-class", "labkit new course storage-class --lang ko"]),
+    ("new translation", &["labkit new translation ja"]),
     ("schema", &["labkit schema", "labkit schema --check"]),
     (
         "etcd",
@@ -132,16 +131,9 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
 /// Builds the clap command with its help texts.
 pub fn command(screen: &Screen) -> Command {
     let footer = text!(
-        "Run `labkit` without a command to see the course and your next step, or `labkit help COMMAND` for details.",
-        "강의와 다음 할 일을 보려면 `labkit`만 입력하세요. 명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
+        "Run `labkit` without a command to see the course and your next step, or `labkit help COMMAND` for details."
     );
-    let own = Help {
-        korean_about: "쿠버네티스의 내부 동작을 배우는 실습 도구. 밀리초 만에 시작하는 컨트롤 플레인을 kubectl과 etcdctl로 다룹니다.",
-        footer,
-        examples: EXAMPLES,
-        korean_commands: korean::COMMANDS,
-        korean_arguments: korean::ARGUMENTS,
-    };
+    let own = Help { footer, examples: EXAMPLES };
     help::command(screen, Arguments::command(), &own)
 }
 
@@ -149,10 +141,7 @@ pub fn command(screen: &Screen) -> Command {
 fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
     let words = etcd_flags::translate(arguments, std::env::vars_os())?;
     for variable in &words.unknown {
-        screen.warn(text!(
-            "unrecognized environment variable {variable}: `labkit etcd` has no such flag",
-            "모르는 환경 변수 {variable}: `labkit etcd`에 없는 플래그입니다"
-        ));
+        screen.warn(text!("unrecognized environment variable {variable}: `labkit etcd` has no such flag"));
     }
     Ok(words.arguments)
 }
@@ -213,7 +202,8 @@ mod tests {
         check_error("start --coarse x", &["모르는 인자 '--coarse'", "'--course'인가요?"]);
         check_error("grade", &["필요한 인자가 없습니다: '<LAB>', '<DIR>'", "사용법: labkit grade"]);
         check_error("run 2.4 --seed x", &["'--seed <N>'에 쓸 수 없는 값 'x': "]);
-        check_error("tour --lang de", &["쓸 수 없는 값 'de'", "[쓸 수 있는 것: en, ko]"]);
+        check_error("book build --lang german", &["쓸 수 없는 값 'german'"]);
+        check_error("run 2.4 --format x", &["쓸 수 없는 값 'x'", "[쓸 수 있는 값: text, "]);
         check_error("run 2.4 --seed 1 --seed 2", &["한 번만"]);
         check_error("--help", &[]);
     }

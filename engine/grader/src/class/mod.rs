@@ -94,23 +94,17 @@ impl Class {
         match &owner {
             Owner::Unknown(why) if !roster.students().is_empty() => {
                 let label = owner::label(&upload);
-                self.warnings.push(text!(
-                    "{lab}: {label} {why}, so the submission is graded as {student}; to assign it, add `owners: {{\"{label}\": ID}}` to the policy",
-                    "{lab}: {label}: {why}. 이 제출물은 {student}(으)로 채점합니다. 주인을 지정하려면 채점 정책에 `owners: {{\"{label}\": ID}}`를 추가하세요",
-                    why
-                ));
+                self.warnings.push(text!("{lab}: {label} {why}, so the submission is graded as {student}; to assign it, add `owners: {{\"{label}\": ID}}` to the policy"));
             }
             Owner::Known(_, Evidence::Claim) => notes.push(text!(
-                "the download does not identify the student, so the id in the submission was used",
-                "내려받은 파일로는 학생을 알 수 없어 제출물에 적힌 id를 사용했습니다"
+                "the download does not identify the student, so the id in the submission was used"
             )),
             Owner::Unknown(_) | Owner::Known(..) => {}
         }
         let name = &upload.source.name;
         if listed.is_none() && student != *name {
             notes.push(text!(
-                "several students are named {name}; each is graded with the variants assigned to that name",
-                "이름이 {name}인 학생이 여럿입니다. 모두 이 이름의 변형 값으로 채점했습니다"
+                "several students are named {name}; each is graded with the variants assigned to that name"
             ));
         }
         let mut aliases: Vec<String> =
@@ -151,7 +145,7 @@ fn without_conflicts(mut group: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
         };
         let (_, other) = group.iter().enumerate().find(|(at, other)| *at != index && is_rival(other))?;
         let (id, other) = (&roster.students()[student].id, other.upload.file_name());
-        Some(text!("matches {id}, but so does {other}", "{id}에 해당하지만 {other}도 마찬가지입니다"))
+        Some(text!("matches {id}, but so does {other}"))
     };
     let conflicts: Vec<Option<Text>> = group.iter().enumerate().map(rival).collect();
     for (candidate, conflict) in group.iter_mut().zip(conflicts) {
@@ -182,12 +176,9 @@ fn latest(group: Vec<Candidate>, lab: &str) -> Vec<Candidate> {
         let replaced: Vec<String> =
             older.iter().filter(|old| digests(old) != digests(own)).map(location).collect();
         let new = location(own);
-        own.notes.extend(replaced.iter().map(|old| {
-            text!(
-                "{new} was graded instead of the earlier submission {old}",
-                "이전 제출물 {old} 대신 {new}을(를) 채점했습니다"
-            )
-        }));
+        own.notes.extend(
+            replaced.iter().map(|old| text!("{new} was graded instead of the earlier submission {old}")),
+        );
     }
     kept
 }

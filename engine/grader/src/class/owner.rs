@@ -82,20 +82,17 @@ fn by_claim(upload: &Upload, roster: &Roster, namesakes: &[usize]) -> Owner {
         Some(Platform::Gradescope) | None => false,
     };
     if roster.students().is_empty() || (namesakes.is_empty() && !is_anonymous) {
-        return Owner::Unknown(text!("is not on the roster", "명단에 없습니다"));
+        return Owner::Unknown(text!("is not on the roster"));
     }
     let claimed = upload.survey().into_iter().find_map(|outline| roster.by_id(&outline.student?));
     match claimed.filter(|index| is_anonymous || namesakes.contains(index)) {
         Some(index) => Owner::Known(index, Evidence::Claim),
-        None if is_anonymous => Owner::Unknown(text!(
-            "is anonymous and contains no id from the roster",
-            "익명 제출물이고 명단에 있는 id도 적혀 있지 않습니다"
-        )),
+        None if is_anonymous => Owner::Unknown(text!("is anonymous and contains no id from the roster")),
         None => {
             let ids: Vec<&str> =
                 namesakes.iter().map(|index| roster.students()[*index].id.as_str()).collect();
             let ids = ids.join(", ");
-            Owner::Unknown(text!("matches several students ({ids})", "이름이 같은 학생이 여럿입니다({ids})"))
+            Owner::Unknown(text!("matches several students ({ids})"))
         }
     }
 }

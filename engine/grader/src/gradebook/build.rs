@@ -33,10 +33,8 @@ impl Gradebook {
         let ids: BTreeSet<String> = rows.iter().map(|row| id_key(&row.student.id)).collect();
         for ((lab, _), exception) in rules.exceptions.iter().filter(|((_, id), _)| !ids.contains(id)) {
             let id = &exception.student;
-            warnings.push(text!(
-                "{lab}: the override for {id} has no effect, because no student has this id",
-                "{lab}: id가 {id}인 학생이 없어 조정을 적용하지 못했습니다"
-            ));
+            warnings
+                .push(text!("{lab}: the override for {id} has no effect, because no student has this id"));
         }
         Gradebook { labs, rows, warnings }
     }
@@ -138,10 +136,7 @@ impl Marker<'_> {
         let time = WrittenTime::parse(written).and_then(|time| time.in_zone(Some(zone)));
         if time.is_none() {
             let (lab, student) = (&self.lab.class.lab, &graded.student);
-            self.warnings.push(text!(
-                "{lab}: cannot read the submission time of {student}: {written:?}",
-                "{lab}: {student}의 제출 시각을 읽을 수 없습니다: {written:?}"
-            ));
+            self.warnings.push(text!("{lab}: cannot read the submission time of {student}: {written:?}"));
         }
         time
     }
@@ -150,16 +145,10 @@ impl Marker<'_> {
         let (lab, count) = (&self.lab.class.lab, self.without_time);
         if !self.marked_late.is_empty() {
             let students = self.marked_late.join(", ");
-            self.warnings.push(text!(
-                "{lab}: Canvas marks some submissions as late but reports no time ({students}); each counts as one day late, or as on time if the student has an extension. For the exact penalty, add an override with `submitted`",
-                "{lab}: Canvas가 지각으로 표시했지만 제출 시각은 없는 제출물이 있습니다({students}). 하루 지각으로 보고, 마감을 연장받은 학생은 제때 낸 것으로 봅니다. 정확히 감점하려면 조정에 `submitted`를 적으세요"
-            ));
+            self.warnings.push(text!("{lab}: Canvas marks some submissions as late but reports no time ({students}); each counts as one day late, or as on time if the student has an extension. For the exact penalty, add an override with `submitted`"));
         }
         if count > 0 {
-            self.warnings.push(text!(
-                "{lab}: submissions without a time count as on time ({count}); add the Moodle worksheet or the GitHub Classroom grades, or an override with `submitted`",
-                "{lab}: 제출 시각이 없는 {count}개는 제때 낸 것으로 봅니다. Moodle 워크시트나 GitHub Classroom의 grades 파일을 추가하거나, 조정에 `submitted`를 적으세요"
-            ));
+            self.warnings.push(text!("{lab}: submissions without a time count as on time ({count}); add the Moodle worksheet or the GitHub Classroom grades, or an override with `submitted`"));
         }
     }
 }

@@ -33,7 +33,7 @@ impl Mark {
         match (self.score, self.status) {
             (Some(score), Status::Graded) => score.to_string(),
             (Some(score), status) => format!("{score} ({})", status.word(language)),
-            (None, status) => status.word(language).to_owned(),
+            (None, status) => status.word(language),
         }
     }
 }

@@ -144,13 +144,13 @@ impl Gradebook {
     /// Explains everything in a row that is not simply the points of a replay.
     pub fn notes(&self, row: &Row, language: Language) -> Vec<String> {
         let is_stranger = row.student.enrollment == Enrollment::Unlisted && self.has_roster();
-        let enrollment = is_stranger.then(|| language.pick("not on the roster", "명단에 없음").to_owned());
+        let enrollment = is_stranger.then(|| text!("not on the roster").in_language(language));
         let grades = self.labs.iter().zip(&row.grades).filter_map(|(lab, grade)| {
             let graded = grade.submission.map(|index| &lab.class.submissions[index]);
             let as_played = graded.and_then(|graded| graded.points_as_played);
             let mut remarks = grade.remarks(as_played, language);
             if as_played.is_none() && graded.is_some_and(|graded| graded.notes(language).next().is_some()) {
-                remarks.push(language.pick("see the warning in the report", "보고서의 경고 참고").to_owned());
+                remarks.push(text!("see the warning in the report").in_language(language));
             }
             (!remarks.is_empty()).then(|| format!("{}: {}", lab.class.lab, remarks.join(", ")))
         });
@@ -169,18 +169,18 @@ impl Grade {
     }
 
     fn remarks(&self, as_played: Option<u32>, language: Language) -> Vec<String> {
-        let (days, percent) = (self.days_late, self.penalty_percent);
-        let unit = if days == 1 { "day" } else { "days" };
+        let (count, percent) = (self.days_late, self.penalty_percent);
+
         let late = if percent > 0.0 {
-            text!("{days} {unit} late (-{percent}%)", "{days}일 지각(-{percent}%)")
+            text!("{count} day late (-{percent}%)" | "{count} days late (-{percent}%)")
         } else {
-            text!("late", "지각")
+            text!("late")
         };
-        let as_played = as_played.filter(|_| self.status == Status::Graded).map(|points| {
-            text!("{points} points with the variants of another id", "다른 id의 변형 값으로는 {points}점")
-        });
-        let status = (self.status != Status::Graded).then(|| self.status.word(language).to_owned());
-        let texts = (days > 0).then_some(late).into_iter().chain(as_played);
+        let as_played = as_played
+            .filter(|_| self.status == Status::Graded)
+            .map(|points| text!("{points} points with the variants of another id"));
+        let status = (self.status != Status::Graded).then(|| self.status.word(language));
+        let texts = (self.days_late > 0).then_some(late).into_iter().chain(as_played);
         status
             .into_iter()
             .chain(texts.map(|text| text.for_language(language).to_owned()))

@@ -20,7 +20,7 @@ mod time;
 use std::path::PathBuf;
 
 use jiff::Timestamp;
-use labkit_lab::{ClassReport, Language, Text};
+use labkit_lab::{ClassReport, Language, Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::roster::Student;
@@ -103,15 +103,16 @@ pub enum Status {
 
 impl Status {
     /// Label for users.
-    pub fn word(self, language: Language) -> &'static str {
-        match self {
-            Status::Graded => language.pick("graded", "채점됨"),
-            Status::Refused => language.pick("refused", "거부됨"),
-            Status::Absent => language.pick("not submitted", "미제출"),
-            Status::Pending => language.pick("not graded yet", "채점 보류"),
-            Status::Overridden => language.pick("overridden", "수동 조정"),
-            Status::Excused => language.pick("excused", "면제"),
-        }
+    pub fn word(self, language: Language) -> String {
+        let word = match self {
+            Status::Graded => text!("graded"),
+            Status::Refused => text!("refused"),
+            Status::Absent => text!("not submitted"),
+            Status::Pending => text!("not graded yet"),
+            Status::Overridden => text!("overridden"),
+            Status::Excused => text!("excused"),
+        };
+        word.in_language(language)
     }
 }
 

@@ -116,7 +116,7 @@ impl Page<'_> {
         let why = (check.verdict == Verdict::Failed).then(|| {
             let (expected, actual) =
                 (shortened(check.expected_in(self.language)), shortened(check.actual_in(self.language)));
-            let both = text!("expected {expected}; found {actual}", "기대: {expected}; 실제: {actual}");
+            let both = text!("expected {expected}; found {actual}");
             if expected.is_empty() { actual } else { self.localize(&both).to_owned() }
         });
         json!({
@@ -130,11 +130,10 @@ impl Page<'_> {
     /// Returns everything that explains a score besides the checks.
     fn notes(&self, grade: &Grade, submitted: Option<&GradedSubmission>) -> Vec<String> {
         let (days, penalty) = (grade.days_late, decimal(grade.penalty_percent));
-        let late = (days > 0)
-            .then(|| text!("days late: {days}; penalty: {penalty}%", "{days}일 늦게 제출, {penalty}% 감점"));
+        let late = (days > 0).then(|| text!("days late: {days}; penalty: {penalty}%"));
         let exam = submitted.and_then(|submitted| submitted.work.as_ref()?.exam).map(|exam| {
             let (started, minutes) = (exam.started.strftime("%F %R UTC"), exam.minutes);
-            text!("exam of {minutes} minutes, started at {started}", "{minutes}분짜리 시험, {started}에 시작")
+            text!("exam of {minutes} minutes, started at {started}")
         });
         let mut notes: Vec<String> =
             late.iter().chain(&exam).map(|note| self.localize(note).to_owned()).collect();

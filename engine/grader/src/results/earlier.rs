@@ -92,10 +92,9 @@ impl Results {
     fn carried_over(&self, stored: StoredReport) -> GradedSubmission {
         let mut graded = stored.graded;
         if stored.made_with.lab_digest != self.made_with.lab_digest {
-            graded.warnings.push(text!(
-                "this grade is from an earlier version of the lab; grade the submission again",
-                "실습을 고치기 전에 매긴 점수입니다. 제출물을 다시 채점하세요"
-            ));
+            graded
+                .warnings
+                .push(text!("this grade is from an earlier version of the lab; grade the submission again"));
         }
         graded
     }

@@ -86,12 +86,9 @@ fn from_header(file: &str, table: &Table<'_>) -> Option<(Vec<Record>, Option<Wor
 }
 
 fn no_header(file: &str) -> Diagnostic {
-    let message =
-        text!("the roster has no header that labkit recognizes", "명단에서 머리글을 찾지 못했습니다");
-    Diagnostic::of_file(file, message).with_help(text!(
-        "name the columns id, name and email; one of them is enough",
-        "열 이름을 학번, 이름, 이메일로 쓰세요. 셋 중 하나만 있어도 됩니다"
-    ))
+    let message = text!("the roster has no header that labkit recognizes");
+    Diagnostic::of_file(file, message)
+        .with_help(text!("name the columns id, name and email; one of them is enough"))
 }
 
 fn assignments(header: &Record, rows: &[Record]) -> Vec<CanvasAssignment> {
@@ -111,7 +108,7 @@ fn problems(
     entries: &[RosterEntry],
 ) -> Vec<Diagnostic> {
     if entries.is_empty() {
-        return vec![table.problem(header, text!("the roster has no students", "명단에 학생이 없습니다"))];
+        return vec![table.problem(header, text!("the roster has no students"))];
     }
     let mut owners: BTreeMap<String, &RosterEntry> = BTreeMap::new();
     let problems = entries.iter().filter_map(|entry| {
@@ -126,10 +123,7 @@ fn problems(
         let duplicate = || {
             let (id, other) = taken.iter().find(|(_, other)| !is_same(other))?;
             let line = table.problem(&other.record, Text::default()).line;
-            Some(text!(
-                "{id} also identifies the student in line {line}; give each student a unique id",
-                "{id}: {line}번째 줄의 학생과 겹칩니다. 학생마다 고유한 id가 필요합니다"
-            ))
+            Some(text!("{id} also identifies the student in line {line}; give each student a unique id"))
         };
         Some(table.problem(&entry.record, row_problem(header, columns, entry).or_else(duplicate)?))
     });
@@ -142,22 +136,15 @@ fn row_problem(header: &Record, columns: &Columns, entry: &RosterEntry) -> Optio
     let has_id = student.identifiers().next().is_some() || !student.canvas_id.is_empty();
     // `readable` has escaped the line break.
     if student.identifiers().chain([&student.name]).any(|cell| cell.contains("\\x0a")) {
-        Some(text!(
-            "a name or an id spans several lines; a closing quote may be missing",
-            "이름이나 id가 여러 줄에 걸쳐 있습니다. 닫는 따옴표가 빠졌는지 확인하세요"
-        ))
+        Some(text!("a name or an id spans several lines; a closing quote may be missing"))
     } else if entry.record.cells.iter().skip(header.cells.len()).any(|cell| !cell.is_empty()) {
-        Some(text!(
-            "the row has more cells than the header; put quotes around a name that contains a comma",
-            "머리글보다 칸이 많습니다. 쉼표가 든 이름은 따옴표로 감싸세요"
-        ))
+        Some(text!("the row has more cells than the header; put quotes around a name that contains a comma"))
     } else if is_rounded {
         Some(text!(
-            "a spreadsheet has rounded the id to {number}; export the roster again, or format the column as text",
-            "스프레드시트가 id를 {number}(으)로 반올림했습니다. 명단을 다시 내려받거나 열 서식을 텍스트로 바꾸세요"
+            "a spreadsheet has rounded the id to {number}; export the roster again, or format the column as text"
         ))
     } else if entry.submission.is_none() && (student.id.is_empty() || (columns.has_ids() && !has_id)) {
-        Some(text!("the student has no id", "학생의 id가 없습니다"))
+        Some(text!("the student has no id"))
     } else {
         None
     }

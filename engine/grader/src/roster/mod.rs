@@ -87,10 +87,7 @@ impl Roster {
         let current = &self.students[self.by_id(&earlier.id)?];
         let (id, before, now) = (&earlier.id, &earlier.name, &current.name);
         are_different_people(earlier, current).then(|| {
-            text!(
-                "the id {id} belonged to {before} and now belongs to {now}, so their grades share one row; if they are different students, give them unique ids and grade both groups into a new folder",
-                "{id}: 이전에는 {before}의 id였고 지금은 {now}의 id여서 점수가 한 행에 합쳐집니다. 서로 다른 학생이라면 고유한 id를 주고 두 분반을 새 폴더에 다시 채점하세요"
-            )
+            text!("the id {id} belonged to {before} and now belongs to {now}, so their grades share one row; if they are different students, give them unique ids and grade both groups into a new folder")
         })
     }
 
@@ -104,10 +101,7 @@ impl Roster {
             let index = match self.find(&student) {
                 Match::Id(index) if are_different_people(&self.students[index], &student) => {
                     let (id, name) = (&student.id, &self.students[index].name);
-                    let message = text!(
-                        "another roster gives the id {id} to {name}",
-                        "{id}: 다른 명단에서는 {name}의 id입니다"
-                    );
+                    let message = text!("another roster gives the id {id} to {name}");
                     problems.extend(
                         (problems.len() < PROBLEMS_MAX).then(|| file.table.problem(&record, message)),
                     );

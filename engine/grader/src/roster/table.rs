@@ -33,9 +33,8 @@ impl Record {
 impl<'a> Table<'a> {
     pub fn decode(file: &'a str, bytes: &[u8]) -> Result<Table<'a>, Diagnostic> {
         if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
-            let message =
-                text!("this is a workbook, not a CSV file", "CSV 파일이 아니라 엑셀 통합 문서입니다");
-            let help = text!("save it as \"CSV UTF-8\"", "\"CSV UTF-8\" 형식으로 저장하세요");
+            let message = text!("this is a workbook, not a CSV file");
+            let help = text!("save it as \"CSV UTF-8\"");
             return Err(Diagnostic::of_file(file, message).with_help(help));
         }
         let is_unicode = Encoding::for_bom(bytes).is_some() || std::str::from_utf8(bytes).is_ok();

@@ -179,10 +179,7 @@ impl Sandbox {
         let (mut child, _script) = match self.start(script, student) {
             Ok(started) => started,
             Err(error) => {
-                return bug(text!(
-                    "the sandbox did not start: {error}",
-                    "샌드박스가 시작되지 않았습니다: {error}"
-                ));
+                return bug(text!("the sandbox did not start: {error}"));
             }
         };
         let mut stdout = child.stdout.take().expect("it is piped").take(SUBMISSION_MAX + 1);
@@ -207,16 +204,10 @@ impl Sandbox {
             match status.code() {
                 Some(0) => {}
                 Some(NO_FOLDER | NO_LAB) => {
-                    return bug(text!(
-                        "the lab did not start in the sandbox: {err}",
-                        "샌드박스에서 실습이 시작되지 않았습니다: {err}"
-                    ));
+                    return bug(text!("the lab did not start in the sandbox: {err}"));
                 }
                 _ => {
-                    let message = text!(
-                        "the script stopped the lab or damaged its files ({status}): {err}",
-                        "스크립트가 실습을 끝냈거나 실습에 필요한 파일을 망가뜨렸습니다({status}): {err}"
-                    );
+                    let message = text!("the script stopped the lab or damaged its files ({status}): {err}");
                     return Some(Err((Outcome::Refused, message)));
                 }
             }
@@ -225,10 +216,7 @@ impl Sandbox {
                     Some(Ok(ScriptResult { submission: text, problem: script_error(&err) }))
                 }
                 _ => {
-                    let message = text!(
-                        "the script produced a submission larger than 8 MiB",
-                        "스크립트로 만든 제출물이 8 MiB보다 큽니다"
-                    );
+                    let message = text!("the script produced a submission larger than 8 MiB");
                     Some(Err((Outcome::Refused, message)))
                 }
             }
@@ -261,23 +249,13 @@ impl Sandbox {
     fn limit_exceeded(&self, waited: Duration, used: Usage) -> Option<Text> {
         let (seconds, mib) = (self.time_limit().as_secs(), self.limits.memory_mib + LAB_MEMORY_MIB);
         if waited >= self.time_limit() {
-            return Some(text!(
-                "the script did not finish within {seconds} s",
-                "스크립트가 {seconds}초 안에 끝나지 않았습니다"
-            ));
+            return Some(text!("the script did not finish within {seconds} s"));
         }
         if used.processes > PROCESSES_MAX {
-            return Some(text!(
-                "the script ran more than {PROCESSES_MAX} processes at the same time",
-                "스크립트가 동시에 실행한 프로세스가 {PROCESSES_MAX}개를 넘었습니다"
-            ));
+            return Some(text!("the script ran more than {PROCESSES_MAX} processes at the same time"));
         }
-        (used.kib > mib << 10).then(|| {
-            text!(
-                "the script and the lab used more than {mib} MiB of memory in total",
-                "스크립트와 실습이 합쳐서 메모리를 {mib} MiB 넘게 썼습니다"
-            )
-        })
+        (used.kib > mib << 10)
+            .then(|| text!("the script and the lab used more than {mib} MiB of memory in total"))
     }
 
     /// Limit of real time: four times the limit of CPU time.
@@ -331,10 +309,7 @@ fn script_error(stderr: &str) -> Option<Text> {
     let code: u8 = code.parse().ok()?;
     let last: String =
         last.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect();
-    Some(text!(
-        "the script failed with exit code {code}: {last}",
-        "스크립트가 종료 코드 {code}로 실패했습니다: {last}"
-    ))
+    Some(text!("the script failed with exit code {code}: {last}"))
 }
 
 #[cfg(test)]

@@ -240,7 +240,7 @@ fn list_files(path: &Path, beside: &[OsString]) -> Result<(FileTree, Vec<FoundFi
     };
     let files = match kind {
         EntryKind::Link => {
-            return Err(text!("the submission is a link, not a folder", "제출물이 폴더가 아니라 링크입니다"));
+            return Err(text!("the submission is a link, not a folder"));
         }
         EntryKind::Folder => walk(&tree, &inside).map_err(|error| unreadable(&error))?,
         EntryKind::File | EntryKind::Other => {
@@ -280,7 +280,7 @@ fn find_among(
             .map_err(|error| unreadable(&error))
             .and_then(|(files, archive)| find_among(archive, files, lab, archive_depth - 1))
             .map(|found| SubmissionFiles { owns_folder: true, ..found })
-            .map_err(|problem| text!("{name}: {problem}", "{name}: {problem}", problem));
+            .map_err(|problem| text!("{name}: {problem}"));
         if found.as_ref().is_ok_and(|found| is_for_lab(&found.tree, &found.submission)) {
             return found;
         }
@@ -319,10 +319,7 @@ fn choose_submission(
     let others = beside.into_iter().filter(|other| content(other) != content(chosen));
     let notes = others.map(|other| {
         let (chosen, other) = (display_path(chosen.name()), display_path(other.name()));
-        text!(
-            "{chosen} was graded; {other} in the same folder has different content",
-            "{chosen}을(를) 채점했습니다. 옆에 있는 {other}은(는) 내용이 다릅니다"
-        )
+        text!("{chosen} was graded; {other} in the same folder has different content")
     });
     Ok(Some((chosen.clone(), notes.collect())))
 }
@@ -353,23 +350,17 @@ fn has_line(tree: &FileTree, file: &Path, line: &str) -> bool {
 }
 
 fn unreadable(error: &io::Error) -> Text {
-    text!("cannot be read: {error}", "읽을 수 없습니다: {error}")
+    text!("cannot be read: {error}")
 }
 
 fn ambiguous(candidates: &[&FoundFile]) -> Text {
     let names = list_paths(candidates.iter().copied());
-    text!(
-        "there are several submissions, and it is unclear which one is for this lab: {names}",
-        "제출물이 여러 개인데 이 실습의 것을 하나로 정할 수 없습니다: {names}"
-    )
+    text!("there are several submissions, and it is unclear which one is for this lab: {names}")
 }
 
 fn not_found(files: &[FoundFile]) -> Text {
     if files.is_empty() {
-        return text!(
-            "there is no submission.yaml: the folder is empty",
-            "submission.yaml이 없습니다. 비어 있습니다"
-        );
+        return text!("there is no submission.yaml: the folder is empty");
     }
     let is_packed = |file: &&FoundFile| {
         let name = file.name().to_lowercase();
@@ -377,13 +368,10 @@ fn not_found(files: &[FoundFile]) -> Text {
     };
     if let Some(packed) = files.iter().find(is_packed) {
         let name = display_path(&packed.path);
-        return text!(
-            "{name} is in an archive format that labkit does not support; extract it, or use ZIP",
-            "{name}은(는) labkit이 읽지 않는 압축 형식입니다. 압축을 풀거나 ZIP으로 압축하세요"
-        );
+        return text!("{name} is in an archive format that labkit does not support; extract it, or use ZIP");
     }
     let names = list_paths(files);
-    text!("there is no submission.yaml; found {names}", "submission.yaml이 없습니다. 있는 것: {names}")
+    text!("there is no submission.yaml; found {names}")
 }
 
 fn list_paths<'a>(files: impl IntoIterator<Item = &'a FoundFile>) -> String {

@@ -9,6 +9,7 @@ mod raft;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
+use labkit_lab::Language;
 
 pub use explain::{ExplainArguments, ExplainVerb};
 pub use fault::{FaultArguments, FaultVerb, Injection};
@@ -119,9 +120,9 @@ pub enum HostCommand {
 // `help::EarlyOptions` reads these options.
 #[derive(Debug, Clone, Args)]
 pub struct OutputOptions {
-    /// Output language, either en or ko [default: the language of this terminal's lab, or $LANG].
-    #[arg(long, global = true, value_enum, value_name = "LANGUAGE", hide_possible_values = true)]
-    pub lang: Option<LanguageTag>,
+    /// Output language, such as en or ko [default: the language of this terminal's lab, or $LANG].
+    #[arg(long, global = true, value_name = "LANGUAGE", value_parser = language)]
+    pub lang: Option<Language>,
     /// Print the output as JSON.
     #[arg(long, global = true)]
     pub json: bool,
@@ -130,11 +131,9 @@ pub struct OutputOptions {
     pub no_color: bool,
 }
 
-/// The value of `--lang`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum LanguageTag {
-    En,
-    Ko,
+/// Parses a language tag for clap.
+pub fn language(tag: &str) -> Result<Language, String> {
+    tag.parse().map_err(String::from)
 }
 
 /// Selects one of the running labs.

@@ -1,9 +1,9 @@
 //! Parses a command line of `labkit`, and builds its help: the texts of the arguments with examples, grouped commands and
-//! a Korean translation.
+//! translations.
 
+mod errors;
 mod examples;
-mod korean;
-mod korean_errors;
+mod translation;
 
 use std::ffi::OsString;
 
@@ -15,11 +15,12 @@ use crate::layout::{NO_BREAK, pad, protect_commands, wrap};
 use crate::screen::Screen;
 use examples::EXAMPLES;
 
+type Heading = fn() -> Text;
+
 /// The commands by audience, in the order in which people use them.
-const GROUPS: &[(&str, &str, &[&str])] = &[
+const GROUPS: &[(Heading, &[&str])] = &[
     (
-        "Students",
-        "학생",
+        || text!("Students"),
         &[
             "tour",
             "shell",
@@ -52,28 +53,23 @@ const GROUPS: &[(&str, &str, &[&str])] = &[
             "completion",
         ],
     ),
-    ("Instructors", "강사", &["run", "grade", "lint", "record", "new", "pack", "schema"]),
-    ("Publishers", "출판", &["book"]),
-    ("Experiments", "실험", &["up", "etcd"]),
+    (|| text!("Instructors"), &["run", "grade", "lint", "record", "new", "pack", "schema"]),
+    (|| text!("Publishers"), &["book"]),
+    (|| text!("Experiments"), &["up", "etcd"]),
 ];
 
 /// The texts of a program, in addition to those of [`crate::arguments`].
 #[derive(Debug, Default)]
 pub struct Help {
-    pub korean_about: &'static str,
     /// The last paragraph of the program's help.
     pub footer: Text,
     /// Examples by the path of their command, such as `book build`.
     pub examples: &'static [(&'static str, &'static [&'static str])],
-    /// Path, summary and description of each command.
-    pub korean_commands: &'static [(&'static str, &'static str, &'static str)],
-    /// Help texts by argument id.
-    pub korean_arguments: &'static [(&'static str, &'static str)],
 }
 
 /// Whether labkit has this command on the student's computer.
 pub(crate) fn is_command(name: &str) -> bool {
-    GROUPS.iter().any(|(_, _, names)| names.contains(&name))
+    GROUPS.iter().any(|(_, names)| names.contains(&name))
 }
 
 /// Parses a command line. Returns `Err` if help was printed or the command line is wrong.
@@ -104,13 +100,11 @@ fn with_protected_commands(mut command: Command) -> Command {
 }
 
 fn print_help_or_error(screen: &Screen, error: &clap::Error) -> Exit {
-    let in_korean = match screen.language {
-        Language::Ko => korean_errors::report(error, screen),
-        _ => None,
-    };
     let has_color = if error.use_stderr() { screen.color_errors } else { screen.color };
     let text = if has_color { error.render().ansi().to_string() } else { error.render().to_string() };
-    let text = in_korean.unwrap_or(text).replace(NO_BREAK, " ");
+    let text = text.replace(NO_BREAK, " ");
+    let text =
+        errors::translate(error, screen).unwrap_or_else(|| translation::of_labels(&text, screen.language));
     if error.use_stderr() {
         screen.print_error(text.trim_end());
         return Exit::Usage;
@@ -149,25 +143,23 @@ impl EarlyOptions {
 }
 
 /// Adds the help texts to the clap command of a program.
-pub fn command(screen: &Screen, command: Command, own: &Help) -> Command {
-    let help = screen.localize(text!(
-        "Print help (use --help for more detail than -h)",
-        "도움말 출력. --help가 -h보다 자세합니다"
-    ));
+pub fn command(screen: &Screen, mut command: Command, own: &Help) -> Command {
+    if screen.language != Language::En {
+        command = translation::of_descriptions(command, screen.language);
+    }
+    let help = screen.localize(text!("Print help (use --help for more detail than -h)"));
     let help = Arg::new("help").short('h').long("help").action(ArgAction::Help).global(true).help(help);
-    let version = screen.localize(text!("Print version", "버전 출력"));
+    let version = screen.localize(text!("Print version"));
     let version = Arg::new("version").short('V').long("version").action(ArgAction::Version).help(version);
     let mut command = command.disable_help_flag(true).disable_version_flag(true).arg(help).arg(version);
     let color = if screen.color || screen.color_errors { ColorChoice::Auto } else { ColorChoice::Never };
     command = command.color(color).max_term_width(100);
     for (path, lines) in EXAMPLES.iter().chain(own.examples) {
-        let heading = screen.localize(text!("Examples:", "예:"));
+        let heading = screen.localize(text!("Examples:"));
         let text = lines.iter().fold(heading, |text, line| format!("{text}\n  {line}"));
         command = change_subcommand(command, path, |command| command.after_help(text));
     }
-    if screen.language == Language::Ko {
-        command = korean::translate(command, own);
-    }
+
     let template = root_template(screen, &command, &own.footer);
     command.help_template(template)
 }
@@ -186,10 +178,10 @@ fn change_subcommand(command: Command, path: &str, change: impl FnOnce(Command) 
 
 fn root_template(screen: &Screen, command: &Command, footer: &Text) -> String {
     let mut groups = String::new();
-    for (english, korean, names) in GROUPS {
+    for (heading, names) in GROUPS {
         for (place, command) in names.iter().filter_map(|name| command.find_subcommand(name)).enumerate() {
             if place == 0 {
-                groups.push_str(&format!("\n{}:\n", screen.language.pick(english, korean)));
+                groups.push_str(&format!("\n{}:\n", screen.localize(heading())));
             }
             let about = command.get_about().map(ToString::to_string).unwrap_or_default();
             let about = wrap(&about, screen.prose_width().saturating_sub(14), "");
@@ -199,8 +191,8 @@ fn root_template(screen: &Screen, command: &Command, footer: &Text) -> String {
             }
         }
     }
-    let usage = screen.localize(text!("Usage:", "사용법:"));
-    let options = screen.localize(text!("Options:", "옵션:"));
+    let usage = screen.localize(text!("Usage:"));
+    let options = screen.localize(text!("Options:"));
     let more = screen.wrap("", footer).join("\n");
     format!("{{about-with-newline}}\n{usage} {{usage}}\n{groups}\n{options}\n{{options}}\n\n{more}\n")
 }

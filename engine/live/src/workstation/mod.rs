@@ -209,12 +209,11 @@ fn words_of(call: &Call<'_>) -> Vec<OsString> {
 
 fn command(screen: &Screen) -> clap::Command {
     let own = Help {
-        korean_about: "실행 중인 실습을 검사하고, 장애를 주입하고, 시간을 조절합니다.",
         footer: text!(
             "Run `labkit help COMMAND` for details.",
             "명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
         ),
-        korean_commands: &[("stop", "실습 끝내기. 한 일은 저장됩니다.", "")],
+
         ..Help::default()
     };
     help::command(screen, Arguments::command(), &own).term_width(screen.prose_width())

@@ -8,7 +8,7 @@ mod pieces;
 
 use pieces::{Piece, pieces};
 
-/// Turns `"{id}: {mean:.1}"` into `[("id", id.as_text()), ("mean:.1", format!("{mean:.1}").as_text())]`.
+/// Turns `"{id}: {mean:.1}"` into `[("id", &id), ("mean:.1", &format!("{mean:.1}"))]`.
 #[proc_macro]
 pub fn values(input: TokenStream) -> TokenStream {
     let mut values = TokenStream::new();
@@ -43,7 +43,7 @@ fn string_literal(token: TokenTree) -> (String, Span) {
 fn value(placeholder: &str, span: Span) -> TokenStream {
     let code = |source: &str| source.parse::<TokenStream>().expect("the source is Rust");
     let in_parentheses = |tokens| TokenTree::from(Group::new(Delimiter::Parenthesis, tokens));
-    let mut pair = code(&format!("{placeholder:?},"));
+    let mut pair = code(&format!("{placeholder:?}, &"));
     if placeholder.contains(':') {
         let mut format = Literal::string(&format!("{{{placeholder}}}"));
         format.set_span(span);
@@ -52,6 +52,6 @@ fn value(placeholder: &str, span: Span) -> TokenStream {
     } else {
         pair.extend([TokenTree::from(Ident::new(placeholder, span))]);
     }
-    pair.extend(code(".as_text()"));
+
     [in_parentheses(pair)].into_iter().chain(code(",")).collect()
 }

@@ -2,6 +2,7 @@
 
 mod course;
 mod template;
+mod translation;
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -19,6 +20,7 @@ use crate::files::{FolderFiles, cannot_read, write_atomically};
 use template::{TemplateValues, write};
 
 pub use course::course;
+pub use translation::translation;
 
 static LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-lab");
 

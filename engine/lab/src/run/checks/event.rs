@@ -11,7 +11,7 @@ use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::ObjectRef;
-use crate::text::Text;
+use crate::text::{Text, text};
 
 /// `event: {reason: NodeNotReady, regarding: {kind: Node, name: worker2}}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

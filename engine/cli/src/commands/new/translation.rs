@@ -1,0 +1,29 @@
+//! `labkit new translation`: writes an empty catalogue of labkit's messages.
+
+use labkit_lab::{Language, text};
+use labkit_live::{Exit, Failure, Outcome, Screen};
+use serde_json::json;
+
+use crate::arguments::Global;
+use crate::files::{cannot_create, create_parent, write_file};
+
+pub fn translation(screen: &Screen, global: &Global, language: Language) -> Outcome {
+    if language == Language::En {
+        return Err(Failure::usage(text!("labkit's messages are in English already")));
+    }
+    let path = crate::course::folder(global)?.unwrap_or_default().join(format!("locales/{language}.po"));
+    let shown = path.display();
+    if path.symlink_metadata().is_ok() {
+        return Err(Failure::usage(text!("{shown} already exists")));
+    }
+    create_parent(&path).map_err(|error| cannot_create(&path, &error))?;
+    write_file(&path, text::template(language))?;
+    if screen.json {
+        screen.print_json(&json!({ "language": language, "file": path }));
+    } else {
+        screen.print_prose(text!(
+            "Wrote {shown}. Fill in the `msgstr` lines. Messages that you leave empty stay in English."
+        ));
+    }
+    Ok(Exit::Passed)
+}
