@@ -22,12 +22,13 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("network", &["api", "sim", "client"]),
     ("shell", &["sim", "network"]),
     ("kubectl", &["sim", "api", "client", "pki", "shell"]),
-    ("images", &["api", "sim", "pki", "shell"]),
+    ("images", &["api", "sim", "text", "pki", "shell"]),
     ("node", &["api", "sim", "client", "pki", "network", "shell", "images"]),
     (
         "cluster",
         &[
             "sim",
+            "text",
             "api",
             "etcd",
             "client",

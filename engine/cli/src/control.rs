@@ -69,14 +69,8 @@ impl Client for Connection<'_> {
 
 fn not_responding(lab: &LabState, error: &io::Error) -> Failure {
     let (name, log) = (&lab.name, lab.log().display().to_string());
-    Failure::failed(text!(
-        "the lab {name} is not responding: {error}",
-        "실습 {name}이(가) 응답하지 않습니다: {error}"
-    ))
-    .next(text!(
-        "run labkit status to check whether it is still running; see the log at {log}",
-        "아직 실행 중인지 보기: labkit status. 로그: {log}"
-    ))
+    Failure::failed(text!("the lab {name} is not responding: {error}"))
+        .next(text!("run labkit status to check whether it is still running; see the log at {log}"))
 }
 
 /// Sends a request to a running lab and waits for its result.
@@ -141,7 +135,7 @@ pub fn json_line(message: &impl Serialize) -> Vec<u8> {
 /// Runs a future outside a simulated world.
 pub fn block_on<T>(work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime.map_err(|error| Failure::failed(format!("cannot start the event loop: {error}")))?.block_on(work)
+    runtime.map_err(|error| Failure::failed(text!("cannot start the event loop: {error}")))?.block_on(work)
 }
 
 /// Selects the lab for a command that needs no tasks. Fails if the lab cannot respond.
@@ -197,50 +191,39 @@ fn names(running: &[LabState]) -> String {
 }
 
 fn not_running(wanted: &str, running: &[LabState]) -> Failure {
-    let message = text!("the lab {wanted} is not running", "실습 {wanted}은(는) 실행 중이 아닙니다");
+    let message = text!("the lab {wanted} is not running");
     Failure::usage(message).next(match names(running).as_str() {
         "" => format!("labkit shell {wanted}").into(),
-        names => text!("currently running: {names}", "지금 실행 중: {names}"),
+        names => text!("currently running: {names}"),
     })
 }
 
 fn no_lab_running(state: &State) -> Failure {
-    let message = text!("no lab is running", "실행 중인 실습이 없습니다");
+    let message = text!("no lab is running");
     let next = match unfinished(state, |_, _, _| true).first() {
         Some((name, found)) => {
             let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
-            text!(
-                "{end}; to continue, run labkit shell {word}",
-                "{end}. 이어서 하려면: labkit shell {word}",
-                end
-            )
+            text!("{end}; to continue, run labkit shell {word}")
         }
         None => {
-            text!("labkit shell LAB (run labkit to list the labs)", "labkit shell LAB (실습 목록: labkit)")
+            text!("labkit shell LAB (run labkit to list the labs)")
         }
     };
     Failure::usage(message).next(next)
 }
 
 fn terminals_lab_not_running(own: &str, running: &[LabState]) -> Failure {
-    let message = text!(
-        "this terminal belongs to the lab {own}, which is not running",
-        "이 터미널은 실습 {own}에 연결되어 있지만, 그 실습은 실행 중이 아닙니다"
-    );
+    let message = text!("this terminal belongs to the lab {own}, which is not running");
     let (first, names) = (&running[0].name, names(running));
-    Failure::usage(message).next(text!(
-        "currently running: {names}. Pass --lab {first} for one command, or run labkit shell {first} to switch this terminal to that lab",
-        "지금 실행 중: {names}. 이 터미널을 {first}에 연결하려면: labkit shell {first}; 명령 하나에만 지정하려면: --lab {first}"
-    ))
+    Failure::usage(message).next(text!("currently running: {names}. Pass --lab {first} for one command, or run labkit shell {first} to switch this terminal to that lab"))
 }
 
 fn several_running(running: &[LabState]) -> Failure {
     let names = names(running);
-    let message = text!("several labs are running: {names}", "실습 여러 개가 실행 중입니다: {names}");
+    let message = text!("several labs are running: {names}");
     let first = &running[0].name;
     let next = text!(
-        "select a lab with --lab {first}, or run labkit shell {first} to use that lab for every command in this terminal",
-        "하나를 지정하세요: --lab {first}. 이 터미널의 모든 명령에 지정하려면: labkit shell {first}"
+        "select a lab with --lab {first}, or run labkit shell {first} to use that lab for every command in this terminal"
     );
     Failure::usage(message).next(next)
 }

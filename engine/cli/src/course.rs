@@ -99,7 +99,7 @@ impl OpenCourse {
                 labs.push(name.clone());
             }
         }
-        let session = CourseSession { id: "drawn".to_owned(), title: text!("Drills", "장애 훈련"), labs };
+        let session = CourseSession { id: "drawn".to_owned(), title: text!("Drills"), labs };
         self.loaded.course.sessions.push(session);
         Ok(OpenCourse::new(self.loaded, self.outline.folder))
     }
@@ -140,8 +140,7 @@ impl Outline {
     pub fn lab(&self, wanted: &str) -> Result<&LabOutline, Failure> {
         let found = self.labs().find(|(number, lab)| *number == wanted || lab.name() == wanted);
         found.map(|(_, lab)| lab).ok_or_else(|| {
-            let message =
-                text!("there is no lab {wanted} in this course", "이 강의에는 {wanted} 실습이 없습니다");
+            let message = text!("there is no lab {wanted} in this course");
             Failure::usage(message).next(self.suggestion(wanted))
         })
     }
@@ -159,14 +158,11 @@ impl Outline {
             similar = list(&|name| Some(name) == nearest);
         }
         if (1..=SUGGESTIONS_MAX).contains(&similar.len()) {
-            let (english, korean) = (similar.join(" or "), similar.join(", "));
-            return text!("did you mean {english}?", "{korean}인가요?");
+            let similar = labkit_live::layout::alternatives(&similar);
+            return text!("did you mean {similar}?");
         }
         let known = list(&|_| true).join(", ");
-        text!(
-            "pass the path to a lab folder, or choose one of: {known}",
-            "이 중에서 고르거나 실습 폴더의 경로를 쓰세요: {known}"
-        )
+        text!("pass the path to a lab folder, or choose one of: {known}")
     }
 }
 
@@ -222,14 +218,8 @@ pub fn folder(global: &Global) -> Result<Option<PathBuf>, Failure> {
         let found = candidates.into_iter().find(|folder| folder.join("course.yaml").is_file());
         return found.map(Some).ok_or_else(|| {
             let shown = named.display();
-            let message = text!(
-                "there is no course.yaml in {shown} or in its labs/",
-                "{shown}에도 그 안의 labs/에도 course.yaml이 없습니다"
-            );
-            Failure::usage(message).next(text!(
-                "pass the folder that contains course.yaml, or omit --course",
-                "course.yaml이 있는 폴더를 지정하거나 --course를 빼세요"
-            ))
+            let message = text!("there is no course.yaml in {shown} or in its labs/");
+            Failure::usage(message).next(text!("pass the folder that contains course.yaml, or omit --course"))
         });
     }
     let Ok(here) = std::env::current_dir() else { return Ok(None) };
@@ -298,19 +288,17 @@ pub fn as_path(word: &str) -> Option<PathBuf> {
 pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
     let whole = path.canonicalize().map_err(|error| {
         cannot_read(path, &error).next(text!(
-            "LAB is a name or number that identifies a lab in the course, or the path to a lab folder",
-            "LAB은 강의에 있는 이름이나 번호, 또는 실습 폴더의 경로입니다"
+            "LAB is a name or number that identifies a lab in the course, or the path to a lab folder"
         ))
     })?;
     let shown = path.display();
     let (Some(root), Some(name)) = (whole.parent(), whole.file_name()) else {
-        let message = text!("{shown} is not a lab folder", "{shown}은(는) 실습의 폴더가 아닙니다");
+        let message = text!("{shown} is not a lab folder");
         return Err(Failure::usage(message));
     };
     if !whole.join("lab.yaml").exists() {
-        let message = text!("there is no lab.yaml in {shown}", "{shown}에 lab.yaml이 없습니다");
-        return Err(Failure::usage(message)
-            .next(text!("a lab is a folder that contains lab.yaml", "실습은 lab.yaml이 있는 폴더입니다")));
+        let message = text!("there is no lab.yaml in {shown}");
+        return Err(Failure::usage(message).next(text!("a lab is a folder that contains lab.yaml")));
     }
     let name = name.to_string_lossy();
     let read = load_lab(&FolderFiles::new(root), &name);
@@ -329,13 +317,9 @@ pub fn require_checks(lab: &LabFolder) -> Result<(), Failure> {
         return Ok(());
     }
     let name = lab.name();
-    let message = text!(
-        "this copy of {name} is an exam handout, which has no checks",
-        "{name}: 시험용 사본이라 검사가 없습니다"
-    );
+    let message = text!("this copy of {name} is an exam handout, which has no checks");
     Err(Failure::usage(message).next(text!(
-        "to take the exam, run labkit shell {name}; to grade it, pass the original course with --course",
-        "응시하려면 labkit shell {name} 명령을 실행하고, 채점하려면 --course로 원본 강의를 지정하세요"
+        "to take the exam, run labkit shell {name}; to grade it, pass the original course with --course"
     )))
 }
 
@@ -343,7 +327,7 @@ pub fn require_checks(lab: &LabFolder) -> Result<(), Failure> {
 pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<Submission, Failure> {
     let shown = path.display();
     let Ok(whole) = path.canonicalize() else {
-        let message = text!("there is no folder {shown}", "{shown} 폴더가 없습니다");
+        let message = text!("there is no folder {shown}");
         return Err(Failure::usage(message).next(submission_help()));
     };
     let is_archive = whole.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
@@ -352,9 +336,8 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
     } else {
         SubmissionFiles::file(&whole)
     };
-    let files = files.map_err(|problem| {
-        Failure::usage(text!("{shown}: {problem}", "{shown}: {problem}", problem)).next(submission_help())
-    })?;
+    let files =
+        files.map_err(|problem| Failure::usage(text!("{shown}: {problem}")).next(submission_help()))?;
     for note in &files.notes {
         screen.print_error(note);
     }
@@ -365,8 +348,7 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
 
 fn submission_help() -> Text {
     text!(
-        "a submission is a folder that contains submission.yaml; to create one, run labkit submit --out DIR",
-        "제출물은 submission.yaml이 있는 폴더입니다. labkit submit --out DIR로 만들 수 있습니다"
+        "a submission is a folder that contains submission.yaml; to create one, run labkit submit --out DIR"
     )
 }
 

@@ -127,31 +127,25 @@ pub fn executable() -> Result<PathBuf, Failure> {
 
 pub fn cannot_read(path: &Path, error: &io::Error) -> Failure {
     let (path, reason) = (path.display(), reason(error));
-    Failure::usage(text!("cannot read {path}: {reason}", "{path}: 읽을 수 없습니다: {reason}", reason))
+    Failure::usage(text!("cannot read {path}: {reason}"))
 }
 
 pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
     let (path, reason) = (path.display(), reason(error));
-    write_failure(text!("cannot write {path}: {reason}", "{path}: 쓸 수 없습니다: {reason}", reason), error)
+    write_failure(text!("cannot write {path}: {reason}"), error)
 }
 
 pub fn cannot_create(path: &Path, error: &io::Error) -> Failure {
     let (path, reason) = (path.display(), reason(error));
-    write_failure(
-        text!("cannot create {path}: {reason}", "{path}: 만들 수 없습니다: {reason}", reason),
-        error,
-    )
+    write_failure(text!("cannot create {path}: {reason}"), error)
 }
 
 fn write_failure(message: Text, error: &io::Error) -> Failure {
     let failure = Failure::usage(message);
     match error.kind() {
-        _ if is_disk_full(error) => failure.next(text!(
-            "free up space on that disk, then try again",
-            "그 디스크에 공간을 만든 뒤 다시 실행하세요"
-        )),
+        _ if is_disk_full(error) => failure.next(text!("free up space on that disk, then try again")),
         ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => {
-            failure.next(text!("use a writable folder", "쓸 수 있는 폴더에서 실행하세요"))
+            failure.next(text!("use a writable folder"))
         }
         _ => failure,
     }
@@ -162,20 +156,21 @@ pub fn is_disk_full(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
 }
 
-/// Translates common I/O errors. Others keep the system's text.
+/// Translates common I/O errors. English, and other errors, keep the system's text.
 fn reason(error: &io::Error) -> Text {
-    let korean = match error.kind() {
-        ErrorKind::AlreadyExists => "이미 있습니다",
-        ErrorKind::IsADirectory => "폴더입니다",
-        ErrorKind::NotADirectory => "경로 중간에 폴더가 아닌 것이 있습니다",
-        ErrorKind::NotFound => "그런 파일이나 폴더가 없습니다",
-        ErrorKind::PermissionDenied => "권한이 없습니다",
-        ErrorKind::QuotaExceeded => "디스크 할당량을 초과했습니다",
-        ErrorKind::ReadOnlyFilesystem => "읽기 전용 파일 시스템입니다",
-        ErrorKind::StorageFull => "디스크가 가득 찼습니다",
-        _ => return Text::plain(error.to_string()),
+    let mut reason = match error.kind() {
+        ErrorKind::AlreadyExists => text!("File exists"),
+        ErrorKind::IsADirectory => text!("Is a directory"),
+        ErrorKind::NotADirectory => text!("Not a directory"),
+        ErrorKind::NotFound => text!("No such file or directory"),
+        ErrorKind::PermissionDenied => text!("Permission denied"),
+        ErrorKind::QuotaExceeded => text!("Disk quota exceeded"),
+        ErrorKind::ReadOnlyFilesystem => text!("Read-only file system"),
+        ErrorKind::StorageFull => text!("No space left on device"),
+        _ => Text::default(),
     };
-    Text::new(&error.to_string(), korean)
+    reason.en = error.to_string();
+    reason
 }
 
 #[cfg(test)]
@@ -186,9 +181,10 @@ mod tests {
     fn file_errors_are_translated_and_have_a_next_step() {
         let path = Path::new("/x");
         let full = cannot_write(path, &ErrorKind::StorageFull.into());
+        assert_eq!(full.message.en, "cannot write /x: no storage space");
         assert_eq!(
-            full.message,
-            text!("cannot write /x: no storage space", "/x: 쓸 수 없습니다: 디스크가 가득 찼습니다")
+            full.message.for_language(labkit_lab::Language::Ko),
+            "/x: 쓸 수 없습니다: 디스크가 가득 찼습니다"
         );
         assert!(full.next.unwrap().en.starts_with("free up space"));
         let denied = io::Error::from(ErrorKind::PermissionDenied);

@@ -37,18 +37,12 @@ impl Client for LastRun {
         let state = State::open()?;
         match request {
             Request::Timeline(it) => {
-                let missing = text!(
-                    "no lab is running, and there is no previous run",
-                    "실행 중인 실습도, 전에 실행한 실습도 없습니다"
-                );
+                let missing = text!("no lab is running, and there is no previous run");
                 let report = read(&state.last_run_file(), |json| Ok(Report::from_json(json)?), missing)?;
                 Ok(it.reply(Report { timeline: it.query.filter(report.timeline), ..report }))
             }
             Request::Past(it) => {
-                let missing = text!(
-                    "no lab is running, and the last run did not record its store",
-                    "실행 중인 실습이 없고, 마지막 실행의 저장소도 남아 있지 않습니다"
-                );
+                let missing = text!("no lab is running, and the last run did not record its store");
                 let [file, earlier] = store_files(&state);
                 let past =
                     read(if earlier.exists() { &earlier } else { &file }, StoreHistory::decode, missing)?

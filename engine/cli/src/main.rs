@@ -42,6 +42,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::process::ExitCode;
 
+use labkit_lab::text;
 use labkit_live::Failure;
 
 fn main() -> ExitCode {
@@ -60,7 +61,7 @@ fn main() -> ExitCode {
     let outcome = catch_unwind(AssertUnwindSafe(|| commands::run(&screen, arguments)));
     let outcome = outcome.unwrap_or_else(|_| {
         Err(Failure::bug("labkit panicked; the details are above")
-            .next("please report it, with the command that you ran"))
+            .next(text!("please report it, with the command that you ran")))
     });
     let exit = outcome.unwrap_or_else(|failure| {
         failure.report(&screen);

@@ -20,9 +20,6 @@ pub fn raise_limit() -> Option<u64> {
 /// Raises the limit, and prints advice if it is still low for a cluster with many clients.
 pub fn raise_limit_or_advise(screen: &Screen) {
     if let Some(limit) = raise_limit().filter(|limit| *limit < LIMIT_MIN) {
-        screen.print_error(text!(
-            "the limit of {limit} open files restricts the number of clients and watches; to raise it, run ulimit -n {LIMIT_MIN} in this shell",
-            "동시에 열 수 있는 파일이 {limit}개뿐이라 클라이언트와 watch의 수가 제한됩니다. 늘리려면 이 셸에서 ulimit -n {LIMIT_MIN}을(를) 실행하세요"
-        ));
+        screen.print_error(text!("the limit of {limit} open files restricts the number of clients and watches; to raise it, run ulimit -n {LIMIT_MIN} in this shell"));
     }
 }

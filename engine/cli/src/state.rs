@@ -43,22 +43,14 @@ impl State {
     fn open_at(root: PathBuf) -> Result<State, Failure> {
         let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&root);
         made.map_err(|error| {
-            cannot_create(&root, &error).next(text!(
-                "choose a writable folder: export XDG_STATE_HOME=DIR",
-                "쓸 수 있는 폴더를 지정하세요: export XDG_STATE_HOME=DIR"
-            ))
+            cannot_create(&root, &error).next(text!("choose a writable folder: export XDG_STATE_HOME=DIR"))
         })?;
         let owner = fs::metadata(&root).map(|metadata| metadata.uid());
         if owner.map_or(true, |owner| owner != nix::unistd::geteuid().as_raw()) {
             let root = root.display();
-            let message = text!(
-                "the state folder {root} belongs to another user",
-                "상태 폴더 {root}은(는) 다른 사람의 것입니다"
-            );
-            return Err(Failure::usage(message).next(text!(
-                "choose a folder that you own: export XDG_STATE_HOME=DIR",
-                "다른 폴더를 지정하세요: export XDG_STATE_HOME=DIR"
-            )));
+            let message = text!("the state folder {root} belongs to another user");
+            return Err(Failure::usage(message)
+                .next(text!("choose a folder that you own: export XDG_STATE_HOME=DIR")));
         }
         Ok(State { root })
     }
@@ -171,11 +163,8 @@ fn temporary_root() -> Result<PathBuf, Failure> {
     if temporary.is_dir() {
         return Ok(temporary.join(format!("labkit-{}", nix::unistd::geteuid())));
     }
-    Err(Failure::usage(text!(
-        "cannot find a home folder or a temporary folder for the lab's files",
-        "실습의 파일을 둘 홈 폴더나 임시 폴더가 없습니다"
-    ))
-    .next("export XDG_STATE_HOME=DIR"))
+    Err(Failure::usage(text!("cannot find a home folder or a temporary folder for the lab's files"))
+        .next("export XDG_STATE_HOME=DIR"))
 }
 
 /// The files of one lab in the state folder.

@@ -15,14 +15,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 pub fn refuse(lab: &LabState) -> Result<(), Failure> {
     let Some(pid) = lab.process_id().filter(|pid| is_suspended(*pid)) else { return Ok(()) };
     let name = &lab.name;
-    let message = text!(
-        "the process of the lab {name} is suspended, for example by Ctrl-Z",
-        "실습 {name}의 프로세스가 Ctrl-Z 등으로 일시 중지되었습니다"
-    );
-    Err(Failure::failed(message).next(text!(
-        "to continue, run fg in its terminal, or kill -CONT {pid}",
-        "계속하려면 그 터미널에서 fg를 실행하세요. 또는: kill -CONT {pid}"
-    )))
+    let message = text!("the process of the lab {name} is suspended, for example by Ctrl-Z");
+    Err(Failure::failed(message).next(text!("to continue, run fg in its terminal, or kill -CONT {pid}")))
 }
 
 /// Waits until the lab's process is suspended.

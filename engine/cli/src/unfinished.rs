@@ -3,7 +3,6 @@
 use jiff::Timestamp;
 use labkit_lab::{Text, text};
 use labkit_live::journal::EndReason;
-use labkit_live::layout::counted;
 
 use crate::journal::{CurrentJournal, JournalSummary, Journals};
 use crate::state::State;
@@ -35,46 +34,27 @@ pub fn is_unfinished(found: &JournalSummary) -> bool {
 pub fn describe_end(name: &str, found: &JournalSummary) -> Text {
     let (ago, place) = (ago(found.header.at), describe_progress(found));
     match found.header.end {
-        None => text!(
-            "{name} was interrupted {ago} ({place})",
-            "{name} 실습이 {ago} 갑자기 중단되었습니다 ({place})",
-            ago,
-            place
-        ),
-        Some(EndReason::Signal) => text!(
-            "{name} was terminated by the system {ago} ({place})",
-            "{name} 실습을 {ago} 시스템이 종료했습니다 ({place})",
-            ago,
-            place
-        ),
-        Some(EndReason::Idle) => text!(
-            "{name} stopped automatically {ago}, after 12 hours of inactivity ({place})",
-            "{name} 실습을 12시간 동안 쓰지 않아 {ago} 저절로 끝났습니다 ({place})",
-            ago,
-            place
-        ),
+        None => text!("{name} was interrupted {ago} ({place})"),
+        Some(EndReason::Signal) => text!("{name} was terminated by the system {ago} ({place})"),
+        Some(EndReason::Idle) => {
+            text!("{name} stopped automatically {ago}, after 12 hours of inactivity ({place})")
+        }
         Some(EndReason::Stopped) => {
-            text!(
-                "{name} was stopped {ago} ({place})",
-                "{name} 실습을 {ago} 중지했습니다 ({place})",
-                ago,
-                place
-            )
+            text!("{name} was stopped {ago} ({place})")
         }
     }
 }
 
 /// `task 2, 5 steps, 1 answer`
 pub fn describe_progress(found: &JournalSummary) -> Text {
-    let task = found.task;
-    let mut text = text!("task {task}", "과제 {task}");
-    for (count, english, korean) in [(found.steps, "step", "한 일"), (found.answers, "answer", "답")] {
-        if count > 0 {
-            let english = counted(count, english);
-            text = text!("{text}, {english}", "{text}, {korean} {count}개", text);
-        }
-    }
-    text
+    let parts = [
+        Some(text!("task {task}", task = found.task)),
+        (found.steps > 0).then(|| {
+            text!("{count} step" | "{count} steps", context = "in a running lab", count = found.steps)
+        }),
+        (found.answers > 0).then(|| text!("{count} answer" | "{count} answers", count = found.answers)),
+    ];
+    Text::joined(parts.iter().flatten(), ", ")
 }
 
 /// `3 hours ago`
@@ -83,14 +63,12 @@ fn ago(at: Timestamp) -> Text {
 }
 
 fn since(seconds: i64) -> Text {
-    let (count, english, korean) = match seconds {
-        ..60 => return text!("a moment ago", "방금"),
-        60..3_600 => (seconds / 60, "minute", "분"),
-        3_600..86_400 => (seconds / 3_600, "hour", "시간"),
-        _ => (seconds / 86_400, "day", "일"),
-    };
-    let plural = if count == 1 { "" } else { "s" };
-    text!("{count} {english}{plural} ago", "{count}{korean} 전에")
+    match seconds {
+        ..60 => text!("a moment ago"),
+        60..3_600 => text!("{count} minute ago" | "{count} minutes ago", count = seconds / 60),
+        3_600..86_400 => text!("{count} hour ago" | "{count} hours ago", count = seconds / 3_600),
+        _ => text!("{count} day ago" | "{count} days ago", count = seconds / 86_400),
+    }
 }
 
 #[cfg(test)]
@@ -100,9 +78,12 @@ mod tests {
     #[test]
     fn elapsed_time_is_printed_in_one_unit() {
         // The clock may have been set back.
-        assert_eq!(since(-5), text!("a moment ago", "방금"));
-        assert_eq!(since(61), text!("1 minute ago", "1분 전에"));
-        assert_eq!(since(7_300), text!("2 hours ago", "2시간 전에"));
-        assert_eq!(since(8 * 86_400), text!("8 days ago", "8일 전에"));
+        let texts = [-5, 61, 7_300, 8 * 86_400].map(since);
+        let in_language = |language| texts.each_ref().map(|text| text.for_language(language));
+        assert_eq!(
+            in_language(labkit_lab::Language::En),
+            ["a moment ago", "1 minute ago", "2 hours ago", "8 days ago"]
+        );
+        assert_eq!(in_language(labkit_lab::Language::Ko), ["방금", "1분 전에", "2시간 전에", "8일 전에"]);
     }
 }

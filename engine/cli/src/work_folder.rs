@@ -82,14 +82,8 @@ pub fn open(screen: &Screen, state: &State, owner: &Owner, lab: &LabFolder) -> J
     let left = left.map(|folder| folder.display().to_string()).collect::<Vec<_>>().join(", ");
     match moved {
         _ if left.is_empty() => {}
-        Err(error) => screen.warn(text!(
-            "cannot move the saved work out of {left}: {error}",
-            "{left}에 저장된 기록을 옮길 수 없습니다: {error}"
-        )),
-        Ok(()) if known.is_none() => screen.warn(text!(
-            "some saved work for {name} is from another course, an exam, or other files of the lab. It is kept in {left} until you start the lab that it belongs to",
-            "{name} 실습의 기록 가운데 다른 강의나 시험, 또는 다른 실습 파일에서 만든 것이 있습니다. 해당 실습을 시작할 때까지 {left}에 보관합니다"
-        )),
+        Err(error) => screen.warn(text!("cannot move the saved work out of {left}: {error}")),
+        Ok(()) if known.is_none() => screen.warn(text!("some saved work for {name} is from another course, an exam, or other files of the lab. It is kept in {left} until you start the lab that it belongs to")),
         Ok(()) => {}
     }
     journals

@@ -16,6 +16,7 @@ use labkit_node::{Machine, NodeConfig};
 use labkit_pki::Authority;
 use labkit_scheduler::Decisions;
 use labkit_sim::{Pace, World};
+use labkit_text::text;
 
 use crate::balancer::Balancer;
 use crate::cluster::{BOOT_MAX, BootError, Cluster, EXTERNAL_ETCD_MAX, Inner, admin_kubeconfig};
@@ -37,8 +38,7 @@ impl Cluster {
             if external.is_some() && world.clock().pace() != Pace::Wall {
                 problems.push(SpecProblem::new(
                     "/etcd/external",
-                    "an etcd elsewhere keeps real time: it goes with a live cluster only",
-                    "외부 etcd는 실제 시간으로 동작하므로 실행 중인 클러스터에서만 쓸 수 있습니다",
+                    text!("an etcd elsewhere keeps real time: it goes with a live cluster only"),
                 ));
             }
             if !problems.is_empty() {

@@ -43,7 +43,7 @@ pub struct LocalNodePort {
 /// The reason why a cluster did not start.
 #[derive(Debug, thiserror::Error)]
 pub enum BootError {
-    #[error("the cluster's spec: {}", .0.iter().map(|problem| format!("{}: {}", problem.pointer, problem.message)).collect::<Vec<_>>().join("; "))]
+    #[error("the cluster's spec: {}", .0.iter().map(|problem| format!("{}: {}", problem.pointer, problem.message.en)).collect::<Vec<_>>().join("; "))]
     Spec(Vec<SpecProblem>),
     #[error("the API server did not start: {0}")]
     ApiServer(#[from] labkit_apiserver::StartError),

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use labkit_node::{CSI_DRIVER, Plugin};
+use labkit_text::text;
 use serde_json::{Value, json};
 
 use crate::layout::control_plane_nodes;
@@ -23,11 +24,7 @@ pub(crate) fn problems(spec: &ClusterSpec) -> impl Iterator<Item = SpecProblem> 
     let names = spec.nodes.iter().flat_map(|nodes| &nodes.plugins);
     names.filter(|name| Plugin::parse(name).is_none()).map(|name| {
         let known = Plugin::ALL.map(Plugin::name).join(", ");
-        SpecProblem::new(
-            "/nodes/plugins",
-            &format!("there is no node plugin `{name}`; available: {known}"),
-            &format!("노드 플러그인 `{name}`은(는) 없습니다. 사용할 수 있는 플러그인: {known}"),
-        )
+        SpecProblem::new("/nodes/plugins", text!("there is no node plugin `{name}`; available: {known}"))
     })
 }
 

@@ -4,7 +4,6 @@ use labkit_cluster::BootError;
 use labkit_lab::{Diagnostic, Text, text};
 use serde_json::json;
 
-use crate::layout::counted;
 use crate::screen::{Screen, Style};
 
 /// The documented exit codes.
@@ -63,8 +62,7 @@ impl Failure {
 
     /// Problems in the files of a lab or a course.
     pub fn diagnostics(diagnostics: Vec<Diagnostic>) -> Failure {
-        let (count, problems) = (diagnostics.len(), counted(diagnostics.len(), "problem"));
-        let message = text!("{problems} found", "문제 {count}개를 찾았습니다");
+        let message = text!("{count} problem found" | "{count} problems found", count = diagnostics.len());
         Failure { diagnostics, ..Failure::usage(message) }
     }
 
@@ -92,15 +90,11 @@ impl Failure {
                 diagnostic.render_plain(screen.language)
             });
         }
-        let label = if self.exit == Exit::Bug {
-            text!("bug in labkit", "labkit의 버그")
-        } else {
-            text!("error", "오류")
-        };
+        let label = if self.exit == Exit::Bug { text!("bug in labkit") } else { text!("error") };
         let label = screen.paint_error(Style::Red, label);
         screen.print_error(screen.wrap("", format!("{label}: {message}")).join("\n"));
         if let Some(next) = next {
-            let label = screen.paint_error(Style::Cyan, text!("next", "다음"));
+            let label = screen.paint_error(Style::Cyan, text!("next"));
             screen.print_error(screen.wrap("  ", format!("{label}: {next}")).join("\n"));
         }
     }

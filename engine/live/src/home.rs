@@ -53,10 +53,7 @@ impl HomeFiles {
             }
         }
         let warning = left_out.map(|name| {
-            text!(
-                "~/{name} is not saved with your work: labkit saves only regular files, up to {SAVED_MIB_MAX} MiB in total",
-                "~/{name}은(는) 저장되지 않습니다. 일반 파일만 모두 합쳐 {SAVED_MIB_MAX} MiB까지 저장합니다"
-            )
+            text!("~/{name} is not saved with your work: labkit saves only regular files, up to {SAVED_MIB_MAX} MiB in total")
         });
         (HomeFiles(saved), warning)
     }
@@ -116,11 +113,9 @@ pub(crate) fn is_hidden(path: &str) -> bool {
 pub(crate) fn write(files: &Files, path: &str, bytes: &[u8], now: Timestamp) -> Result<(), Failure> {
     let written =
         files.make_directories(parent(path), now).and_then(|()| files.write(path, bytes, false, now));
-    written.map_err(|error| {
-        Failure::failed(text!("cannot write {path}: {error}", "{path}에 쓸 수 없습니다: {error}"))
-    })
+    written.map_err(|error| Failure::failed(text!("cannot write {path}: {error}")))
 }
 
 pub(crate) fn cannot_read(name: &str, error: FileError) -> Failure {
-    Failure::usage(text!("cannot read {name}: {error}", "{name}을(를) 읽을 수 없습니다: {error}"))
+    Failure::usage(text!("cannot read {name}: {error}"))
 }

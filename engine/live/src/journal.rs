@@ -85,28 +85,16 @@ impl Work {
             )),
             Err(_) => serde_json::from_slice::<Snapshot>(bytes).map(|snapshot| (snapshot.into(), None)),
         }
-        .map_err(|error| {
-            Failure::usage(text!(
-                "{file} is not a snapshot: {error}",
-                "{file}은(는) 스냅샷이 아닙니다: {error}"
-            ))
-        })?;
+        .map_err(|error| Failure::usage(text!("{file} is not a snapshot: {error}")))?;
         let (own, name) = (&work.snapshot.lab, lab.name());
         if own != name {
-            return Err(Failure::usage(text!(
-                "{file} belongs to the lab {own}, not to {name}",
-                "{file}은(는) {name}이(가) 아니라 실습 {own}의 기록입니다"
-            )));
+            return Err(Failure::usage(text!("{file} belongs to the lab {own}, not to {name}")));
         }
         if !lab.continues(work.snapshot.digest) && digest != Some(grading_digest(&lab.lab)) {
             let failure = Failure::usage(text!(
-                "the snapshot is from another version of {own}: it was taken in another folder, or the lab's files have changed since then",
-                "다른 버전의 {own}에서 만든 스냅샷입니다. 다른 폴더에서 만들었거나 그 뒤로 실습 파일이 바뀌었습니다"
+                "the snapshot is from another version of {own}: it was taken in another folder, or the lab's files have changed since then"
             ));
-            return Err(failure.next(text!(
-                "to use the snapshot, start the lab from its original files",
-                "이 스냅샷을 쓰려면 만들 때의 파일로 실습을 시작하세요"
-            )));
+            return Err(failure.next(text!("to use the snapshot, start the lab from its original files")));
         }
         work.snapshot.digest = lab.digest();
         Ok(work)

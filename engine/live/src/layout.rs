@@ -1,5 +1,6 @@
 //! Lays out text for a terminal: wrapping, columns and durations. Widths are in columns; a Korean character takes two.
 
+use labkit_lab::{Text, text};
 pub use textwrap::core::display_width as columns;
 use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 
@@ -108,9 +109,21 @@ pub fn truncate(text: &str, width: usize) -> String {
     format!("{}…", kept.collect::<String>())
 }
 
-/// `1 step`, `3 steps`
-pub fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+/// `a or b`
+pub fn alternatives(names: &[impl AsRef<str>]) -> Text {
+    let names: Vec<Text> = names.iter().map(|name| Text::plain(name.as_ref())).collect();
+    Text::joined(&names, text!(" or ", context = "between suggestions"))
+}
+
+/// `3 steps, 1 answer`
+pub fn steps_and_answers(steps: usize, answers: usize) -> Text {
+    Text::joined(
+        &[
+            text!("{count} step" | "{count} steps", count = steps),
+            text!("{count} answer" | "{count} answers", count = answers),
+        ],
+        ", ",
+    )
 }
 
 /// Converts a duration to milliseconds.

@@ -10,10 +10,7 @@ pub fn part(readme: &str, task: Option<&str>, language: Language, commands: bool
     let Some((_, blocks)) = by_task(without_title(&blocks)).find(|(id, _)| *id == task) else {
         return String::new();
     };
-    let notice = text!(
-        "(To see the commands, run `labkit task --commands`.)",
-        "(명령 보기: `labkit task --commands`)"
-    );
+    let notice = text!("(To see the commands, run `labkit task --commands`.)");
     plain(up_to_next_section(blocks), (!commands).then(|| notice.for_language(language)))
 }
 

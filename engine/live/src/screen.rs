@@ -169,7 +169,7 @@ impl Screen {
     }
 
     pub fn warn(&self, text: impl Localize) {
-        let label = self.paint_error(Style::Yellow, text!("warning", "경고"));
+        let label = self.paint_error(Style::Yellow, text!("warning"));
         self.print_error(format!("{label}: {}", text.localize(self.language)));
     }
 }

@@ -17,11 +17,8 @@ struct PackedLab {
 /// Loads the lab `name`. `packed` is `None` if the book has no file for it.
 pub(crate) fn load(name: &str, packed: Option<&str>) -> Result<LabFolder, Failure> {
     let packed = packed.ok_or_else(|| {
-        Failure::usage(text!(
-            "this book cannot run {name} in the browser",
-            "이 책에서는 {name} 실습을 브라우저에서 실행할 수 없습니다"
-        ))
-        .next(format!("labkit shell {name}"))
+        Failure::usage(text!("this book cannot run {name} in the browser"))
+            .next(format!("labkit shell {name}"))
     })?;
     let PackedLab { folder, files } = serde_json::from_str(packed).expect("the book contains a lab's files");
     let decode = |(path, content)| (path, BASE64_STANDARD.decode(content).expect("the files are in Base64"));

@@ -84,8 +84,7 @@ fn add_variables(
         }
         if given.contains_key(&name) {
             return Err(Failure::usage(text!(
-                "{variable} conflicts with --{name}: unset the variable or omit the flag",
-                "{variable} 변수와 --{name} 플래그를 함께 쓸 수 없습니다. 변수를 지우거나 플래그를 빼세요"
+                "{variable} conflicts with --{name}: unset the variable or omit the flag"
             )));
         }
         let word = if *takes_value {
@@ -142,10 +141,7 @@ fn parse_bool(name: &str, value: &OsStr) -> Result<bool, Failure> {
     match value.to_string_lossy().as_ref() {
         "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
         "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
-        value => Err(Failure::usage(text!(
-            "--{name}: {value:?} is not a valid boolean; use true or false",
-            "--{name}: {value:?}은(는) true도 false도 아닙니다"
-        ))),
+        value => Err(Failure::usage(text!("--{name}: {value:?} is not a valid boolean; use true or false"))),
     }
 }
 

@@ -39,10 +39,7 @@ pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
     if screen.json {
         screen.print_json(&json!({"nodes": results}));
     } else if is_renewal {
-        screen.print(text!(
-            "Restart the components so that they load the new certificates:",
-            "컴포넌트가 인증서를 읽도록 재시작하세요:"
-        ));
+        screen.print(text!("Restart the components so that they load the new certificates:"));
         nodes.iter().for_each(|node| screen.print(format!("  labkit node {node} -- '{RESTART}'")));
     }
     Ok(Exit::Passed)
@@ -54,18 +51,14 @@ fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<
     let known = all.join(", ");
     match wanted {
         _ if all.is_empty() => {
-            let message = text!(
-                "this cluster has no control-plane nodes, so it has no certificate files",
-                "이 클러스터에는 컨트롤 플레인 노드가 없으므로 인증서 파일도 없습니다"
-            );
+            let message = text!("this cluster has no control-plane nodes, so it has no certificate files");
             Err(Failure::usage(message).next("labkit up --control-plane"))
         }
         None => Ok(all),
         Some(node) if all.iter().any(|own| own == node) => Ok(vec![node.to_owned()]),
         Some(node) => {
-            let message =
-                text!("{node} is not a control-plane node", "{node}은(는) 컨트롤 플레인 노드가 아닙니다");
-            Err(Failure::usage(message).next(text!("the nodes are {known}", "노드: {known}")))
+            let message = text!("{node} is not a control-plane node");
+            Err(Failure::usage(message).next(text!("the nodes are {known}")))
         }
     }
 }

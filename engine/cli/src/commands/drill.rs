@@ -16,10 +16,8 @@ const NUMBER_MAX: u32 = 9999;
 
 pub fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) -> Outcome {
     let catalogue = course::drills(global)?.ok_or_else(|| {
-        Failure::usage(text!("this course has no drills", "이 강의에는 장애 훈련이 없습니다")).next(text!(
-            "for the built-in drills, run labkit drill outside the course's folder",
-            "내장된 장애 훈련을 하려면 강의 폴더 밖에서 labkit drill을 실행하세요"
-        ))
+        Failure::usage(text!("this course has no drills"))
+            .next(text!("for the built-in drills, run labkit drill outside the course's folder"))
     })?;
     let drill = match arguments.number {
         Some(number) => catalogue.draw(number),
@@ -44,20 +42,15 @@ fn draw<'a>(catalogue: &'a Catalogue, arguments: &DrillArguments) -> Result<Dril
     let (topic, level) = (arguments.topic.as_deref().map(str::to_lowercase), usize::from(arguments.level));
     if let Some(topic) = topic.as_deref().filter(|topic| !catalogue.topics().contains(topic)) {
         let known = Vec::from_iter(catalogue.topics()).join(", ");
-        return Err(Failure::usage(text!(
-            "no drill has the topic {topic}",
-            "주제가 {topic}인 장애 훈련이 없습니다"
-        ))
-        .next(text!("choose one of: {known}", "이 중에서 고르세요: {known}")));
+        return Err(
+            Failure::usage(text!("no drill has the topic {topic}")).next(text!("choose one of: {known}"))
+        );
     }
     let first = 1 + RandomState::new().hash_one(()) as u32 % NUMBER_MAX;
     let mut drills = (first..=NUMBER_MAX).chain(1..first).map(|number| catalogue.draw(number));
     let found = drills.find(|drill| drill.level == level && topic.iter().all(|topic| drill.has_topic(topic)));
     found.ok_or_else(|| {
-        Failure::usage(text!(
-            "there is no such drill at level {level}",
-            "레벨 {level}에는 그런 장애 훈련이 없습니다"
-        ))
-        .next(text!("choose a higher --level", "--level을 높이세요"))
+        Failure::usage(text!("there is no such drill at level {level}"))
+            .next(text!("choose a higher --level"))
     })
 }

@@ -55,22 +55,13 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
     } else {
         if let Some(kept) = &process.restored {
             let kept = kept.display();
-            screen.print(text!(
-                "This directory was created by etcdctl snapshot restore. Its data was imported; etcd's original files are in {kept}.",
-                "etcdctl snapshot restore로 만든 디렉터리입니다. 데이터를 가져왔고, etcd 형식의 원래 파일은 {kept}에 있습니다."
-            ));
+            screen.print(text!("This directory was created by etcdctl snapshot restore. Its data was imported; etcd's original files are in {kept}."));
         }
         if let Some((file, offset, bytes)) = &process.repaired {
-            screen.print(text!(
-                "{file} ended in the middle of a record, at byte {offset}: {bytes} bytes were removed. The incomplete record was never acknowledged.",
-                "{file}의 마지막 레코드가 {offset}번째 바이트에서 끊겨 있어 {bytes}바이트를 잘라 냈습니다. 확인 응답을 보낸 적이 없는 내용입니다."
-            ));
+            screen.print(text!("{file} ended in the middle of a record, at byte {offset}: {bytes} bytes were removed. The incomplete record was never acknowledged."));
         }
         let data_dir = data_dir.display();
-        screen.print(text!(
-            "{name} is member {member} of cluster {cluster}. Its data is in {data_dir}.\nClients: {clients}. Peers: {peers}. Press Ctrl-C to stop.",
-            "{name}: 클러스터 {cluster}의 멤버 {member}. 데이터: {data_dir}\n클라이언트: {clients}. 피어: {peers}. Ctrl-C를 누르면 끝납니다."
-        ));
+        screen.print(text!("{name} is member {member} of cluster {cluster}. Its data is in {data_dir}.\nClients: {clients}. Peers: {peers}. Press Ctrl-C to stop."));
     }
     let mut is_ready = false;
     let mut leader = std::pin::pin!(process.wait_ready());
@@ -91,10 +82,7 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
                 if screen.json {
                     screen.print_json_line(&json!({"ready": {"leader": leader}}));
                 } else {
-                    screen.print(text!(
-                        "Ready: the leader is {leader}.",
-                        "준비됨. 리더: {leader}"
-                    ));
+                    screen.print(text!("Ready: the leader is {leader}."));
                 }
             }
         }
@@ -109,25 +97,17 @@ fn warn_foreign_peer(screen: &Screen, peer: &ForeignPeer, own: &str) {
         screen.print_json_line(&json!({"clusterIdMismatch": {"peerURLs": url, "clusterId": cluster}}));
         return;
     }
-    screen.print(text!(
-        "Cluster ID mismatch: the member at {url} belongs to cluster {cluster}, but this member belongs to cluster {own}. They cannot elect a leader together. The members of a new cluster need the same --initial-cluster and --initial-cluster-token; a member that is added to a cluster must start with an empty data directory and --initial-cluster-state existing.",
-        "클러스터 ID 불일치: {url}의 멤버는 클러스터 {cluster}, 이 멤버는 클러스터 {own} 소속이라 함께 리더를 뽑을 수 없습니다. 새 클러스터를 만들 때는 모든 멤버의 --initial-cluster와 --initial-cluster-token이 같아야 합니다. 기존 클러스터에 추가한 멤버는 빈 데이터 디렉터리와 --initial-cluster-state existing으로 시작해야 합니다."
-    ));
+    screen.print(text!("Cluster ID mismatch: the member at {url} belongs to cluster {cluster}, but this member belongs to cluster {own}. They cannot elect a leader together. The members of a new cluster need the same --initial-cluster and --initial-cluster-token; a member that is added to a cluster must start with an empty data directory and --initial-cluster-state existing."));
 }
 
 fn ended_by_itself(screen: &Screen, ended: &StopReason) -> Outcome {
     match ended {
         StopReason::Removed => {
-            screen.print(text!(
-                "This member was removed from the cluster. Its data directory can be deleted.",
-                "이 멤버는 클러스터에서 제거되었습니다. 데이터 디렉터리를 지워도 됩니다."
-            ));
+            screen
+                .print(text!("This member was removed from the cluster. Its data directory can be deleted."));
             Ok(Exit::Passed)
         }
-        StopReason::Failed(reason) => Err(Failure::failed(text!(
-            "the member cannot continue: {reason}",
-            "멤버가 계속할 수 없습니다: {reason}"
-        ))),
+        StopReason::Failed(reason) => Err(Failure::failed(text!("the member cannot continue: {reason}"))),
     }
 }
 
@@ -139,42 +119,15 @@ fn failure_with_advice(error: ProcessError) -> Failure {
         _ => Failure::usage(error.to_string()),
     };
     match &error {
-        ProcessError::Wal(WalError::Corrupt { .. } | WalError::NoSnapshot { .. }) => failure.next(text!(
-            "the data on this disk cannot be trusted. With the other members running, remove this member with `etcdctl member remove`, delete its data directory, add it again with `etcdctl member add`, and start it with --initial-cluster-state existing",
-            "이 디스크의 데이터는 믿을 수 없습니다. 다른 멤버들이 실행 중일 때 `etcdctl member remove`로 이 멤버를 제거하고, 데이터 디렉터리를 지우고, `etcdctl member add`로 다시 추가한 뒤 --initial-cluster-state existing으로 시작하세요"
-        )),
-        ProcessError::Wal(WalError::OtherVersion { .. }) => failure.next(text!(
-            "nothing was changed. Start this member with the version of labkit that last ran it",
-            "아무것도 바꾸지 않았습니다. 이 멤버를 마지막으로 실행한 labkit 버전으로 시작하세요"
-        )),
-        ProcessError::Wal(WalError::OtherCluster { .. } | WalError::NoLog) => failure.next(text!(
-            "nothing was changed. A member needs both its log and its snapshots: restore the folder that was moved or deleted, or use another --data-dir",
-            "아무것도 바꾸지 않았습니다. 멤버의 로그와 스냅샷은 함께 있어야 합니다. 옮기거나 지운 폴더를 되돌려 놓거나 --data-dir로 다른 디렉터리를 지정하세요"
-        )),
-        ProcessError::Wal(WalError::Io { attempt: "lock", .. }) => failure.next(text!(
-            "this directory is in use by another process: give each member its own --data-dir",
-            "다른 프로세스가 이 디렉터리를 쓰고 있습니다. --data-dir을 멤버마다 다르게 지정하세요"
-        )),
-        ProcessError::NotInInitialCluster(_) => failure.next(text!(
-            "use the same name in --name and --initial-cluster: --name etcd1 --initial-cluster etcd1=http://127.0.0.1:2380",
-            "--name과 --initial-cluster에 같은 이름을 쓰세요: --name etcd1 --initial-cluster etcd1=http://127.0.0.1:2380"
-        )),
-        ProcessError::AddedToOtherCluster { .. } => failure.next(text!(
-            "start this member with --initial-cluster-state existing; to create a new cluster at these URLs, stop the existing members first",
-            "--initial-cluster-state existing으로 시작하세요. 이 URL에서 다른 클러스터를 새로 만들려면 먼저 그 클러스터의 멤버들을 멈추세요"
-        )),
-        ProcessError::AlreadyBootstrapped { id } => failure.next(text!(
-            "this member's data directory is empty or belongs to another member. Pass its original --data-dir; if that directory is lost, run `etcdctl member remove {id:x}` and `etcdctl member add`, then start it with --initial-cluster-state existing",
-            "데이터 디렉터리가 비어 있거나 다른 디렉터리입니다. --data-dir로 원래 디렉터리를 지정하세요. 디렉터리를 잃었다면 `etcdctl member remove {id:x}`와 `etcdctl member add`를 차례로 실행한 뒤 --initial-cluster-state existing으로 시작하세요"
-        )),
-        ProcessError::NoMemberResponded(_) => failure.next(text!(
-            "start the existing members; to create a new cluster, omit --initial-cluster-state existing",
-            "기존 멤버들을 먼저 시작하세요. 새 클러스터를 만들려면 --initial-cluster-state existing을 빼세요"
-        )),
-        ProcessError::Restored(RestoredError::WrittenByEtcd(_)) => failure.next(text!(
-            "start etcd with this data directory, run `etcdctl snapshot save backup.db`, restore the backup with `etcdctl snapshot restore backup.db` into a new directory, and pass the new directory as --data-dir",
-            "이 디렉터리로 etcd를 시작해서 `etcdctl snapshot save backup.db`로 백업하고, `etcdctl snapshot restore backup.db`로 새 디렉터리에 복원한 다음 --data-dir로 그 디렉터리를 지정하세요"
-        )),
+        ProcessError::Wal(WalError::Corrupt { .. } | WalError::NoSnapshot { .. }) => failure.next(text!("the data on this disk cannot be trusted. With the other members running, remove this member with `etcdctl member remove`, delete its data directory, add it again with `etcdctl member add`, and start it with --initial-cluster-state existing")),
+        ProcessError::Wal(WalError::OtherVersion { .. }) => failure.next(text!("nothing was changed. Start this member with the version of labkit that last ran it")),
+        ProcessError::Wal(WalError::OtherCluster { .. } | WalError::NoLog) => failure.next(text!("nothing was changed. A member needs both its log and its snapshots: restore the folder that was moved or deleted, or use another --data-dir")),
+        ProcessError::Wal(WalError::Io { attempt: "lock", .. }) => failure.next(text!("this directory is in use by another process: give each member its own --data-dir")),
+        ProcessError::NotInInitialCluster(_) => failure.next(text!("use the same name in --name and --initial-cluster: --name etcd1 --initial-cluster etcd1=http://127.0.0.1:2380")),
+        ProcessError::AddedToOtherCluster { .. } => failure.next(text!("start this member with --initial-cluster-state existing; to create a new cluster at these URLs, stop the existing members first")),
+        ProcessError::AlreadyBootstrapped { id } => failure.next(text!("this member's data directory is empty or belongs to another member. Pass its original --data-dir; if that directory is lost, run `etcdctl member remove {id:x}` and `etcdctl member add`, then start it with --initial-cluster-state existing")),
+        ProcessError::NoMemberResponded(_) => failure.next(text!("start the existing members; to create a new cluster, omit --initial-cluster-state existing")),
+        ProcessError::Restored(RestoredError::WrittenByEtcd(_)) => failure.next(text!("start etcd with this data directory, run `etcdctl snapshot save backup.db`, restore the backup with `etcdctl snapshot restore backup.db` into a new directory, and pass the new directory as --data-dir")),
         _ => failure,
     }
 }
@@ -212,9 +165,8 @@ impl ListenAddresses {
         for (urls, listeners) in [(&self.peers, &mut peers), (&self.clients, &mut clients)] {
             for url in urls {
                 let bound = async { TcpListener::bind(address(url).await?).await };
-                let bound = bound
-                    .await
-                    .map_err(|error| Failure::usage(format!("cannot listen on {url}: {error}")))?;
+                let bound =
+                    bound.await.map_err(|error| Failure::usage(text!("cannot listen on {url}: {error}")))?;
                 listeners.push((bound, url.is_tls));
             }
         }

@@ -77,25 +77,18 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
     }
     screen.print_lines(page(screen, &course, &student));
     if student.best.is_empty() && student.running.is_empty() {
-        screen.print_prose(text!(
-            "New here? Run labkit tour for a 60-second introduction.",
-            "처음이신가요? labkit tour가 60초 만에 보여 드립니다."
-        ));
+        screen.print_prose(text!("New here? Run labkit tour for a 60-second introduction."));
     }
     for (name, found) in &student.unfinished {
         let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
-        let text = text!(
-            "{end}. To continue, run labkit shell {word}.",
-            "{end}. 이어서 하기: labkit shell {word}",
-            end
-        );
+        let text = text!("{end}. To continue, run labkit shell {word}.");
         screen.print_prose(screen.paint(Style::Yellow, &text));
     }
-    let label = screen.localize(text!("Next:", "다음:"));
+    let label = screen.localize(text!("Next:"));
     screen.print(format!(
         "{label} {}   {}",
         screen.paint(Style::Cyan, &next),
-        screen.paint(Style::Dim, text!("(all commands: labkit help)", "(전체 목록: labkit help)"))
+        screen.paint(Style::Dim, text!("(all commands: labkit help)"))
     ));
     Ok(Exit::Passed)
 }
@@ -121,7 +114,7 @@ fn page(screen: &Screen, course: &course::Outline, student: &StudentProgress) ->
     let (reached, all) = sum(course, student);
     if course.labs().any(|(_, lab)| lab.lab.mode().shows_results()) {
         page.push(String::new());
-        page.push(screen.localize(text!("{reached} of {all} points", "{all}점 중 {reached}점")));
+        page.push(screen.localize(text!("{reached} of {all} points")));
     }
     page
 }
@@ -155,11 +148,8 @@ fn open_lab(course: &course::Outline, student: &StudentProgress) -> Option<Strin
 pub fn next_lab(global: &Global) -> Result<String, Failure> {
     let course = course::outline(global)?;
     open_lab(&course, &StudentProgress::of(&course)?).ok_or_else(|| {
-        Failure::usage(text!(
-            "you have completed every lab of this course",
-            "이 강의의 실습을 모두 마쳤습니다"
-        ))
-        .next(text!("to repeat one, run labkit shell LAB --fresh", "다시 하려면: labkit shell LAB --fresh"))
+        Failure::usage(text!("you have completed every lab of this course"))
+            .next(text!("to repeat one, run labkit shell LAB --fresh"))
     })
 }
 
@@ -196,7 +186,7 @@ fn row(
         screen.paint(style, mark),
         screen.paint(Style::Bold, pad(name, name_width))
     );
-    let tail = format!("{points:>6}  {}", screen.localize(text!("{minutes} min", "{minutes}분")));
+    let tail = format!("{points:>6}  {}", screen.localize(text!("{minutes} min")));
     let tail = screen.paint(Style::Dim, &tail);
     let room = screen.prose_width().saturating_sub(8 + name_width + 2 + 16);
     if screen.width >= WIDE_MIN && room >= 20 {

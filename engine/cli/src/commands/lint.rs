@@ -134,15 +134,15 @@ fn is_course(path: &Path) -> bool {
 fn print(screen: &Screen, result: &LintResult) {
     let (lab, runs, seeds) = (&result.lab, result.runs, result.seeds);
     for warning in &result.warnings {
-        let label = screen.paint(Style::Yellow, text!("warning", "경고"));
+        let label = screen.paint(Style::Yellow, text!("warning"));
         screen.print_prose(format!(
             "{label}: {lab}: cluster.kubeadm: {}",
             warning.for_language(screen.language)
         ));
     }
     let counts = screen.localize(match seeds {
-        0 => text!("{runs} runs", "{runs}번 실행"),
-        _ => text!("{runs} runs over {seeds} seeds", "시드 {seeds}개로 {runs}번 실행"),
+        0 => text!("{runs} runs"),
+        _ => text!("{runs} runs over {seeds} seeds"),
     });
     if result.problems.is_empty() {
         screen.print_prose(format!("{} {lab}: {counts}", screen.paint(Style::Green, "✓")));
@@ -168,8 +168,7 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
     let (declared, survivors) = (result.equivalent.len(), result.survivors.len());
     let caught = mutants.saturating_sub((survivors + declared) as u64);
     let text = text!(
-        "{caught} of {mutants} mutants of the solution lose points on each of {seeds} seeds; {declared} declared equivalent, {survivors} survive",
-        "모범 답안의 변이 {mutants}개 중 {caught}개가 시드 {seeds}개 모두에서 점수를 잃었습니다. 같은 답으로 적어 둔 변이 {declared}개, 잡아내지 못한 변이 {survivors}개"
+        "{caught} of {mutants} mutants of the solution lose points on each of {seeds} seeds; {declared} declared equivalent, {survivors} survive"
     );
     screen.print_indented("    ", &text);
     for survivor in &result.survivors {
@@ -178,14 +177,13 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
             String::new()
         } else {
             let numbers = survivor.seeds.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-            screen.localize(text!(" (on seeds {numbers} only)", " (시드 {numbers}에서만)"))
+            screen.localize(text!(" (on seeds {numbers} only)"))
         };
         screen.print_indented("      ", format!("- {}: {what}{on}", screen.paint(Style::Yellow, name)));
     }
     if survivors > 0 {
         let text = text!(
-            "Each surviving mutant is a mistake that costs no points. Make a check stricter, or declare the mutant in solution/submission.yaml under `equivalent:` and give a reason.",
-            "모두 점수를 잃지 않는 실수입니다. 검사를 더 엄격하게 고치거나, solution/submission.yaml의 `equivalent:`에 이유와 함께 적으세요."
+            "Each surviving mutant is a mistake that costs no points. Make a check stricter, or declare the mutant in solution/submission.yaml under `equivalent:` and give a reason."
         );
         screen.print_indented("      ", screen.paint(Style::Dim, &text));
     }
@@ -194,10 +192,7 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
 /// Prints the probes that got the wrong points. Like surviving mutants, they are not errors.
 fn print_probes(screen: &Screen, result: &LintResult) {
     let (probes, findings) = (result.probes, result.findings.len());
-    let text = text!(
-        "pauses and shortcuts tried: {probes}; with the wrong points: {findings}",
-        "긴 휴식과 편법 {probes}가지를 시도했습니다. 점수가 잘못 나온 시도는 {findings}개입니다"
-    );
+    let text = text!("pauses and shortcuts tried: {probes}; with the wrong points: {findings}");
     screen.print_indented("    ", &text);
     for finding in &result.findings {
         let (name, what) =
@@ -206,8 +201,7 @@ fn print_probes(screen: &Screen, result: &LintResult) {
     }
     if findings > 0 {
         let text = text!(
-            "A pause should cost no points, and a shortcut should earn none. Change the check, for example to `reach` or `exec`, or declare the name in solution/submission.yaml under `equivalent:` and give a reason.",
-            "쉬었다고 점수를 잃거나 편법으로 점수를 얻으면 안 됩니다. 검사를 `reach`나 `exec` 등으로 바꾸거나, solution/submission.yaml의 `equivalent:`에 이름과 이유를 적으세요."
+            "A pause should cost no points, and a shortcut should earn none. Change the check, for example to `reach` or `exec`, or declare the name in solution/submission.yaml under `equivalent:` and give a reason."
         );
         screen.print_indented("      ", screen.paint(Style::Dim, &text));
     }
@@ -219,24 +213,21 @@ fn print_pasted_total(screen: &Screen, results: &[LintResult]) {
     if count > 1 {
         let total = Pasted { points: sum(|lab| lab.points), points_max: sum(|lab| lab.points_max) };
         let share = pasted_share(screen, total, COURSE_PASTED_PERCENT_MAX);
-        screen.print_prose(text!("{count} labs: {share}", "실습 {count}개: {share}"));
+        screen.print_prose(text!("{count} labs: {share}"));
     }
 }
 
 fn pasted_share(screen: &Screen, Pasted { points, points_max }: Pasted, percent_max: u32) -> String {
     let percent = (100 * points).div_ceil(points_max.max(1));
-    let share = screen.localize(text!(
-        "pasting the open commands earns {points} of {points_max} points ({percent}%)",
-        "펼쳐진 명령을 붙여 넣기만 하면 {points_max}점 중 {points}점({percent}%)을 받습니다"
-    ));
+    let share = screen
+        .localize(text!("pasting the open commands earns {points} of {points_max} points ({percent}%)"));
     if percent <= percent_max {
         return share;
     }
     screen.paint(
         Style::Yellow,
         text!(
-            "{share}. To stay within {percent_max}%, put {{{{fold}}}} before the commands that solve a task.",
-            "{share}. {percent_max}%를 넘지 않도록 과제를 푸는 명령 앞에 {{{{fold}}}}를 넣으세요."
+            "{share}. To stay within {percent_max}%, put {{{{fold}}}} before the commands that solve a task."
         ),
     )
 }

@@ -58,14 +58,11 @@ pub(super) fn receive(
             NodeOutput::Failed(error) => return Err(error.into()),
         }
     }
-    Err(Failure::failed(text!(
-        "the session has ended, because the lab was stopped or reset",
-        "실습이 끝났거나 초기화되어 세션이 종료되었습니다"
-    )))
+    Err(Failure::failed(text!("the session has ended, because the lab was stopped or reset")))
 }
 
 fn lost(error: &std::io::Error) -> Failure {
-    Failure::failed(text!("the cluster is not responding: {error}", "클러스터가 응답하지 않습니다: {error}"))
+    Failure::failed(text!("the cluster is not responding: {error}"))
 }
 
 fn print(to: &mut dyn Write, bytes: &str) {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{MemoryFiles, Recorded, Text, load_submission, record, text};
-use labkit_live::layout::counted;
+use labkit_live::layout::steps_and_answers;
 use labkit_live::protocol::replies::ExportedSubmission;
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
@@ -24,16 +24,14 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     // The files may have changed since the lab started, and it is their checks that the recording has to pass.
     let lab = course::read_lab(&folder)?;
     if !lab.lab.mode().shows_results() {
-        let message =
-            text!("an exam has no checks to record a solution for", "시험에는 답안을 기록할 검사가 없습니다");
-        return Err(Failure::usage(message)
-            .next(text!("to submit your work, run labkit submit", "제출하려면 labkit submit을 실행하세요")));
+        let message = text!("an exam has no checks to record a solution for");
+        return Err(Failure::usage(message).next(text!("to submit your work, run labkit submit")));
     }
     let path = folder.join(target(arguments, lab.is_students_copy)?).join(SUBMISSION);
     if path.exists() && !arguments.force {
         let shown = path.display();
-        let message = text!("{shown} already exists", "{shown}이(가) 이미 있습니다");
-        return Err(Failure::usage(message).next(text!("replace it with --force", "--force로 덮어쓰세요")));
+        let message = text!("{shown} already exists");
+        return Err(Failure::usage(message).next(text!("replace it with --force")));
     }
     let progress = Progress::spinning(screen);
     let submitted = ask(screen, &running, requests::Submit {})?;
@@ -67,14 +65,8 @@ fn find_folder(global: &Global, name: &str) -> Result<PathBuf, Failure> {
     }
     match course::folder(global)? {
         Some(root) => Ok(root.join(course::find(global, name)?.folder.dir)),
-        None => Err(Failure::usage(text!(
-            "cannot find the folder of {name}",
-            "{name} 실습의 폴더를 찾을 수 없습니다"
-        ))
-        .next(text!(
-            "run this command in your course, or name the lab's folder with --dir",
-            "강의 폴더에서 실행하거나 --dir로 실습 폴더를 지정하세요"
-        ))),
+        None => Err(Failure::usage(text!("cannot find the folder of {name}"))
+            .next(text!("run this command in your course, or name the lab's folder with --dir"))),
     }
 }
 
@@ -88,14 +80,12 @@ fn target(arguments: &RecordArguments, lacks_solution: bool) -> Result<PathBuf, 
     if !name.starts_with(char::is_alphanumeric)
         || !name.chars().all(|letter| letter.is_alphanumeric() || "-_".contains(letter))
     {
-        let message = text!("`{name}` is not a valid name", "`{name}`은(는) 이름이 될 수 없습니다");
-        return Err(Failure::usage(message)
-            .next(text!("use letters, digits and dashes", "글자, 숫자, 하이픈만 쓰세요")));
+        let message = text!("`{name}` is not a valid name");
+        return Err(Failure::usage(message).next(text!("use letters, digits and dashes")));
     }
     if lacks_solution {
-        let message = text!("this lab has no solution yet", "이 실습에는 아직 모범 답안이 없습니다");
-        return Err(Failure::usage(message)
-            .next(text!("record it first: labkit record", "먼저 기록하세요: labkit record")));
+        let message = text!("this lab has no solution yet");
+        return Err(Failure::usage(message).next(text!("record it first: labkit record")));
     }
     Ok(Path::new(kind).join(name))
 }
@@ -105,18 +95,9 @@ fn check_points(Recorded { report, .. }: &Recorded, is_wrong: bool) -> Result<()
     let (points, most, failed) = (report.points, report.points_max, report.failed().join(", "));
     match (report.bugs.first(), is_wrong, failed.is_empty()) {
         (Some(bug), ..) => Err(Failure::bug(bug.clone())),
-        (None, false, false) => Err(Failure::failed(text!(
-            "your work earns only {points} of {most} points, because it fails {failed}",
-            "{most}점 중 {points}점뿐입니다. 실패한 검사: {failed}"
-        ))
-        .next(text!(
-            "run labkit check to see why, or save it as a wrong solution with --wrong NAME",
-            "labkit check로 이유를 확인하거나, --wrong NAME으로 틀린 답안으로 저장하세요"
-        ))),
-        (None, true, true) => Err(Failure::failed(text!("your work passes every check", "모든 검사를 통과했습니다")).next(text!(
-            "if it is wrong, make a check stricter and record again; if it is correct, save it with --right NAME",
-            "틀린 답안이라면 검사를 더 엄격하게 고친 뒤 다시 기록하고, 맞는 답안이라면 --right NAME으로 저장하세요"
-        ))),
+        (None, false, false) => Err(Failure::failed(text!("your work earns only {points} of {most} points, because it fails {failed}"))
+        .next(text!("run labkit check to see why, or save it as a wrong solution with --wrong NAME"))),
+        (None, true, true) => Err(Failure::failed(text!("your work passes every check")).next(text!("if it is wrong, make a check stricter and record again; if it is correct, save it with --right NAME"))),
         (None, ..) => Ok(()),
     }
 }
@@ -125,17 +106,11 @@ fn warnings(submitted: &ExportedSubmission, recorded: &Recorded) -> Vec<Text> {
     // Fast-forwards need no mention: the times of the steps include them.
     let left_out: Vec<&str> =
         submitted.left_out.keys().map(String::as_str).filter(|verb| *verb != "fastForward").collect();
-    let left_out = Some(left_out.join(", ")).filter(|verbs| !verbs.is_empty()).map(|verbs| {
-        text!(
-            "Not recorded: {verbs}. Check `submission.allow` in lab.yaml.",
-            "기록하지 않은 것: {verbs}. lab.yaml의 `submission.allow`를 확인하세요."
-        )
-    });
+    let left_out = Some(left_out.join(", "))
+        .filter(|verbs| !verbs.is_empty())
+        .map(|verbs| text!("Not recorded: {verbs}. Check `submission.allow` in lab.yaml."));
     let variants = recorded.differs_on_seed.map(|seed| {
-        text!(
-            "With the variants of seed {seed}, the recording gets a different score. Edit the recording and replace the values of variants with their variables.",
-            "시드 {seed}의 변형 값으로는 점수가 달라집니다. 파일에서 변형 값에 따라 달라지는 부분을 직접 고치세요."
-        )
+        text!("With the variants of seed {seed}, the recording gets a different score. Edit the recording and replace the values of variants with their variables.")
     });
     left_out.into_iter().chain(variants).collect()
 }
@@ -149,17 +124,12 @@ fn print(screen: &Screen, path: &Path, Recorded { submission, report, .. }: &Rec
             "fails": report.failed(), "warnings": warnings,
         }));
     }
-    let (file, counts) =
-        (path.display(), format!("{}, {}", counted(steps, "step"), counted(answers, "answer")));
-    screen.print_prose(text!(
-        "Wrote {file}: {counts}, {points} of {most} points.",
-        "{file} 작성: 단계 {steps}개, 답 {answers}개, {most}점 중 {points}점."
-    ));
+    let (file, counts) = (path.display(), steps_and_answers(steps, answers));
+    screen.print_prose(text!("Wrote {file}: {counts}, {points} of {most} points."));
     if let Some(failed) = submission.expect.as_ref().map(|expect| expect.fails.join(", ")) {
-        screen.print_prose(text!("It is expected to fail {failed}.", "실패해야 하는 검사: {failed}."));
+        screen.print_prose(text!("It is expected to fail {failed}."));
     }
     screen.print_prose(text!(
-        "To record another one, start over with labkit reset. To test the lab, run labkit lint.",
-        "다른 답안을 기록하려면 labkit reset으로 새로 시작하세요. 실습을 검사하려면 labkit lint를 실행하세요."
+        "To record another one, start over with labkit reset. To test the lab, run labkit lint."
     ));
 }

@@ -19,10 +19,7 @@ use crate::progress_bar::Progress;
 pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcome {
     if arguments.submission.is_some() && arguments.labs.len() > 1 {
         let count = arguments.labs.len();
-        let message = text!(
-            "--submission takes one lab, but {count} were given",
-            "제출물은 실습 하나에만 쓸 수 있습니다(지금은 {count}개)"
-        );
+        let message = text!("--submission takes one lab, but {count} were given");
         return Err(Failure::usage(message).next("labkit run LAB --submission DIR"));
     }
     let found = course::find_all(global, &arguments.labs)?;
@@ -88,10 +85,7 @@ impl GradedSubmission {
         if let Some(folder) = &arguments.submission {
             let submission = course::submission(screen, folder, found)?;
             if submission.script.is_some() {
-                let message = text!(
-                    "this submission is a script, which `labkit run` does not run",
-                    "이 제출물은 스크립트입니다. `labkit run`은 스크립트를 실행하지 않습니다"
-                );
+                let message = text!("this submission is a script, which `labkit run` does not run");
                 return Err(Failure::usage(message).next("labkit grade LAB DIR --allow-scripts"));
             }
             let name = folder.file_name().map(|name| name.to_string_lossy().into_owned());
@@ -103,10 +97,7 @@ impl GradedSubmission {
         }
         if arguments.solution && found.folder.is_students_copy {
             let lab = found.folder.name();
-            let message = text!(
-                "this copy of {lab} was packed for students, so it has no solution",
-                "{lab}: 학생용 사본이라 모범 답안이 없습니다"
-            );
+            let message = text!("this copy of {lab} was packed for students, so it has no solution");
             return Err(Failure::usage(message).next("labkit start LAB"));
         }
         let (submission, name) = if arguments.solution {
@@ -156,7 +147,7 @@ fn show(screen: &Screen, arguments: &RunArguments, reports: &[Report]) -> Result
     }
     if let (Some(file), Format::Text) = (&arguments.report, on_screen) {
         let file = file.display();
-        screen.print(text!("The report is in {file}", "보고서: {file}"));
+        screen.print(text!("The report is in {file}"));
     }
     Ok(())
 }

@@ -30,15 +30,15 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Out
     let names: Vec<String> = stale.iter().map(|(path, _)| path.display().to_string()).collect();
     let (list, folder) = (names.join(", "), folder.display());
     if arguments.check && !names.is_empty() {
-        let message = text!("not up to date: {list}", "최신이 아닙니다: {list}");
+        let message = text!("not up to date: {list}");
         return Err(Failure::failed(message).next("labkit schema"));
     }
     if screen.json {
         screen.print_json(&json!({ "written": names }));
     } else if names.is_empty() {
-        screen.print(text!("Up to date: {folder}", "최신 상태: {folder}"));
+        screen.print(text!("Up to date: {folder}"));
     } else {
-        screen.print_prose(text!("Wrote {list}", "작성: {list}"));
+        screen.print_prose(text!("Wrote {list}"));
     }
     Ok(Exit::Passed)
 }

@@ -29,10 +29,10 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
     if screen.json {
         screen.print_json(&json!({ "stopped": names }));
     } else if names.is_empty() {
-        screen.print(text!("No lab was running.", "실행 중인 실습이 없었습니다."));
+        screen.print(text!("No lab was running."));
     } else {
         let names = names.join(", ");
-        screen.print(text!("Stopped: {names}", "중지했습니다: {names}"));
+        screen.print(text!("Stopped: {names}"));
         print_saved_work(screen, &journals);
     }
     Ok(Exit::Passed)
@@ -42,11 +42,7 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
 fn print_saved_work(screen: &Screen, journals: &[Journals]) {
     for found in journals.iter().filter_map(Journals::previous) {
         let (progress, word) = (describe_progress(&found), shell_quoted(&found.header.lab_argument));
-        let text = text!(
-            "Your work is saved ({progress}). To continue:",
-            "진행 상황을 저장했습니다({progress}). 이어서 하려면:",
-            progress
-        );
+        let text = text!("Your work is saved ({progress}). To continue:");
         screen.print_prose(screen.paint(Style::Dim, &text));
         screen.print(screen.paint(Style::Cyan, format!("  labkit shell {word}")));
     }
@@ -70,7 +66,7 @@ fn end(screen: &Screen, lab: &LabState, journals: &Journals, force: bool) -> Res
     }
     if lab.is_running() {
         let name = &lab.name;
-        return Err(Failure::failed(text!("cannot stop {name}", "{name}이(가) 끝나지 않습니다")));
+        return Err(Failure::failed(text!("cannot stop {name}")));
     }
     // A killed process has neither deleted its files nor archived its journal.
     State::open()?.running();

@@ -71,7 +71,7 @@ impl Tour<'_> {
 
     /// Boots the lab's cluster once, only to measure how long it takes.
     fn boot(&self, lab: &LabFolder) {
-        self.head(text!("1. A control plane boots", "1. 컨트롤 플레인을 시작합니다"));
+        self.head(text!("1. A control plane boots"));
         let began = real_time::now();
         let components = labkit_sim::run(Pace::Virtual, SEED, |world| async move {
             let cluster = Cluster::boot(&world, &lab.lab.cluster).await;
@@ -80,14 +80,11 @@ impl Tour<'_> {
                 .unwrap_or_else(|error| error.to_string())
         });
         let boot_ms = began.elapsed().as_millis();
-        self.say(text!(
-            "{components}: ready in {boot_ms} ms, in this process. No containers, root privileges or network access are needed.",
-            "{components}: 이 프로세스 안에서 {boot_ms} ms 만에 준비되었습니다. 컨테이너, root 권한, 네트워크는 쓰지 않습니다."
-        ));
+        self.say(text!("{components}: ready in {boot_ms} ms, in this process. No containers, root privileges or network access are needed."));
     }
 
     fn crash(&self, report: &Report) {
-        self.head(text!("2. The leader crashes while a client writes", "2. 쓰는 도중에 리더가 죽습니다"));
+        self.head(text!("2. The leader crashes while a client writes"));
         let Some(fault) = report.faults.first() else { return };
         let (target, at) = (&fault.target, clock(fault.at_ms));
         let load = &report.tables.loads["writer"];
@@ -98,18 +95,12 @@ impl Tour<'_> {
             .find(|entry| entry.kind == "BecomeLeader")
             .map_or(0, |entry| entry.at_ms);
         let elected = clock(elected.saturating_sub(fault.at_ms));
-        self.say(text!(
-            "A client writes a hundred keys per second. At {at} we kill the leader, {target}.",
-            "클라이언트 하나가 1초에 키를 백 개씩 씁니다. {at}에 리더({target})를 죽입니다."
-        ));
-        self.say(text!(
-            "{elected} later, the remaining members elect a new leader. {done} writes were acknowledged, and all of them are still there. Unacknowledged writes: {unsure}. These may or may not have been stored.",
-            "{elected} 뒤에 나머지 멤버가 새 리더를 뽑았습니다. 확인 응답을 받은 쓰기 {done}개는 모두 그대로 있습니다. 처리 중이던 {unsure}개는 응답을 받지 못해서, 저장되었는지 알 수 없습니다."
-        ));
+        self.say(text!("A client writes a hundred keys per second. At {at} we kill the leader, {target}."));
+        self.say(text!("{elected} later, the remaining members elect a new leader. {done} writes were acknowledged, and all of them are still there. Unacknowledged writes: {unsure}. These may or may not have been stored."));
     }
 
     fn timeline(&self, report: &Report) {
-        self.head(text!("3. The messages between the members", "3. 멤버 사이에 오간 메시지"));
+        self.head(text!("3. The messages between the members"));
         let crash = report.faults.first();
         let (mut crash_shown, mut last_ms) = (false, None);
         for entry in crash_messages(report) {
@@ -133,10 +124,7 @@ impl Tour<'_> {
                 std::thread::sleep(PAUSE / 6);
             }
         }
-        self.say(text!(
-            "This is the actual trace of the run. The lab diagrams in the book are generated from traces like this one.",
-            "지어낸 그림이 아니라 실제 실행의 트레이스입니다. 책의 다이어그램도 이 트레이스로 만듭니다."
-        ));
+        self.say(text!("This is the actual trace of the run. The lab diagrams in the book are generated from traces like this one."));
     }
 
     fn print_entry(&self, entry: &TimelineEntry, after_crash: bool) {
@@ -160,10 +148,7 @@ impl Tour<'_> {
 
     fn show_checks(&self, report: &Report) {
         let (screen, language) = (self.screen, self.screen.language);
-        self.head(text!(
-            "4. Checks inspect the cluster and explain their results",
-            "4. 검사는 클러스터를 보고 이유를 알려 줍니다"
-        ));
+        self.head(text!("4. Checks inspect the cluster and explain their results"));
         for (_, check) in report.checks() {
             let title = check.title.for_language(language);
             let (mark, style) =
@@ -174,28 +159,25 @@ impl Tour<'_> {
             );
             if !check.verdict.is_good() {
                 if !check.expects_code {
-                    screen.print_lines(row(screen, text!("expected", "기대"), check.expected_in(language)));
+                    screen.print_lines(row(screen, text!("expected"), check.expected_in(language)));
                 }
-                screen.print_lines(row(screen, text!("found", "실제"), check.actual_in(language)));
+                screen.print_lines(row(screen, text!("found"), check.actual_in(language)));
                 let hint = check.hint.as_ref().map(|hint| hint.for_language(language)).unwrap_or_default();
-                screen.print_lines(row(screen, text!("look at", "살펴볼 것"), hint));
+                screen.print_lines(row(screen, text!("look at"), hint));
             }
         }
         self.pause();
         let answer = report.tables.answers.get("leader").and_then(Value::as_str).unwrap_or_default();
-        self.say(text!(
-            "Our answer was {answer}, the member that had just crashed. In a real lab, you would check with etcdctl and correct the answer.",
-            "방금 죽은 멤버({answer})를 리더라고 답했기 때문입니다. 실습에서는 etcdctl로 다시 확인하고 답을 고치면 됩니다."
-        ));
+        self.say(text!("Our answer was {answer}, the member that had just crashed. In a real lab, you would check with etcdctl and correct the answer."));
     }
 
     fn next_steps(&self, first_lab: &str) {
         let screen = self.screen;
-        self.head(text!("Your turn", "이제 여러분 차례"));
+        self.head(text!("Your turn"));
         let start = format!("labkit shell {first_lab}");
         let lines = [
-            ("labkit", text!("the course and your progress", "강의와 진행 상황")),
-            (start.as_str(), text!("start the first lab of the course", "강의의 첫 실습 시작하기")),
+            ("labkit", text!("the course and your progress")),
+            (start.as_str(), text!("start the first lab of the course")),
         ];
         for (command, what) in lines {
             let (command, what) =

@@ -91,18 +91,15 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     let mut flags = kubeadm.api_server;
     if !arguments.control_plane && flags.remove("audit-log-path").is_some() {
         screen.warn(text!(
-            "audit-log-path has no effect without --control-plane: the log is a file on the master node",
-            "audit-log-path는 --control-plane과 함께 써야 합니다. 로그는 master 노드의 파일입니다"
+            "audit-log-path has no effect without --control-plane: the log is a file on the master node"
         ));
     }
     flags.extend(named.into_iter().filter_map(given));
     for flag in &arguments.api_server_flags {
-        let (name, value) = flag.trim_start_matches('-').split_once('=').ok_or_else(|| {
-            Failure::usage(text!(
-                "--api-server-flag {flag}: expected NAME=VALUE",
-                "--api-server-flag {flag}: NAME=VALUE 형식으로 쓰세요"
-            ))
-        })?;
+        let (name, value) = flag
+            .trim_start_matches('-')
+            .split_once('=')
+            .ok_or_else(|| Failure::usage(text!("--api-server-flag {flag}: expected NAME=VALUE")))?;
         let value =
             if names_a_file(name) { read_flag_file(name, Path::new(value))? } else { value.to_owned() };
         flags.insert(name.to_owned(), value);
@@ -114,8 +111,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     }
     if kubeadm.etcd.external.is_some() && arguments.etcd.is_some_and(|members| members != 1) {
         return Err(Failure::usage(text!(
-            "--etcd cannot be used with a file that configures an external etcd",
-            "--etcd는 이 클러스터의 etcd 멤버 수이므로, 외부 etcd를 지정한 파일과 함께 쓸 수 없습니다"
+            "--etcd cannot be used with a file that configures an external etcd"
         )));
     }
     let nodes = (arguments.nodes > 0).then(|| NodesSpec {
@@ -149,11 +145,8 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     match spec.problems().as_slice() {
         [] => Ok(spec),
         problems => {
-            let messages = problems
-                .iter()
-                .map(|problem| screen.language.pick(&problem.message, &problem.korean).as_str());
-            let messages: Vec<&str> = messages.collect();
-            Err(Failure::usage(messages.join("; ")).next("labkit up --help"))
+            let messages = problems.iter().map(|problem| &problem.message);
+            Err(Failure::usage(labkit_lab::Text::joined(messages, "; ")).next("labkit up --help"))
         }
     }
 }
@@ -186,7 +179,7 @@ async fn live(
     world.trace().keep(LiveLab::RECORDS_WITHOUT_TASKS);
     let mut shutdown = ShutdownSignals::listen(true)?;
     let progress = Progress::spinning(screen);
-    progress.set_message(text!("booting a cluster", "클러스터 시작하는 중"));
+    progress.set_message(text!("booting a cluster"));
     let booted = async {
         let external = spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref());
         let cluster = Cluster::boot(&world, &spec).await.map_err(|error| match (external, &error) {
@@ -197,7 +190,7 @@ async fn live(
                 ))
                 .next(format!("etcdctl --endpoints {endpoints} endpoint health"))
             }
-            (Some(_), _) => Failure::failed(format!("the control plane did not start: {error}")),
+            (Some(_), _) => Failure::failed(text!("the control plane did not start: {error}")),
             (None, _) => Failure::bug(format!("the control plane did not start: {error}")),
         })?;
         if storage {
@@ -246,23 +239,18 @@ fn say_ready(
         }));
     }
     let components = components.join(", ");
-    screen
-        .print_prose(text!("Ready in {boot_ms} ms: {components}", "{boot_ms} ms 만에 준비됨: {components}"));
-    screen.print(text!("API server: {url}", "API 서버: {url}"));
+    screen.print_prose(text!("Ready in {boot_ms} ms: {components}"));
+    screen.print(text!("API server: {url}"));
     screen.print(format!("kubeconfig: {kubeconfig}"));
     if cluster.spec().api_server.as_ref().is_some_and(ApiServerSpec::allows_everything) {
         let text = text!(
-            "Every authenticated user and service account may do everything (AlwaysAllow). To enforce roles, add `--authorization-mode Node,RBAC`.",
-            "인증된 사용자와 서비스 어카운트는 누구나 모든 작업을 할 수 있습니다(AlwaysAllow). 롤을 적용하려면 `--authorization-mode Node,RBAC`를 붙이세요."
+            "Every authenticated user and service account may do everything (AlwaysAllow). To enforce roles, add `--authorization-mode Node,RBAC`."
         );
         screen.print_prose(screen.paint(Style::Yellow, text));
     }
     screen.print("");
-    screen.print_prose(text!(
-        "In another terminal, run labkit shell {name}, or set these variables:",
-        "다른 터미널에서 labkit shell {name} 명령을 실행하거나, 다음 변수를 설정하세요:"
-    ));
+    screen.print_prose(text!("In another terminal, run labkit shell {name}, or set these variables:"));
     print_env(screen, env);
-    let ends = text!("Press Ctrl-C to stop.", "Ctrl-C를 누르면 끝납니다.");
+    let ends = text!("Press Ctrl-C to stop.");
     screen.print(format!("\n{}", screen.paint(Style::Dim, &ends)));
 }

@@ -91,13 +91,8 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
 /// Parses a request. If it ends the lab's world, also returns how the lab continues.
 async fn plan(lab: &LiveLab, line: &str) -> Result<(Request, Option<Ending>), Failure> {
     let request = serde_json::from_str(line).map_err(|error| {
-        Failure::usage(text!(
-            "the running lab does not support this request: {error}",
-            "이 실습이 모르는 요청입니다: {error}"
-        ))
-        .next(text!(
-            "the lab was started by another version of labkit; run labkit stop, then start it again",
-            "다른 버전의 labkit으로 시작한 실습입니다. labkit stop으로 끝내세요"
+        Failure::usage(text!("the running lab does not support this request: {error}")).next(text!(
+            "the lab was started by another version of labkit; run labkit stop, then start it again"
         ))
     })?;
     let read = |file: &str| std::fs::read(file).map_err(|error| cannot_read(Path::new(file), &error));

@@ -49,8 +49,7 @@ impl Clocks {
         let slept = passed.checked_sub(self.timer - earlier.timer).filter(|slept| *slept >= SLEEP_MIN)?;
         let slept = format_duration(millis(slept));
         Some(text!(
-            "this computer was asleep for {slept}. The lab was paused meanwhile and has lost nothing, but its date has fallen behind, so kubectl shows higher ages",
-            "컴퓨터가 {slept} 동안 절전 상태였습니다. 그동안 실습도 멈춰 있어서 잃은 것은 없습니다. 다만 실습의 시각이 그만큼 늦어져 kubectl의 AGE가 더 크게 나옵니다"
+            "this computer was asleep for {slept}. The lab was paused meanwhile and has lost nothing, but its date has fallen behind, so kubectl shows higher ages"
         ))
     }
 }
@@ -72,8 +71,7 @@ pub(super) async fn wait_for_suspension() -> Duration {
 pub(super) fn suspension_warning(suspended: Duration) -> Text {
     let suspended = format_duration(millis(suspended));
     text!(
-        "the lab's process was suspended for {suspended}. The lab was restored to the moment before that, with all your work. Restart any watches and shells that were open",
-        "실습 프로세스가 {suspended} 동안 일시 중지되었습니다. 한 일은 그대로 두고 실습을 그 직전으로 복원했습니다. 열어 두었던 watch와 셸은 다시 시작하세요"
+        "the lab's process was suspended for {suspended}. The lab was restored to the moment before that, with all your work. Restart any watches and shells that were open"
     )
 }
 

@@ -69,14 +69,8 @@ impl JournalWriter {
         if !self.is_disk_full.load(Ordering::Relaxed) {
             return Ok(());
         }
-        let message = text!(
-            "your latest work cannot be saved, because the disk is full",
-            "디스크가 가득 차서 마지막에 한 일을 저장할 수 없습니다"
-        );
-        Err(Failure::usage(message).next(text!(
-            "free up space, then try again; or run labkit submit --out DIR with a folder on another disk, then labkit stop --force",
-            "공간을 만든 뒤 다시 실행하세요. 또는 다른 디스크의 폴더로 labkit submit --out DIR을 실행한 뒤 labkit stop --force로 끝내세요"
-        )))
+        let message = text!("your latest work cannot be saved, because the disk is full");
+        Err(Failure::usage(message).next(text!("free up space, then try again; or run labkit submit --out DIR with a folder on another disk, then labkit stop --force")))
     }
 
     /// Saves the lab after every change, until the future is dropped.

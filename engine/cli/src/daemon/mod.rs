@@ -16,7 +16,7 @@ use std::os::unix::net::{UnixListener, UnixStream};
 use std::sync::{Arc, Mutex};
 
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
-use labkit_lab::{Query, Snapshot, Text};
+use labkit_lab::{Query, Snapshot, Text, text};
 use labkit_live::journal::{EndReason, Work};
 use labkit_live::layout::millis;
 use labkit_live::protocol::replies::{ExamView, Ready};
@@ -280,7 +280,7 @@ impl ShutdownSignals {
         let listen = |kind| Ok((kind, signal(kind)?));
         let signals = kinds.into_iter().map(listen).collect::<std::io::Result<_>>();
         let signals =
-            signals.map_err(|error| Failure::failed(format!("cannot listen for signals: {error}")))?;
+            signals.map_err(|error| Failure::failed(text!("cannot listen for signals: {error}")))?;
         Ok(ShutdownSignals { signals })
     }
 
@@ -316,7 +316,7 @@ impl Daemon {
     ) -> Result<WorldEnd, Failure> {
         let listener = listener.into_std();
         let listener =
-            listener.map_err(|error| Failure::failed(format!("cannot reuse the lab's socket: {error}")))?;
+            listener.map_err(|error| Failure::failed(text!("cannot reuse the lab's socket: {error}")))?;
         let caller = self.reset_for().take();
         Ok(WorldEnd::Reset(Box::new(ResetState { listener, served, caller, work, warning })))
     }

@@ -6,7 +6,7 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
 
 use labkit_cluster::{Cluster, ServeOptions, ServedEndpoints, renew_kubeconfig};
-use labkit_lab::shell_quoted;
+use labkit_lab::{shell_quoted, text};
 use labkit_live::commands::status::UP_FOLDER;
 use labkit_live::{Failure, LiveOptions};
 use serde::{Deserialize, Serialize};
@@ -60,7 +60,7 @@ pub(super) async fn serve(
     };
     let served = cluster.serve(&serve_options).await;
     let mut served =
-        served.map_err(|error| Failure::failed(format!("cannot open the lab's ports: {error}")))?;
+        served.map_err(|error| Failure::failed(text!("cannot open the lab's ports: {error}")))?;
     options.journals.store_value("ports", &Ports::of(&served));
     if options.snapshot.is_some()
         && let Some(earlier) = read_kubeconfig(place).or_else(|| options.journals.load_value(KUBECONFIG))

@@ -32,9 +32,7 @@ impl EditedFile {
             std::fs::write(&path, content)?;
             Ok(EditedFile { folder, path })
         };
-        create().map_err(|error: std::io::Error| {
-            text!("cannot create a temporary file: {error}", "임시 파일을 만들 수 없습니다: {error}")
-        })
+        create().map_err(|error: std::io::Error| text!("cannot create a temporary file: {error}"))
     }
 
     /// Runs the editor, and returns the new content. `program` is the editor that the user has started on the node.
@@ -50,10 +48,7 @@ impl EditedFile {
             Ok(status) => status.to_string(),
             Err(error) => error.to_string(),
         };
-        Err(text!(
-            "the editor {editor} failed ({error}), so the file was not changed",
-            "편집기 {editor}이(가) 실패해서({error}) 파일을 바꾸지 않았습니다"
-        ))
+        Err(text!("the editor {editor} failed ({error}), so the file was not changed"))
     }
 
     pub fn read(&self) -> std::io::Result<Vec<u8>> {
@@ -63,10 +58,7 @@ impl EditedFile {
     /// Keeps the copy. Returns a note that says where it is.
     pub fn keep(self) -> Text {
         let (_, path) = (self.folder.keep(), self.path.display().to_string());
-        text!(
-            "note: your version of the file is saved on your computer: {path}",
-            "참고: 편집한 내용은 내 컴퓨터에 저장되어 있습니다: {path}"
-        )
+        text!("note: your version of the file is saved on your computer: {path}")
     }
 }
 
@@ -76,18 +68,12 @@ fn select(program: &str) -> Result<String, Text> {
         return Ok(editor);
     }
     if !stdin().is_terminal() {
-        return Err(text!(
-            "an editor needs a terminal; to use a program that needs none, set EDITOR",
-            "편집기를 쓰려면 터미널이 필요합니다. 터미널 없이 동작하는 프로그램을 쓰려면 EDITOR를 설정하세요"
-        ));
+        return Err(text!("an editor needs a terminal; to use a program that needs none, set EDITOR"));
     }
     let folders: Vec<PathBuf> = std::env::split_paths(&variable("PATH").unwrap_or_default()).collect();
     let mut editors = EDITORS.into_iter().filter(|editor| *editor == program).chain(EDITORS);
     let installed = editors.find(|editor| folders.iter().any(|folder| folder.join(editor).is_file()));
     installed.map(str::to_owned).ok_or_else(|| {
-        text!(
-            "your computer has neither vi nor nano; set EDITOR to the command of your editor",
-            "내 컴퓨터에 vi도 nano도 없습니다. EDITOR에 사용할 편집기의 명령을 설정하세요"
-        )
+        text!("your computer has neither vi nor nano; set EDITOR to the command of your editor")
     })
 }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use labkit_api::duration::parse_duration;
 use labkit_apiserver::AuditPolicy;
+use labkit_text::{Text, text};
 
 use super::{ClusterSpec, SMALL_NODES_MAX};
 
@@ -15,15 +16,13 @@ const NODES_MAX: u16 = 5000;
 pub struct SpecProblem {
     /// JSON pointer to the field, such as `/etcd/members`.
     pub pointer: String,
-    pub message: String,
-    /// The message in Korean. Texts of Kubernetes stay in English.
-    pub korean: String,
+    /// Texts of Kubernetes stay in English.
+    pub message: Text,
 }
 
 impl SpecProblem {
-    pub(crate) fn new(pointer: &str, message: &str, korean: &str) -> SpecProblem {
-        let (pointer, message, korean) = (pointer.to_owned(), message.to_owned(), korean.to_owned());
-        SpecProblem { pointer, message, korean }
+    pub(crate) fn new(pointer: &str, message: Text) -> SpecProblem {
+        SpecProblem { pointer: pointer.to_owned(), message }
     }
 }
 
@@ -31,38 +30,25 @@ impl ClusterSpec {
     /// Returns all problems of the spec, in the order of its fields.
     pub fn problems(&self) -> Vec<SpecProblem> {
         let mut problems = Vec::new();
-        let mut report = |pointer: &str, message: &str, korean: &str| {
-            problems.push(SpecProblem::new(pointer, message, korean));
-        };
+        let mut report = |pointer: &str, message: Text| problems.push(SpecProblem::new(pointer, message));
         match &self.etcd {
-            None => report(
-                "",
-                "a cluster needs etcd: add `etcd: {members: 1}`",
-                "클러스터에는 etcd가 필요합니다: `etcd: {members: 1}`을 추가하세요",
-            ),
+            None => report("", text!("a cluster needs etcd: add `etcd: {{members: 1}}`")),
             Some(etcd) => {
                 let members = etcd.members;
                 if ![1, 3, 5].contains(&members) {
-                    report(
-                        "/etcd/members",
-                        &format!("etcd runs here with 1, 3 or 5 members, not {members}"),
-                        &format!(
-                            "etcd의 멤버 수는 1, 3, 5 중 하나여야 합니다. {members}은(는) 쓸 수 없습니다"
-                        ),
-                    );
+                    report("/etcd/members", text!("etcd runs here with 1, 3 or 5 members, not {members}"));
                 }
                 for (pointer, text) in [
                     ("/etcd/heartbeatInterval", &etcd.heartbeat_interval),
                     ("/etcd/electionTimeout", &etcd.election_timeout),
                 ] {
                     match parse_duration(text) {
-                        Err(message) => report(
+                        Err(_) => report(
                             pointer,
-                            &message,
-                            &format!("`{text}`: 시간 길이가 아닙니다. `500ms`, `40s`, `1m30s`처럼 쓰세요"),
+                            text!("`{text}` is not a duration such as `500ms`, `40s` or `1m30s`"),
                         ),
                         Ok(duration) if duration < Duration::from_millis(1) => {
-                            report(pointer, "at least 1ms", "1ms 이상이어야 합니다")
+                            report(pointer, text!("at least 1ms"))
                         }
                         Ok(_) => {}
                     }
@@ -70,41 +56,23 @@ impl ClusterSpec {
                 if let Some(external) = &etcd.external {
                     #[cfg(feature = "edge")]
                     if let Err(error) = external.endpoints().check() {
-                        report("/etcd/external", &error.to_string(), &error.to_string());
+                        report("/etcd/external", error.to_string().into());
                     }
                     if external.cert.is_some() != external.key.is_some() {
-                        report(
-                            "/etcd/external",
-                            "a certificate goes with its key",
-                            "인증서와 키를 함께 지정해야 합니다",
-                        );
+                        report("/etcd/external", text!("a certificate goes with its key"));
                     }
                 }
             }
         }
         let needs = [
-            (
-                "/controllerManager",
-                self.controller_manager.is_some(),
-                "the controller manager",
-                "컨트롤러 매니저에는",
-            ),
-            ("/scheduler", self.scheduler.is_some(), "the scheduler", "스케줄러에는"),
-            (
-                "/controlPlane",
-                self.control_plane.is_some(),
-                "the kubelet of a control-plane node",
-                "컨트롤 플레인 노드의 kubelet에는",
-            ),
-            ("/nodes", self.nodes.is_some(), "a node", "노드에는"),
+            ("/controllerManager", self.controller_manager.is_some(), text!("the controller manager")),
+            ("/scheduler", self.scheduler.is_some(), text!("the scheduler")),
+            ("/controlPlane", self.control_plane.is_some(), text!("the kubelet of a control-plane node")),
+            ("/nodes", self.nodes.is_some(), text!("a node")),
         ];
-        for (pointer, named, who, korean) in needs {
+        for (pointer, named, who) in needs {
             if named && self.api_server.is_none() {
-                report(
-                    pointer,
-                    &format!("{who} talks to the API server: add `apiServer: {{}}`"),
-                    &format!("{korean} API 서버가 필요합니다: `apiServer: {{}}`를 추가하세요"),
-                );
+                report(pointer, text!("{who} talks to the API server: add `apiServer: {{}}`"));
             }
         }
         match self.api_server.as_ref().map(|server| labkit_apiserver::Flags::parse(&server.flags)) {
@@ -114,8 +82,9 @@ impl ClusterSpec {
             {
                 report(
                     "/apiServer/flags",
-                    "with this --authorization-mode no kubelet may do anything: put Node before it, as in Node,RBAC",
-                    "이 --authorization-mode로는 kubelet이 아무것도 할 수 없습니다. Node,RBAC처럼 앞에 Node를 넣으세요",
+                    text!(
+                        "with this --authorization-mode no kubelet may do anything: put Node before it, as in Node,RBAC"
+                    ),
                 )
             }
             _ => {}
@@ -125,13 +94,14 @@ impl ClusterSpec {
         let policy = flag("audit-policy-file").and_then(|text| AuditPolicy::parse(text).ok());
         for warning in policy.iter().flat_map(|policy| &policy.warnings) {
             let message = format!("--audit-policy-file: {warning}");
-            report("/apiServer/flags", &message, &message);
+            report("/apiServer/flags", message.into());
         }
         if self.control_plane.is_none() && flag("audit-log-path").is_some() {
             report(
                 "/apiServer/flags",
-                "--audit-log-path names a file on a node of the control plane: add `controlPlane: {}`",
-                "--audit-log-path는 컨트롤 플레인 노드의 파일입니다: `controlPlane: {}`를 추가하세요",
+                text!(
+                    "--audit-log-path names a file on a node of the control plane: add `controlPlane: {{}}`"
+                ),
             );
         }
         let programs = [
@@ -145,7 +115,7 @@ impl ClusterSpec {
         ];
         for (pointer, program, flags) in programs {
             if let Some(Err(message)) = flags.map(|flags| crate::upstream_flags::check(program, flags)) {
-                report(pointer, &message, &message);
+                report(pointer, message.into());
             }
         }
         let missing = [
@@ -154,41 +124,29 @@ impl ClusterSpec {
             (self.nodes.is_none(), "nodes"),
         ];
         if self.network.is_some() && self.nodes.is_none() {
-            report(
-                "/network",
-                "kube-proxy runs on nodes: add `nodes: {}`",
-                "kube-proxy는 노드에서 실행됩니다: `nodes: {}`를 추가하세요",
-            );
+            report("/network", text!("kube-proxy runs on nodes: add `nodes: {{}}`"));
         }
         if self.cloud.is_some() && self.network.is_none() {
-            report("/cloud", "a cloud needs `network: {}`", "클라우드에는 `network: {}`가 필요합니다");
+            report("/cloud", text!("a cloud needs `network: {{}}`"));
         }
         let lacking = missing.into_iter().chain([(self.network.is_none(), "network")]);
         for (_, name) in lacking.filter(|(is_missing, _)| *is_missing && self.ingress_controller.is_some()) {
-            let korean = format!("인그레스 컨트롤러에는 `{name}: {{}}`가 필요합니다");
-            report("/ingressController", &format!("the ingress controller needs `{name}: {{}}`"), &korean);
+            report("/ingressController", text!("the ingress controller needs `{name}: {{}}`"));
         }
         if self.network.is_some() && self.is_large() {
-            report(
-                "/network",
-                &format!("the network of services supports at most {SMALL_NODES_MAX} nodes"),
-                &format!("서비스 네트워크는 노드를 {SMALL_NODES_MAX}개까지 지원합니다"),
-            );
+            report("/network", text!("the network of services supports at most {SMALL_NODES_MAX} nodes"));
         }
         if let Some(network) = &self.network
             && let Err(message) = labkit_network::ProxyMode::parse(&network.proxy_mode)
         {
-            report("/network/proxyMode", &message, &message);
+            report("/network/proxyMode", message.into());
         }
         if self.nodes.is_some() && self.network.as_ref().is_some_and(|network| network.dns) {
             for (_, name) in missing.iter().filter(|(is_missing, _)| *is_missing) {
                 report(
                     "/network/dns",
-                    &format!(
+                    text!(
                         "CoreDNS is a deployment, which needs a pod that runs: add `{name}: {{}}`, or `dns: false`"
-                    ),
-                    &format!(
-                        "CoreDNS는 Deployment이므로 Pod를 실행할 수 있어야 합니다: `{name}: {{}}`를 추가하거나 `dns: false`로 끄세요"
                     ),
                 );
             }
@@ -197,11 +155,8 @@ impl ClusterSpec {
             for (_, name) in missing.iter().filter(|(is_missing, _)| *is_missing) {
                 report(
                     "/metricsServer",
-                    &format!(
+                    text!(
                         "the metrics server is a deployment, which needs a pod that runs: add `{name}: {{}}`"
-                    ),
-                    &format!(
-                        "메트릭 서버는 Deployment이므로 Pod를 실행할 수 있어야 합니다: `{name}: {{}}`를 추가하세요"
                     ),
                 );
             }
@@ -218,26 +173,18 @@ impl ClusterSpec {
         ];
         for (pointer, count, max) in replicas {
             if count.is_some_and(|count| count == 0 || count > max) {
-                report(
-                    pointer,
-                    &format!("from 1 to {max}; leave the component out for none"),
-                    &format!("1부터 {max}까지여야 합니다. 필요 없으면 컴포넌트를 빼세요"),
-                );
+                report(pointer, text!("from 1 to {max}; leave the component out for none"));
             }
         }
         if let Some(nodes) = &self.nodes {
             for (pointer, quantity) in [("/nodes/cpu", &nodes.cpu), ("/nodes/memory", &nodes.memory)] {
-                if let Err(message) = labkit_api::quantity::Quantity::parse(quantity) {
-                    report(
-                        pointer,
-                        &message,
-                        &format!("`{quantity}`: 수량이 아닙니다. `500m`, `4`, `8Gi`처럼 쓰세요"),
-                    );
+                if labkit_api::quantity::Quantity::parse(quantity).is_err() {
+                    report(pointer, text!("`{quantity}` is not a quantity such as `500m`, `4` or `8Gi`"));
                 }
             }
         }
-        for (pointer, message, korean) in labkit_images::Catalogue(self.images.clone()).problems() {
-            report(&format!("/images{pointer}"), &message, &korean);
+        for (pointer, message) in labkit_images::Catalogue(self.images.clone()).problems() {
+            report(&format!("/images{pointer}"), message);
         }
         problems.extend(crate::node_plugins::problems(self));
         problems
@@ -254,7 +201,7 @@ mod tests {
         let problems: Vec<String> = spec
             .problems()
             .into_iter()
-            .map(|problem| format!("{}: {}", problem.pointer, problem.message))
+            .map(|problem| format!("{}: {}", problem.pointer, problem.message.en))
             .collect();
         assert_eq!(problems, expected);
     }
@@ -273,7 +220,8 @@ mod tests {
             let spec: ClusterSpec = serde_json::from_value(yaml).unwrap();
             assert!(!spec.problems().is_empty());
             for problem in spec.problems() {
-                assert!(problem.korean.contains(|letter| ('가'..='힣').contains(&letter)), "{problem:?}");
+                let korean = problem.message.for_language(labkit_text::Language::Ko);
+                assert!(korean.contains(|letter| ('가'..='힣').contains(&letter)), "{problem:?}");
             }
         }
     }

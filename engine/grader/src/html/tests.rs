@@ -39,7 +39,10 @@ fn report(labs: &[&str], submissions: &[GradedSubmission], language: Language) -
         GradedLab::new(ClassReport { lab, title, points_max: 5, submissions, not_reached: Vec::new() }, None)
     };
     let gradebook = Gradebook::build(labs.iter().map(lab).collect(), &Roster::default(), &Rules::default());
-    gradebook.to_html(&Text::new("Course", "강의"), language)
+    gradebook.to_html(
+        &serde_json::from_value(serde_json::json!({"en": "Course", "ko": "강의"})).unwrap(),
+        language,
+    )
 }
 
 /// Returns the words that a reader sees.

@@ -2,6 +2,7 @@
 
 use jiff::Timestamp;
 use labkit_shell::{Files, absolute, parent};
+use labkit_text::{Text, text};
 
 use super::{Catalogue, Image};
 use crate::image_name::ImageName;
@@ -13,17 +14,15 @@ const FILES_MAX: usize = 1000;
 /// Maximum size of an image's declaration, with its files, logs and responses.
 const KIB_MAX: usize = 1024;
 
-/// A JSON pointer into the catalogue, and a message in English and in Korean.
-pub type Problem = (String, String, String);
+/// A JSON pointer into the catalogue, and a message.
+pub type Problem = (String, Text);
 
 impl Catalogue {
     pub fn problems(&self) -> Vec<Problem> {
-        let mut problems = Vec::from_iter(too_many("", self.0.len(), IMAGES_MAX, ("images", "이미지")));
+        let mut problems = Vec::from_iter(too_many("", self.0.len(), IMAGES_MAX, text!("images")));
         for (name, image) in &self.0 {
             let own = image.problems().into_iter();
-            problems.extend(
-                own.map(|(at, english, korean)| (format!("/{}{at}", escaped(name)), english, korean)),
-            );
+            problems.extend(own.map(|(at, message)| (format!("/{}{at}", escaped(name)), message)));
         }
         problems
     }
@@ -31,7 +30,7 @@ impl Catalogue {
     /// Not for labs: there, a name can contain a variant.
     pub fn invalid_names(&self) -> impl Iterator<Item = Problem> {
         self.0.keys().filter_map(|name| {
-            ImageName::parse(name).err().map(|why| (format!("/{}", escaped(name)), why.clone(), why))
+            ImageName::parse(name).err().map(|why| (format!("/{}", escaped(name)), why.into()))
         })
     }
 }
@@ -40,10 +39,10 @@ impl Image {
     fn problems(&self) -> Vec<Problem> {
         let kib = serde_json::to_vec(self).map_or(0, |text| text.len().div_ceil(1024));
         let limits = [
-            too_many("/serves", self.serves.len(), PORTS_MAX, ("ports", "포트")),
-            too_many("/logs", self.logs.len(), LOG_LINES_MAX, ("lines", "줄")),
-            too_many("/files", self.files.len(), FILES_MAX, ("files", "파일")),
-            too_many("", kib, KIB_MAX, ("KiB", "크기(KiB)")),
+            too_many("/serves", self.serves.len(), PORTS_MAX, text!("ports")),
+            too_many("/logs", self.logs.len(), LOG_LINES_MAX, text!("lines")),
+            too_many("/files", self.files.len(), FILES_MAX, text!("files")),
+            too_many("", kib, KIB_MAX, text!("KiB")),
         ];
         let mut problems: Vec<Problem> = limits.into_iter().flatten().collect();
         if !problems.is_empty() || self.files.is_empty() {
@@ -56,25 +55,17 @@ impl Image {
                 files.make_directories(parent(path), now).and_then(|()| files.write(path, b"", false, now))
             };
             if absolute("/", path) != *path {
-                let english = "expected an absolute path, such as /etc/shop.conf";
-                problems.push((at, english.to_owned(), "/etc/shop.conf처럼 절대 경로로 쓰세요".to_owned()));
+                problems.push((at, text!("expected an absolute path, such as /etc/shop.conf")));
             } else if let Err(why) = write() {
-                problems.push((
-                    at,
-                    format!("cannot create this file: {why}"),
-                    format!("파일을 만들 수 없습니다: {why}"),
-                ));
+                problems.push((at, text!("cannot create this file: {why}")));
             }
         }
         problems
     }
 }
 
-fn too_many(at: &str, count: usize, limit: usize, (english, korean): (&str, &str)) -> Option<Problem> {
-    (count > limit).then(|| {
-        let english = format!("{count} {english} exceed the limit of {limit}");
-        (at.to_owned(), english, format!("{korean}: {count}. 한도는 {limit}입니다"))
-    })
+fn too_many(at: &str, count: usize, limit: usize, unit: Text) -> Option<Problem> {
+    (count > limit).then(|| (at.to_owned(), text!("{count} {unit} exceed the limit of {limit}")))
 }
 
 fn escaped(key: &str) -> String {

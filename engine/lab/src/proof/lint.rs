@@ -110,19 +110,13 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     let mut result = LintResult { lab: lab.name().to_owned(), seeds: options.seeds, ..LintResult::default() };
     result.warnings = kubeadm::in_lab::warnings(&lab.lab.cluster);
     if lab.is_students_copy {
-        result.problems.push(Text::new(
-            "there is no solution/ or wrong/. In a new lab, create them with labkit record; instead of a student copy, lint the original lab",
-            "solution/과 wrong/이 없습니다. 새 실습이라면 labkit record로 만들고, 학생용 사본이라면 원래 실습을 검사하세요",
-        ));
+        result.problems.push(text!("there is no solution/ or wrong/. In a new lab, create them with labkit record; instead of a student copy, lint the original lab"));
         return result;
     }
     let wrong = lab.wrong.len();
     // The wrong solutions of a drill are in its causes.
     if wrong < 2 && crate::files::drills::number_of(lab.name()).is_none() {
-        result.problems.push(text!(
-            "a lab needs at least two wrong submissions, found {wrong}",
-            "틀린 답안이 {wrong}개 있습니다. 실습에는 두 개 이상 있어야 합니다"
-        ));
+        result.problems.push(text!("a lab needs at least two wrong submissions, found {wrong}"));
     }
     result.problems.extend(differing_commands(lab));
     grade_own(lab, options, &mut result);
@@ -137,10 +131,7 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
         result.findings = probed.findings;
         result.findings.retain(|finding| declared.remove(finding.probe.as_str()).is_none());
         result.problems.extend(declared.keys().map(|name| {
-            text!(
-                "solution: `equivalent` names {name}, but lint has no finding for a mutant or probe with that name",
-                "solution: `equivalent`에 {name}이(가) 있지만, 그 이름의 변이나 시도에서 발견된 것이 없습니다"
-            )
+            text!("solution: `equivalent` names {name}, but lint has no finding for a mutant or probe with that name")
         }));
     }
     result
@@ -228,47 +219,29 @@ impl Own<'_> {
         let bugs = report.bugs.iter().map(|bug| Text::plain(bug.as_str()));
         let faults = report.faults.iter().filter_map(|fault| {
             let (id, error) = (&fault.id, fault.error.as_ref()?);
-            Some(text!(
-                "the fault {id} was not injected: {error}",
-                "장애 {id}이(가) 일어나지 않았습니다: {error}"
-            ))
+            Some(text!("the fault {id} was not injected: {error}"))
         });
         let problems =
             bugs.chain(faults).chain(self.unexpected_result(report)).filter(|_| self.role != Role::Nothing);
-        problems
-            .map(|problem| text!("{name}, seed {seed}: {problem}", "{name}, 시드 {seed}: {problem}", problem))
-            .collect()
+        problems.map(|problem| text!("{name}, seed {seed}: {problem}")).collect()
     }
 
     fn unexpected_result(&self, report: &Report) -> Option<Text> {
         let (points, most) = (report.points, report.points_max);
         match self.role {
             Role::Nothing => None,
-            Role::Start => (points >= most).then(|| {
-                Text::new("the unmodified submission gets full marks", "손대지 않았는데도 만점입니다")
-            }),
+            Role::Start => (points >= most).then(|| text!("the unmodified submission gets full marks")),
             Role::Right => (!report.passed()).then(|| {
                 let failed = failure_summary(report);
-                text!("{points}/{most}; failed: {failed}", "{points}/{most}. 실패: {failed}", failed)
+                text!("{points}/{most}; failed: {failed}")
             }),
             Role::Wrong => {
                 let expected = self.submission.expect.clone().unwrap_or_default().fails;
                 let [failed, expected] = [report.failed(), expected].map(|mut checks| {
                     checks.sort();
-                    if checks.is_empty() {
-                        Text::new("nothing", "없음")
-                    } else {
-                        Text::plain(checks.join(", "))
-                    }
+                    if checks.is_empty() { text!("nothing") } else { Text::plain(checks.join(", ")) }
                 });
-                (failed != expected).then(|| {
-                    text!(
-                        "fails {failed}, but is expected to fail {expected}",
-                        "실패한 항목은 {failed}, 실패해야 할 항목은 {expected}",
-                        failed,
-                        expected
-                    )
-                })
+                (failed != expected).then(|| text!("fails {failed}, but is expected to fail {expected}"))
             }
         }
     }
@@ -314,7 +287,7 @@ fn passing_on_empty_cluster(lab: &LabFolder, idle: &Report) -> Vec<Text> {
     passed
         .map(|(check, ((task, _), _))| {
             let id = &check.id;
-            text!("{task}/{id} passes on an empty cluster; list a prerequisite check in `after:`, or make the check stricter", "{task}/{id}은(는) 아무도 손대지 않은 빈 클러스터에서 통과합니다. 먼저 통과해야 하는 검사를 `after:`에 적거나 조건을 더 엄격하게 고치세요")
+            text!("{task}/{id} passes on an empty cluster; list a prerequisite check in `after:`, or make the check stricter")
         })
         .collect()
 }
@@ -330,8 +303,7 @@ fn too_many_idle_points(idle: &Report) -> Option<Text> {
         paying.map(|(task, check)| format!("{task}/{} ({})", check.id, check.points)).collect();
     let paying = paying.join(", ");
     Some(text!(
-        "seed {seed}: a submission that does nothing gets {points} of {points_max} points from {paying}, which exceeds the limit of 20%. Use `after:` to make these checks depend on a check that requires the student's work",
-        "시드 {seed}: 아무것도 하지 않은 제출물이 {points_max}점 중 {points}점을 받습니다. 점수를 준 검사: {paying}. 저절로 얻는 점수는 5분의 1을 넘을 수 없습니다. 학생이 무언가를 해야 통과하는 앞의 검사를 `after:`에 적으세요"
+        "seed {seed}: a submission that does nothing gets {points} of {points_max} points from {paying}, which exceeds the limit of 20%. Use `after:` to make these checks depend on a check that requires the student's work"
     ))
 }
 
@@ -359,8 +331,8 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
     let mut problems = Vec::new();
     for name in names {
         let place = match name.as_str() {
-            "" => Text::new("before the first task", "첫 과제 앞에"),
-            name => text!("in task {name}", "{name}에"),
+            "" => text!("before the first task"),
+            name => text!("in task {name}"),
         };
         let lines = |of: &BTreeMap<String, Vec<String>>| of.get(name).cloned().unwrap_or_default();
         let (english, korean) = (lines(&english), lines(&korean));
@@ -369,11 +341,7 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
             [("README.ko.md", missing(&english, &korean)), ("README.md", missing(&korean, &english))]
         {
             problems.extend(line.map(|line| {
-                text!(
-                    "{file} is missing a command that appears {place} in the other README: {line}",
-                    "{file}: 다른 언어의 README에 있는 명령이 {place} 없습니다: {line}",
-                    place
-                )
+                text!("{file} is missing a command that appears {place} in the other README: {line}")
             }));
         }
     }
@@ -384,12 +352,8 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
 pub(crate) fn failure_summary(report: &Report) -> Text {
     let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
     let failed = failed.map(|(task, check)| {
-        let (id, expected, actual) = (&check.id, &check.expected, &check.actual);
-        let (expected_ko, actual_ko) = (check.expected_in(Language::Ko), check.actual_in(Language::Ko));
-        text!(
-            "{task}/{id} (expected {expected}; actual {actual})",
-            "{task}/{id} (기대: {expected_ko}, 실제: {actual_ko})"
-        )
+        let (id, (expected, actual)) = (&check.id, check.values());
+        text!("{task}/{id} (expected {expected}; actual {actual})")
     });
     Text::joined(&failed.collect::<Vec<_>>(), "; ")
 }

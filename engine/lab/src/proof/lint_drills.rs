@@ -42,9 +42,7 @@ pub fn lint_drills(
             _ => format!("{} ({names})", drill.name()),
         };
         result.runs += outcomes.len() as u64;
-        result.problems.extend(
-            outcomes.iter().flatten().map(|problem| text!("{name}: {problem}", "{name}: {problem}", problem)),
-        );
+        result.problems.extend(outcomes.iter().flatten().map(|problem| text!("{name}: {problem}")));
     }
     result
 }
@@ -54,10 +52,9 @@ fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
     let lab = match load_lab(&drill.files(), &drill.name()) {
         Ok(lab) => lab,
         Err(problems) => {
-            return vec![Some(Text::new(
-                &render_plain(&problems, Language::En),
-                &render_plain(&problems, Language::Ko),
-            ))];
+            return vec![Some(Text::from_fn(Language::with_catalogue(), |language| {
+                render_plain(&problems, language)
+            }))];
         }
     };
     let mut runs: Vec<(String, &Vec<Step>, Expected)> =
@@ -75,7 +72,7 @@ fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
         let submission = Submission { steps: steps.clone(), ..lab.start.clone() };
         let problem =
             problem(&grade(&lab, &submission, &trusted(&name, drill.number.max(1).into())), expected)?;
-        Some(text!("{name}: {problem}", "{name}: {problem}", problem))
+        Some(text!("{name}: {problem}"))
     };
     runs.into_iter().map(run).collect()
 }
@@ -85,17 +82,20 @@ fn problem(report: &Report, expected: Expected) -> Option<Text> {
         return Some(Text::plain(bug.as_str()));
     }
     match expected {
-        Expected::Broken => report.tasks[0].checks.first()?.verdict.is_good().then(|| {
-            Text::new("the first check passes without a repair", "고치지 않아도 첫 번째 검사를 통과합니다")
-        }),
-        Expected::FewerPoints => report.passed().then(|| Text::new("earns all points", "만점을 받습니다")),
+        Expected::Broken => report.tasks[0]
+            .checks
+            .first()?
+            .verdict
+            .is_good()
+            .then(|| text!("the first check passes without a repair")),
+        Expected::FewerPoints => report.passed().then(|| text!("earns all points")),
         Expected::AllPoints => (!report.passed()).then(|| {
             let step = report
                 .steps
                 .iter()
                 .find_map(|step| Some(format!("; {}: {}", step.command, step.error.as_ref()?)));
             let (failed, step) = (failure_summary(report), step.unwrap_or_default());
-            text!("failed: {failed}{step}", "실패: {failed}{step}", failed)
+            text!("failed: {failed}{step}")
         }),
     }
 }

@@ -40,9 +40,9 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     for (index, step) in steps.iter().enumerate().filter(|(_, step)| !only_reads(step)) {
         let (number, command) = (index + 1, step.command());
         let what = if number == steps.len() {
-            text!("omits the last step, `{command}`", "마지막 단계 `{command}` 전에 멈춤")
+            text!("omits the last step, `{command}`")
         } else {
-            text!("omits step {number}, `{command}`", "{number}번째 단계 `{command}`을(를) 빠뜨림")
+            text!("omits step {number}, `{command}`")
         };
         let mut fewer = steps.clone();
         fewer.remove(index);
@@ -58,10 +58,7 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     });
     for (index, at, from, to, step) in changed.take(FIELDS_MAX) {
         let number = index + 1;
-        let what = text!(
-            "step {number} sets {at} to {to} instead of {from}",
-            "{number}번째 단계의 {at}이(가) {from} 대신 {to}"
-        );
+        let what = text!("step {number} sets {at} to {to} instead of {from}");
         let mut others = steps.clone();
         others[index] = step;
         mutants.push(mutant(format!("step-{number}.{at}"), what, with_steps(others)));
@@ -69,11 +66,11 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
     for id in solution.answers.keys() {
         let mut fewer = solution.clone();
         fewer.answers.remove(id);
-        let what = text!("does not answer `{id}`", "질문 `{id}`에 답하지 않음");
+        let what = text!("does not answer `{id}`");
         mutants.push(mutant(format!("no-answer.{id}"), what, fewer));
         let mut wrong = solution.clone();
         wrong.answers.insert(id.clone(), json!(WRONG_ANSWER));
-        let what = text!("answers `{id}` with {WRONG_ANSWER}", "질문 `{id}`에 {WRONG_ANSWER}(이)라고 답함");
+        let what = text!("answers `{id}` with {WRONG_ANSWER}");
         mutants.push(mutant(format!("wrong-answer.{id}"), what, wrong));
     }
     mutants

@@ -42,12 +42,8 @@ impl ObjectOrKey {
             return Ok(ObjectOrKey::Key(text.to_owned()));
         }
         let parts = text.split_once('/').filter(|(kind, name)| !kind.is_empty() && !name.is_empty());
-        let (kind, name) = parts.ok_or_else(|| {
-            text!(
-                "`{text}` is not a valid object reference; use KIND/NAME",
-                "`{text}`: 오브젝트 이름이 아닙니다. KIND/NAME으로 쓰세요"
-            )
-        })?;
+        let (kind, name) =
+            parts.ok_or_else(|| text!("`{text}` is not a valid object reference; use KIND/NAME"))?;
         if kind == "key" {
             return Ok(ObjectOrKey::Key(name.to_owned()));
         }
@@ -64,7 +60,7 @@ impl ObjectOrKey {
             let kinds: BTreeSet<String> =
                 served.iter().map(|resource| resource.gvk.kind.to_ascii_lowercase()).collect();
             let help = suggestion(&kind, kinds.iter().map(String::as_str));
-            text!("unknown kind `{kind}`; {help}", "종류 `{kind}`은(는) 없습니다. {help}", help)
+            text!("unknown kind `{kind}`; {help}")
         })?;
         Ok(ObjectOrKey::Object { resource, name: name.to_owned() })
     }

@@ -9,13 +9,13 @@ pub type RequestStages = [(Text, Vec<Text>); 7];
 
 pub fn request_stages(report: &RequestReport) -> RequestStages {
     [
-        (text!("authentication", "인증"), vec![user(report)]),
-        (text!("flow control", "흐름 제어"), vec![flow_control(report)]),
-        (text!("authorization", "인가"), vec![authorization(report)]),
-        (text!("mutating admission", "변경 어드미션"), mutation(report)),
-        (text!("validation", "검증"), validation(report)),
-        (text!("storage", "저장"), writes(report)),
-        (text!("response", "응답"), vec![response(report)]),
+        (text!("authentication"), vec![user(report)]),
+        (text!("flow control"), vec![flow_control(report)]),
+        (text!("authorization"), vec![authorization(report)]),
+        (text!("mutating admission"), mutation(report)),
+        (text!("validation"), validation(report)),
+        (text!("storage"), writes(report)),
+        (text!("response"), vec![response(report)]),
     ]
 }
 
@@ -23,35 +23,30 @@ fn user(report: &RequestReport) -> Text {
     let RequestReport { user, groups, .. } = report;
     let groups = groups.join(", ");
     match &report.impersonated_user {
-        _ if user.is_empty() => text!("not authenticated", "올바른 사용자가 아님"),
+        _ if user.is_empty() => text!("not authenticated"),
         None => Text::plain(format!("{user} ({groups})")),
-        Some(other) => text!("{user} ({groups}), as {other}", "{user} ({groups}), {other}(으)로 가장"),
+        Some(other) => text!("{user} ({groups}), as {other}"),
     }
 }
 
 fn flow_control(report: &RequestReport) -> Text {
     let Some(result) = &report.flow_control else { return none() };
     let (schema, level, waited) = (&result.flow_schema, &result.priority_level, result.waited_milliseconds);
-    let mut text =
-        text!("flow schema {schema}, priority level {level}", "FlowSchema {schema}, 우선순위 레벨 {level}");
+    let mut text = text!("flow schema {schema}, priority level {level}");
     if waited > 0 {
-        text = text!("{text}, waited {waited} ms", "{text}, {waited} ms 대기", text);
+        text = text!("{text}, waited {waited} ms");
     }
     if let Some(reason) = &result.rejection {
-        text = text!("{text}, rejected: {reason}", "{text}, 거부: {reason}", text);
+        text = text!("{text}, rejected: {reason}");
     }
     text
 }
 
 fn authorization(report: &RequestReport) -> Text {
     let Some(authorization) = &report.authorization else { return none() };
-    let decision = if authorization.allowed {
-        text!("allowed", "허용")
-    } else {
-        text!("not allowed", "허용하지 않음")
-    };
+    let decision = if authorization.allowed { text!("allowed") } else { text!("not allowed") };
     let reason = authorization.reason.replace('\n', "; ");
-    if reason.is_empty() { decision } else { text!("{decision}: {reason}", "{decision}: {reason}", decision) }
+    if reason.is_empty() { decision } else { text!("{decision}: {reason}") }
 }
 
 fn mutation(report: &RequestReport) -> Vec<Text> {
@@ -60,14 +55,10 @@ fn mutation(report: &RequestReport) -> Vec<Text> {
     }
     let changes = report.mutation.iter().filter(|result| !result.changed.is_empty()).map(|result| {
         let (plugin, fields) = (&result.plugin, result.changed.join(", "));
-        text!("{plugin} changed {fields}", "{plugin}: {fields} 변경")
+        text!("{plugin} changed {fields}")
     });
     let results: Vec<Text> = changes.chain(refusals(&report.mutation)).collect();
-    if results.is_empty() {
-        vec![text!("no plugin changed the object", "오브젝트를 변경한 플러그인 없음")]
-    } else {
-        results
-    }
+    if results.is_empty() { vec![text!("no plugin changed the object")] } else { results }
 }
 
 fn validation(report: &RequestReport) -> Vec<Text> {
@@ -75,27 +66,23 @@ fn validation(report: &RequestReport) -> Vec<Text> {
     if report.validation.is_empty() {
         return vec![none()];
     }
-    if refusals.is_empty() {
-        vec![text!("valid, and no plugin rejected it", "유효함, 거부한 플러그인 없음")]
-    } else {
-        refusals
-    }
+    if refusals.is_empty() { vec![text!("valid, and no plugin rejected it")] } else { refusals }
 }
 
 fn refusals(results: &[PluginResult]) -> impl Iterator<Item = Text> {
     results.iter().filter_map(|result| {
         let (plugin, why) = (&result.plugin, result.refusal.as_ref()?);
-        Some(text!("{plugin} rejected the request: {why}", "{plugin}에서 거부: {why}"))
+        Some(text!("{plugin} rejected the request: {why}"))
     })
 }
 
 fn writes(report: &RequestReport) -> Vec<Text> {
     if report.writes.is_empty() {
-        return vec![text!("nothing written", "쓴 것 없음")];
+        return vec![text!("nothing written")];
     }
     let write = |write: &labkit_cluster::CommittedWrite| {
         let (key, revision) = (&write.key, write.revision);
-        text!("revision {revision}: {key}", "리비전 {revision}: {key}")
+        text!("revision {revision}: {key}")
     };
     report.writes.iter().map(write).collect()
 }
@@ -108,5 +95,5 @@ fn response(report: &RequestReport) -> Text {
 }
 
 fn none() -> Text {
-    text!("none", "없음")
+    text!("none")
 }

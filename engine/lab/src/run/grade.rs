@@ -189,31 +189,23 @@ fn difference_warnings(lab: &LabFolder, played: &Played, student: Option<&str>) 
     let name = &lab.lab.metadata.name;
     let mut warnings = Vec::new();
     if !played.lab_version.is_empty() && played.lab_version != lab.version() {
-        warnings.push(Text::new(
-            "the submission was created with a different version of this lab; the student may have seen different checks",
-            "이 실습의 다른 버전에서 만든 제출물입니다. 학생이 본 검사와 다를 수 있습니다",
-        ));
+        warnings.push(text!("the submission was created with a different version of this lab; the student may have seen different checks"));
     }
     if let Some(attempt) = played.exam.map(|exam| exam.attempt).filter(|attempt| *attempt > 1) {
         warnings.push(text!(
-            "this is attempt {attempt} at the exam: the student started it again after the time was up",
-            "{attempt}번째 응시입니다. 제한 시간이 끝난 뒤 시험을 다시 시작했습니다"
+            "this is attempt {attempt} at the exam: the student started it again after the time was up"
         ));
     }
     let (Some(own), Some(student)) = (&played.student, student) else { return warnings };
     if student_seed(name, own) != student_seed(name, student) {
-        warnings.push(text!(
-            "the submission was created by `{own}` but is being graded for `{student}`",
-            "`{own}`이(가) 실습한 제출물을 `{student}`의 것으로 채점합니다"
-        ));
+        warnings.push(text!("the submission was created by `{own}` but is being graded for `{student}`"));
     }
     warnings
 }
 
 /// A report of a run in which nothing happened: every check has failed.
 pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
-    let not_reached =
-        Text::new("the run ended before this check was evaluated", "실행이 여기까지 오지 못했습니다");
+    let not_reached = text!("the run ended before this check was evaluated");
     let check = |check: &Check| failed_check(check).with_values(&Text::default(), &not_reached);
     let task = |task: &Task| task_report(task, task.checks.iter().map(check).collect());
     Report {
@@ -342,10 +334,7 @@ fn task_report(task: &Task, checks: Vec<CheckReport>) -> TaskReport {
 
 /// Report of a task that had not started when the lab was submitted. All its checks fail, as they did live.
 fn unreached_task(task: &Task) -> TaskReport {
-    let why = Text::new(
-        "this task had not started when the lab was submitted",
-        "제출할 때 아직 시작하지 않은 과제입니다",
-    );
+    let why = text!("this task had not started when the lab was submitted");
     let checks = task.checks.iter().map(|check| failed_check(check).with_values(&Text::default(), &why));
     task_report(task, checks.collect())
 }

@@ -88,7 +88,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
             let names: Vec<&str> = skipped_for.iter().map(|id| id.as_str()).collect();
             let names = names.join(", ");
             let expected = check.secrets.hide(judged.result.clone()).expected;
-            let actual = text!("skipped because {names} did not pass", "{names} 항목을 통과하지 못해 건너뜀");
+            let actual = text!("skipped because {names} did not pass");
             CheckReport {
                 verdict: Verdict::Skipped,
                 points: 0,
@@ -144,7 +144,7 @@ pub(crate) fn failed_check(check: &Check) -> CheckReport {
         expected: String::new(),
         expects_code: false,
         actual: String::new(),
-        in_korean: None,
+        translations: Default::default(),
         error: None,
         hint: None,
         at_ms: 0,

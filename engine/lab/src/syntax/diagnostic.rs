@@ -51,7 +51,7 @@ impl Diagnostic {
 
     /// Creates a diagnostic for a file that cannot be read.
     pub(crate) fn unreadable(file: &str, error: &std::io::Error) -> Diagnostic {
-        Diagnostic::of_file(file, text!("cannot read the file: {error}", "읽을 수 없습니다: {error}"))
+        Diagnostic::of_file(file, text!("cannot read the file: {error}"))
     }
 
     pub fn with_help(mut self, help: impl Into<Text>) -> Diagnostic {
@@ -140,7 +140,7 @@ fn shortened(line: &str, place: usize) -> DisplayLine {
 struct MietteDiagnostic {
     message: String,
     help: Option<String>,
-    label: &'static str,
+    label: String,
     span: Range<usize>,
     source: Option<NamedSource<Arc<str>>>,
 }
@@ -155,7 +155,7 @@ impl MietteDiagnostic {
             None => format!("{}: {message}", diagnostic.file),
         };
         let help = diagnostic.help.as_ref().map(|help| help.for_language(language).to_owned());
-        let label = language.pick("here", "여기");
+        let label = text!("here").in_language(language);
         MietteDiagnostic { message, help, label, span: diagnostic.span.clone(), source }
     }
 }
@@ -180,11 +180,7 @@ impl miette::Diagnostic for MietteDiagnostic {
     fn labels(&self) -> Option<Box<dyn Iterator<Item = LabeledSpan> + '_>> {
         self.source.as_ref()?;
         let length = self.span.len().max(1);
-        Some(Box::new(std::iter::once(LabeledSpan::new(
-            Some(self.label.to_owned()),
-            self.span.start,
-            length,
-        ))))
+        Some(Box::new(std::iter::once(LabeledSpan::new(Some(self.label.clone()), self.span.start, length))))
     }
 }
 

@@ -22,10 +22,7 @@ impl LabDuration {
         let duration = parse_duration(text).map_err(|_| not_a_duration(text))?;
         let longest = format_duration(LAB_DURATION_MAX);
         if duration > LAB_DURATION_MAX {
-            Err(text!(
-                "{text} exceeds the maximum duration of {longest}",
-                "{text}: 실습에 쓸 수 있는 가장 긴 시간인 {longest}보다 깁니다"
-            ))
+            Err(text!("{text} exceeds the maximum duration of {longest}"))
         } else {
             Ok(LabDuration(duration))
         }
@@ -37,10 +34,7 @@ impl LabDuration {
 }
 
 fn not_a_duration(text: &str) -> Text {
-    text!(
-        "`{text}` is not a duration; use a value such as `500ms`, `40s` or `1m30s`",
-        "`{text}`: 시간 길이가 아닙니다. `500ms`, `40s`, `1m30s`처럼 쓰세요"
-    )
+    text!("`{text}` is not a duration; use a value such as `500ms`, `40s` or `1m30s`")
 }
 
 impl fmt::Display for LabDuration {
@@ -65,10 +59,7 @@ impl SkippedTime {
         let rest = rest.map_err(|_| not_a_duration(text))?;
         let skipped = Duration::from_secs(u64::from(days) * DAY).saturating_add(rest);
         if skipped > SKIPPED_TIME_MAX {
-            Err(text!(
-                "{text} is too long; the clock can advance by at most 3650d at a time",
-                "{text}: 실습에서 건너뛸 수 있는 가장 긴 시간인 3650d보다 깁니다"
-            ))
+            Err(text!("{text} is too long; the clock can advance by at most 3650d at a time"))
         } else {
             Ok(SkippedTime(skipped))
         }
@@ -112,9 +103,7 @@ impl Offset {
             None => (false, text.strip_prefix('+').unwrap_or(text)),
         };
         match LabDuration::parse(span)? {
-            LabDuration(Duration::ZERO) => {
-                Err(text!("`{text}` does not change the clock", "`{text}`: 시계가 바뀌지 않습니다"))
-            }
+            LabDuration(Duration::ZERO) => Err(text!("`{text}` does not change the clock")),
             by => Ok(Offset { by, is_back }),
         }
     }
@@ -137,10 +126,7 @@ impl Rate {
         let number = text.strip_suffix("/s").and_then(|number| number.parse().ok());
         match number {
             Some(per_second @ 1..=1000) => Ok(Rate { per_second }),
-            _ => Err(text!(
-                "`{text}` is not a rate; use a value from 1/s to 1000/s, such as `100/s`",
-                "`{text}`: 빈도가 아닙니다. 1/s부터 1000/s까지 `100/s`처럼 쓰세요"
-            )),
+            _ => Err(text!("`{text}` is not a rate; use a value from 1/s to 1000/s, such as `100/s`")),
         }
     }
 

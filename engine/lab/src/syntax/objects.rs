@@ -189,15 +189,11 @@ pub(crate) fn resource(kind: &str, api_version: Option<&str>) -> Result<Resource
         }
         if versions.is_empty() {
             let help = suggestion(kind, kinds);
-            return text!("unknown kind `{kind}`; {help}", "종류 `{kind}`은(는) 없습니다. {help}", help);
+            return text!("unknown kind `{kind}`; {help}");
         }
         let version = api_version.unwrap_or_default();
         let served = list_of(versions.iter().map(String::as_str));
-        text!(
-            "the kind `{kind}` does not exist in `{version}`; it is served in {served}",
-            "`{version}`의 종류 `{kind}`은(는) 없습니다. 제공하는 버전: {served}",
-            served
-        )
+        text!("the kind `{kind}` does not exist in `{version}`; it is served in {served}")
     })
 }
 

@@ -18,7 +18,7 @@ pub(crate) fn split(command: &str) -> Result<Vec<String>, Text> {
             (None | Some('"'), '\\') => match characters.next() {
                 Some(next) => word.get_or_insert_default().push(next),
                 None => {
-                    return Err(Text::new("the command ends with a backslash", "명령이 역슬래시로 끝납니다"));
+                    return Err(text!("the command ends with a backslash"));
                 }
             },
             (None, c) if c.is_whitespace() => words.extend(word.take()),
@@ -26,14 +26,10 @@ pub(crate) fn split(command: &str) -> Result<Vec<String>, Text> {
         }
     }
     if let Some(open) = quote {
-        return Err(text!("the command has an unclosed {open}", "명령에 {open}을(를) 닫는 짝이 없습니다"));
+        return Err(text!("the command has an unclosed {open}"));
     }
     words.extend(word);
-    if words.is_empty() {
-        Err(Text::new("the command is empty", "명령이 비어 있습니다"))
-    } else {
-        Ok(words)
-    }
+    if words.is_empty() { Err(text!("the command is empty")) } else { Ok(words) }
 }
 
 /// Quotes a word for a POSIX shell, if necessary.

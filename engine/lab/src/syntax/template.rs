@@ -34,9 +34,7 @@ pub(crate) fn pieces(text: &str) -> Result<Vec<Piece>, Text> {
         if start > 0 {
             pieces.push(Piece::Plain(before.to_owned()));
         }
-        let end = closing(inner).ok_or_else(|| {
-            text!("`{text}`: `${{` has no closing `}}`", "`{text}`: `${{`를 닫는 `}}`가 없습니다")
-        })?;
+        let end = closing(inner).ok_or_else(|| text!("`{text}`: `${{` has no closing `}}`"))?;
         pieces.push(Piece::Expression(inner[..end].trim().to_owned()));
         rest = &inner[end + 1..];
     }
@@ -154,8 +152,7 @@ pub(crate) fn with_escape_help(problem: Diagnostic, expression: &str) -> Diagnos
         return problem;
     }
     problem.with_help(text!(
-        "for a literal `${{{expression}}}`, such as a shell variable, write `$${{{expression}}}`",
-        "셸 변수처럼 `${{{expression}}}`을(를) 그대로 쓰려면 `$${{{expression}}}`(으)로 적으세요"
+        "for a literal `${{{expression}}}`, such as a shell variable, write `$${{{expression}}}`"
     ))
 }
 

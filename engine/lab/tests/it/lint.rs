@@ -1,7 +1,7 @@
 //! Mistakes that only lint finds: checks that test nothing, mutants that cost no points, and different commands in the
 //! two READMEs.
 
-use labkit_lab::{Equivalent, Expect, LabFolder, Language, LintResult, Text, lint_lab, lint_without_mutants};
+use labkit_lab::{Equivalent, Expect, LabFolder, Language, LintResult, lint_lab, lint_without_mutants};
 
 use crate::lab_from_yaml;
 
@@ -44,7 +44,10 @@ fn surviving_mutants_are_reported_but_are_no_problem() {
 #[test]
 fn declared_mutants_are_listed_as_equivalent() {
     let mut lab = put();
-    let because = Text::new("c is nobody's key", "c는 아무도 보지 않는 키");
+    let because: labkit_lab::Text = serde_json::from_value(
+        serde_json::json!({"en": "c is nobody's key", "ko": "c는 아무도 보지 않는 키"}),
+    )
+    .unwrap();
     let equivalent = |mutants: &[&str]| Equivalent {
         mutants: mutants.iter().map(|mutant| (*mutant).to_owned()).collect(),
         because: because.clone(),

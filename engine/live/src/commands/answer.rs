@@ -14,10 +14,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
     let (id, value) = question_and_answer(id, words);
     // The lab pages use `...` as a placeholder for the answer.
     if matches!(value.trim(), "" | "..." | "…") {
-        return Err(Failure::usage(text!(
-            "the answer is missing: labkit answer {id} VALUE",
-            "답이 없습니다: labkit answer {id} 값"
-        )));
+        return Err(Failure::usage(text!("the answer is missing: labkit answer {id} VALUE")));
     }
     let value = parse_answer(&value);
     let request = requests::Answer { id: id.to_owned(), value: value.clone() };
@@ -32,28 +29,19 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
     let (is_right, is_wrong) = question.map_or((false, false), |asked| (asked.is_right, asked.is_wrong));
     screen.print_prose(match is_task_done {
         _ if checked.is_some_and(|checked| !checked.mode().shows_results()) => {
-            text!("Recorded: {id} is {value}.", "답을 적었습니다: {id} = {value}.")
+            text!("Recorded: {id} is {value}.")
         }
-        Some(true) => text!(
-            "{id} is {value}: correct, and the task is done. Next: labkit check",
-            "{id} = {value}: 맞았고, 과제가 끝났습니다. 다음으로: labkit check"
-        ),
+        Some(true) => text!("{id} is {value}: correct, and the task is done. Next: labkit check"),
         Some(false) if is_right => text!(
-            "{id} is {value}: correct. The task is not done yet. Run labkit check to see what is missing.",
-            "{id} = {value}: 맞았습니다. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
+            "{id} is {value}: correct. The task is not done yet. Run labkit check to see what is missing."
         ),
-        Some(false) if is_wrong => text!(
-            "{id} is {value}: not correct. You can answer again. For details, run labkit check.",
-            "{id} = {value}: 틀렸습니다. 다시 답할 수 있습니다. 자세히 보기: labkit check"
-        ),
+        Some(false) if is_wrong => {
+            text!("{id} is {value}: not correct. You can answer again. For details, run labkit check.")
+        }
         Some(false) => text!(
-            "Recorded: {id} is {value}. The task is not done yet. Run labkit check to see what is missing.",
-            "답을 적었습니다: {id} = {value}. 과제는 아직 끝나지 않았습니다. 남은 것: labkit check"
+            "Recorded: {id} is {value}. The task is not done yet. Run labkit check to see what is missing."
         ),
-        None => text!(
-            "Recorded: {id} is {value}. Run labkit check to see whether it is correct.",
-            "답을 적었습니다: {id} = {value}. 맞는지는 labkit check로 확인하세요."
-        ),
+        None => text!("Recorded: {id} is {value}. Run labkit check to see whether it is correct."),
     });
     Ok(Exit::Passed)
 }
@@ -78,14 +66,11 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     if screen.json {
         screen.print_json(&checked.questions);
     } else if checked.questions.is_empty() {
-        screen.print(text!("There are no questions so far.", "아직 질문이 없습니다."));
+        screen.print(text!("There are no questions so far."));
     } else if checked.questions.iter().all(|question| question.is_right) {
-        screen.print(text!("You have answered all questions.", "모든 질문에 답했습니다."));
+        screen.print(text!("You have answered all questions."));
     } else if checked.questions.iter().all(|question| question.is_right || question.is_over) {
-        screen.print_prose(text!(
-            "There are no open questions. The answers to finished tasks are final.",
-            "지금 답할 질문이 없습니다. 끝난 과제의 답은 바꿀 수 없습니다."
-        ));
+        screen.print_prose(text!("There are no open questions. The answers to finished tasks are final."));
     } else {
         screen.print_lines(questions(screen, &checked.questions));
     }

@@ -1,6 +1,6 @@
 //! `labkit check`: checks the running lab and explains what is still missing.
 
-use labkit_lab::{Language, Text, Verdict, text};
+use labkit_lab::{Text, Verdict, text};
 
 use super::exam;
 use crate::failure::Outcome;
@@ -66,7 +66,7 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
     let (mut page, mut has_explained) = (Vec::new(), false);
     for (index, task) in checked.tasks.iter().enumerate() {
         let title = task.title(language);
-        let number = format!("{} {}", language.pick("Task", "과제"), index + 1);
+        let number = text!("Task {number}", number = index + 1).in_language(language);
         let is_done = checked.current_task.is_none_or(|current| index < current);
         if !task.begun {
             if detail != Detail::Minimal {
@@ -121,22 +121,18 @@ pub fn points(screen: &Screen, checked: &CheckResults) -> String {
     }
     let points = format!("{}/{}", checked.points, checked.points_max);
     let style = if checked.points == checked.points_max { Style::Green } else { Style::Yellow };
-    format!("{} {}", screen.paint(style, &points), screen.localize(text!("points", "점")))
+    format!("{} {}", screen.paint(style, &points), screen.localize(text!("points")))
 }
 
 /// Explains the checks that get fewer points in grading than in the running lab, and how to earn the points.
 pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
     let Some(first) = lost.first() else { return Vec::new() };
     let mut lines = Vec::new();
-    for LostPoints { check, title, live, graded, actual, in_korean, .. } in lost {
+    for LostPoints { check, title, live, graded, actual, translations, .. } in lost {
         let title = title.for_language(screen.language);
-        let actual = match (in_korean, screen.language) {
-            (Some(korean), Language::Ko) => &korean.actual,
-            _ => actual,
-        };
+        let actual = translations.get(screen.language).map_or(actual, |values| &values.actual);
         let text = text!(
-            "{title} ({check}) scored {live} in the running lab, but scores {graded} in grading: {actual}",
-            "{title} ({check}): 실습할 때는 {live}점, 채점하면 {graded}점입니다. 이유: {actual}"
+            "{title} ({check}) scored {live} in the running lab, but scores {graded} in grading: {actual}"
         );
         lines.extend(wrapped(screen, Style::Yellow, &text));
     }
@@ -145,13 +141,11 @@ pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
     let (task, left_out) = (first.check.split('/').next().unwrap_or_default(), first.left_out.join(", "));
     let advice = if left_out.is_empty() {
         text!(
-            "Run labkit reset --task {task} and redo the task. If the problem persists, send your instructor the output of labkit timeline.",
-            "과제를 다시 하세요: labkit reset --task {task}. 그래도 같으면 labkit timeline의 출력을 강사에게 보내세요."
+            "Run labkit reset --task {task} and redo the task. If the problem persists, send your instructor the output of labkit timeline."
         )
     } else {
         text!(
-            "A submission for this lab cannot contain these actions: {left_out}. Run labkit reset --task {task} and redo the task without them.",
-            "이 실습의 제출물에 넣을 수 없는 동작이 있습니다: {left_out}. 이 동작 없이 과제를 다시 하세요: labkit reset --task {task}"
+            "A submission for this lab cannot contain these actions: {left_out}. Run labkit reset --task {task} and redo the task without them."
         )
     };
     lines.extend(screen.wrap("", advice));
@@ -160,18 +154,20 @@ pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
 
 /// Returns the panics of components. Each is a bug in labkit.
 pub fn bugs(screen: &Screen, checked: &CheckResults) -> Vec<String> {
-    let line = |bug: &String| text!("bug in labkit: {bug}", "labkit의 버그: {bug}");
+    let line = |bug: &String| text!("bug in labkit: {bug}");
     checked.bugs.iter().flat_map(|bug| wrapped(screen, Style::Red, line(bug))).collect()
 }
 
 /// Returns the symbol, style and word for a check's status.
 pub fn status_label(check: &CheckView) -> (&'static str, Style, Text) {
     match check.verdict {
-        Verdict::Passed => ("✓", Style::Green, text!("done", "완료")),
-        Verdict::SoFar => ("✓", Style::Cyan, text!("so far", "현재까지 충족")),
-        Verdict::Failed if !check.can_still_pass => ("✗", Style::Red, text!("failed", "맞지 않음")),
-        Verdict::NotYet | Verdict::Failed => ("…", Style::Yellow, text!("not yet", "아직 아님")),
-        Verdict::Skipped => ("-", Style::Dim, text!("later", "나중에")),
+        Verdict::Passed => ("✓", Style::Green, text!("done")),
+        Verdict::SoFar => ("✓", Style::Cyan, text!("so far")),
+        Verdict::Failed if !check.can_still_pass => {
+            ("✗", Style::Red, text!("failed", context = "check in a running lab"))
+        }
+        Verdict::NotYet | Verdict::Failed => ("…", Style::Yellow, text!("not yet")),
+        Verdict::Skipped => ("-", Style::Dim, text!("later")),
     }
 }
 
@@ -183,7 +179,7 @@ fn is_open(check: &CheckView) -> bool {
 fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over: bool) -> Vec<String> {
     let language = screen.language;
     let (mark, style, word) = match status_label(check) {
-        (_, Style::Yellow, _) if is_task_over => ("-", Style::Dim, text!("not done", "하지 않음")),
+        (_, Style::Yellow, _) if is_task_over => ("-", Style::Dim, text!("not done")),
         label => label,
     };
     let title = check.title.for_language(language);
@@ -199,10 +195,7 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     if !is_open(check) || check.unanswered.is_some() || !explains {
         return lines;
     }
-    let expected = text!("expected", "기대");
-    let actual = text!("found", "실제");
-    let error = text!("error", "오류");
-    let look = text!("look at", "살펴볼 것");
+    let [expected, actual, error, look] = row_labels();
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
     let shows = check.shown_values();
@@ -220,9 +213,14 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     lines
 }
 
+fn row_labels() -> [Text; 4] {
+    [text!("expected"), text!("found"), text!("error"), text!("look at")]
+}
+
 /// Formats a label with its text, such as `expected  a text`. Further lines are aligned with the text.
 pub fn row(screen: &Screen, label: Text, text: &str) -> Vec<String> {
-    let columns = screen.language.pick(9, 10);
+    let widths = row_labels().map(|label| crate::layout::columns(label.for_language(screen.language)));
+    let columns = 1 + widths.into_iter().max().unwrap_or(0);
     let label = screen.paint(Style::Dim, pad(&screen.localize(label), columns));
     hanging(screen, &format!("    {label}"), &" ".repeat(4 + columns), text)
 }
@@ -233,20 +231,16 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
     let mut lines = Vec::new();
     for question in questions.iter().filter(|question| !question.is_right && !question.is_over) {
         if lines.is_empty() {
-            lines.push(screen.paint(Style::Bold, text!("Questions", "질문")));
+            lines.push(screen.paint(Style::Bold, text!("Questions")));
         }
         let title = question.title.for_language(language);
         let given = question.answer.as_ref().map(|answer| {
             let answer = answer.as_str().map_or_else(|| answer.to_string(), str::to_owned);
-            if question.is_wrong {
-                text!("  (not {answer})", "  ({answer} 아님)")
-            } else {
-                text!("  ({answer}, not checked yet)", "  ({answer}, 아직 판정 전)")
-            }
+            if question.is_wrong { text!("  (not {answer})") } else { text!("  ({answer}, not checked yet)") }
         });
         let text = format!("{title}{}", screen.localize(given.unwrap_or_default()));
         lines.extend(screen.wrap("  ", text));
-        let value = screen.localize(text!("VALUE", "값"));
+        let value = screen.localize(text!("VALUE"));
         let command = screen.paint(Style::Cyan, format!("labkit answer {} {value}", question.id));
         lines.push(format!("    {command}"));
     }
@@ -256,14 +250,10 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
 /// What to do when every task is complete.
 pub fn all_done(screen: &Screen) -> Text {
     if screen.is_workstation {
-        return text!(
-            "All done. Read the explanation here or on the lab's page. Next: labkit submit.",
-            "모두 끝났습니다. 무슨 일이 있었는지 위의 해설이나 실습 페이지에서 확인하세요. 다음: labkit submit."
-        );
+        return text!("All done. Read the explanation here or on the lab's page. Next: labkit submit.");
     }
     text!(
-        "All done. Read the explanation here or on the lab's page. Next: labkit submit, labkit stop. To start your next lab: labkit shell.",
-        "모두 끝났습니다. 무슨 일이 있었는지 위의 해설이나 실습 페이지에서 확인하세요. 다음: labkit submit, labkit stop. 그 뒤에 다음 실습 시작하기: labkit shell."
+        "All done. Read the explanation here or on the lab's page. Next: labkit submit, labkit stop. To start your next lab: labkit shell."
     )
 }
 
@@ -276,17 +266,14 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
         None => all_done(screen),
         Some((number, task)) if checked.is_new_task => {
             let title = task.title(screen.language);
-            let head =
-                text!("Next: task {number} of {count}, {title}", "다음: 과제 {number}/{count}, {title}");
+            let head = text!("Next: task {number} of {count}, {title}");
             Text::plain(format!("{}\n{}", screen.paint(Style::Bold, head), screen.localize(&task.text)))
         }
         Some((number, _)) if number == count => text!(
-            "Run labkit task to read the task again, or labkit hint if you are stuck. You can run labkit submit even if some checks still fail.",
-            "과제를 다시 읽으려면 labkit task를, 힌트가 필요하면 labkit hint를 실행하세요. 다 끝내지 못했어도 labkit submit으로 제출물을 쓸 수 있습니다."
+            "Run labkit task to read the task again, or labkit hint if you are stuck. You can run labkit submit even if some checks still fail."
         ),
         Some(_) => text!(
-            "Run labkit task to read the task again, or labkit hint if you are stuck. Check again after each step, or run labkit watch to check continuously.",
-            "과제를 다시 읽으려면 labkit task를, 힌트가 필요하면 labkit hint를 실행하세요. 한 단계를 마칠 때마다 다시 검사하거나, labkit watch로 계속 검사하세요."
+            "Run labkit task to read the task again, or labkit hint if you are stuck. Check again after each step, or run labkit watch to check continuously."
         ),
     };
     screen.wrap("", text)

@@ -21,10 +21,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome
         return Ok(Exit::Passed);
     }
     let (now, elapsed) = (clock.now, format_duration(clock.elapsed_ms));
-    let text = text!(
-        "It is {now} in the lab, {elapsed} after it started.",
-        "실습의 시각은 {now}이고, 시작한 지 {elapsed} 지났습니다."
-    );
+    let text = text!("It is {now} in the lab, {elapsed} after it started.");
     screen.print_prose(&text);
     Ok(Exit::Passed)
 }
@@ -33,10 +30,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome
 fn forward(text: &str) -> Result<u64, Failure> {
     let span = SkippedTime::parse(text.strip_prefix('+').unwrap_or(text));
     let span = span.map_err(|message| {
-        Failure::usage(message).next(text!(
-            "specify a positive duration, as in labkit clock +5m; the clock only moves forward",
-            "labkit clock +5m처럼 쓰세요. 시간을 되돌릴 수는 없습니다"
-        ))
+        Failure::usage(message)
+            .next(text!("specify a positive duration, as in labkit clock +5m; the clock only moves forward"))
     })?;
     Ok(millis(span.0))
 }
@@ -60,25 +55,19 @@ pub async fn step(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcom
 }
 
 pub(crate) fn not_paused() -> Failure {
-    let message = text!(
-        "the lab's clock is running; pause it before stepping",
-        "실습의 시간이 흐르고 있습니다. labkit step은 시간이 멈춰 있을 때만 쓸 수 있습니다"
-    );
+    let message = text!("the lab's clock is running; pause it before stepping");
     let next = text!(
-        "run labkit pause and then labkit step, or run labkit clock +1s to advance the clock without pausing",
-        "먼저 labkit pause를 실행하세요. labkit clock +1s는 멈추지 않고도 쓸 수 있습니다"
+        "run labkit pause and then labkit step, or run labkit clock +1s to advance the clock without pausing"
     );
     Failure::usage(message).next(next)
 }
 
 fn step_ms(text: &str) -> Result<u64, Failure> {
     let span = LabDuration::parse(text.strip_prefix('+').unwrap_or(text));
-    let span = span.map_err(|message| {
-        Failure::usage(message)
-            .next(text!("labkit step, or labkit step 200ms", "labkit step, 또는 labkit step 200ms"))
-    })?;
+    let span =
+        span.map_err(|message| Failure::usage(message).next(text!("labkit step, or labkit step 200ms")))?;
     if millis(span.0) == 0 {
-        let message = text!("a step must be at least 1ms", "1밀리초 이상이어야 합니다");
+        let message = text!("a step must be at least 1ms");
         return Err(Failure::usage(message).next("labkit step 1ms"));
     }
     Ok(millis(span.0))
@@ -92,14 +81,10 @@ fn print_clock(screen: &Screen, clock: &Clock) -> Outcome {
     let (now, elapsed) = (&clock.now, format_duration(clock.elapsed_ms));
     let text = if clock.paused {
         text!(
-            "Time is paused at {now}, {elapsed} after the lab started. Run labkit step to advance it by one second, or labkit resume to continue.",
-            "실습의 시간이 {now}에 멈춰 있습니다(시작한 지 {elapsed}). 1초 보내기: labkit step. 다시 흐르게 하기: labkit resume."
+            "Time is paused at {now}, {elapsed} after the lab started. Run labkit step to advance it by one second, or labkit resume to continue."
         )
     } else {
-        text!(
-            "Time is running: it is {now} in the lab, {elapsed} after it started.",
-            "시간이 흐릅니다. 실습의 시각은 {now}이고, 시작한 지 {elapsed} 지났습니다."
-        )
+        text!("Time is running: it is {now} in the lab, {elapsed} after it started.")
     };
     screen.print_prose(&text);
     Ok(Exit::Passed)

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use labkit_lab::text;
 
-use crate::layout::{counted, format_duration};
+use crate::layout::format_duration;
 use crate::protocol::replies::{CheckResults, ExamView, ExportedSubmission};
 use crate::screen::{Screen, Style};
 
@@ -15,14 +15,14 @@ const WARNING_SECONDS: u64 = 5 * 60;
 pub(super) fn time_left(screen: &Screen, exam: &ExamView) -> String {
     let (left, attempt) = (format_duration(exam.seconds_left * 1000), exam.attempt);
     let name = match attempt {
-        1 => text!("Exam", "시험"),
-        _ => text!("Exam, attempt {attempt}", "시험({attempt}번째 응시)"),
+        1 => text!("Exam"),
+        _ => text!("Exam, attempt {attempt}"),
     };
     if exam.seconds_left == 0 {
-        return screen.paint(Style::Red, text!("{name}: the time is up", "{name}: 시간 종료", name));
+        return screen.paint(Style::Red, text!("{name}: the time is up"));
     }
     let style = if exam.seconds_left <= WARNING_SECONDS { Style::Yellow } else { Style::Cyan };
-    screen.paint(style, text!("{name}: {left} left", "{name}: {left} 남음", name))
+    screen.paint(style, text!("{name}: {left} left"))
 }
 
 /// Explains the exam when it starts.
@@ -32,15 +32,9 @@ pub fn print_rules(screen: &Screen, exam: &ExamView) {
         return screen.print_lines(time_is_up(screen));
     }
     if exam.attempt > 1 {
-        screen.print_prose(text!(
-            "The time of your previous attempt is up, and your instructor will see that this is a new one. To submit the previous attempt instead, run labkit restore previous, and then labkit submit.",
-            "이전 응시의 시간이 끝나 새로 응시합니다. 강사도 이 사실을 볼 수 있습니다. 이전 응시를 제출하려면 labkit restore previous 다음에 labkit submit을 실행하세요."
-        ));
+        screen.print_prose(text!("The time of your previous attempt is up, and your instructor will see that this is a new one. To submit the previous attempt instead, run labkit restore previous, and then labkit submit."));
     }
-    screen.print_prose(text!(
-        "There are no checks or hints, and the time keeps running if you pause, reset or stop the lab. `labkit check` shows the current task, `labkit next` begins the next one, and `labkit submit` writes your submission.",
-        "검사와 힌트는 없고, 실습을 멈추거나 초기화하거나 끝내도 시간은 계속 흐릅니다. 지금 과제 보기: labkit check. 다음 과제로 넘어가기: labkit next. 제출물 쓰기: labkit submit."
-    ));
+    screen.print_prose(text!("There are no checks or hints, and the time keeps running if you pause, reset or stop the lab. `labkit check` shows the current task, `labkit next` begins the next one, and `labkit submit` writes your submission."));
 }
 
 /// Returns one line for each task.
@@ -48,11 +42,9 @@ pub(super) fn tasks(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     let lines = checked.tasks.iter().enumerate().flat_map(|(index, task)| {
         let (number, title) = (index + 1, task.title(screen.language));
         let (style, line) = match Some(index).cmp(&checked.current_task) {
-            Ordering::Less => {
-                (Style::Dim, text!("Task {number} {title} (ended)", "과제 {number} {title} (끝남)"))
-            }
-            Ordering::Equal => (Style::Bold, text!("Task {number} {title}", "과제 {number} {title}")),
-            Ordering::Greater => (Style::Dim, text!("Task {number} {title}", "과제 {number} {title}")),
+            Ordering::Less => (Style::Dim, text!("Task {number} {title} (ended)")),
+            Ordering::Equal => (Style::Bold, text!("Task {number} {title}")),
+            Ordering::Greater => (Style::Dim, text!("Task {number} {title}")),
         };
         screen.wrap("", line).into_iter().map(move |line| screen.paint(style, line))
     });
@@ -66,15 +58,9 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
         return time_is_up(screen);
     }
     let next = if index + 1 < checked.tasks.len() {
-        text!(
-            "When you have finished this task, run labkit next. To return to it, you have to reset it.",
-            "이 과제를 마치면 labkit next를 실행하세요. 넘어간 뒤에 돌아오려면 과제를 초기화해야 합니다."
-        )
+        text!("When you have finished this task, run labkit next. To return to it, you have to reset it.")
     } else {
-        text!(
-            "This is the last task. When you have finished it, run labkit submit.",
-            "마지막 과제입니다. 마치면 labkit submit을 실행하세요."
-        )
+        text!("This is the last task. When you have finished it, run labkit submit.")
     };
     let mut lines = screen.wrap("", &checked.tasks[index].text);
     lines.extend((!lines.is_empty()).then(String::new));
@@ -84,8 +70,7 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
 
 fn time_is_up(screen: &Screen) -> Vec<String> {
     let text = text!(
-        "Your actions are no longer recorded. To submit the work that you did in time, run labkit submit.",
-        "지금부터 하는 일은 기록되지 않습니다. 제한 시간 안에 한 일을 제출하세요: labkit submit"
+        "Your actions are no longer recorded. To submit the work that you did in time, run labkit submit."
     );
     screen.wrap("", text)
 }
@@ -95,24 +80,18 @@ pub(super) fn print_submitted(screen: &Screen, exam: &ExamView, submitted: &Expo
     let (tasks_left, unanswered) = (submitted.tasks_left, submitted.unanswered.join(", "));
     screen.print(time_left(screen, exam));
     if exam.seconds_left == 0 {
-        screen.print_prose(text!(
-            "The submission contains only the work that you did in time.",
-            "제출물에는 제한 시간 안에 한 일만 들어 있습니다."
-        ));
+        screen.print_prose(text!("The submission contains only the work that you did in time."));
     } else if tasks_left > 0 {
-        let tasks = counted(tasks_left, "task");
         let text = text!(
-            "You have not started {tasks}. A task earns points only after you begin it with labkit next. To resubmit, add --force.",
-            "아직 시작하지 않은 과제가 {tasks_left}개 있습니다. labkit next로 시작한 과제만 점수를 받습니다. 다시 제출하려면 --force를 붙이세요."
+            "You have not started {count} task. A task earns points only after you begin it with labkit next. To resubmit, add --force."
+                | "You have not started {count} tasks. A task earns points only after you begin it with labkit next. To resubmit, add --force.",
+            count = tasks_left
         );
         screen.print_prose(screen.paint(Style::Yellow, text));
     }
     if !unanswered.is_empty() {
-        let text = text!("Questions without an answer: {unanswered}.", "답하지 않은 질문: {unanswered}");
+        let text = text!("Questions without an answer: {unanswered}.");
         screen.print_prose(screen.paint(Style::Yellow, text));
     }
-    screen.print_prose(text!(
-        "Send the file to your instructor, who will grade it.",
-        "이 파일을 강사에게 보내세요. 채점은 강사가 합니다."
-    ));
+    screen.print_prose(text!("Send the file to your instructor, who will grade it."));
 }

@@ -23,20 +23,16 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: FaultVerb) -> Outcome 
     let targets = affected.targets.join(", ");
     let text = match (verb, affected.id) {
         (FaultVerb::Heal { .. }, _) if affected.targets.is_empty() => {
-            text!("There is no fault to heal.", "복구할 장애가 없습니다.")
+            text!("There is no fault to heal.")
         }
-        (FaultVerb::Heal { .. }, _) => text!("Healed: {targets}", "{targets}: 복구했습니다."),
-        (FaultVerb::Stop { .. }, _) => text!(
-            "Stopped {targets}. To start it again: labkit fault start {targets}",
-            "{targets}: 멈췄습니다. 다시 시작: labkit fault start {targets}"
-        ),
+        (FaultVerb::Heal { .. }, _) => text!("Healed: {targets}"),
+        (FaultVerb::Stop { .. }, _) => {
+            text!("Stopped {targets}. To start it again: labkit fault start {targets}")
+        }
         (FaultVerb::Start { .. }, _) => {
-            text!("Started {targets}.", "{targets}: 시작했습니다.")
+            text!("Started {targets}.")
         }
-        (_, Some(id)) => text!(
-            "Injected a fault into {targets}. To heal it: labkit fault heal {id}",
-            "{targets}에 장애를 주입했습니다. 복구: labkit fault heal {id}"
-        ),
+        (_, Some(id)) => text!("Injected a fault into {targets}. To heal it: labkit fault heal {id}"),
         (_, None) => Text::plain(targets),
     };
     screen.print_prose(&text);
@@ -52,18 +48,15 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     }
     if faults.faults.is_empty() {
         screen.print(if hides_faults(&faults.components) {
-            text!("You have not injected any faults.", "주입한 장애가 없습니다.")
+            text!("You have not injected any faults.")
         } else {
-            text!("No faults have been injected.", "주입된 장애가 없습니다.")
+            text!("No faults have been injected.")
         });
     }
     print_faults(screen, &faults.faults);
     screen.print("");
     print_components(screen, &faults.components);
     screen.print("");
-    screen.print(text!(
-        "To inject a fault: labkit fault kill TARGET (see labkit fault --help)",
-        "장애 주입:   labkit fault kill TARGET  (더 보기: labkit fault --help)"
-    ));
+    screen.print(text!("To inject a fault: labkit fault kill TARGET (see labkit fault --help)"));
     Ok(Exit::Passed)
 }

@@ -23,21 +23,19 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
     let mut page = Vec::new();
     if let Some(hint) = hints.given.last() {
         let (count, task) = (hints.given.len(), hint.task_number);
-        let head = text!("Hint {count}, task {task}", "힌트 {count}, 과제 {task}");
+        let head = text!("Hint {count}, task {task}");
         page.push(screen.paint(Style::Bold, &head));
         page.extend(screen.wrap("  ", &hint.text));
     }
-    let (left, plural) = (hints.left, if hints.left == 1 { "" } else { "s" });
-    let more = match (hints.given.is_empty(), left) {
+    let more = match (hints.given.is_empty(), hints.left) {
         _ if hints.is_complete => all_done(screen),
-        (true, 0) => text!(
-            "There are no hints for the remaining checks. Run labkit check to see why they fail.",
-            "지금 남은 검사에는 힌트가 없습니다. 통과하지 못한 이유는 labkit check에 나옵니다."
-        ),
-        (false, 0) => {
-            text!("That was the last hint for now.", "지금 볼 수 있는 마지막 힌트입니다.")
+        (true, 0) => {
+            text!("There are no hints for the remaining checks. Run labkit check to see why they fail.")
         }
-        _ => text!("{left} more hint{plural}: labkit hint", "힌트가 {left}개 더 있습니다: labkit hint"),
+        (false, 0) => {
+            text!("That was the last hint for now.")
+        }
+        (_, count) => text!("{count} more hint: labkit hint" | "{count} more hints: labkit hint"),
     };
     page.extend(screen.wrap("", more));
     page

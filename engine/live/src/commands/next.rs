@@ -26,9 +26,6 @@ fn left(checked: &CheckResults) -> Option<Text> {
     let number = checked.current_task.filter(|index| *index > 0)?;
     let (points, max) = checked.tasks[number - 1].points();
     (points < max).then(|| {
-        text!(
-            "Task {number} ended with {points} of {max} points. To retry it, run labkit reset --task {number}.",
-            "과제 {number}은(는) {max}점 중 {points}점으로 끝났습니다. 다시 하려면: labkit reset --task {number}"
-        )
+        text!("Task {number} ended with {points} of {max} points. To retry it, run labkit reset --task {number}.")
     })
 }

@@ -44,12 +44,12 @@ fn message(screen: &Screen, message: &RaftMessage, kind_columns: usize) -> Strin
 /// Prints the members as a table, and highlights the cells that changed.
 fn print_members(screen: &Screen, members: &[RaftMember], before: Option<&[RaftMember]>) {
     let heads = [
-        text!("MEMBER", "멤버"),
-        text!("ROLE", "역할"),
+        text!("MEMBER"),
+        text!("ROLE"),
         Text::plain("TERM"),
-        text!("LAST INDEX", "마지막 인덱스"),
-        text!("COMMITTED", "커밋"),
-        text!("APPLIED", "적용"),
+        text!("LAST INDEX"),
+        text!("COMMITTED"),
+        text!("APPLIED"),
     ];
     let rows = members.iter().enumerate().map(|(index, member)| {
         let old = before.and_then(|before| before.get(index)).map(|member| row(screen, member));
@@ -64,11 +64,11 @@ fn print_members(screen: &Screen, members: &[RaftMember], before: Option<&[RaftM
 
 fn row(screen: &Screen, member: &RaftMember) -> [String; 6] {
     let role = match member.role.as_str() {
-        "leader" => text!("leader", "리더"),
-        "follower" => text!("follower", "팔로워"),
-        "candidate" => text!("candidate", "후보"),
-        "learner" => text!("learner", "러너"),
-        _ => text!("down", "꺼짐"),
+        "leader" => text!("leader"),
+        "follower" => text!("follower"),
+        "candidate" => text!("candidate"),
+        "learner" => text!("learner"),
+        _ => text!("down"),
     };
     let number = |number: u64| if member.role == "down" { "-".to_owned() } else { number.to_string() };
     [
@@ -86,10 +86,7 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
         return;
     }
     let count = view.waiting.len();
-    screen.print(text!(
-        "Pending messages, in order of delivery: {count}",
-        "기다리는 메시지(다음에 전달할 것부터): {count}"
-    ));
+    screen.print(text!("Pending messages, in order of delivery: {count}"));
     let kinds = view.waiting.iter().take(LISTED).map(|message| columns(&message.kind)).max().unwrap_or(0);
     for (index, waiting) in view.waiting.iter().take(LISTED).enumerate() {
         screen.print(format!("  {:>2}  {}", index + 1, message(screen, waiting, kinds)));
@@ -103,21 +100,15 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
 fn next(view: &RaftView, raft: Option<Raft>) -> Text {
     match (view.held, view.waiting.is_empty()) {
         (false, _) if raft == Some(Raft::Release) => {
-            text!("Automatic message delivery has resumed.", "이제 메시지를 보내는 대로 전달합니다.")
+            text!("Automatic message delivery has resumed.")
         }
-        (false, _) => text!(
-            "Messages are delivered automatically. To hold them: labkit raft hold",
-            "메시지를 보내는 대로 전달하고 있습니다. 붙잡아 두려면: labkit raft hold"
-        ),
+        (false, _) => text!("Messages are delivered automatically. To hold them: labkit raft hold"),
         (true, true) => text!(
             "No messages are pending, and time is paused. Send a request from another terminal (etcdctl --command-timeout=10m put a 1), \
-             or advance the clock: labkit step 200ms.",
-            "기다리는 메시지가 없고 시간은 멈춰 있습니다. 다른 터미널에서 요청을 보내거나(etcdctl --command-timeout=10m put a 1) \
-             시간을 앞으로 돌리세요: labkit step 200ms."
+             or advance the clock: labkit step 200ms."
         ),
         (true, false) => text!(
-            "Run labkit raft deliver to deliver the next message, or labkit raft release to deliver them all.",
-            "다음 메시지 전달: labkit raft deliver. 모두 전달: labkit raft release."
+            "Run labkit raft deliver to deliver the next message, or labkit raft release to deliver them all."
         ),
     }
 }

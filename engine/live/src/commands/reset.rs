@@ -29,13 +29,9 @@ pub async fn run(screen: &Screen, lab: &dyn Client, task: Option<Option<String>>
 
 fn print_lab(screen: &Screen, ready: &Ready) {
     let Ready { lab: name, boot_ms, .. } = ready;
+    screen.print_prose(text!("Restarted {name} in {boot_ms} ms. You are back at the first task with a fresh cluster. Ports and files are unchanged, so your terminals keep working."));
     screen.print_prose(text!(
-        "Restarted {name} in {boot_ms} ms. You are back at the first task with a fresh cluster. Ports and files are unchanged, so your terminals keep working.",
-        "{name}을(를) 새로 시작했습니다 ({boot_ms} ms). 새 클러스터에서 첫 과제부터 시작합니다. 포트와 파일이 그대로이므로 열어 둔 터미널을 계속 쓸 수 있습니다."
-    ));
-    screen.print_prose(text!(
-        "labkit check shows your progress; labkit timeline --last shows the previous run.",
-        "지금 상태: labkit check. 그 전에 일어난 일: labkit timeline --last."
+        "labkit check shows your progress; labkit timeline --last shows the previous run."
     ));
     // After the time is up, a reset begins a new attempt.
     if let Some(limit) = &ready.exam {
@@ -45,22 +41,13 @@ fn print_lab(screen: &Screen, ready: &Ready) {
 
 fn print_task(screen: &Screen, ready: &Ready) {
     let task = ready.task;
-    screen.print_prose(text!(
-        "The cluster is back at the start of task {task}.",
-        "클러스터를 과제 {task}이(가) 시작될 때로 되돌렸습니다."
-    ));
+    screen.print_prose(text!("The cluster is back at the start of task {task}."));
     if task > 1 {
-        screen.print_prose(text!("Earlier tasks keep their points.", "앞선 과제의 점수는 그대로입니다."));
+        screen.print_prose(text!("Earlier tasks keep their points."));
     }
     if ready.later_tasks > 0 {
-        screen.print_prose(text!(
-            "When task {task} ends, labkit repeats your work in the later tasks and checks it again. Until then, they earn no points.",
-            "과제 {task}이(가) 끝나면 그 뒤의 과제에서 한 일을 다시 실행하고 검사합니다. 그때까지 그 과제들은 0점입니다."
-        ));
+        screen.print_prose(text!("When task {task} ends, labkit repeats your work in the later tasks and checks it again. Until then, they earn no points."));
     }
     print_differences(screen, ready);
-    screen.print_prose(text!(
-        "labkit task shows the task; labkit restore previous undoes the reset.",
-        "과제 보기: labkit task. 초기화 취소: labkit restore previous."
-    ));
+    screen.print_prose(text!("labkit task shows the task; labkit restore previous undoes the reset."));
 }

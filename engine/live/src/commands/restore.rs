@@ -8,7 +8,7 @@ use serde_json::json;
 use super::{SavedState, Store, snapshot};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::lab::LiveLab;
-use crate::layout::{counted, format_duration};
+use crate::layout::format_duration;
 use crate::protocol::replies::Ready;
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
@@ -22,10 +22,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &st
         screen.print_json(&ready);
         return Ok(Exit::Passed);
     }
-    screen.print_prose(text!(
-        "Restored the snapshot {name}. Your terminals keep working.",
-        "스냅샷 {name}(으)로 돌아갔습니다. 열어 둔 터미널을 계속 쓸 수 있습니다."
-    ));
+    screen.print_prose(text!("Restored the snapshot {name}. Your terminals keep working."));
     print_differences(screen, &ready);
     Ok(Exit::Passed)
 }
@@ -52,10 +49,10 @@ pub fn find(store: &dyn Store, name: &str) -> Result<PathBuf, Failure> {
 fn not_found(store: &dyn Store, name: &str) -> Failure {
     let lab = store.lab_name();
     let all = snapshots(store).into_iter().chain(store.archived_journals());
-    let message = text!("{lab} has no snapshot {name}", "{lab}에는 {name} 스냅샷이 없습니다");
+    let message = text!("{lab} has no snapshot {name}");
     Failure::usage(message).next(match Vec::from_iter(all.map(|saved| saved.name)).join(", ").as_str() {
-        "" => text!("run labkit snapshot to create one", "labkit snapshot으로 만드세요"),
-        names => text!("available snapshots: {names}", "있는 것: {names}"),
+        "" => text!("run labkit snapshot to create one"),
+        names => text!("available snapshots: {names}"),
     })
 }
 
@@ -63,10 +60,7 @@ fn not_found(store: &dyn Store, name: &str) -> Failure {
 pub fn list(screen: &Screen, store: &dyn Store) -> Outcome {
     let (lab, snapshots) = (store.lab_name(), snapshots(store));
     if snapshots.is_empty() && !screen.json {
-        screen.print_prose(text!(
-            "{lab} has no snapshots yet. Run labkit snapshot to create one.",
-            "{lab}의 스냅샷이 아직 없습니다. labkit snapshot으로 만드세요."
-        ));
+        screen.print_prose(text!("{lab} has no snapshots yet. Run labkit snapshot to create one."));
     }
     let all = snapshots.into_iter().chain(store.archived_journals());
     if screen.json {
@@ -88,8 +82,8 @@ fn snapshots(store: &dyn Store) -> Vec<SavedState> {
         let name = file.strip_suffix(".json")?.to_owned();
         let snapshot: Snapshot = serde_json::from_slice(&bytes).ok()?;
         let (at, count) = (format_duration(snapshot.at_ms), snapshot.steps().len());
-        let steps = counted(count, "step");
-        let description = text!("{at} into the lab, {steps} done", "시작 후 {at}, 한 일 {count}개");
+        let description =
+            text!("{at} into the lab, {count} step done" | "{at} into the lab, {count} steps done");
         Some(SavedState { name, file: folder.join(file), at_ms: snapshot.at_ms, description })
     };
     let mut found: Vec<SavedState> = store.read_folder(&folder).into_iter().filter_map(parse).collect();

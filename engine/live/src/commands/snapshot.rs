@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::Store;
 use crate::failure::{Exit, Failure, Outcome};
-use crate::layout::{counted, format_duration};
+use crate::layout::format_duration;
 use crate::protocol::{Client, requests};
 use crate::screen::Screen;
 
@@ -26,12 +26,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &st
 pub(super) fn file(store: &dyn Store, name: &str) -> Result<PathBuf, Failure> {
     let is_plain = |c: char| c.is_alphanumeric() || matches!(c, '-' | '_' | '.');
     if name.is_empty() || name.len() > NAME_MAX || name.starts_with('.') || !name.chars().all(is_plain) {
-        let message =
-            text!("`{name}` is not a valid snapshot name", "`{name}`은(는) 스냅샷 이름이 될 수 없습니다");
-        let next = text!(
-            "use letters, digits, dashes and dots: labkit snapshot before-the-crash",
-            "이름에는 글자, 숫자, 대시, 점을 쓸 수 있습니다: labkit snapshot before-the-crash"
-        );
+        let message = text!("`{name}` is not a valid snapshot name");
+        let next = text!("use letters, digits, dashes and dots: labkit snapshot before-the-crash");
         return Err(Failure::usage(message).next(next));
     }
     Ok(store.snapshot_folder().join(format!("{name}.json")))
@@ -44,14 +40,13 @@ fn print(screen: &Screen, name: &str, file: &str, snapshot: &Snapshot) {
         );
     }
     let (at, count) = (format_duration(snapshot.at_ms), snapshot.steps().len());
-    let steps = counted(count, "step");
     screen.print_prose(text!(
-        "Saved as {name}: {at} into the lab, {steps} done.",
-        "스냅샷 {name}에 저장했습니다: 실습 시작 후 {at}, 한 일 {count}개."
+        "Saved as {name}: {at} into the lab, {count} step done."
+            | "Saved as {name}: {at} into the lab, {count} steps done."
     ));
     let restore = match name {
         "last" => "labkit restore".to_owned(),
         name => format!("labkit restore {name}"),
     };
-    screen.print(text!("To restore it: {restore}", "되돌리기: {restore}"));
+    screen.print(text!("To restore it: {restore}"));
 }

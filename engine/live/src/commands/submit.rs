@@ -8,7 +8,7 @@ use super::Store;
 use super::check::lost_points;
 use crate::arguments::SubmitArguments;
 use crate::failure::{Exit, Failure, Outcome};
-use crate::layout::counted;
+use crate::layout::steps_and_answers;
 use crate::protocol::replies::ExportedSubmission;
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
@@ -37,10 +37,8 @@ pub async fn run(
 }
 
 fn already_exists(file: &str) -> Failure {
-    Failure::usage(text!("{file} already exists", "{file}이(가) 이미 있습니다")).next(text!(
-        "choose another folder with --out, or replace it with --force",
-        "--out으로 다른 폴더를 지정하거나 --force로 덮어쓰세요"
-    ))
+    Failure::usage(text!("{file} already exists"))
+        .next(text!("choose another folder with --out, or replace it with --force"))
 }
 
 /// Prints the content and the points of a submission. `out` is the value of `--out`, and `file` the stored file.
@@ -49,17 +47,14 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
         return screen.print_json(submitted);
     }
     let (name, steps, answers) = (&submitted.lab, submitted.steps, submitted.answers);
-    let counts = format!("{}, {}", counted(steps, "step"), counted(answers, "answer"));
-    screen.print_prose(text!("Wrote {file}: {counts}.", "{file} 작성: 단계 {steps}개, 답 {answers}개."));
+    let counts = steps_and_answers(steps, answers);
+    screen.print_prose(text!("Wrote {file}: {counts}."));
     // Fast-forwards need no mention: the submission contains waits instead.
     let left_out = submitted.left_out.iter().filter(|(verb, _)| *verb != "fastForward");
     let left_out: Vec<String> = left_out.map(|(verb, count)| format!("{verb} ×{count}")).collect();
     if !left_out.is_empty() {
         let left_out = left_out.join(", ");
-        screen.print_prose(screen.paint(
-            Style::Yellow,
-            text!("Not included in the submission: {left_out}.", "제출물에 넣지 않은 동작: {left_out}."),
-        ));
+        screen.print_prose(screen.paint(Style::Yellow, text!("Not included in the submission: {left_out}.")));
     }
     if let Some(exam) = &submitted.exam {
         return super::exam::print_submitted(screen, exam, submitted);
@@ -73,7 +68,7 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     if screen.is_workstation {
         return;
     }
-    screen.print_prose(text!("To grade it as your instructor will:", "강사와 똑같이 채점해 보려면:"));
+    screen.print_prose(text!("To grade it as your instructor will:"));
     let student = submitted.student.as_deref().map(|student| format!(" --student {}", shell_quoted(student)));
     let (out, student) = (out.unwrap_or(name), student.unwrap_or_default());
     screen.print(format!("  labkit run {name} --submission {out}{student}"));
@@ -86,25 +81,17 @@ fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str)
         (
             Style::Yellow,
             text!(
-                "The submission earns {points} of {max} points. Run labkit check to see what is missing. To resubmit: labkit submit{out_flag} --force.",
-                "채점해 보니 {max}점 중 {points}점입니다. 남은 검사: labkit check. 다시 제출하기: labkit submit{out_flag} --force."
+                "The submission earns {points} of {max} points. Run labkit check to see what is missing. To resubmit: labkit submit{out_flag} --force."
             ),
         )
     } else {
-        (
-            Style::Green,
-            text!(
-                "The submission earns {points} of {max} points.",
-                "채점해 보니 {max}점 만점에 {points}점입니다."
-            ),
-        )
+        (Style::Green, text!("The submission earns {points} of {max} points."))
     };
     screen.print_prose(screen.paint(style, &text));
     if let Some(others) = submitted.points_of_others {
         let lab = &submitted.lab;
         let text = text!(
-            "This lab has per-student variants, but it was started without a student name. Under another name, the submission earns {others} points. Start the lab with your own name: labkit shell {lab} --student ID",
-            "학생마다 조금씩 다른 실습인데 이름 없이 시작했습니다. 다른 이름으로 채점하면 {others}점입니다. 자기 이름으로 시작하세요: labkit shell {lab} --student ID"
+            "This lab has per-student variants, but it was started without a student name. Under another name, the submission earns {others} points. Start the lab with your own name: labkit shell {lab} --student ID"
         );
         screen.print_prose(screen.paint(Style::Yellow, &text));
     }

@@ -18,7 +18,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, wanted: Option<String>, comm
     lines.extend(page(screen, (task.number, task.count), &task.title, &task.text));
     if task.number != task.current {
         let current = task.current;
-        let note = text!("You are working on task {current}.", "지금 하고 있는 과제는 {current}번입니다.");
+        let note = text!("You are working on task {current}.");
         lines.extend([String::new(), screen.paint(Style::Yellow, note)]);
     }
     screen.print_lines(lines);
@@ -33,7 +33,6 @@ pub fn page(
     text: impl Localize,
 ) -> Vec<String> {
     let title = screen.localize(title);
-    let heading =
-        screen.wrap("", text!("Task {number} of {count}: {title}", "과제 {number}/{count}: {title}"));
+    let heading = screen.wrap("", text!("Task {number} of {count}: {title}"));
     heading.into_iter().map(|line| screen.paint(Style::Bold, line)).chain(screen.wrap("", text)).collect()
 }

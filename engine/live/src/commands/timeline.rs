@@ -25,7 +25,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) 
         Some(TimelineFormat::Text) => false,
         Some(TimelineFormat::Json) => true,
         Some(TimelineFormat::Mermaid | TimelineFormat::Html) => {
-            let message = text!("diagrams are not available here", "여기서는 다이어그램을 만들 수 없습니다");
+            let message = text!("diagrams are not available here");
             return Err(Failure::usage(message).next("labkit timeline --format text"));
         }
     };
@@ -58,10 +58,7 @@ pub async fn report(
 
 fn parse_object(text: &str) -> Result<ObjectOrKey, Failure> {
     ObjectOrKey::parse(text).map_err(|message| {
-        let next = text!(
-            "specify an object as in --object pod/web, or an etcd key as in --object key/NAME",
-            "labkit timeline --object pod/web처럼 쓰세요. etcd의 키는 key/NAME입니다"
-        );
+        let next = text!("specify an object as in --object pod/web, or an etcd key as in --object key/NAME");
         Failure::usage(message).next(next)
     })
 }
@@ -79,8 +76,7 @@ enum Line<'a> {
 fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left_out: usize) {
     if report.timeline.is_empty() {
         let text = text!(
-            "No messages match. Run labkit timeline without a filter to see all messages, or labkit status to list the component names.",
-            "해당하는 메시지가 없습니다. 필터 없이 labkit timeline을 실행하면 모두 보여 줍니다. 이름은 labkit status에 있습니다."
+            "No messages match. Run labkit timeline without a filter to see all messages, or labkit status to list the component names."
         );
         screen.print_prose(&text);
         return;
@@ -88,10 +84,7 @@ fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left
     let (lab, submission) = (&report.lab, &report.submission);
     screen.print_prose(screen.paint(Style::Bold, format!("{lab} ({submission})")));
     if left_out > 0 {
-        let text = text!(
-            "… {left_out} earlier messages (use --limit N to show more)",
-            "… 앞의 메시지 {left_out}개: --limit N으로 더 보기"
-        );
+        let text = text!("… {left_out} earlier messages (use --limit N to show more)");
         screen.print_prose(screen.paint(Style::Dim, &text));
     }
     let names = report.timeline.iter().flat_map(|entry| [&entry.from, &entry.to]);
@@ -100,10 +93,8 @@ fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left
         print_line(screen, *at_ms, line, columns);
     }
     screen.print("");
-    let next = text!(
-        "Filter with --object pod/web or --component scheduler, or view a revision with --at REV.",
-        "오브젝트 하나: --object pod/web. 컴포넌트 하나: --component scheduler. 리비전: --at REV."
-    );
+    let next =
+        text!("Filter with --object pod/web or --component scheduler, or view a revision with --at REV.");
     screen.print_prose(screen.paint(Style::Dim, &next));
 }
 
@@ -148,7 +139,7 @@ fn print_line(screen: &Screen, at_ms: u64, line: &Line<'_>, columns: usize) {
             whole(Style::Red, &format!("⚡ {} {} ({})", fault.verb, fault.target, fault.id))
         }
         Line::FaultHealed(fault) => {
-            let word = screen.localize(text!("healed", "복구"));
+            let word = screen.localize(text!("healed"));
             whole(Style::Green, &format!("⚡ {word} {} ({})", fault.target, fault.id));
         }
         Line::Step(step) => {
@@ -156,10 +147,7 @@ fn print_line(screen: &Screen, at_ms: u64, line: &Line<'_>, columns: usize) {
             whole(if step.error.is_some() { Style::Red } else { Style::Cyan }, &format!("$ {first}"));
         }
         Line::Message(entry) => message(screen, &time, entry, columns),
-        Line::Gap(count) => whole(
-            Style::Dim,
-            &screen.localize(text!("… {count} messages omitted", "… 생략한 메시지 {count}개")),
-        ),
+        Line::Gap(count) => whole(Style::Dim, &screen.localize(text!("… {count} messages omitted"))),
     }
 }
 
@@ -201,11 +189,9 @@ fn clock(at_ms: u64) -> String {
 pub async fn at(screen: &Screen, lab: &dyn Client, revision: i64, name: Option<&str>) -> Outcome {
     let object = name.map(parse_object).transpose()?;
     if revision < 0 {
-        let message = text!("a revision cannot be negative", "리비전은 1부터 시작하는 수입니다");
-        let next = text!(
-            "specify a revision, as in labkit timeline --at 42, or use 0 for the current revision",
-            "labkit timeline --at 42처럼 쓰세요. 0은 현재 리비전입니다"
-        );
+        let message = text!("a revision cannot be negative");
+        let next =
+            text!("specify a revision, as in labkit timeline --at 42, or use 0 for the current revision");
         return Err(Failure::usage(message).next(next));
     }
     let past = lab.ask(requests::Past { revision, object }).await?;
@@ -225,17 +211,13 @@ fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
     let written = past.written_at.iter().map(i64::to_string).collect::<Vec<_>>().join(", ");
     if past.keys.is_empty() {
         screen.print_prose(text!(
-            "At revision {revision} there was no {name}. The current revision is {present}.",
-            "리비전 {revision}에는 {name}이(가) 없었습니다. 저장소의 현재 리비전은 {present}입니다."
+            "At revision {revision} there was no {name}. The current revision is {present}."
         ));
     }
     for key in &past.keys {
         let (created, last, version) = (key.create_revision, key.mod_revision, key.version);
         screen.print_prose(screen.paint(Style::Bold, &key.key));
-        screen.print_prose(text!(
-            "at revision {revision} of {present}: created at {created}, last written at {last}, version {version}",
-            "리비전 {revision} / {present}: {created}에 생성, {last}에 마지막으로 씀, 버전 {version}"
-        ));
+        screen.print_prose(text!("at revision {revision} of {present}: created at {created}, last written at {last}, version {version}"));
         let value = key.value.as_ref().map(|value| match value.as_str() {
             Some(text) => text.to_owned(),
             None => serde_yaml::to_string(value).unwrap_or_else(|_| value.to_string()),
@@ -244,18 +226,15 @@ fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
         screen.print("");
     }
     if !written.is_empty() {
-        let text = text!("This key was written at revisions {written}", "쓴 리비전: {written}");
+        let text = text!("This key was written at revisions {written}");
         screen.print_prose(screen.paint(Style::Dim, &text));
     }
 }
 
 fn print_store(screen: &Screen, past: &StoreAtRevision) {
     let (revision, present, count) = (past.revision, past.present, past.count);
-    screen.print_prose(text!(
-        "The store at revision {revision} of {present}: {count} keys",
-        "리비전 {revision} / {present}의 저장소: 키 {count}개"
-    ));
-    let header = [text!("written", "쓴 리비전"), text!("version", "버전"), text!("key", "키")];
+    screen.print_prose(text!("The store at revision {revision} of {present}: {count} keys"));
+    let header = [text!("written"), text!("version"), text!("key")];
     let rows = past
         .keys
         .iter()
@@ -263,7 +242,7 @@ fn print_store(screen: &Screen, past: &StoreAtRevision) {
     screen.print_table("", &header, rows.collect(), 3);
     let listed = past.keys.len();
     if i64::try_from(listed).is_ok_and(|listed| listed < count) {
-        screen.print(text!("… showing the first {listed}", "… 앞의 {listed}개"));
+        screen.print(text!("… showing the first {listed}"));
     }
 }
 

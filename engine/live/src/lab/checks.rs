@@ -147,7 +147,7 @@ fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> C
         expects_expression: check.expects_code(),
         expects_messages: check.expects_messages(),
         actual: if hides_value { String::new() } else { report.actual.clone() },
-        in_korean: report.in_korean.clone().filter(|_| !hides_value),
+        translations: if hides_value { Default::default() } else { report.translations.clone() },
         error: report.error.clone(),
         hint: report.hint.clone(),
         question: check.answer.as_ref().map(|answer| answer.id.clone()),
@@ -186,11 +186,9 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         _ if live.session.has_answer(id, &value) => Ok(None),
         Err(timeout) => Err(timeout),
         Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
-            "run labkit check to see what is missing from the current task, or labkit next to skip the task",
-            "지금 과제에 남은 것: labkit check. 그대로 두고 넘어가기: labkit next"
+            "run labkit check to see what is missing from the current task, or labkit next to skip the task"
         ))),
-        Ok(Err(error)) => Err(Failure::usage(error)
-            .next(text!("labkit answer lists the questions", "질문 목록: labkit answer"))),
+        Ok(Err(error)) => Err(Failure::usage(error).next(text!("labkit answer lists the questions"))),
     }
 }
 
@@ -205,8 +203,8 @@ pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
     let next = live.with_host_timeout(live.session.next()).await?;
     next.map_err(|error| {
         Failure::usage(error).next(match live.session.mode().shows_results() {
-            false => text!("when you have finished, run labkit submit", "다 풀었으면: labkit submit"),
-            true => text!("labkit check shows your progress", "지금 상태: labkit check"),
+            false => text!("when you have finished, run labkit submit"),
+            true => text!("labkit check shows your progress"),
         })
     })?;
     live.with_host_timeout(check(live, true)).await

@@ -28,10 +28,7 @@ pub(super) async fn read(session: &Session, request: &requests::Objects) -> Resu
     let path = path(resource, namespace.as_deref(), name.as_deref())?;
     // The read would add to the messages that the student delivers one by one.
     if session.cluster().holds_messages() {
-        return Err(Failure::failed(text!(
-            "objects cannot be read while Raft messages are being held",
-            "Raft 메시지를 붙잡고 있는 동안에는 오브젝트를 읽을 수 없습니다"
-        )));
+        return Err(Failure::failed(text!("objects cannot be read while Raft messages are being held")));
     }
     let accept = if name.is_some() { "application/json" } else { TABLE };
     let (code, mut body) = session.read_as_dashboard(&path, accept).await.map_err(Failure::failed)?;
@@ -48,19 +45,14 @@ pub(super) async fn read(session: &Session, request: &requests::Objects) -> Resu
 }
 
 fn path(plural: &str, namespace: Option<&str>, name: Option<&str>) -> Result<String, Failure> {
-    let (version, _) = RESOURCES.iter().find(|(_, plurals)| plurals.contains(&plural)).ok_or_else(|| {
-        Failure::usage(text!(
-            "the dashboard does not show {plural}",
-            "대시보드는 {plural}을(를) 표시하지 않습니다"
-        ))
-    })?;
+    let (version, _) = RESOURCES
+        .iter()
+        .find(|(_, plurals)| plurals.contains(&plural))
+        .ok_or_else(|| Failure::usage(text!("the dashboard does not show {plural}")))?;
     if let Some(part) =
         [namespace, name].into_iter().flatten().find(|part| part.contains(['/', '?', '#', '%']))
     {
-        return Err(Failure::usage(text!(
-            "{part} is not a valid name",
-            "{part}은(는) 올바른 이름이 아닙니다"
-        )));
+        return Err(Failure::usage(text!("{part} is not a valid name")));
     }
     let scope = namespace.map(|namespace| format!("/namespaces/{namespace}")).unwrap_or_default();
     let end = name.map_or_else(|| format!("?limit={ROWS_MAX}"), |name| format!("/{name}"));

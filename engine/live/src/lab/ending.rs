@@ -35,7 +35,7 @@ impl LiveLab {
                 Request::ResetTask(reset) => from(self.snapshot_before_task(reset.task.as_deref())?.into()),
                 Request::Restore(Restore { file }) => from(Work::parse(file, &read(file)?, lab)?),
                 Request::Import(Import { work }) => {
-                    let name = text!("the file", "이 파일");
+                    let name = text!("the file");
                     from(Work::parse(name.for_language(self.options.language), work.as_bytes(), lab)?)
                 }
                 _ => return Ok(None),
@@ -65,6 +65,6 @@ impl LiveLab {
 
     /// Describes a step that had another result when it was replayed.
     pub fn different_result(step: &str) -> Text {
-        text!("different result: {step}", "결과가 달라진 것: {step}")
+        text!("different result: {step}")
     }
 }

@@ -27,14 +27,12 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
     let is_over = || live.exam().is_some_and(|exam| exam.seconds_left == 0);
     match request {
         Request::Hint(_) if !live.session.mode().gives_hints() => {
-            Err(Failure::usage(text!("an exam has no hints", "시험에는 힌트가 없습니다"))
-                .next(text!("labkit task shows the current task", "지금 과제 보기: labkit task")))
+            Err(Failure::usage(text!("an exam has no hints"))
+                .next(text!("labkit task shows the current task")))
         }
         _ if request.has(Property::NeedsExamTime) && is_over() => {
-            Err(Failure::failed(text!("the time for this exam is up", "시험 시간이 끝났습니다")).next(text!(
-                "to submit the work that you did in time, run labkit submit",
-                "제한 시간 안에 한 일을 제출하세요: labkit submit"
-            )))
+            Err(Failure::failed(text!("the time for this exam is up"))
+                .next(text!("to submit the work that you did in time, run labkit submit")))
         }
         _ => Ok(()),
     }
@@ -57,10 +55,7 @@ pub(super) fn new_disallowed_verbs(live: &LiveLab) -> Option<Text> {
     let list = verbs.join(", ");
     state.reported_verbs.extend(verbs);
     (!list.is_empty()).then(|| {
-        text!(
-            "a submission for this exam cannot contain these actions: {list}. If your solution depends on them, run labkit reset --task and redo the task without them",
-            "이 시험의 제출물에 넣을 수 없는 동작이 있습니다: {list}. 풀이에 필요한 동작이라면 labkit reset --task를 실행한 뒤 이 동작 없이 과제를 다시 하세요"
-        )
+        text!("a submission for this exam cannot contain these actions: {list}. If your solution depends on them, run labkit reset --task and redo the task without them")
     })
 }
 

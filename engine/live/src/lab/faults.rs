@@ -22,8 +22,8 @@ pub(super) async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedT
     if let Some(fields) = fault.as_object_mut() {
         fields.insert("id".to_owned(), Value::from(id.clone()));
     }
-    let spec: FaultSpec = serde_json::from_value(fault)
-        .map_err(|error| Failure::usage(text!("invalid fault: {error}", "그런 장애는 없습니다: {error}")))?;
+    let spec: FaultSpec =
+        serde_json::from_value(fault).map_err(|error| Failure::usage(text!("invalid fault: {error}")))?;
     live.session.fault(spec).await.map_err(fault_failure)?;
     *injected += 1;
     let injected = faults(live).into_iter().find(|fault| fault.id == id);
@@ -47,7 +47,7 @@ pub(super) async fn heal(live: &LiveLab, id: Option<String>) -> Result<AffectedT
     if let Some(id) = &id
         && !faults(live).iter().any(|fault| &fault.id == id)
     {
-        let message = text!("there is no fault {id}", "{id}라는 장애는 없습니다");
+        let message = text!("there is no fault {id}");
         return Err(fault_failure(message));
     }
     for id in &ids {

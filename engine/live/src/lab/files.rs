@@ -21,12 +21,7 @@ pub(super) fn read(lab: &LiveLab, name: &str) -> Result<String, Failure> {
     let path = absolute(HOME, name);
     limit_size(name, lab.files().size(&path).unwrap_or(0))?;
     let bytes = lab.files().read(&path).map_err(|error| home::cannot_read(name, error))?;
-    String::from_utf8(bytes).map_err(|_| {
-        Failure::usage(text!(
-            "{name} is not a text file in UTF-8",
-            "{name}은(는) UTF-8 텍스트 파일이 아닙니다"
-        ))
-    })
+    String::from_utf8(bytes).map_err(|_| Failure::usage(text!("{name} is not a text file in UTF-8")))
 }
 
 pub(super) fn write(lab: &LiveLab, name: &str, text: &str) -> Result<(), Failure> {
@@ -36,10 +31,7 @@ pub(super) fn write(lab: &LiveLab, name: &str, text: &str) -> Result<(), Failure
 
 fn limit_size(name: &str, bytes: usize) -> Result<(), Failure> {
     if bytes > FILE_MIB_MAX << 20 {
-        return Err(Failure::usage(text!(
-            "{name} exceeds the editor's limit of {FILE_MIB_MAX} MiB",
-            "{name}은(는) 편집기의 한도인 {FILE_MIB_MAX} MiB를 넘습니다"
-        )));
+        return Err(Failure::usage(text!("{name} exceeds the editor's limit of {FILE_MIB_MAX} MiB")));
     }
     Ok(())
 }

@@ -167,20 +167,11 @@ impl LiveLab {
             done = work => return Ok(done),
             () = timeout => {}
         }
-        let failure = Failure::failed(text!(
-            "this request cannot complete while the lab's clock is paused",
-            "실습의 시간이 멈춰 있습니다. 시간이 흘러야 결과가 나옵니다"
-        ));
+        let failure = Failure::failed(text!("this request cannot complete while the lab's clock is paused"));
         Err(failure.next(if self.session.cluster().holds_messages() {
-            text!(
-                "Raft messages are being held; run labkit raft release to deliver them",
-                "Raft 메시지를 붙잡고 있습니다. 모두 보내기: labkit raft release"
-            )
+            text!("Raft messages are being held; run labkit raft release to deliver them")
         } else {
-            text!(
-                "run labkit step to advance the clock by one second, or labkit resume to continue",
-                "1초 보내기: labkit step. 다시 흐르게 하기: labkit resume"
-            )
+            text!("run labkit step to advance the clock by one second, or labkit resume to continue")
         }))
     }
 

@@ -32,8 +32,7 @@ impl LiveOptions {
     pub fn require_student(lab: &LabFolder, student: Option<&str>) -> Result<(), Failure> {
         if lab.lab.mode().assigns_variants() && !lab.lab.variants.is_empty() && student.is_none() {
             return Err(Failure::usage(text!(
-                "this exam has different values for each student, so it needs your student ID",
-                "학생마다 값이 다른 시험이므로 학생 ID가 필요합니다"
+                "this exam has different values for each student, so it needs your student ID"
             )));
         }
         Ok(())

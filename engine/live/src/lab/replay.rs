@@ -87,13 +87,11 @@ fn warning(Omission { action, is_too_large, .. }: &Omission) -> Text {
     let limit = FILE_BYTES_MAX >> 20;
     if *is_too_large {
         text!(
-            "not recorded, because a submission is limited to {limit} MiB and 10,000 steps: {action}. If your solution depends on it, run labkit reset --task and redo the task with less data",
-            "제출물은 {limit} MiB, 단계 10,000개까지여서 기록하지 못했습니다: {action}. 풀이에 필요한 동작이라면 labkit reset --task를 실행한 뒤 데이터를 줄여 과제를 다시 하세요"
+            "not recorded, because a submission is limited to {limit} MiB and 10,000 steps: {action}. If your solution depends on it, run labkit reset --task and redo the task with less data"
         )
     } else {
         text!(
-            "not recorded, because grading cannot repeat it: {action}. If your solution depends on it, use kubectl apply or kubectl exec instead",
-            "채점할 때 다시 실행할 수 없어 기록하지 않았습니다: {action}. 풀이에 필요한 동작이라면 kubectl apply나 kubectl exec를 대신 쓰세요"
+            "not recorded, because grading cannot repeat it: {action}. If your solution depends on it, use kubectl apply or kubectl exec instead"
         )
     }
 }
@@ -113,7 +111,7 @@ fn lost_points(live: &Report, graded: &Report, left_out: Vec<String>) -> Vec<Los
         live: live.points,
         graded: graded.points,
         actual: graded.actual.clone(),
-        in_korean: graded.in_korean.clone(),
+        translations: graded.translations.clone(),
         failed_steps: failed_steps.clone(),
         left_out: left_out.clone(),
     })

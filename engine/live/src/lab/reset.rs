@@ -13,14 +13,8 @@ impl LiveLab {
         let index = tasks::find(self, wanted)?;
         self.session.snapshot_before_task(self.options.lab.digest(), index).ok_or_else(|| {
             let number = index + 1;
-            Failure::usage(text!(
-                "task {number} has not begun",
-                "과제 {number}은(는) 아직 시작하지 않았습니다"
-            ))
-            .next(text!(
-                "labkit reset --task resets the current task",
-                "지금 과제 초기화: labkit reset --task"
-            ))
+            Failure::usage(text!("task {number} has not begun"))
+                .next(text!("labkit reset --task resets the current task"))
         })
     }
 }

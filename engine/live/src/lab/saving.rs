@@ -34,11 +34,7 @@ impl LiveLab {
             let (changes, file_changes) = (self.session.snapshot_changes(), self.files.root().changes());
             let written = self.host.write_journal(self.journal(end)).await;
             written.map_err(|error| {
-                text!(
-                    "your work is not being saved: {error}. The lab is still running, but if its process exits, it will resume from the last saved state",
-                    "한 일을 저장하지 못하고 있습니다: {error}. 실습은 계속되지만, 프로세스가 끝나면 마지막으로 저장한 곳에서 다시 시작합니다",
-                    error
-                )
+                text!("your work is not being saved: {error}. The lab is still running, but if its process exits, it will resume from the last saved state")
             })?;
             self.state().saved = Some(changes);
             *self.unsaved_files.lock().expect("no panic happens under this lock") = file_changes;

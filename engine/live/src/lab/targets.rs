@@ -14,11 +14,8 @@ pub(super) fn check(cluster: &Cluster, target: &str) -> Result<(), Failure> {
     match cluster.resolve(target) {
         Err(FaultError::UnknownTarget { known, .. }) => Err(unknown(target, &known)),
         Err(FaultError::NoLeader(kind)) => {
-            let message = text!("{kind} currently has no leader", "지금은 {kind}에 리더가 없습니다");
-            let next = text!(
-                "specify a member (labkit fault lists them), or run labkit reset to start over",
-                "멤버 이름을 쓰세요. 목록: labkit fault. 새로 시작하려면: labkit reset"
-            );
+            let message = text!("{kind} currently has no leader");
+            let next = text!("specify a member (labkit fault lists them), or run labkit reset to start over");
             Err(Failure::usage(message).next(next))
         }
         _ => Ok(()),
@@ -35,11 +32,8 @@ pub(super) fn check_link(fault: &Value) -> Result<(), Failure> {
     match links.find(|link| !link.contains('|')) {
         None => Ok(()),
         Some(link) => {
-            let message = text!("{link} specifies only one side of the link", "{link}은(는) 한쪽뿐입니다");
-            let next = text!(
-                "write both sides in quotes: labkit fault partition \"etcd1 | etcd2, etcd3\"",
-                "양쪽을 따옴표로 묶어 쓰세요: labkit fault partition \"etcd1 | etcd2, etcd3\""
-            );
+            let message = text!("{link} specifies only one side of the link");
+            let next = text!("write both sides in quotes: labkit fault partition \"etcd1 | etcd2, etcd3\"");
             Err(Failure::usage(message).next(next))
         }
     }
@@ -52,22 +46,17 @@ pub(super) fn of_fault(fault: &Value) -> Option<&str> {
 }
 
 pub(super) fn how_to_list() -> Text {
-    text!("to list the targets and active faults, run labkit fault", "대상과 지금의 장애: labkit fault")
+    text!("to list the targets and active faults, run labkit fault")
 }
 
 fn unknown(target: &str, known: &[String]) -> Failure {
-    let failure =
-        Failure::usage(text!("there is no target {target} in this lab", "이 실습에 {target}은(는) 없습니다"));
+    let failure = Failure::usage(text!("there is no target {target} in this lab"));
     let similar = suggestions(target, known);
     if similar.is_empty() {
         return failure.next(how_to_list());
     }
-    let similar = Text::new(&similar.join(" or "), &similar.join(", "));
-    failure.next(text!(
-        "did you mean {similar}? labkit fault lists all targets",
-        "{similar}인가요? 전체 목록: labkit fault",
-        similar
-    ))
+    let similar = crate::layout::alternatives(&similar);
+    failure.next(text!("did you mean {similar}? labkit fault lists all targets"))
 }
 
 /// Suggests the targets with the same last part, else the most similar name. `worker2` may be a machine or its kubelet.

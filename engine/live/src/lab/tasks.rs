@@ -14,8 +14,8 @@ pub(super) fn find(live: &LiveLab, wanted: Option<&str>) -> Result<usize, Failur
     tasks.iter().position(|task| task.id == wanted).or_else(by_number).ok_or_else(|| {
         let known = tasks.iter().zip(1..).map(|(task, number): (_, usize)| format!("{number} ({})", task.id));
         let known = known.collect::<Vec<_>>().join(", ");
-        let message = text!("this lab has no task `{wanted}`", "이 실습에 과제 `{wanted}`은(는) 없습니다");
-        Failure::usage(message).next(text!("available: {known}", "있는 것: {known}"))
+        let message = text!("this lab has no task `{wanted}`");
+        Failure::usage(message).next(text!("available: {known}"))
     })
 }
 

@@ -112,10 +112,8 @@ async fn raft(live: &LiveLab, raft: Option<Raft>) -> Result<RaftView, Failure> {
 fn raft_failure(live: &LiveLab, raft: Raft, error: String) -> Failure {
     let is_idle = live.session.raft_view().is_ok_and(|view| view.held && view.waiting.is_empty());
     if matches!(raft, Raft::Deliver(_)) && is_idle {
-        Failure::usage(text!("no messages are pending", "기다리는 메시지가 없습니다")).next(text!(
-            "send a request from another terminal, or advance the clock: labkit step 200ms",
-            "다른 터미널에서 요청을 보내거나 시간이 흐르게 하세요: labkit step 200ms"
-        ))
+        Failure::usage(text!("no messages are pending"))
+            .next(text!("send a request from another terminal, or advance the clock: labkit step 200ms"))
     } else {
         Failure::usage(error)
     }

@@ -81,10 +81,7 @@ impl Connection {
     fn open(&mut self, number: u32, size: (u16, u16)) {
         self.terminals.retain(|other, events| *other != number && !events.is_closed());
         if self.terminals.len() == TERMINALS_MAX {
-            self.outbox.warn(&text!(
-                "a page can have at most {TERMINALS_MAX} terminals",
-                "터미널은 페이지마다 {TERMINALS_MAX}개까지 열 수 있습니다"
-            ));
+            self.outbox.warn(&text!("a page can have at most {TERMINALS_MAX} terminals"));
             return self.outbox.send(&ToPage::Exited { terminal: number, code: 1 });
         }
         let outbox = self.outbox.clone();

@@ -78,11 +78,8 @@ impl FromPage {
 }
 
 pub(super) fn malformed(why: &str) -> Failure {
-    let message = text!(
-        "the lab does not support a message from this page: {why}",
-        "이 페이지가 보낸 메시지를 실습에서 지원하지 않습니다: {why}"
-    );
-    Failure::usage(message).next(text!("reload the page", "페이지를 새로 고치세요"))
+    let message = text!("the lab does not support a message from this page: {why}");
+    Failure::usage(message).next(text!("reload the page"))
 }
 
 #[derive(Debug, Serialize)]

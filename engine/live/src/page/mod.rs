@@ -52,6 +52,6 @@ pub fn playground() -> LabFolder {
     });
     let cluster = serde_json::from_value(cluster).expect("the playground's cluster is valid");
     let mut folder = LabFolder::without_tasks("playground", cluster);
-    folder.lab.title = text!("Playground", "플레이그라운드");
+    folder.lab.title = text!("Playground");
     folder
 }

@@ -72,21 +72,17 @@ impl Standalone {
 
     fn resume(&mut self, work: &str) -> Result<(), Failure> {
         let LiveOptions { lab, student, language, .. } = &self.options;
-        let name = text!("the saved work", "저장된 기록");
+        let name = text!("the saved work");
         let work = Work::parse(name.for_language(*language), work.as_bytes(), lab)?;
         if student.is_some() && *student != work.student && !lab.lab.variants.is_empty() {
-            return Err(Failure::usage(text!(
-                "the saved work was started with another student ID",
-                "다른 학생 ID로 시작한 기록입니다"
-            )));
+            return Err(Failure::usage(text!("the saved work was started with another student ID")));
         }
         if !lab.lab.mode().records_work() {
             self.notes.push(text!(
-                "This is a new cluster. The playground keeps only the files in your home folder.",
-                "새 클러스터입니다. 플레이그라운드는 홈 폴더의 파일만 보관합니다."
+                "This is a new cluster. The playground keeps only the files in your home folder."
             ));
         } else if !work.snapshot.steps().is_empty() {
-            self.notes.push(text!("Resuming where you left off.", "하던 곳에서 이어집니다."));
+            self.notes.push(text!("Resuming where you left off."));
         }
         self.secret = work.secret;
         self.begin_with(Some(work));

@@ -101,8 +101,7 @@ impl Terminal {
             Event::Input(text) if text == INTERRUPT => self.interrupt(),
             Event::Input(text) if self.shell.typed.len() + text.len() > TYPED_MIB_MAX << 20 => {
                 self.outbox.warn(&text!(
-                    "the input was discarded, because a terminal accepts at most {TYPED_MIB_MAX} MiB at once",
-                    "터미널은 한 번에 {TYPED_MIB_MAX} MiB까지만 받으므로 입력을 버렸습니다"
+                    "the input was discarded, because a terminal accepts at most {TYPED_MIB_MAX} MiB at once"
                 ));
             }
             Event::Input(text) => self.shell.typed.extend_from_slice(text.as_bytes()),

@@ -66,11 +66,8 @@ impl dyn Client + '_ {
 /// Parses the result of a request. This fails if the lab was started by another version of labkit.
 pub fn parse_result<T: DeserializeOwned>(result: Value) -> Result<T, Failure> {
     serde_json::from_value(result).map_err(|error| {
-        Failure::failed(text!(
-            "the lab was started by another version of labkit: {error}",
-            "다른 버전의 labkit으로 시작한 실습입니다: {error}"
-        ))
-        .next(text!("run labkit stop, then start the lab again", "labkit stop 다음에 다시 시작하세요"))
+        Failure::failed(text!("the lab was started by another version of labkit: {error}"))
+            .next(text!("run labkit stop, then start the lab again"))
     })
 }
 
@@ -128,7 +125,11 @@ mod tests {
 
     #[test]
     fn a_failure_is_sent_in_one_language() {
-        let reply = Reply::of(Err(Failure::usage(text!("no", "아니요")).next("labkit check")), Language::Ko);
+        let reply = Reply::of(
+            Err(Failure::usage(serde_json::from_str::<Text>(r#"{"en": "no", "ko": "아니요"}"#).unwrap())
+                .next("labkit check")),
+            Language::Ko,
+        );
         assert_eq!(
             json!(reply),
             json!({"failed": {"exit": "usage", "message": "아니요", "next": "labkit check"}})

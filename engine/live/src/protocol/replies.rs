@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::report::InKorean;
+use labkit_lab::report::Translations;
 use labkit_lab::{Language, Text, Verdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -201,7 +201,7 @@ pub struct CheckView {
     /// Whether the check fails now, but will pass as soon as the cluster reaches the expected state.
     #[serde(default)]
     pub can_still_pass: bool,
-    /// In English. `in_korean` has the Korean texts.
+    /// In English.
     pub expected: String,
     /// Whether `expected` is an expression or a command of the lab file.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -210,8 +210,8 @@ pub struct CheckView {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub expects_messages: bool,
     pub actual: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub in_korean: Option<InKorean>,
+    #[serde(flatten)]
+    pub translations: Translations,
     pub error: Option<String>,
     pub hint: Option<Text>,
     /// Id of the question whose answer this check evaluates.
@@ -241,9 +241,9 @@ impl CheckView {
 
     /// Returns the expected and the actual result in a language.
     pub fn expected_and_actual(&self, language: Language) -> (&str, &str) {
-        match (&self.in_korean, language) {
-            (Some(korean), Language::Ko) => (&korean.expected, &korean.actual),
-            _ => (&self.expected, &self.actual),
+        match self.translations.get(language) {
+            Some(values) => (&values.expected, &values.actual),
+            None => (&self.expected, &self.actual),
         }
     }
 }
@@ -373,10 +373,10 @@ pub struct LostPoints {
     pub title: Text,
     pub live: u32,
     pub graded: u32,
-    /// What the graded run found, in English. `in_korean` has the Korean text.
+    /// What the graded run found, in English.
     pub actual: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub in_korean: Option<InKorean>,
+    #[serde(flatten)]
+    pub translations: Translations,
     /// Steps that succeeded in the running lab but failed in grading, with the error.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub failed_steps: Vec<String>,

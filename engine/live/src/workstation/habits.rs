@@ -28,11 +28,10 @@ impl Program for Habits {
                     let node = host.rsplit('@').next().unwrap_or(host);
                     return run(call, &["labkit", "node", node, "--"], command).await;
                 }
-                ("ssh", _) => text!("usage: ssh NODE [COMMAND]", "사용법: ssh NODE [COMMAND]"),
-                ("crictl" | "journalctl" | "systemctl", _) => text!(
-                    "this program is only on the nodes. Run it there: labkit node NODE -- {name}",
-                    "이 프로그램은 노드에만 있습니다. 노드에서 실행하세요: labkit node NODE -- {name}"
-                ),
+                ("ssh", _) => text!("usage: ssh NODE [COMMAND]"),
+                ("crictl" | "journalctl" | "systemctl", _) => {
+                    text!("this program is only on the nodes. Run it there: labkit node NODE -- {name}")
+                }
                 _ => return call.fail(127, not_found(name, self.language)).await,
             };
             call.print_error(message.for_language(self.language)).await
@@ -42,8 +41,8 @@ impl Program for Habits {
 
 fn not_found(name: &str, language: Language) -> String {
     let advice = match did_you_mean(name, ["kubectl", "etcdctl", "labkit"]) {
-        Some(near) => text!("Did you mean {near}?", "{near}인가요?"),
-        None => text!("Type help for a list of commands.", "help를 입력하면 명령 목록을 볼 수 있습니다."),
+        Some(near) => text!("Did you mean {near}?"),
+        None => text!("Type help for a list of commands."),
     };
     format!("sh: {name}: not found\n{}\n", advice.for_language(language))
 }
@@ -69,17 +68,6 @@ fn help() -> labkit_lab::Text {
   labkit help     list the commands for hints, faults and the clock
 
 Tab completes commands and arguments. Ctrl-C interrupts a command.
-",
-        "클러스터에 연결된 시뮬레이션 컴퓨터입니다.
-
-  kubectl, k      쿠버네티스 API 사용
-  etcdctl         etcd 사용
-  ssh NODE        노드에서 셸 열기(labkit node NODE와 같음)
-  vi FILE         파일 편집
-  labkit check    한 일 검사
-  labkit help     힌트, 장애, 시계 명령 보기
-
-Tab으로 명령과 인자를 자동 완성하고, Ctrl-C로 명령을 중단합니다.
 "
     )
 }

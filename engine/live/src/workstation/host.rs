@@ -30,11 +30,8 @@ impl Invocation<'_> {
     pub fn select(&self, selector: &LabSelector) -> Result<Self, Failure> {
         let own = self.lab_name();
         if selector.name.as_ref().is_some_and(|name| name != own) {
-            let message = text!(
-                "this workstation belongs to the lab {own}",
-                "이 워크스테이션은 실습 {own}에 연결되어 있습니다"
-            );
-            return Err(Failure::usage(message).next(text!("omit --lab", "--lab을 빼세요")));
+            let message = text!("this workstation belongs to the lab {own}");
+            return Err(Failure::usage(message).next(text!("omit --lab")));
         }
         Ok(*self)
     }
@@ -99,10 +96,7 @@ impl Client for OwnLab<'_> {
         let read = |file: &str| call.files().read(file).map_err(|error| home::cannot_read(file, error));
         if let Some(ending) = lab.plan_ending(&request, &read).await? {
             if matches!(ending, Ending::Restart(_)) {
-                screen.print_error(text!(
-                    "Restarting the lab and the workstation. Your files are kept.",
-                    "실습과 워크스테이션을 다시 시작합니다. 파일은 그대로 남습니다."
-                ));
+                screen.print_error(text!("Restarting the lab and the workstation. Your files are kept."));
             }
             end(&lab, ending);
             return Ok(Value::Null);

@@ -161,10 +161,7 @@ impl Labkit {
         let outcome = match name {
             "kubectl" | "etcdctl" => return habits::run(call, &[], call.arguments()).await,
             "shell" if self.is_own_lab(&call.arguments()[1..]) => {
-                screen.print(text!(
-                    "This terminal is already connected to the lab.",
-                    "이 터미널은 이미 실습에 연결되어 있습니다."
-                ));
+                screen.print(text!("This terminal is already connected to the lab."));
                 Ok(Exit::Passed)
             }
             _ if help::is_command(name) && !Command::has_subcommand(name) => Err(not_available(name)),
@@ -208,29 +205,16 @@ fn words_of(call: &Call<'_>) -> Vec<OsString> {
 }
 
 fn command(screen: &Screen) -> clap::Command {
-    let own = Help {
-        footer: text!(
-            "Run `labkit help COMMAND` for details.",
-            "명령 하나의 설명은 `labkit help COMMAND`에 있습니다."
-        ),
-
-        ..Help::default()
-    };
+    let own = Help { footer: text!("Run `labkit help COMMAND` for details."), ..Help::default() };
     help::command(screen, Arguments::command(), &own).term_width(screen.prose_width())
 }
 
 fn not_available(command: &str) -> Failure {
-    let failure = Failure::usage(text!(
-        "labkit {command} is not available on the workstation",
-        "labkit {command} 명령은 워크스테이션에서 쓸 수 없습니다"
-    ));
+    let failure = Failure::usage(text!("labkit {command} is not available on the workstation"));
     failure.next(match command {
         "watch" => "watch labkit check".into(),
-        "shell" | "drill" | "start" => text!("open the page of that lab", "그 실습의 페이지를 여세요"),
-        _ => text!(
-            "run it in a terminal on a computer where labkit is installed",
-            "labkit이 설치된 컴퓨터의 터미널에서 실행하세요"
-        ),
+        "shell" | "drill" | "start" => text!("open the page of that lab"),
+        _ => text!("run it in a terminal on a computer where labkit is installed"),
     })
 }
 

@@ -54,7 +54,7 @@ pub(super) async fn connect(
                 Some(Output::End(Ok(code))) => return Ok(code),
                 Some(Output::End(Err(why))) => return call.print_error(why).await,
                 None => {
-                    let message = text!("the node has closed the connection", "노드가 연결을 끊었습니다");
+                    let message = text!("the node has closed the connection");
                     return call.print_error(screen.localize(message)).await;
                 }
             }

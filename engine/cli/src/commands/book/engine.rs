@@ -24,12 +24,9 @@ pub(super) fn module(file: Option<&Path>) -> Result<Option<Vec<u8>>, Failure> {
     let module = std::fs::read(file).map_err(|error| cannot_read(file, &error))?;
     if !module.starts_with(&GZIP_MAGIC) {
         let shown = file.display();
-        let message =
-            text!("{shown} is not compressed with gzip", "{shown}은(는) gzip으로 압축한 파일이 아닙니다");
-        return Err(Failure::usage(message).next(text!(
-            "pass the file target/engine.wasm.gz, which just site builds",
-            "just site가 만드는 target/engine.wasm.gz 파일을 지정하세요"
-        )));
+        let message = text!("{shown} is not compressed with gzip");
+        return Err(Failure::usage(message)
+            .next(text!("pass the file target/engine.wasm.gz, which just site builds")));
     }
     Ok(Some(module))
 }
@@ -37,8 +34,7 @@ pub(super) fn module(file: Option<&Path>) -> Result<Option<Vec<u8>>, Failure> {
 /// Explains how to get a module.
 pub(super) fn missing_module() -> Text {
     text!(
-        "This build of labkit has no engine for browsers, so the book's labs run only with labkit book serve. To publish a book whose labs run on any web server, use a released binary, or run just site in labkit's repository.",
-        "이 labkit에는 브라우저용 엔진이 없어서 책의 실습은 labkit book serve로 열었을 때만 실행됩니다. 어느 웹 서버에서나 실습이 실행되는 책을 만들려면 릴리스 바이너리를 쓰거나 labkit 저장소에서 just site를 실행하세요."
+        "This build of labkit has no engine for browsers, so the book's labs run only with labkit book serve. To publish a book whose labs run on any web server, use a released binary, or run just site in labkit's repository."
     )
 }
 
@@ -54,10 +50,7 @@ pub(super) fn with_labs(
     for (_, lab) in course.labs() {
         let name = lab.name();
         let Ok(files) = pack_lab(source, course, lab, handout) else {
-            screen.warn(text!(
-                "{name} will not run in a browser, because it cannot be packed; for the reason, run labkit pack --student {name}",
-                "{name} 실습은 학생용 사본을 만들 수 없어 브라우저에서 실행되지 않습니다. 이유를 보려면 labkit pack --student {name} 명령을 실행하세요"
-            ));
+            screen.warn(text!("{name} will not run in a browser, because it cannot be packed; for the reason, run labkit pack --student {name}"));
             continue;
         };
         labs.insert(name.to_owned(), encode(&lab.dir, &files.0));

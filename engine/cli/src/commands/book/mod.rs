@@ -92,7 +92,7 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;
     let progress = Progress::spinning(screen);
-    progress.set_message(text!("writing the book", "책 만드는 중"));
+    progress.set_message(text!("writing the book"));
     let built = labkit_book::build(BuildOptions {
         root: source.root.clone(),
         out,
@@ -149,7 +149,7 @@ fn hold_interrupts() -> Result<Arc<AtomicBool>, Failure> {
     let interrupted = Arc::new(AtomicBool::new(false));
     for signal in [signal_hook::consts::SIGINT, signal_hook::consts::SIGTERM] {
         signal_hook::flag::register(signal, interrupted.clone())
-            .map_err(|error| Failure::failed(format!("cannot listen for signals: {error}")))?;
+            .map_err(|error| Failure::failed(text!("cannot listen for signals: {error}")))?;
     }
     Ok(interrupted)
 }
@@ -160,14 +160,10 @@ fn failure(error: BookError) -> Failure {
         BookError::Directives(_) | BookError::Files { .. } | BookError::Protocol(_) => {
             Failure::usage(error.to_string())
         }
-        BookError::UnsupportedMdBook(version) => Failure::usage(text!(
-            "mdBook {version} is not supported; labkit requires mdBook 0.5",
-            "mdBook {version}은(는) 지원하지 않습니다. mdBook 0.5가 필요합니다"
-        ))
-        .next(text!(
-            "install mdBook 0.5, or run labkit book build, which does not need mdBook",
-            "mdBook 0.5를 설치하거나, mdBook이 필요 없는 labkit book build를 실행하세요"
-        )),
+        BookError::UnsupportedMdBook(version) => {
+            Failure::usage(text!("mdBook {version} is not supported; labkit requires mdBook 0.5"))
+                .next(text!("install mdBook 0.5, or run labkit book build, which does not need mdBook"))
+        }
         BookError::MdBook(_) => Failure::failed(error.to_string()),
     }
 }
@@ -183,25 +179,20 @@ impl Built {
         }
         print_table(screen, &self.reports);
         let index = self.index.display();
-        screen.print_prose(text!("The book is in {index}", "책: {index}"));
+        screen.print_prose(text!("The book is in {index}"));
     }
 }
 
 /// Prints the results with one row per lab. A narrow terminal gets names instead of titles, and no times.
 fn print_table(screen: &Screen, reports: &[Report]) {
     let is_wide = screen.width >= 60;
-    let header = [
-        text!("Lab", "실습"),
-        text!("Result", "결과"),
-        text!("Solution", "모범 답안"),
-        text!("Virtual time", "가상 시간"),
-    ];
+    let header = [text!("Lab"), text!("Result"), text!("Solution"), text!("Virtual time")];
     let header = &header[..if is_wide { 4 } else { 3 }];
     let rows = reports.iter().map(|report| {
         let result = match (report.bugs.is_empty(), report.passed()) {
-            (false, _) => screen.paint(Style::Red, text!("engine bug", "엔진 버그")),
-            (true, true) => screen.paint(Style::Green, text!("✓ full marks", "✓ 만점")),
-            (true, false) => screen.paint(Style::Red, text!("✗ lost points", "✗ 만점 아님")),
+            (false, _) => screen.paint(Style::Red, text!("engine bug")),
+            (true, true) => screen.paint(Style::Green, text!("✓ full marks")),
+            (true, false) => screen.paint(Style::Red, text!("✗ lost points")),
         };
         let title = report.title.for_language(screen.language);
         let lab = if is_wide { truncate(title, screen.prose_width() - 38) } else { report.lab.clone() };
@@ -224,8 +215,7 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
         Ok(listener)
     });
     let listener = listener.map_err(|error| {
-        let message =
-            text!("cannot listen on {address}: {error}", "{address}에서 접속을 받을 수 없습니다: {error}");
+        let message = text!("cannot listen on {address}: {error}");
         Failure::usage(message).next("labkit book serve --port 0")
     })?;
     let built = build(screen, global, &arguments.build)?;
@@ -240,11 +230,10 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
         let listener = listener.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
         screen.print_prose(text!(
-            "Do not share this address: its token gives full access to your labs and your answers.",
-            "이 주소의 토큰이 있으면 내 실습을 조작하고 답을 볼 수 있습니다. 다른 사람에게 알려 주지 마세요."
+            "Do not share this address: its token gives full access to your labs and your answers."
         ));
         let url = screen.paint(Style::Cyan, format!("http://{address}/#token={}", token.0));
-        screen.print(text!("Serving {url} (press Ctrl-C to stop)", "책의 주소: {url} (Ctrl-C로 종료)"));
+        screen.print(text!("Serving {url} (press Ctrl-C to stop)"));
         // The page's script connects to this server only if the `Server` header has this value.
         let name = warp::reply::with::header("server", "labkit");
         let labs =
@@ -274,10 +263,10 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let mut input = String::new();
     io::stdin()
         .read_to_string(&mut input)
-        .map_err(|error| Failure::usage(format!("cannot read stdin: {error}")))?;
+        .map_err(|error| Failure::usage(text!("cannot read stdin: {error}")))?;
     let root = labkit_book::root(&input).map_err(|error| match error {
         BookError::Protocol(_) => {
-            failure(error).next("this command is meant to be run by mdBook; try: mdbook build book")
+            failure(error).next(text!("this command is meant to be run by mdBook; try: mdbook build book"))
         }
         error => failure(error),
     })?;

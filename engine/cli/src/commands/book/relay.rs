@@ -68,10 +68,7 @@ impl Labs {
     /// Starts or continues a lab, unless it is running. Returns it with the notes for the page.
     fn start(&self, name: &str, start: Start) -> Result<(LabState, Vec<Text>), Failure> {
         if !self.names.iter().any(|own| own == name) && labkit_lab::drills::number_of(name).is_none() {
-            return Err(Failure::usage(text!(
-                "this book has no lab {name}",
-                "이 책에는 실습 {name}이(가) 없습니다"
-            )));
+            return Err(Failure::usage(text!("this book has no lab {name}")));
         }
         let (place, found) = (State::open()?.lab(name), course::find(&self.global, name));
         if place.is_running() {
@@ -80,10 +77,7 @@ impl Labs {
             suspended::refuse(&place)?;
             let is_anothers = matches!(place.journals()?.current(), CurrentJournal::Readable(found)
                 if start.student.is_some() && found.header.student != start.student);
-            let note = text!(
-                "This lab was already running, and it was not started with your student ID.",
-                "이미 실행 중인 실습이며, 입력한 학생 ID로 시작한 것이 아닙니다."
-            );
+            let note = text!("This lab was already running, and it was not started with your student ID.");
             return Ok((place, Vec::from_iter(is_anothers.then_some(note))));
         }
         let screen = Screen::new(Arc::new(NoTerminal), start.language);

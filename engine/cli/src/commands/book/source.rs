@@ -42,10 +42,7 @@ impl Source {
             return Ok(Source { root: book, out, files, own: None, _unpacked: None });
         }
         let shown = book.display();
-        screen.warn(text!(
-            "{shown} does not have the theme of this version of labkit, so its chapters are built with labkit's own theme and book.toml",
-            "{shown}에 이 버전의 labkit 테마가 없어서 labkit에 내장된 테마와 book.toml로 책을 만듭니다"
-        ));
+        screen.warn(text!("{shown} does not have the theme of this version of labkit, so its chapters are built with labkit's own theme and book.toml"));
         let unpacked = unpack()?;
         let chapters = unpacked.path().join("src");
         std::fs::remove_dir_all(&chapters)

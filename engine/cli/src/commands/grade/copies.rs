@@ -19,16 +19,13 @@ pub fn lines(screen: &Screen, gradebook: &Gradebook, labs: &[&str]) -> Vec<Strin
         if findings.is_empty() {
             continue;
         }
-        let head = text!(
-            "Possible copies in {lab} (no points were deducted):",
-            "{lab}에서 복사가 의심되는 제출물(점수에는 반영하지 않음):"
-        );
+        let head = text!("Possible copies in {lab} (no points were deducted):");
         lines.extend(screen.wrap("", screen.paint(Style::Yellow, head)));
         for finding in findings {
             let mut names: Vec<String> =
                 finding.students.iter().take(STUDENTS_MAX).map(|id| truncate(id, ID_WIDTH_MAX)).collect();
             let more = finding.students.len() - names.len();
-            names.extend((more > 0).then(|| screen.localize(text!("and {more} more", "그 밖에 {more}명"))));
+            names.extend((more > 0).then(|| screen.localize(text!("and {more} more", context = "students"))));
             lines.extend(screen.wrap("  ", names.join(", ")));
             let evidence =
                 finding.evidence.iter().map(|evidence| format!("- {}", screen.localize(evidence.text())));

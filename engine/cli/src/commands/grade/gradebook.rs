@@ -72,14 +72,14 @@ impl CourseRun {
         }
         if let (GradeFormat::Text, Ok([gradebook, imports @ ..])) = (format, self.written.as_deref()) {
             let gradebook = gradebook.display();
-            screen.print(text!("Gradebook: {gradebook}", "채점표: {gradebook}"));
+            screen.print(text!("Gradebook: {gradebook}"));
             for path in imports.iter().map(|path| path.display()) {
-                screen.print(text!("To import: {path}", "플랫폼에 올릴 파일: {path}"));
+                screen.print(text!("To import: {path}"));
             }
         }
         if let (GradeFormat::Text, Ok(Some(report))) = (format, &self.report) {
             let report = report.display();
-            screen.print(text!("HTML report: {report}", "브라우저로 볼 보고서: {report}"));
+            screen.print(text!("HTML report: {report}"));
         }
         let labs: Vec<&str> = self.classes.iter().map(|(class, ..)| class.lab.as_str()).collect();
         match (copies::lines(screen, &self.gradebook, &labs).join("\n"), format) {
@@ -107,28 +107,20 @@ impl CourseRun {
         let count = rows.iter().flat_map(|row| labs.iter().zip(&row.grades)).filter(is_affected).count();
         let advice = if has_roster {
             text!(
-                "the roster does not give these ids to these students; to award the points anyway, add overrides to the policy",
-                "명단에 따르면 그 학생의 id가 아닙니다. 그래도 점수를 인정하려면 채점 정책에 조정을 추가하세요"
+                "the roster does not give these ids to these students; to award the points anyway, add overrides to the policy"
             )
         } else {
-            text!(
-                "to map the names in the download to ids, pass --roster FILE with the columns id and name",
-                "내려받은 파일의 이름을 id로 바꾸려면 학번과 이름 열이 있는 명단을 --roster FILE로 지정하세요"
-            )
+            text!("to map the names in the download to ids, pass --roster FILE with the columns id and name")
         };
         (count > 0).then(|| {
-            text!(
-                "some submissions ({count}) lose points because they were made with the variants of another id; {advice}",
-                "다른 id의 변형 값으로 실습해 점수를 잃은 제출물이 {count}개 있습니다. {advice}",
-                advice
-            )
+            text!("some submissions ({count}) lose points because they were made with the variants of another id; {advice}")
         })
     }
 }
 
 /// Prints a line per student and a line per lab.
 fn print_tables(screen: &Screen, gradebook: &Gradebook) {
-    let header = [text!("student", "학생"), text!("name", "이름"), text!("total", "총점"), Text::default()];
+    let header = [text!("student"), text!("name"), text!("total", context = "points"), Text::default()];
     let students = gradebook.rows.iter().map(|row| {
         let total = row.total_percent.map_or_else(|| "-".to_owned(), |total| format!("{total:.1}%"));
         let name = if row.student.name == row.student.id { "" } else { &row.student.name };
@@ -146,12 +138,12 @@ fn print_tables(screen: &Screen, gradebook: &Gradebook) {
     screen.print_table("", &header, students.collect(), 4);
     screen.print("");
     let header = [
-        text!("lab", "실습"),
-        text!("weight", "가중치"),
-        text!("submitted", "제출"),
-        text!("late", "지각"),
-        text!("not submitted", "미제출"),
-        text!("mean", "평균"),
+        text!("lab"),
+        text!("weight"),
+        text!("submitted"),
+        text!("late"),
+        text!("not submitted"),
+        text!("mean"),
     ];
     let labs = gradebook.labs.iter().enumerate().map(|(index, lab)| {
         let grades = gradebook.rows.iter().map(|row| &row.grades[index]);
@@ -176,10 +168,10 @@ fn print_changes(screen: &Screen, changes: &[Change]) {
     if changes.is_empty() {
         return;
     }
-    screen.print_error(text!("Changed since the previous run:", "이전 채점과 달라진 점수:"));
+    screen.print_error(text!("Changed since the previous run:"));
     for Change { lab, student, before, after } in changes {
         let after = after.map(|after| after.describe(screen.language));
-        let after = after.unwrap_or_else(|| screen.localize(text!("removed", "삭제됨")));
+        let after = after.unwrap_or_else(|| screen.localize(text!("removed")));
         screen.print_error(format!("  {lab}  {student}  {} → {after}", before.describe(screen.language)));
     }
 }

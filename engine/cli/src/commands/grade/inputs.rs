@@ -133,10 +133,7 @@ impl Inputs {
             .extend(previous.listed_students().filter_map(|student| self.roster.reassignment(student)));
         let count = self.roster.keep_earlier(previous.listed_students());
         if count > 0 {
-            self.warnings.push(text!(
-                "students who are only on an earlier roster ({count}) stay in the gradebook, but are not in the files to import",
-                "이전 명단에만 있는 학생 {count}명은 채점표에 남지만 플랫폼에 올릴 파일에서는 빠집니다"
-            ));
+            self.warnings.push(text!("students who are only on an earlier roster ({count}) stay in the gradebook, but are not in the files to import"));
         }
         let labs = previous.labs().filter(|lab| self.known_labs.iter().all(|known| known.name != lab.name));
         let labs: Vec<KnownLab> = labs.collect();
@@ -154,10 +151,7 @@ impl Inputs {
 
     fn skip(&mut self, files: &[PathBuf]) {
         for name in files.iter().map(|path| readable(path.file_name().unwrap_or_default())) {
-            self.warnings.push(text!(
-                "{name} is not a submission and was skipped; to grade it, move it into a folder named after the student",
-                "{name}: 제출물이 아니어서 채점하지 않습니다. 학생의 제출물이라면 그 학생 이름의 폴더에 넣으세요"
-            ));
+            self.warnings.push(text!("{name} is not a submission and was skipped; to grade it, move it into a folder named after the student"));
         }
     }
 }

@@ -56,26 +56,19 @@ pub fn write(
 /// Refuses values with which the Job could be created, but its pods could never start or find the lab.
 fn check_names(arguments: &GradeArguments) -> Result<(), Failure> {
     if let Some(path) = arguments.lab.as_ref().filter(|lab| lab.contains('/') || *lab == ".") {
-        let message = text!(
-            "pods cannot access {path}; specify a lab from the course instead",
-            "{path}: Pod에서 볼 수 없는 경로입니다. 강의에 있는 실습의 이름을 쓰세요"
-        );
-        return Err(Failure::usage(message).next(text!(
-            "for your own course, copy its labs/ to the volume and pass --course",
-            "직접 만든 강의라면 labs/를 볼륨에 복사하고 --course를 붙이세요"
-        )));
+        let message = text!("pods cannot access {path}; specify a lab from the course instead");
+        return Err(Failure::usage(message)
+            .next(text!("for your own course, copy its labs/ to the volume and pass --course")));
     }
     let (image, claim) = (arguments.image.as_deref().unwrap_or_default(), &arguments.claim);
     if !is_image(image) {
         return Err(Failure::usage(text!(
-            "--image {image:?} is not an image reference such as registry.example/labkit:1",
-            "--image {image:?}: registry.example/labkit:1 같은 이미지 이름이 아닙니다"
+            "--image {image:?} is not an image reference such as registry.example/labkit:1"
         )));
     }
     if claim.len() > 253 || !claim.split('.').all(|label| is_name(label, "-")) {
         return Err(Failure::usage(text!(
-            "--claim {claim:?} is not a valid name; use lowercase letters, digits, `-` and `.`",
-            "--claim {claim:?}: 올바른 이름이 아닙니다. 소문자, 숫자, `-`, `.`만 쓰세요"
+            "--claim {claim:?} is not a valid name; use lowercase letters, digits, `-` and `.`"
         )));
     }
     Ok(())
@@ -141,10 +134,7 @@ fn comment(arguments: &GradeArguments, lab: Option<&str>, inputs: &[Input<'_>]) 
     text!(
         "1. Copy these files to the volume of the PersistentVolumeClaim {claim}, which must be ReadWriteMany:\n{copies}\
          2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
-         3. Copy the content of grades/ from the volume to {out}, then run:\n     labkit {words} --out {out} --resume",
-        "1. {claim} 클레임의 볼륨에 다음을 복사합니다. 접근 모드는 ReadWriteMany여야 합니다.\n{copies}\
-         2. kubectl apply -f FILE; kubectl wait --for=condition=complete --timeout=1h job/{job}\n\
-         3. 볼륨의 grades/에 든 것을 {out}에 복사한 뒤 실행합니다.\n     labkit {words} --out {out} --resume"
+         3. Copy the content of grades/ from the volume to {out}, then run:\n     labkit {words} --out {out} --resume"
     )
 }
 

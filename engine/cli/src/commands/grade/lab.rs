@@ -103,10 +103,7 @@ impl Run<'_> {
         marks.rename(class, &merge.renamed);
         let (lab, kept) = (&class.lab, merge.kept);
         if kept > 0 {
-            self.screen.print_error(text!(
-                "{lab}: grades kept from earlier runs: {kept}",
-                "{lab}: 이전에 채점한 {kept}명의 점수도 요약에 들어 있습니다"
-            ));
+            self.screen.print_error(text!("{lab}: grades kept from earlier runs: {kept}"));
         }
         results.summarize(class)
     }
@@ -145,8 +142,7 @@ impl Run<'_> {
         if let Some(other) = results.other_lab() {
             let (out, own, lab) = (out.display(), results.folder().display(), lab.name());
             screen.print_error(text!(
-                "{out} contains the reports for {other}; the reports for {lab} are in {own}",
-                "{out}에는 {other}의 보고서가 있어 {lab}의 보고서는 {own}에 씁니다"
+                "{out} contains the reports for {other}; the reports for {lab} are in {own}"
             ));
         }
         Ok(Some(results))
@@ -157,21 +153,15 @@ impl Run<'_> {
 fn print_outdated(screen: &Screen, outdated: &Outdated) {
     let Outdated { submission_changed: again, inputs_changed: otherwise, not_graded: without } = *outdated;
     let reasons = [
-        (again, text!("{again} resubmitted", "다시 제출 {again}개")),
-        (
-            otherwise,
-            text!(
-                "{otherwise} graded with other options or another version of the lab or labkit",
-                "실습이나 labkit, 옵션이 달라짐 {otherwise}개"
-            ),
-        ),
-        (without, text!("{without} not graded yet", "아직 점수 없음 {without}개")),
+        (again, text!("{again} resubmitted")),
+        (otherwise, text!("{otherwise} graded with other options or another version of the lab or labkit")),
+        (without, text!("{without} not graded yet")),
     ];
     let reasons =
         reasons.into_iter().filter(|(count, _)| *count > 0).map(|(_, reason)| screen.localize(reason));
     let (all, reasons) = (again + otherwise + without, reasons.collect::<Vec<_>>().join(", "));
     if all > 0 {
-        screen.print_error(text!("regrading {all}: {reasons}", "{all}개를 새로 채점합니다: {reasons}"));
+        screen.print_error(text!("regrading {all}: {reasons}"));
     }
 }
 
@@ -181,14 +171,8 @@ fn own_shard(shards: u64) -> Result<u64, Failure> {
     let index = std::env::var(INDEX).ok().and_then(|index| index.parse().ok());
     index.filter(|index| *index < shards).ok_or_else(|| {
         let most = shards - 1;
-        let message = text!(
-            "--shards {shards} grades a single shard, but {INDEX} is not set to a valid shard index",
-            "--shards {shards}: 학급의 어느 부분을 채점할지 정하는 환경 변수 {INDEX}이(가) 없거나 잘못되었습니다"
-        );
-        Failure::usage(message).next(text!(
-            "an Indexed Job sets it to a number from 0 to {most}; to set it manually: {INDEX}=0 labkit grade ...",
-            "Indexed Job은 이 변수를 0부터 {most}까지로 설정합니다. 직접 실행하려면: {INDEX}=0 labkit grade ..."
-        ))
+        let message = text!("--shards {shards} grades a single shard, but {INDEX} is not set to a valid shard index");
+        Failure::usage(message).next(text!("an Indexed Job sets it to a number from 0 to {most}; to set it manually: {INDEX}=0 labkit grade ..."))
     })
 }
 
@@ -244,10 +228,7 @@ fn grade_pending(
         }
         Event::LimitsRefused(limits) => {
             let limits = limits.join("; ");
-            screen.warn(text!(
-                "some resource limits cannot be set on this system, so grading continues without them: {limits}",
-                "시스템이 제출물의 한도 일부를 거부해서 그 한도 없이 채점합니다: {limits}"
-            ));
+            screen.warn(text!("some resource limits cannot be set on this system, so grading continues without them: {limits}"));
         }
     });
     graded.map_err(|error| no_worker(&error.0))

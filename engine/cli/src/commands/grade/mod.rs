@@ -43,8 +43,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outc
         }
         Err(panic) => {
             report_to_student(text!(
-                "No points were awarded because of an error in labkit. The submission is not at fault.",
-                "labkit에 문제가 생겨 점수가 없습니다. 제출물의 잘못이 아닙니다."
+                "No points were awarded because of an error in labkit. The submission is not at fault."
             ));
             resume_unwind(panic)
         }
@@ -109,14 +108,14 @@ pub fn worker(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> 
     let served = worker.serve(&course::find(global, &arguments.lab)?.folder, screen.language);
     served
         .map(|()| Exit::Passed)
-        .map_err(|error| Failure::failed(format!("lost the connection to the grader: {error}")))
+        .map_err(|error| Failure::failed(text!("lost the connection to the grader: {error}")))
 }
 
 /// Returns a flag that Ctrl-C, SIGTERM and SIGHUP set. A second signal ends the process at once.
 fn install_interrupt_flag() -> Result<Arc<AtomicBool>, Failure> {
     use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
     let interrupted = Arc::new(AtomicBool::new(false));
-    let unable = |error| Failure::failed(format!("cannot listen for Ctrl-C: {error}"));
+    let unable = |error| Failure::failed(text!("cannot listen for Ctrl-C: {error}"));
     for signal in [SIGINT, SIGTERM, SIGHUP] {
         signal_hook::flag::register_conditional_shutdown(signal, 130, interrupted.clone()).map_err(unable)?;
         signal_hook::flag::register(signal, interrupted.clone()).map_err(unable)?;

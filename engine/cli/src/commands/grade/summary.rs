@@ -40,17 +40,18 @@ fn print_text(screen: &Screen, class: &ClassReport) {
     for (graded, name) in class.submissions.iter().zip(names) {
         let points = format!("{:>3}/{}", graded.points, graded.points_max);
         let (style, note) = note(screen, graded);
-        let late = if graded.is_marked_late() { screen.language.pick("late  ", "지각  ") } else { "" };
+        let late =
+            if graded.is_marked_late() { screen.localize(text!("late")) + "  " } else { String::new() };
         let head = format!("  {}  {points}  {late}", pad(&name, column.unwrap_or(0)));
         let room = screen.width.saturating_sub(columns(&head));
         screen.print(format!("{head}{}", screen.paint(style, truncate(&note, room.max(8)))).trim_end());
         for warning in graded.notes(screen.language) {
-            screen.print_indented("    ", text!("warning: {warning}", "경고: {warning}"));
+            screen.print_indented("    ", text!("warning: {warning}"));
         }
     }
     let verdicts =
         [Verdict::Passed, Verdict::Failed, Verdict::Skipped].map(|verdict| verdict.word(screen.language));
-    let header: Vec<Text> = [""].into_iter().chain(verdicts).map(Text::plain).collect();
+    let header: Vec<Text> = [String::new()].into_iter().chain(verdicts).map(Text::plain).collect();
     let rows = class.statistics().into_iter().map(|row| {
         let counts = [row.passed, row.failed, row.skipped].map(|count| count.to_string());
         [truncate(&row.check, screen.width.saturating_sub(28).max(10))].into_iter().chain(counts).collect()
@@ -63,10 +64,10 @@ fn print_text(screen: &Screen, class: &ClassReport) {
 
 fn print_files(screen: &Screen, folder: &Path, has_summary: bool) {
     let folder = folder.components().as_path().display();
-    let mut text = text!("Reports: {folder}/reports", "보고서: {folder}/reports");
+    let mut text = text!("Reports: {folder}/reports");
     if has_summary {
-        let summary = text!(", summary: {folder}/summary.csv", ", 요약: {folder}/summary.csv");
-        text = text!("{text}{summary}", "{text}{summary}", text, summary);
+        let summary = text!(", summary: {folder}/summary.csv");
+        text = text!("{text}{summary}");
     }
     screen.print_prose(&text);
 }
@@ -83,7 +84,8 @@ fn label(graded: &GradedSubmission) -> String {
 fn note(screen: &Screen, graded: &GradedSubmission) -> (Style, String) {
     if graded.outcome != GradeOutcome::Graded {
         let why = graded.problems.first().and_then(|problem| problem.lines().next());
-        let words: Vec<&str> = [graded.outcome.word(screen.language)].into_iter().chain(why).collect();
+        let words: Vec<String> =
+            [graded.outcome.word(screen.language)].into_iter().chain(why.map(str::to_owned)).collect();
         return (Style::Red, words.join(": "));
     }
     let failed = graded.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
@@ -103,18 +105,15 @@ fn summary(screen: &Screen, class: &ClassReport) -> Text {
     let counts = outcomes.map(|outcome| {
         let count = class.submissions.iter().filter(|graded| graded.outcome == outcome).count();
         let word = outcome.word(screen.language);
-        (count > 0).then(|| screen.localize(text!("{count} {word}", "{word} {count}")))
+        (count > 0).then(|| screen.localize(text!("{count} {word}")))
     });
     let counts = counts.into_iter().flatten().collect::<Vec<_>>().join(", ");
     let (mean, most) = (class.mean().unwrap_or_default(), class.points_max);
-    let mut text =
-        text!("Mean {mean:.1} of {most} points; {counts}", "평균 {most}점 만점에 {mean:.1}점. {counts}");
+    let mut text = text!("Mean {mean:.1} of {most} points; {counts}");
     let self_reported = class.submissions.iter().filter(|graded| graded.self_reported > 0).count();
     if self_reported > 0 {
         text = text!(
-            "{text}. For {self_reported} of the submissions, the score depends partly on self-reported observations; use --replay-only to ignore those observations",
-            "{text}. {self_reported}명의 점수 일부는 학생의 실행에서 나온 값으로 계산했습니다. --replay-only를 붙이면 다시 실행한 결과만 인정합니다",
-            text
+            "{text}. For {self_reported} of the submissions, the score depends partly on self-reported observations; use --replay-only to ignore those observations"
         );
     }
     text

@@ -53,24 +53,17 @@ fn write_schemas(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 
 fn print_next_steps(screen: &Screen, folder: &Path) {
     let shown = folder.display();
-    let said =
-        text!("Wrote {shown}: a course with one working lab.", "{shown} 작성: 동작하는 실습 하나가 든 강의.");
+    let said = text!("Wrote {shown}: a course with one working lab.");
     screen.print_prose(&said);
     screen.print("");
     steps(
         screen,
         &[
-            (
-                format!("cd {shown}"),
-                text!(
-                    "the following commands then use this course",
-                    "이 폴더에서는 모든 명령이 이 강의를 대상으로 합니다"
-                ),
-            ),
-            ("labkit lint".to_owned(), text!("tests its labs", "실습이 올바른지 증명")),
-            (format!("labkit shell {FIRST_LAB}"), text!("starts the first lab", "첫 실습 시작")),
-            ("labkit book build".to_owned(), text!("builds the course's book", "강의의 책 만들기")),
-            ("labkit new lab NAME".to_owned(), text!("creates another lab", "다음 실습 만들기")),
+            (format!("cd {shown}"), text!("the following commands then use this course")),
+            ("labkit lint".to_owned(), text!("tests its labs")),
+            (format!("labkit shell {FIRST_LAB}"), text!("starts the first lab")),
+            ("labkit book build".to_owned(), text!("builds the course's book")),
+            ("labkit new lab NAME".to_owned(), text!("creates another lab")),
         ],
     );
 }

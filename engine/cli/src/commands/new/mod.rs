@@ -50,10 +50,7 @@ pub fn lab(screen: &Screen, arguments: &NewLabArguments) -> Outcome {
     print_next_steps(screen, &folder, &written);
     screen.print("");
     screen.print_prose(describe_place(in_course, session.as_deref()));
-    screen.print_prose(text!(
-        "Run labkit schema to generate the schemas for autocompletion in your editor.",
-        "labkit schema로 스키마를 만들면 편집기가 파일을 자동 완성합니다."
-    ));
+    screen.print_prose(text!("Run labkit schema to generate the schemas for autocompletion in your editor."));
     Ok(Exit::Passed)
 }
 
@@ -69,23 +66,19 @@ pub fn schema(kind: &str, target: &Path) -> Option<String> {
 /// Returns the path of a new folder. Fails if the name is invalid or the folder exists.
 fn new_folder(what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Failure> {
     if !is_name(name) {
-        let (in_korean, suggested) = (if what == "lab" { "실습" } else { "강의" }, suggestion(name, what));
-        let message =
-            text!("`{name}` is not a valid {what} name", "`{name}`은(는) {in_korean} 이름이 될 수 없습니다");
-        let next = text!(
-            "use lowercase letters, digits and dashes: labkit new {what} {suggested}",
-            "이름에는 영문 소문자, 숫자, 대시를 쓸 수 있습니다: labkit new {what} {suggested}"
-        );
+        let suggested = suggestion(name, what);
+        let message = match what {
+            "lab" => text!("`{name}` is not a valid lab name"),
+            _ => text!("`{name}` is not a valid course name"),
+        };
+        let next = text!("use lowercase letters, digits and dashes: labkit new {what} {suggested}");
         return Err(Failure::usage(message).next(next));
     }
     let folder = dir.map_or_else(|| PathBuf::from(name), |dir| dir.join(name));
     if folder.symlink_metadata().is_ok() {
         let shown = folder.display();
-        let message = text!("{shown} already exists", "{shown}이(가) 이미 있습니다");
-        let next = text!(
-            "choose another name, or another folder with --dir",
-            "이름을 바꾸거나 --dir로 다른 폴더를 지정하세요"
-        );
+        let message = text!("{shown} already exists");
+        let next = text!("choose another name, or another folder with --dir");
         return Err(Failure::usage(message).next(next));
     }
     Ok(folder)
@@ -113,10 +106,7 @@ fn languages(course: Option<&Path>) -> Vec<Language> {
 
 fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
     let (shown, count) = (folder.display(), written.len());
-    screen.print_prose(text!(
-        "Wrote {shown}: a working lab with {count} files.",
-        "{shown} 작성: 동작하는 실습의 파일 {count}개."
-    ));
+    screen.print_prose(text!("Wrote {shown}: a working lab with {count} files."));
     for path in written {
         screen.print(screen.paint(Style::Dim, format!("  {}", path.display())));
     }
@@ -126,9 +116,9 @@ fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
     steps(
         screen,
         &[
-            (format!("labkit lint {shown}"), text!("tests the lab", "실습 증명: 문제가 없어야 합니다")),
-            (plays, text!("starts it", "실습해 보기")),
-            (format!("labkit run {shown}/ --solution"), text!("grades its solution", "모범 답안 채점")),
+            (format!("labkit lint {shown}"), text!("tests the lab")),
+            (plays, text!("starts it")),
+            (format!("labkit run {shown}/ --solution"), text!("grades its solution")),
         ],
     );
 }
@@ -157,19 +147,14 @@ fn add_to_course(file: &Path, lab: &Path) -> Option<String> {
 fn describe_place(in_course: Option<(PathBuf, &Path)>, session: Option<&str>) -> Text {
     let Some((file, path)) = in_course else {
         return text!(
-            "To make it part of a course, add its folder to the `labs:` of a session in course.yaml.",
-            "강의에 넣으려면 course.yaml에 있는 세션의 `labs:`에 폴더 이름을 추가하세요."
+            "To make it part of a course, add its folder to the `labs:` of a session in course.yaml."
         );
     };
     let (file, path) = (file.display(), path.display());
     match session {
-        Some(session) => text!(
-            "Added `{path}` to the session `{session}` in {file}.",
-            "{file}의 세션 `{session}`에 `{path}`을(를) 추가했습니다."
-        ),
+        Some(session) => text!("Added `{path}` to the session `{session}` in {file}."),
         None => text!(
-            "{file} was not changed: it is invalid, cannot be written, or already has a lab of this name. If necessary, add `{path}` to the `labs:` of a session.",
-            "{file}에 오류가 있거나, 쓸 수 없거나, 같은 이름의 실습이 이미 있어서 바꾸지 않았습니다. 필요하면 세션의 `labs:`에 `{path}`을(를) 추가하세요."
+            "{file} was not changed: it is invalid, cannot be written, or already has a lab of this name. If necessary, add `{path}` to the `labs:` of a session."
         ),
     }
 }

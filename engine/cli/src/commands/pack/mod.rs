@@ -11,7 +11,6 @@ use labkit_lab::page::{Page, Reader};
 use labkit_lab::{
     Files, LabFolder, MemoryFiles, Text, decode, drill_files, load_lab, schema_text, schemas, text,
 };
-use labkit_live::layout::counted;
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
@@ -44,8 +43,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     let out = &arguments.out;
     if out.symlink_metadata().is_ok() {
         let shown = out.display();
-        let message = text!("{shown} already exists", "{shown}이(가) 이미 있습니다");
-        let next = text!("choose another folder with --out", "--out으로 다른 폴더를 지정하세요");
+        let message = text!("{shown} already exists");
+        let next = text!("choose another folder with --out");
         return Err(Failure::usage(message).next(next));
     }
     let source = course::files(course::folder(global)?.as_deref());
@@ -73,8 +72,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     screen.print_prose(summary(arguments, &chosen));
     if !left_out.is_empty() {
         screen.print_prose(text!(
-            "These files were left out. To include one, mention it in the lab's README or move it to start/.",
-            "다음 파일은 뺐습니다. 넣으려면 실습의 README에서 언급하거나 start/로 옮기세요."
+            "These files were left out. To include one, mention it in the lab's README or move it to start/."
         ));
         screen.print_lines(left_out.iter().map(|path| format!("  {path}")).collect());
     }
@@ -134,10 +132,7 @@ fn collect(
 fn require_loadable(handout: &MemoryFiles, labs: &[&LabFolder]) -> Result<(), Failure> {
     for lab in labs {
         load_lab(handout, &lab.dir.to_string_lossy()).map_err(|problems| {
-            Failure::diagnostics(problems).next(text!(
-                "a handout omits solution/, right/, wrong/ and backup files; move or rename the files that the lab needs",
-                "학생용 사본에는 solution/, right/, wrong/과 백업 파일이 들어가지 않습니다. 실습에 필요한 파일은 옮기거나 이름을 바꾸세요"
-            ))
+            Failure::diagnostics(problems).next(text!("a handout omits solution/, right/, wrong/ and backup files; move or rename the files that the lab needs"))
         })?;
     }
     Ok(())
@@ -168,17 +163,15 @@ fn own_files(
 fn summary(arguments: &PackArguments, chosen: &[&LabFolder]) -> Text {
     let (out, count, first) =
         (arguments.out.display(), chosen.len(), chosen.first().map_or("", |lab| lab.name()));
-    let labs = counted(count, "lab");
+    let labs = text!("{count} lab" | "{count} labs");
     if !arguments.exam {
         return text!(
-            "Wrote {out}: {labs}, without solutions. Students should run cd {out}, then labkit shell {first}.",
-            "{out} 작성: 모범 답안을 뺀 실습 {count}개. 학생은 이 폴더에서 실습합니다: cd {out} 다음에 labkit shell {first}."
+            "Wrote {out}: {labs}, without solutions. Students should run cd {out}, then labkit shell {first}."
         );
     }
     let minutes: u32 = chosen.iter().map(|lab| arguments.minutes.unwrap_or(lab.lab.minutes)).sum();
     text!(
-        "Wrote {out}: a {minutes}-minute exam with {labs}, without checks or hints. Each page ends with its last task. Students should run cd {out}, then labkit shell {first} --student ID.",
-        "{out} 작성: 검사와 힌트를 뺀 {minutes}분짜리 시험, 실습 {count}개. 본문은 마지막 과제까지만 들어갑니다. 학생은 이 폴더에서 응시합니다: cd {out} 다음에 labkit shell {first} --student ID."
+        "Wrote {out}: a {minutes}-minute exam with {labs}, without checks or hints. Each page ends with its last task. Students should run cd {out}, then labkit shell {first} --student ID."
     )
 }
 

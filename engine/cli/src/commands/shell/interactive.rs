@@ -70,7 +70,7 @@ impl UserShell {
                 ("link", link.display().to_string()),
                 ("programs", environment.programs.display().to_string()),
                 ("optional", OPTIONAL_VARIABLES.join(" ")),
-                ("stopped", screen.localize(text!("stopped", "끝남"))),
+                ("stopped", screen.localize(text!("stopped"))),
             ];
             let completion = completion::script(screen, global, kind);
             add_start_up_file(&mut command, kind, folder.path(), &values, &completion)?;
@@ -83,14 +83,8 @@ impl UserShell {
     async fn wait_for(&self, command: Command) -> Result<i32, Failure> {
         let cannot_run = |error: std::io::Error| {
             let program = self.program.display();
-            Failure::usage(text!(
-                "cannot run the shell {program}: {error}",
-                "셸 {program}: 실행할 수 없습니다: {error}"
-            ))
-            .next(text!(
-                "choose another one: export SHELL=/bin/bash",
-                "다른 셸을 지정하세요: export SHELL=/bin/bash"
-            ))
+            Failure::usage(text!("cannot run the shell {program}: {error}"))
+                .next(text!("choose another one: export SHELL=/bin/bash"))
         };
         let mut signals = ShutdownSignals::listen(true)?;
         let mut shell = tokio::process::Command::from(command).spawn().map_err(cannot_run)?;

@@ -53,8 +53,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outc
     if last.is_running() && !screen.json {
         let name = &last.name;
         screen.print_prose(text!(
-            "{name} is still running. To return: labkit shell {name}. To stop it: labkit stop --lab {name}.",
-            "{name}은(는) 계속 실행됩니다. 돌아가기: labkit shell {name}. 끝내기: labkit stop --lab {name}."
+            "{name} is still running. To return: labkit shell {name}. To stop it: labkit stop --lab {name}."
         ));
     }
     // The exit code is the shell's, which `Exit` cannot express.
@@ -86,10 +85,8 @@ fn find_or_start(
     }
     let found = match course::find(global, &wanted) {
         Err(_) if State::is_name_for_up(&wanted) => {
-            let message =
-                text!("the cluster {wanted} is not running", "클러스터 {wanted}은(는) 실행 중이 아닙니다");
-            return Err(Failure::usage(message)
-                .next(text!("run labkit up in another terminal", "다른 터미널에서: labkit up")));
+            let message = text!("the cluster {wanted} is not running");
+            return Err(Failure::usage(message).next(text!("run labkit up in another terminal")));
         }
         found => found?,
     };
@@ -98,13 +95,9 @@ fn find_or_start(
         return join(place);
     }
     if found.folder.lab.mode().has_time_limit() && arguments.lab.is_none() {
-        let message = text!(
-            "{wanted} is an exam, and starting it starts its time limit",
-            "{wanted}은(는) 시험이므로, 시작하면 제한 시간도 흐르기 시작합니다"
-        );
+        let message = text!("{wanted} is an exam, and starting it starts its time limit");
         let word = shell_quoted(&wanted);
-        return Err(Failure::usage(message)
-            .next(text!("when you are ready, run labkit shell {word}", "준비되면: labkit shell {word}")));
+        return Err(Failure::usage(message).next(text!("when you are ready, run labkit shell {word}")));
     }
     let (student, fresh) = (arguments.student.clone(), arguments.fresh);
     let arguments = StartArguments { lab: wanted, student, fresh, ..Default::default() };
@@ -124,20 +117,14 @@ fn default_running(state: &State) -> Option<LabState> {
 fn check_flags(arguments: &ShellArguments, place: &LabState) -> Result<(), Failure> {
     let name = &place.name;
     if arguments.fresh {
-        let next = text!(
-            "to start over, run labkit reset --lab {name}",
-            "처음부터 하려면: labkit reset --lab {name}"
-        );
+        let next = text!("to start over, run labkit reset --lab {name}");
         return Err(start::running_already(place).next(next));
     }
     if let Some(student) = &arguments.student
         && let CurrentJournal::Readable(found) = place.journals()?.current()
         && found.header.student.as_ref() != Some(student)
     {
-        let message = text!(
-            "{name} is already running, but not for the student {student}",
-            "{name}은(는) 이미 실행 중이지만, 학생 {student}의 실습이 아닙니다"
-        );
+        let message = text!("{name} is already running, but not for the student {student}");
         return Err(start::must_stop_first(place, message));
     }
     Ok(())
@@ -159,10 +146,7 @@ fn check_course(
         Ok(found) => found.map_or(Ok(()), |found| start::require_same_lab(place, &found)),
         Err(_) => {
             let name = &place.name;
-            screen.warn(text!(
-                "the course here cannot be loaded, so the running lab {name} may belong to another course; labkit lint shows the errors",
-                "이곳의 강의를 읽을 수 없어, 실행 중인 {name} 실습이 이 강의의 것인지 알 수 없습니다. 오류 보기: labkit lint"
-            ));
+            screen.warn(text!("the course here cannot be loaded, so the running lab {name} may belong to another course; labkit lint shows the errors"));
             Ok(())
         }
     }
@@ -192,8 +176,7 @@ fn run_command(
         (line, _) => shell.for_line(environment, line.as_deref().unwrap_or_default()),
     };
     let (error, program) = (command.exec(), command.get_program().display());
-    Failure::failed(text!("cannot run {program}: {error}", "{program}: 실행할 수 없습니다: {error}"))
-        .report(screen);
+    Failure::failed(text!("cannot run {program}: {error}")).report(screen);
     // These are the exit codes of a shell.
     std::process::exit(if error.kind() == ErrorKind::NotFound { 127 } else { 126 })
 }

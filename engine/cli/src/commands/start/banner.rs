@@ -67,17 +67,11 @@ impl Started {
         if *needs_student {
             let name = lab.name();
             screen.print("");
-            screen.print_prose(screen.paint(Style::Yellow, text!(
-        "This lab differs between students. If an instructor will grade it, run labkit stop, and then labkit shell {name} --fresh --student ID.",
-        "학생마다 내용이 다른 실습입니다. 강사에게 제출하려면 labkit stop을 실행한 뒤 다시 시작하세요: labkit shell {name} --fresh --student ID"
-    )));
+            screen.print_prose(screen.paint(Style::Yellow, text!("This lab differs between students. If an instructor will grade it, run labkit stop, and then labkit shell {name} --fresh --student ID.")));
         }
         let (boot_ms, components) = (ready.boot_ms, ready.components.join(", "));
         screen.print("");
-        screen.print_prose(text!(
-            "Ready in {boot_ms} ms: {components}",
-            "{boot_ms} ms 만에 준비됨: {components}"
-        ));
+        screen.print_prose(text!("Ready in {boot_ms} ms: {components}"));
     }
 
     /// Prints only on the error stream, because the output belongs to a command.
@@ -87,24 +81,15 @@ impl Started {
         for step in &self.ready.trouble {
             screen.warn(LiveLab::different_result(step));
         }
-        screen.print_error(text!(
-            "Started {name}. To stop it: labkit stop --lab {name}",
-            "{name}을(를) 시작했습니다. 끝내기: labkit stop --lab {name}"
-        ));
+        screen.print_error(text!("Started {name}. To stop it: labkit stop --lab {name}"));
     }
 }
 
 pub(super) fn print_how_to_connect(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
     let command = |line: String| screen.print(screen.paint(Style::Cyan, format!("  {line}")));
-    screen.print_prose(text!(
-        "Run this command in every terminal that you use:",
-        "실습에 쓸 터미널마다 이 명령을 실행하세요:"
-    ));
+    screen.print_prose(text!("Run this command in every terminal that you use:"));
     command(format!("labkit shell {}", place.name));
-    screen.print_prose(text!(
-        "If you have installed kubectl and etcdctl, you can instead set their variables in your current shell:",
-        "kubectl과 etcdctl을 따로 설치했다면 지금 셸에 환경 변수만 설정해도 됩니다:"
-    ));
+    screen.print_prose(text!("If you have installed kubectl and etcdctl, you can instead set their variables in your current shell:"));
     command(format!(". {}", shell_quoted(&place.env().display().to_string())));
     print_commands(screen, place, exam);
 }
@@ -112,16 +97,10 @@ pub(super) fn print_how_to_connect(screen: &Screen, place: &LabState, exam: Opti
 /// Says that the shell belongs to the lab, and which other labs are running.
 pub fn print_connected(screen: &Screen, place: &LabState, exam: Option<&ExamView>) -> Result<(), Failure> {
     let name = &place.name;
-    screen.print_prose(text!(
-        "This shell is connected to {name}. To connect another terminal, run `labkit shell` there. To leave, run `exit`.",
-        "이 셸은 {name}에 연결되었습니다. 다른 터미널도 `labkit shell`로 연결합니다. 나가려면 `exit`를 입력하세요."
-    ));
+    screen.print_prose(text!("This shell is connected to {name}. To connect another terminal, run `labkit shell` there. To leave, run `exit`."));
     print_commands(screen, place, exam);
     for other in State::open()?.running().into_iter().map(|other| other.name).filter(|other| other != name) {
-        let text = text!(
-            "{other} is also running. To stop it: labkit stop --lab {other}",
-            "{other}도 실행 중입니다. 끝내기: labkit stop --lab {other}"
-        );
+        let text = text!("{other} is also running. To stop it: labkit stop --lab {other}");
         screen.print_prose(screen.paint(Style::Yellow, text));
     }
     Ok(())
@@ -135,5 +114,5 @@ fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
         false => "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop",
         true => "labkit task, labkit check, labkit watch, labkit hint, labkit stop",
     };
-    screen.print_prose(text!("Commands: {commands}", "명령: {commands}"));
+    screen.print_prose(text!("Commands: {commands}"));
 }

@@ -66,11 +66,8 @@ pub(super) fn continue_or_start(
 
 pub(super) fn running_already(place: &LabState) -> Failure {
     let name = &place.name;
-    let message = text!("{name} is already running", "{name}은(는) 이미 실행 중입니다");
-    let next = text!(
-        "run labkit shell {name} to work in it, or labkit stop --lab {name} to stop it",
-        "접속하기: labkit shell {name}. 끝내기: labkit stop --lab {name}"
-    );
+    let message = text!("{name} is already running");
+    let next = text!("run labkit shell {name} to work in it, or labkit stop --lab {name} to stop it");
     Failure::failed(message).next(next)
 }
 
@@ -81,13 +78,11 @@ pub(super) fn require_same_lab(place: &LabState, found: &SelectedLab) -> Result<
         Some(running) if !running.owner.is(&found.owner()) => {
             let course = running.owner.course.title;
             let message = match running.owner.mode {
-                Mode::Practice => text!(
-                    "{name} is already running as a practice lab from another folder ({course})",
-                    "다른 폴더에서 시작한 연습용 {name} 실습이 이미 실행 중입니다({course})"
-                ),
+                Mode::Practice => {
+                    text!("{name} is already running as a practice lab from another folder ({course})")
+                }
                 Mode::Exam => text!(
-                    "{name} is already running as an exam from another folder ({course}); to continue the exam, go to that folder",
-                    "다른 폴더에서 시작한 {name} 시험이 이미 실행 중입니다({course}). 시험을 계속하려면 그 폴더로 이동하세요"
+                    "{name} is already running as an exam from another folder ({course}); to continue the exam, go to that folder"
                 ),
                 Mode::Free => return Err(running_already(place)),
             };
@@ -99,10 +94,7 @@ pub(super) fn require_same_lab(place: &LabState, found: &SelectedLab) -> Result<
 
 pub(super) fn must_stop_first(place: &LabState, message: Text) -> Failure {
     let name = &place.name;
-    Failure::failed(message).next(text!(
-        "run labkit stop --lab {name}, and then this command again",
-        "labkit stop --lab {name} 명령으로 끝낸 뒤 다시 실행하세요"
-    ))
+    Failure::failed(message).next(text!("run labkit stop --lab {name}, and then this command again"))
 }
 
 /// Locks the lab for this process, and decides where it begins.
@@ -131,9 +123,7 @@ fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -
         Started::new(&lab, ready.clone(), start).print(screen);
         if !screen.json {
             banner::print_how_to_connect(screen, &place, ready.exam.as_ref());
-            screen.print(
-                screen.paint(Style::Dim, text!("Press Ctrl-C to stop the lab.", "Ctrl-C를 누르면 끝납니다.")),
-            );
+            screen.print(screen.paint(Style::Dim, text!("Press Ctrl-C to stop the lab.")));
         }
         Ok(())
     })
@@ -141,7 +131,7 @@ fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -
 
 fn booting(lab: &LabFolder) -> Text {
     let title = &lab.lab.title;
-    text!("booting {title}", "{title} 시작하는 중", title)
+    text!("booting {title}")
 }
 
 /// Starts `labkit daemon` and waits until the lab is ready.
@@ -163,7 +153,7 @@ fn background(
         command.args(value.iter().flat_map(|value| [flag, value.as_str()]));
     }
     let spawned = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log).spawn();
-    let mut child = spawned.map_err(|error| Failure::failed(format!("cannot start a process: {error}")))?;
+    let mut child = spawned.map_err(|error| Failure::failed(text!("cannot start a process: {error}")))?;
     let progress = Progress::spinning(screen);
     progress.set_message(booting(lab));
     let line = BufReader::new(child.stdout.take().expect("it is piped")).lines().next();

@@ -141,7 +141,7 @@ impl StartPoint {
                 if found.is_fallback
                     && let Err(error) = journals.set_aside_damaged()
                 {
-                    screen.warn(format!("cannot keep the damaged journal: {error}"));
+                    screen.warn(text!("cannot keep the damaged journal: {error}"));
                 }
                 found.header.student.or(self.student)
             }
@@ -169,11 +169,7 @@ fn student(arguments: &StartArguments) -> Option<String> {
 
 fn resuming(lab: &LabFolder, found: &JournalSummary) -> Text {
     let end = describe_end(lab.name(), found);
-    text!(
-        "{end}. Resuming where you left off. To start over, run labkit reset.",
-        "{end}. 하던 곳에서 이어집니다. 처음부터 하려면: labkit reset",
-        end
-    )
+    text!("{end}. Resuming where you left off. To start over, run labkit reset.")
 }
 
 /// With `--continue`: returns the interrupted lab, else the last one that was stopped.
@@ -190,13 +186,9 @@ fn latest(lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failur
         Some(found) if found.is_compatible_with(lab) => return Ok(found),
         Some(found) => {
             let end = describe_end(name, &found);
-            text!(
-                "{end}, and its files have changed since then",
-                "{end}. 그 뒤로 실습 파일이 바뀌었습니다",
-                end
-            )
+            text!("{end}, and its files have changed since then")
         }
-        None => text!("there is no saved work to resume for {name}", "{name}: 이어서 할 기록이 없습니다"),
+        None => text!("there is no saved work to resume for {name}"),
     };
     Err(Failure::usage(message).next(format!("labkit start {name} --fresh")))
 }
@@ -207,8 +199,7 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
         CurrentJournal::Damaged(_) => {
             let file = journals.file("damaged").display().to_string();
             let message = text!(
-                "The saved state of the previous lab cannot be read, so the lab starts from the beginning. The file was moved to {file}.",
-                "전에 하던 실습의 기록을 읽을 수 없어 처음부터 시작합니다. 그 파일은 {file}(으)로 옮겼습니다."
+                "The saved state of the previous lab cannot be read, so the lab starts from the beginning. The file was moved to {file}."
             );
             return (Origin::Beginning, vec![message]);
         }
@@ -224,14 +215,11 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
     };
     let end = describe_end(lab.name(), &found);
     if let Some(why) = why_not_continue(lab, journals, &found, student) {
-        return (Origin::Beginning, vec![text!("{end}. {why}", "{end}. {why}", end, why)]);
+        return (Origin::Beginning, vec![text!("{end}. {why}")]);
     }
     let mut messages = vec![resuming(lab, &found)];
     if found.is_fallback {
-        messages.push(text!(
-            "The lab's latest saved state could not be read, so the previous one was used. Check whether your last step was restored.",
-            "마지막 기록을 읽을 수 없어 바로 전 기록에서 이어집니다. 마지막에 한 일이 남아 있는지 확인하세요."
-        ));
+        messages.push(text!("The lab's latest saved state could not be read, so the previous one was used. Check whether your last step was restored."));
     }
     (Origin::Journal(found), messages)
 }
@@ -244,24 +232,17 @@ fn why_not_continue(
     student: Option<&str>,
 ) -> Option<Text> {
     if !found.has_progress() {
-        return Some(text!(
-            "There was no progress to save, so the lab starts from the beginning.",
-            "아직 한 일이 없어 처음부터 시작합니다."
-        ));
+        return Some(text!("There was no progress to save, so the lab starts from the beginning."));
     }
     if !found.is_compatible_with(lab) {
         let file = journals.file("previous").display().to_string();
         return Some(text!(
-            "The lab's files have changed since then, so it starts from the beginning. Your work is saved in {file}. To recover it, put the old files back and run labkit restore previous.",
-            "그 뒤로 실습 파일이 바뀌어 처음부터 시작합니다. 한 일은 {file}에 남아 있습니다. 그때의 파일이 있으면 labkit restore previous로 되돌릴 수 있습니다."
+            "The lab's files have changed since then, so it starts from the beginning. Your work is saved in {file}. To recover it, put the old files back and run labkit restore previous."
         ));
     }
     let is_anothers = student.is_some() && found.header.student.as_deref() != student;
     (is_anothers && !lab.lab.variants.is_empty()).then(|| {
-        text!(
-            "That session was started for another student, so the lab starts from the beginning. To return to the earlier session, run labkit restore previous.",
-            "다른 이름으로 하던 실습이라 처음부터 시작합니다. 그 실습은 남아 있습니다: labkit restore previous"
-        )
+        text!("That session was started for another student, so the lab starts from the beginning. To return to the earlier session, run labkit restore previous.")
     })
 }
 
@@ -270,15 +251,11 @@ fn can_be_restored(lab: &LabFolder, found: &JournalSummary) -> Text {
     let end = describe_end(lab.name(), found);
     if found.is_compatible_with(lab) {
         text!(
-            "{end}. Starting from the beginning. To continue the earlier session, run labkit restore previous",
-            "{end}. 이번에는 새로 시작했습니다. 하던 곳에서 이어서 하려면: labkit restore previous",
-            end
+            "{end}. Starting from the beginning. To continue the earlier session, run labkit restore previous"
         )
     } else {
         text!(
-            "{end}. It was started in another folder, or its files have changed since then, so it cannot be resumed here.",
-            "{end}. 다른 폴더에서 시작했거나 그 뒤로 실습 파일이 바뀌어 여기서는 이어서 할 수 없습니다.",
-            end
+            "{end}. It was started in another folder, or its files have changed since then, so it cannot be resumed here."
         )
     }
 }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::io::{IsTerminal, Stdin, stdin};
 use std::task::{Context, Poll};
 
+use labkit_lab::text;
 use labkit_live::Failure;
 use nix::sys::signal::{Signal as Number, raise};
 use nix::sys::termios::{
@@ -58,7 +59,7 @@ impl TerminalInput {
                 keyboard: with_keys.then(Keyboard::open).flatten(),
             })
         };
-        listen().map_err(|error| Failure::failed(format!("cannot listen for Ctrl-C: {error}")))
+        listen().map_err(|error| Failure::failed(text!("cannot listen for Ctrl-C: {error}")))
     }
 
     pub fn has_keys(&self) -> bool {

@@ -160,13 +160,9 @@ impl Watch<'_> {
         let is_last = task.id == checked.tasks[checked.tasks.len() - 1].id;
         if !self.view.confirms(&task.id) && !is_last {
             let text = match checked.exam {
-                Some(_) => text!(
-                    "Press n again to begin the next task. You cannot return to this one.",
-                    "n을 한 번 더 누르면 다음 과제로 넘어갑니다. 이 과제로는 돌아올 수 없습니다."
-                ),
+                Some(_) => text!("Press n again to begin the next task. You cannot return to this one."),
                 None => text!(
-                    "You have earned {points} of {points_max} points for this task. Press n again to make this score final and begin the next task.",
-                    "이 과제는 {points_max}점 중 {points}점입니다. n을 한 번 더 누르면 점수를 확정하고 다음 과제로 넘어갑니다."
+                    "You have earned {points} of {points_max} points for this task. Press n again to make this score final and begin the next task."
                 ),
             };
             let id = task.id.clone();
@@ -206,14 +202,10 @@ fn print_summary(screen: &Screen, reason: &ExitReason, last: Option<&CheckResult
         screen.print(check::points(screen, checked));
     }
     let text = match reason {
-        ExitReason::Quit => text!(
-            "The lab is still running. To watch it again: labkit watch. To stop it: labkit stop.",
-            "실습은 계속됩니다. 다시 보기: labkit watch. 끝내기: labkit stop."
-        ),
-        ExitReason::LabEnded => text!(
-            "The lab has ended. Run labkit timeline to see what happened.",
-            "실습이 끝났습니다. 일어난 일 보기: labkit timeline."
-        ),
+        ExitReason::Quit => {
+            text!("The lab is still running. To watch it again: labkit watch. To stop it: labkit stop.")
+        }
+        ExitReason::LabEnded => text!("The lab has ended. Run labkit timeline to see what happened."),
         ExitReason::AllDone => check::all_done(screen),
     };
     screen.print_prose(&text);

@@ -58,12 +58,9 @@ impl Page {
     fn footer(&self) -> Vec<String> {
         let screen = &self.screen;
         let keys = match (&self.overlay, self.has_keys) {
-            (Some(_), _) => text!("q back", "q 돌아가기"),
-            (None, true) => text!(
-                "t task, n next task, h hint, l labs, c check now, q quit",
-                "t 과제, n 다음 과제, h 힌트, l 실습 목록, c 지금 검사, q 나가기"
-            ),
-            (None, false) => text!("Ctrl-C quit", "Ctrl-C 나가기"),
+            (Some(_), _) => text!("q back"),
+            (None, true) => text!("t task, n next task, h hint, l labs, c check now, q quit"),
+            (None, false) => text!("Ctrl-C quit"),
         };
         let mut rows = vec![String::new()];
         let note = self.note.iter().flat_map(|note| screen.wrap("", note));
@@ -98,10 +95,7 @@ fn header(screen: &Screen, update: &CheckUpdate) -> Vec<String> {
         points
     });
     if update.paused {
-        let text = text!(
-            "Time is paused: labkit step, labkit resume",
-            "시간이 멈춰 있습니다: labkit step, labkit resume"
-        );
+        let text = text!("Time is paused: labkit step, labkit resume");
         rows.extend(screen.wrap("", screen.paint(Style::Cyan, &text)));
     }
     rows.push(String::new());
@@ -186,11 +180,7 @@ fn window(screen: &Screen, rows: &[String], top: &mut usize, room: usize) -> Vec
     let last_top = rows.len() - fitting(screen, rows.iter().rev(), room);
     *top = last_top.min(*top);
     let mut shown = rows[*top..][..fitting(screen, rows[*top..].iter(), room)].to_vec();
-    let more = if *top < last_top {
-        text!("↓ j: more", "↓ j: 더 보기")
-    } else {
-        text!("↑ k: back", "↑ k: 위로")
-    };
+    let more = if *top < last_top { text!("↓ j: more") } else { text!("↑ k: back") };
     shown.push(screen.paint(Style::Dim, more));
     shown
 }
@@ -226,7 +216,7 @@ pub(super) mod tests {
     use super::*;
 
     pub fn update(verdict: Verdict) -> CheckUpdate {
-        let text = |text: &str| Text::new(text, text);
+        let text = |text: &str| Text::plain(text);
         let check = |id: &str| CheckView {
             id: id.to_owned(),
             title: text("A check with a title that takes some room"),
@@ -241,7 +231,7 @@ pub(super) mod tests {
             question: None,
             shows: None,
             actual: "nothing".to_owned(),
-            in_korean: None,
+            translations: Default::default(),
             error: None,
             hint: None,
         };

@@ -154,7 +154,7 @@ fn lines(
         if task.is_none_or(|task| index > task) {
             *task = Some(index);
             let (number, count, title) = (index + 1, checked.tasks.len(), of.title(language));
-            screen.print(text!("task {number} of {count}: {title}", "과제 {number}/{count}: {title}"));
+            screen.print(text!("task {number} of {count}: {title}"));
         }
         for check in &of.checks {
             let id = format!("{}/{}", of.id, check.id);
@@ -166,7 +166,7 @@ fn lines(
             let (expected, actual) = check.expected_and_actual(screen.language);
             let why = match check.verdict {
                 Verdict::NotYet | Verdict::Failed if check.unanswered.is_none() => {
-                    text!(" (expected {expected}; found {actual})", " (기대: {expected}; 실제: {actual})")
+                    text!(" (expected {expected}; found {actual})")
                 }
                 _ => Text::default(),
             };

@@ -36,12 +36,7 @@ impl Drill<'_> {
     pub fn explanation(&self) -> Text {
         let explain = |Cause { title, explanation, find, .. }: &Cause| {
             let commands = find.join("\n    ");
-            text!(
-                "Cause: {title}\n{explanation}\nThe shortest way to find it:\n    {commands}",
-                "원인: {title}\n{explanation}\n가장 빨리 찾는 방법:\n    {commands}",
-                title,
-                explanation
-            )
+            text!("Cause: {title}\n{explanation}\nThe shortest way to find it:\n    {commands}")
         };
         Text::joined(&Vec::from_iter(self.in_order_of_repair().map(explain)), "\n\n")
     }
@@ -53,7 +48,7 @@ impl Drill<'_> {
     fn lab(&self) -> Value {
         let (mut lab, number, level) = (self.catalogue.lab.clone(), self.number, self.level);
         lab["metadata"] = json!({"name": self.name()});
-        lab["title"] = json!(text!("Drill {number}, level {level}", "장애 훈련 {number}, 레벨 {level}"));
+        lab["title"] = json!(text!("Drill {number}, level {level}"));
         append(
             &mut lab["setup"],
             self.causes.iter().flat_map(|(_, cause)| &cause.breaking).map(|step| json!(step)),

@@ -22,7 +22,7 @@ impl Reader {
             match value.parse::<u32>() {
                 Ok(millis) => *field = format!("{millis}ms"),
                 Err(_) => {
-                    let wanted = text!("a number of milliseconds", "밀리초 수");
+                    let wanted = text!("a number of milliseconds");
                     self.invalid(&format!("etcd.local.extraArgs: {name}"), wanted);
                 }
             }
@@ -31,33 +31,26 @@ impl Reader {
             return;
         }
         if self.at("etcd.local").is_some() {
-            self.problems.push(text!(
-                "etcd.local and etcd.external are mutually exclusive",
-                "etcd.local과 etcd.external은 함께 쓸 수 없습니다"
-            ));
+            self.problems.push(text!("etcd.local and etcd.external are mutually exclusive"));
         }
         let endpoints = match self.at("etcd.external.endpoints").map(serde_yaml::from_value::<Vec<String>>) {
             Some(Ok(endpoints)) if !endpoints.is_empty() => endpoints,
             _ => {
-                self.invalid("etcd.external.endpoints", text!("a list of URLs", "URL 목록"));
+                self.invalid("etcd.external.endpoints", text!("a list of URLs"));
                 return;
             }
         };
         let Some(read) = read.filter(|read| !self.lacks_all_etcd_certificates(read)) else {
             let why = match read {
                 Some(_) => {
-                    text!("its certificates are not on this computer", "이 컴퓨터에 인증서가 없으므로")
+                    text!("its certificates are not on this computer")
                 }
                 None => {
-                    text!("a lab cannot reach other hosts", "실습에서는 다른 호스트에 접속할 수 없으므로")
+                    text!("a lab cannot reach other hosts")
                 }
             };
             let (endpoints, members) = (endpoints.join(", "), endpoints.len());
-            self.warnings.push(text!(
-                "etcd.external: {why}, so labkit runs {members} etcd members of its own in place of {endpoints}",
-                "etcd.external: {why} {endpoints} 대신 labkit의 etcd 멤버 {members}개를 사용합니다",
-                why
-            ));
+            self.warnings.push(text!("etcd.external: {why}, so labkit runs {members} etcd members of its own in place of {endpoints}"));
             etcd.members = u8::try_from(members).unwrap_or(u8::MAX);
             return;
         };
@@ -65,7 +58,7 @@ impl Reader {
             let path = format!("etcd.external.{name}");
             let named = self.text(&path)?;
             if !Path::new(&named).is_absolute() {
-                self.invalid(&path, text!("an absolute path", "절대 경로"));
+                self.invalid(&path, text!("an absolute path"));
                 return None;
             }
             let read = read(Path::new(&named));
@@ -77,22 +70,14 @@ impl Reader {
             self.at(&format!("etcd.external.{name}")).is_some_and(|named| named.as_str() != Some(""))
         };
         if names("certFile") != names("keyFile") {
-            self.problems.push(text!(
-                "etcd.external: certFile and keyFile must be set together",
-                "etcd.external: certFile과 keyFile은 함께 있어야 합니다"
-            ));
+            self.problems.push(text!("etcd.external: certFile and keyFile must be set together"));
         } else if names("certFile") && !names("caFile") {
-            self.problems.push(text!(
-                "etcd.external: certFile and keyFile require caFile",
-                "etcd.external: certFile과 keyFile에는 caFile이 필요합니다"
-            ));
+            self.problems.push(text!("etcd.external: certFile and keyFile require caFile"));
         } else if names("caFile")
             && let Some(plain) = endpoints.iter().find(|url| !url.starts_with("https://"))
         {
-            self.problems.push(text!(
-                "etcd.external.endpoints: {plain:?} must use https if certificates are set",
-                "etcd.external.endpoints: 인증서를 쓰려면 {plain:?}은(는) https여야 합니다"
-            ));
+            self.problems
+                .push(text!("etcd.external.endpoints: {plain:?} must use https if certificates are set"));
         }
         etcd.external = Some(ExternalEtcd { endpoints, ca, cert, key });
     }

@@ -127,33 +127,23 @@ pub fn parse(text: &str, read: ReadFile<'_>) -> Result<Kubeadm, Vec<Text>> {
         let (kind, version) = (field("kind"), field("apiVersion"));
         match (kind.as_str(), version.as_str()) {
             ("ClusterConfiguration", _) if found.is_some() => {
-                return Err(vec![text!(
-                    "the file contains more than one ClusterConfiguration",
-                    "ClusterConfiguration 문서가 여러 개입니다"
-                )]);
+                return Err(vec![text!("the file contains more than one ClusterConfiguration")]);
             }
             ("ClusterConfiguration", "kubeadm.k8s.io/v1beta3") => found = Some((document, V1Beta3)),
             ("ClusterConfiguration", "kubeadm.k8s.io/v1beta4") => found = Some((document, V1Beta4)),
             ("ClusterConfiguration", version) => {
                 return Err(vec![text!(
-                    "apiVersion {version:?} is not supported; use kubeadm.k8s.io/v1beta3 or kubeadm.k8s.io/v1beta4",
-                    "apiVersion {version:?}은(는) 지원하지 않습니다. kubeadm.k8s.io/v1beta3, kubeadm.k8s.io/v1beta4를 지원합니다"
+                    "apiVersion {version:?} is not supported; use kubeadm.k8s.io/v1beta3 or kubeadm.k8s.io/v1beta4"
                 )]);
             }
             (other, _) if OTHER_KINDS.contains(&other) => {
-                warnings.push(text!("{other} is not supported", "{other}은(는) 지원하지 않습니다"));
+                warnings.push(text!("{other} is not supported"));
             }
-            (other, _) => warnings.push(text!(
-                "{other:?} is not a kubeadm kind, so the document is ignored",
-                "{other:?}은(는) kubeadm의 종류가 아니므로 문서를 무시합니다"
-            )),
+            (other, _) => warnings.push(text!("{other:?} is not a kubeadm kind, so the document is ignored")),
         }
     }
     let Some((document, version)) = found else {
-        return Err(vec![text!(
-            "the file contains no ClusterConfiguration",
-            "ClusterConfiguration 문서가 없습니다"
-        )]);
+        return Err(vec![text!("the file contains no ClusterConfiguration")]);
     };
     let mut reader = Reader { document, version, warnings, problems: Vec::new() };
     let kubeadm = reader.read(read);
@@ -170,10 +160,7 @@ struct Reader {
 impl Reader {
     fn read(&mut self, read: ReadFile<'_>) -> Kubeadm {
         if self.version == V1Beta3 {
-            self.warnings.push(text!(
-                "your configuration file uses a deprecated API spec: \"kubeadm.k8s.io/v1beta3\"; migrate to v1beta4",
-                "kubeadm.k8s.io/v1beta3은 사용 중단 예정입니다. 다음 버전은 v1beta4입니다"
-            ));
+            self.warnings.push(text!("your configuration file uses a deprecated API spec: \"kubeadm.k8s.io/v1beta3\"; migrate to v1beta4"));
         }
         let document = self.document.clone();
         self.warn_about_fields(document.as_mapping().unwrap_or(&Mapping::new()), "");
@@ -201,10 +188,7 @@ impl Reader {
         if kubeadm.api_server.contains_key("audit-log-path")
             && !kubeadm.api_server.contains_key("audit-policy-file")
         {
-            self.warnings.push(text!(
-                "apiServer.extraArgs: audit-log-path: the log stays empty unless audit-policy-file is also set",
-                "apiServer.extraArgs: audit-log-path: API 서버에 audit-policy-file도 지정하지 않으면 로그에 아무것도 기록되지 않습니다"
-            ));
+            self.warnings.push(text!("apiServer.extraArgs: audit-log-path: the log stays empty unless audit-policy-file is also set"));
         }
         kubeadm.certificate_names = self.certificate_names();
         let version = self.text("kubernetesVersion");
@@ -233,10 +217,7 @@ impl Reader {
     /// Returns the text of the file that a flag of the API server names.
     fn flag_file(&mut self, name: &str, path: &str, read: ReadFile<'_>) -> Option<String> {
         let Some(read) = read else {
-            self.warnings.push(text!(
-                "apiServer.extraArgs: {name}: a lab cannot read {path}; put the file's contents in cluster.apiServer.flags",
-                "apiServer.extraArgs: {name}: 실습에는 {path} 파일이 없습니다. 그 내용을 cluster.apiServer.flags에 쓰세요"
-            ));
+            self.warnings.push(text!("apiServer.extraArgs: {name}: a lab cannot read {path}; put the file's contents in cluster.apiServer.flags"));
             return None;
         };
         let failed = |error| Text::plain(format!("apiServer.extraArgs: {name}: {path}: {error}"));
@@ -250,23 +231,20 @@ impl Reader {
         let path = "apiServer.certSANs";
         let names = self.at(path).map(serde_yaml::from_value::<Vec<String>>).transpose();
         let mut names = names.unwrap_or_else(|_| {
-            self.invalid(path, text!("a list of strings", "문자열 목록"));
+            self.invalid(path, text!("a list of strings"));
             None
         });
         let endpoint = self.text("controlPlaneEndpoint").unwrap_or_default();
         let host = endpoint.rsplit_once(':').map_or(endpoint.as_str(), |(host, _)| host);
         let names = names.get_or_insert_default();
         if !host.is_empty() {
-            self.warnings.push(text!(
-                "controlPlaneEndpoint: {host} is added to the API server's certificate, but no DNS record is created for it",
-                "controlPlaneEndpoint: {host}은(는) API 서버의 인증서에 들어가지만, 이 이름을 아는 네임 서버는 없습니다"
-            ));
+            self.warnings.push(text!("controlPlaneEndpoint: {host} is added to the API server's certificate, but no DNS record is created for it"));
             if !names.iter().any(|name| name == host) {
                 names.push(host.to_owned());
             }
         }
         if !names.iter().all(|name| name.is_ascii()) {
-            self.invalid(path, text!("a list of DNS names and IP addresses", "DNS 이름과 IP 주소의 목록"));
+            self.invalid(path, text!("a list of DNS names and IP addresses"));
         }
         std::mem::take(names)
     }
@@ -284,34 +262,28 @@ impl Reader {
                 (Some(_), _) => self.not_served(&path),
                 (None, Value::Mapping(fields)) if has_fields => self.warn_about_fields(fields, &within),
                 (None, Value::Null) if has_fields => {}
-                (None, _) if has_fields => self.invalid(&path, text!("a map", "맵")),
+                (None, _) if has_fields => self.invalid(&path, text!("a map")),
                 (None, _) => self.unknown(&path),
             }
         }
     }
 
     fn unknown(&mut self, path: &str) {
-        let warning = text!(
-            "strict decoding error: unknown field {path:?}; it is ignored",
-            "모르는 필드 {path}을(를) 무시합니다"
-        );
+        let warning = text!("strict decoding error: unknown field {path:?}; it is ignored");
         self.warnings.push(warning);
     }
 
     fn not_served(&mut self, path: &str) {
-        self.warnings.push(text!("{path} is not supported", "{path}은(는) 지원하지 않습니다"));
+        self.warnings.push(text!("{path} is not supported"));
     }
 
     fn invalid(&mut self, path: &str, wanted: Text) {
-        self.problems.push(text!("{path} must be {wanted}", "{path}에는 {wanted}이(가) 와야 합니다", wanted));
+        self.problems.push(text!("{path} must be {wanted}"));
     }
 
     fn warn_if_different(&mut self, path: &str, asked: Option<String>, served: &str) {
         let Some(asked) = asked else { return };
-        self.warnings.push(text!(
-            "{path}: {asked} is not supported; using {served}",
-            "{path}: {asked}은(는) 지원하지 않습니다. {served}을(를) 사용합니다"
-        ));
+        self.warnings.push(text!("{path}: {asked} is not supported; using {served}"));
     }
 
     fn at(&self, path: &str) -> Option<Value> {
@@ -323,7 +295,7 @@ impl Reader {
         match self.at(path)? {
             Value::String(text) => Some(text).filter(|text| !text.is_empty()),
             _ => {
-                self.invalid(path, text!("a string", "문자열"));
+                self.invalid(path, text!("a string"));
                 None
             }
         }
@@ -343,10 +315,10 @@ impl Reader {
         read.unwrap_or_else(|| {
             let wanted = match self.version {
                 V1Beta3 => {
-                    text!("a map of strings in v1beta3", "(v1beta3에서는) 문자열의 맵")
+                    text!("a map of strings in v1beta3")
                 }
                 V1Beta4 => {
-                    text!("a list of {{name, value}} in v1beta4", "(v1beta4에서는) {{name, value}}의 목록")
+                    text!("a list of {{name, value}} in v1beta4")
                 }
             };
             self.invalid(path, wanted);
@@ -364,7 +336,7 @@ impl Reader {
             "scheduler" => spec.scheduler = Some(SchedulerSpec { flags: alone, ..Default::default() }),
             _ => spec.controller_manager = Some(ControllerManagerSpec { flags: alone, ..Default::default() }),
         }
-        match spec.problems().into_iter().next().map(|problem| problem.message) {
+        match spec.problems().into_iter().next().map(|problem| problem.message.en) {
             Some(message) if message.contains("unknown flag") || message.starts_with("labkit:") => {
                 self.not_served(&format!("{component}.extraArgs: {name}"));
             }

@@ -8,7 +8,7 @@ use crate::files::drills::{Catalogue, Cause, FOLDER, number_of};
 use crate::files::lab::Lab;
 use crate::files::source::{Files, MemoryFiles, is_absent, join};
 use crate::syntax::diagnostic::Diagnostic;
-use crate::text::Text;
+use crate::text::text;
 
 /// Loads a course's drills, if it has any.
 pub fn load_drills(files: &dyn Files) -> Result<Option<Catalogue>, Vec<Diagnostic>> {
@@ -21,10 +21,7 @@ pub fn load_drills(files: &dyn Files) -> Result<Option<Catalogue>, Vec<Diagnosti
     let (lab, mut problems) = with_manifests(files, &loaded);
     problems.extend(references::check_lab(&loaded, &lab, FOLDER));
     if loaded.typed.tasks.len() > 1 {
-        let message = Text::new(
-            "the lab of the drills must have one task",
-            "장애 훈련의 실습에는 과제가 하나만 있어야 합니다",
-        );
+        let message = text!("the lab of the drills must have one task");
         problems.push(Diagnostic::of_file(&path, message));
     }
     let (readme, of_readme) = readme::load(files, FOLDER, &loaded.typed);

@@ -14,9 +14,7 @@ use crate::text::Text;
 pub fn load_images(files: &dyn Files, path: &str) -> Result<Catalogue, Vec<Diagnostic>> {
     let LoadedFile::<Catalogue> { document, typed, .. } =
         reader::read(files, path, FileKind::Images, &BTreeMap::new())?;
-    let located = |(pointer, en, ko): (String, String, String)| {
-        document.problem(&pointer, Part::Key, Text::new(&en, &ko))
-    };
+    let located = |(pointer, message): (String, Text)| document.problem(&pointer, Part::Key, message);
     let problems: Vec<Diagnostic> = typed.invalid_names().chain(typed.problems()).map(located).collect();
     if problems.is_empty() { Ok(typed) } else { Err(problems) }
 }

@@ -31,10 +31,7 @@ pub(super) fn embed_files(
                 }
                 if objects > OBJECTS_MAX || problems.len() >= PROBLEMS_MAX {
                     if objects > OBJECTS_MAX {
-                        let message = text!(
-                            "the manifests contain more than {OBJECTS_MAX} objects in total",
-                            "이 매니페스트까지 합하면 오브젝트가 {OBJECTS_MAX}개를 넘습니다"
-                        );
+                        let message = text!("the manifests contain more than {OBJECTS_MAX} objects in total");
                         problems.push(document.problem(&pointer, Part::Key, message));
                     }
                     return (value, problems);
@@ -96,9 +93,7 @@ fn embed_file(
     }
     let manifest: Result<Manifest, _> = serde_json::from_value(step.clone());
     match manifest.map_err(|error| Text::plain(error.to_string())).and_then(|manifest| manifest.items()) {
-        Ok(items) if items.is_empty() => {
-            refuse(&at, Text::new("the manifest contains no objects", "오브젝트가 하나도 없습니다"))
-        }
+        Ok(items) if items.is_empty() => refuse(&at, text!("the manifest contains no objects")),
         Ok(items) => items.len(),
         Err(error) => refuse(&at, error),
     }
@@ -107,16 +102,11 @@ fn embed_file(
 /// Reads a file of the lab's folder.
 fn read_file(files: &dyn Files, folder: &str, file: &str) -> Result<Vec<u8>, Text> {
     if file.starts_with('/') || file.split('/').any(|part| part == "..") {
-        return Err(text!(
-            "`{file}` is outside the lab's folder",
-            "`{file}`은(는) 실습 폴더 안에 있지 않습니다"
-        ));
+        return Err(text!("`{file}` is outside the lab's folder"));
     }
-    let bytes = files.read(&join(folder, file)).map_err(|error| {
-        text!("cannot read `{file}`: {error}", "`{file}`을(를) 읽을 수 없습니다: {error}")
-    })?;
+    let bytes = files.read(&join(folder, file)).map_err(|error| text!("cannot read `{file}`: {error}"))?;
     if bytes.len() > 1 << 20 {
-        return Err(text!("`{file}` is larger than 1 MiB", "`{file}`은(는) 1 MiB보다 큽니다"));
+        return Err(text!("`{file}` is larger than 1 MiB"));
     }
     Ok(bytes)
 }

@@ -29,7 +29,7 @@ use crate::files::variants::{self, Secrets, Variant};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::document::Part;
 use crate::syntax::template::{self, Pass};
-use crate::text::{Language, Text, text};
+use crate::text::{Language, text};
 
 pub use course_file::add_lab_to_course;
 pub use drills::{drill_files, load_drills};
@@ -114,7 +114,7 @@ impl LabFolder {
             api_version: Default::default(),
             kind: Default::default(),
             metadata: Metadata { name: name.to_owned(), number: None },
-            title: text!("A cluster without tasks", "과제 없는 클러스터"),
+            title: text!("A cluster without tasks"),
             minutes: 0,
             objectives: Vec::new(),
             cluster,
@@ -330,11 +330,13 @@ fn load_labs_with<L>(
         if let Err(error) = files.read(&join(path, "lab.yaml"))
             && !drills::is_drill(files, path)
         {
-            let message = text!("there is no lab in {path}: {error}", "{path}에 실습이 없습니다: {error}");
-            problems.push(loaded.document.problem(&pointer, Part::Value, message).with_help(Text::new(
-                "a lab is a folder that contains lab.yaml",
-                "실습은 lab.yaml이 있는 폴더입니다",
-            )));
+            let message = text!("there is no lab in {path}: {error}");
+            problems.push(
+                loaded
+                    .document
+                    .problem(&pointer, Part::Value, message)
+                    .with_help(text!("a lab is a folder that contains lab.yaml")),
+            );
             continue;
         }
         match load(path) {

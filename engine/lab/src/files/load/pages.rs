@@ -7,7 +7,7 @@ use super::readme::{broken_links, languages_of};
 use crate::files::page;
 use crate::files::source::{Files, join};
 use crate::syntax::diagnostic::Diagnostic;
-use crate::text::{Language, Text};
+use crate::text::{Language, text};
 
 /// Folder with the course's chapters.
 const CHAPTERS: &str = "chapters";
@@ -58,8 +58,7 @@ pub(super) fn load_page(
                 problems.extend(broken_links(files, folder, &path, &page::Page::parse(&text)));
                 page.text.insert(language, text.trim_start_matches('\u{feff}').to_owned());
             }
-            Ok(Err(_)) => problems
-                .push(Diagnostic::of_file(&path, Text::new("the file is not UTF-8", "UTF-8이 아닙니다"))),
+            Ok(Err(_)) => problems.push(Diagnostic::of_file(&path, text!("the file is not UTF-8"))),
             Err(error) => problems.push(Diagnostic::unreadable(&path, &error)),
         }
     }

@@ -29,10 +29,9 @@ pub(super) fn load(
     let mut problems = Vec::new();
     let languages = languages_of(files, folder, "README");
     if languages.is_empty() {
-        let missing = Text::new("there is no README.md", "README.md가 없습니다");
-        problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(Text::new(
-            "write the instructions in README.md (English), README.ko.md (Korean), or both",
-            "실습의 본문은 README.md(영어)나 README.ko.md(한국어)에 씁니다. 둘 중 하나만 있어도 됩니다",
+        let missing = text!("there is no README.md");
+        problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(text!(
+            "write the instructions in README.md (English), README.ko.md (Korean), or both"
         )));
     }
     for language in languages {
@@ -69,11 +68,10 @@ fn check(path: &str, page: &Page<'_>, lab: &Lab) -> Vec<Diagnostic> {
     let is_included = |id: &str| page.blocks.iter().any(|block| block.task() == Some(id));
     for task in lab.tasks.iter().map(|task| &task.id).filter(|id| !is_included(id)) {
         let end = source.len();
-        let message =
-            text!("the README does not include the task `{task}`", "README에 과제 `{task}`이(가) 없습니다");
+        let message = text!("the README does not include the task `{task}`");
         problems.push(
             Diagnostic::new(path, &source, end..end, message)
-                .with_help(text!("add a line {{{{task {task}}}}}", "{{{{task {task}}}}} 줄을 넣으세요")),
+                .with_help(text!("add a line {{{{task {task}}}}}")),
         );
     }
     problems
@@ -86,11 +84,7 @@ fn check_block(block: &Block<'_>, section: usize, lab: &Lab) -> Result<(), Text>
         Kind::Invalid(message) => return Err(message.clone()),
         Kind::Unknown(name) => {
             let known = list_of(Directive::IN_LABS);
-            return Err(text!(
-                "unknown directive `{name}`; available: {known}",
-                "지시어 `{name}`은(는) 없습니다. 있는 것: {known}",
-                known
-            ));
+            return Err(text!("unknown directive `{name}`; available: {known}"));
         }
         _ => return Ok(()),
     };
@@ -98,29 +92,21 @@ fn check_block(block: &Block<'_>, section: usize, lab: &Lab) -> Result<(), Text>
     match directive {
         Directive::Task(task) | Directive::Hints(task) if !tasks().any(|id| id == task) => {
             let help = suggestion(task, tasks());
-            Err(text!(
-                "the lab has no task `{task}`; {help}",
-                "실습에 과제 `{task}`이(가) 없습니다. {help}",
-                help
-            ))
+            Err(text!("the lab has no task `{task}`; {help}"))
         }
         // A single word is more likely an incomplete option than another lab, which only the book can check.
         Directive::Figure { name, lab: None, options }
         | Directive::Figure { name, lab: Some(options), options: "" } => check_selection(name, options, lab),
-        Directive::Solution if section < 2 => Err(Text::new(
-            "the solution must be in its own section; add a `## ...` heading before it",
-            "풀이에는 별도의 절이 필요합니다. 앞에 제목 `## ...`을 넣으세요",
-        )),
+        Directive::Solution if section < 2 => {
+            Err(text!("the solution must be in its own section; add a `## ...` heading before it"))
+        }
         Directive::Begin
         | Directive::Commands
         | Directive::Course
         | Directive::Drills
         | Directive::Labs
         | Directive::Kubectl(_)
-        | Directive::Schema(_) => Err(Text::new(
-            "this directive cannot be used in a lab's README",
-            "이 지시어는 실습의 README에서 쓸 수 없습니다",
-        )),
+        | Directive::Schema(_) => Err(text!("this directive cannot be used in a lab's README")),
         _ => Ok(()),
     }
 }
@@ -142,18 +128,15 @@ pub(super) fn broken_links(files: &dyn Files, folder: &str, path: &str, page: &P
     let source: Arc<str> = page.text.into();
     let why = |link: &Link| {
         if link.target.is_empty() {
-            return Some(Text::new("the link has no target", "링크에 주소가 없습니다"));
+            return Some(text!("the link has no target"));
         }
         let file = within(folder, &link.file()?)?;
         match files.read(&file) {
             Ok(_) => None,
             Err(error) if error.kind() == ErrorKind::NotFound => {
-                Some(text!("the link target {file} does not exist", "링크가 가리키는 {file}이(가) 없습니다"))
+                Some(text!("the link target {file} does not exist"))
             }
-            Err(error) => Some(text!(
-                "the link target {file} cannot be read: {error}",
-                "링크가 가리키는 {file}을(를) 읽을 수 없습니다: {error}"
-            )),
+            Err(error) => Some(text!("the link target {file} cannot be read: {error}")),
         }
     };
     let dead = page.links.iter().filter_map(|link| Some((why(link)?, link.span.clone())));

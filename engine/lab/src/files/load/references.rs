@@ -16,7 +16,7 @@ use crate::run::steps::Step;
 use crate::run::verbs::{RequestTarget, Validator};
 use crate::syntax::cel::VARIABLES;
 use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Document, PROBLEMS_MAX, Part, list_of, noun, suggestion};
+use crate::syntax::document::{Document, PROBLEMS_MAX, Part, list_of, suggestion};
 use crate::syntax::objects::{CustomKinds, collect_custom_kinds};
 use crate::syntax::template::{escaped, plain_text, with_escape_help};
 use crate::text::{Text, text};
@@ -27,11 +27,7 @@ pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
     for (session, of) in loaded.typed.sessions.iter().enumerate() {
         let mut once = |name: &str, pointer: String| {
             if !seen.insert(name.to_owned()) {
-                problems.push(loaded.document.problem(
-                    &pointer,
-                    Part::Value,
-                    text!("duplicate `{name}`", "`{name}`은(는) 이미 있습니다"),
-                ));
+                problems.push(loaded.document.problem(&pointer, Part::Value, text!("duplicate `{name}`")));
             }
         };
         once(&of.id, format!("/sessions/{session}/id"));
@@ -61,18 +57,18 @@ pub(super) fn check_submission(
     let mut validator = validator(&loaded.document, with_files, lab, true);
     if submission.lab != lab.metadata.name {
         let (theirs, ours) = (&submission.lab, &lab.metadata.name);
-        validator.report(
-            "/lab",
-            text!(
-                "this submission is for the lab `{theirs}`, not for `{ours}`",
-                "실습 `{ours}`이(가) 아니라 `{theirs}`의 제출물입니다"
-            ),
-        );
+        validator.report("/lab", text!("this submission is for the lab `{theirs}`, not for `{ours}`"));
     }
     validator.steps("/steps", &submission.steps, lab, true);
     let answers = lab.answer_ids();
     for id in submission.answers.keys().filter(|id| !answers.contains(&id.as_str())) {
-        validator.report_unknown(&format!("/answers/{}", escaped(id)), Part::Key, "answer", id, &answers);
+        validator.report_unknown(
+            &format!("/answers/{}", escaped(id)),
+            Part::Key,
+            &text!("answer"),
+            id,
+            &answers,
+        );
     }
     let checks: Vec<String> = lab
         .tasks
@@ -81,7 +77,7 @@ pub(super) fn check_submission(
         .collect();
 
     for (index, id) in submission.expect.iter().flat_map(|expect| &expect.fails).enumerate() {
-        validator.one_of(&format!("/expect/fails/{index}"), "check", id, &checks);
+        validator.one_of(&format!("/expect/fails/{index}"), &text!("check"), id, &checks);
     }
     validator.problems
 }
@@ -121,20 +117,12 @@ fn custom_kinds(lab: &Lab, document: &Value) -> CustomKinds {
 }
 
 impl Validator<'_> {
-    fn unique<'a>(&mut self, what: &str, ids: impl Iterator<Item = (String, &'a str)>) {
+    fn unique<'a>(&mut self, what: &Text, ids: impl Iterator<Item = (String, &'a str)>) {
         let mut seen: BTreeMap<&str, String> = BTreeMap::new();
         for (pointer, id) in ids {
             if let Some(earlier) = seen.get(id) {
                 let line = self.document.problem(earlier, Part::Value, "").line;
-                let what = noun(what);
-                self.report(
-                    &pointer,
-                    text!(
-                        "duplicate {what} `{id}`; first defined on line {line}",
-                        "{what} `{id}`은(는) {line}번째 줄에 이미 있습니다",
-                        what
-                    ),
-                );
+                self.report(&pointer, text!("duplicate {what} `{id}`; first defined on line {line}"));
             } else {
                 seen.insert(id, pointer);
             }
@@ -147,21 +135,17 @@ impl Validator<'_> {
             let called = &lab.metadata.name;
             self.report(
                 "/metadata/name",
-                text!(
-                    "the lab name `{called}` must match the folder name `{name}`",
-                    "실습의 이름은 `{called}`, 폴더는 `{name}`입니다. 둘은 같아야 합니다"
-                ),
+                text!("the lab name `{called}` must match the folder name `{name}`"),
             );
         }
         for problem in kubeadm::in_lab::problems(&lab.cluster) {
             self.report("/cluster/kubeadm", problem);
         }
         for problem in lab.cluster.problems() {
-            let message = Text::new(&problem.message, &problem.korean);
-            self.report(&format!("/cluster{}", problem.pointer), message);
+            self.report(&format!("/cluster{}", problem.pointer), problem.message);
         }
         for (index, verb) in lab.submission.allow.iter().enumerate() {
-            self.one_of(&format!("/submission/allow/{index}"), "verb", verb, Step::VERBS);
+            self.one_of(&format!("/submission/allow/{index}"), &text!("verb"), verb, Step::VERBS);
         }
         self.variants(lab);
         self.templates(value);
@@ -172,9 +156,9 @@ impl Validator<'_> {
             .iter()
             .enumerate()
             .filter_map(|(i, step)| Some((format!("/setup/{i}/id"), step.id.as_deref()?)));
-        self.unique("step", step_ids);
+        self.unique(&text!("step"), step_ids);
         self.unique(
-            "task",
+            &text!("task"),
             lab.tasks.iter().enumerate().map(|(i, task)| (format!("/tasks/{i}/id"), task.id.as_str())),
         );
         let fault_ids = lab.tasks.iter().enumerate().flat_map(|(t, task)| {
@@ -183,7 +167,7 @@ impl Validator<'_> {
                 .enumerate()
                 .map(move |(f, fault)| (format!("/tasks/{t}/faults/{f}/id"), fault.id.as_str()))
         });
-        self.unique("fault", fault_ids);
+        self.unique(&text!("fault"), fault_ids);
         for (index, task) in lab.tasks.iter().enumerate() {
             self.steps(&format!("/tasks/{index}/setup"), &task.setup, lab, false);
             self.task(&format!("/tasks/{index}"), task);
@@ -196,22 +180,10 @@ impl Validator<'_> {
             if variant.duration.is_some_and(|[low, high]| low > high)
                 || variant.integer.is_some_and(|[low, high]| low > high)
             {
-                self.report(
-                    &pointer,
-                    text!(
-                        "`{name}`: the minimum is greater than the maximum",
-                        "`{name}`: 시작이 끝보다 큽니다"
-                    ),
-                );
+                self.report(&pointer, text!("`{name}`: the minimum is greater than the maximum"));
             }
             if VARIABLES.contains(&name.as_str()) || name == "n" {
-                self.report(
-                    &pointer,
-                    text!(
-                        "`{name}` is a reserved name; choose another one",
-                        "`{name}`은(는) 예약된 이름입니다. 다른 이름을 쓰세요"
-                    ),
-                );
+                self.report(&pointer, text!("`{name}` is a reserved name; choose another one"));
             }
         }
     }
@@ -233,11 +205,7 @@ impl Validator<'_> {
             } else {
                 let variants: Vec<&str> = self.names.variants.iter().map(String::as_str).collect();
                 let help = suggestion(&expression, variants.iter().copied());
-                Some(text!(
-                    "unknown variant `{expression}`; {help}",
-                    "변형 `{expression}`은(는) 없습니다. {help}",
-                    help
-                ))
+                Some(text!("unknown variant `{expression}`; {help}"))
             };
             if let Some(problem) = problem.filter(|_| self.problems.len() < PROBLEMS_MAX) {
                 let problem = self.document.problem(&pointer, Part::Value, problem);
@@ -254,18 +222,11 @@ impl Validator<'_> {
             if is_submitted {
                 self.submission_step(&at, step, lab);
             } else if step.task.is_some() {
-                self.report(
-                    &format!("{at}/task"),
-                    Text::new(
-                        "a setup step cannot belong to a task",
-                        "setup의 단계는 과제에 속할 수 없습니다",
-                    ),
-                );
+                self.report(&format!("{at}/task"), text!("a setup step cannot belong to a task"));
             }
             if step.identity.is_some() && verb.request_target() != RequestTarget::ApiServer {
                 let message = text!(
-                    "`as` cannot be used with `{name}`; it applies only to steps that correspond to kubectl commands",
-                    "`as`는 kubectl로도 할 수 있는 단계에만 씁니다. `{name}`에는 쓸 수 없습니다"
+                    "`as` cannot be used with `{name}`; it applies only to steps that correspond to kubectl commands"
                 );
                 self.report(&format!("{at}/as"), message);
             }
@@ -279,12 +240,12 @@ impl Validator<'_> {
             let at = format!("{at}/only/{}", escaped(name));
             let Some(variant) = lab.variants.get(name) else {
                 let names: Vec<&str> = lab.variants.keys().map(String::as_str).collect();
-                self.report_unknown(&at, Part::Key, "variant", name, &names);
+                self.report_unknown(&at, Part::Key, &text!("variant"), name, &names);
                 continue;
             };
             let choices: Vec<String> = variant.choice.iter().flatten().map(plain_text).collect();
             for value in values.iter().filter(|_| !choices.is_empty()) {
-                self.one_of(&at, "value", value, &choices);
+                self.one_of(&at, &text!("value"), value, &choices);
             }
         }
     }
@@ -296,22 +257,18 @@ impl Validator<'_> {
         let allowed: Vec<&str> = allowed.filter(|verb| *verb != ANSWER).chain([ANSWER]).collect();
         if !step.is_allowed(&allowed) {
             let allowed = list_of(allowed);
-            let message = text!(
-                "this lab does not allow `{verb}` in a submission; it allows {allowed}",
-                "이 실습의 제출물에는 `{verb}`을(를) 쓸 수 없습니다. 쓸 수 있는 것: {allowed}",
-                allowed
-            );
+            let message = text!("this lab does not allow `{verb}` in a submission; it allows {allowed}");
             self.problems.push(self.document.problem(&format!("{at}/{verb}"), Part::Key, message));
         }
         if let Some(task) = step.task.as_ref().filter(|task| lab.task(task).is_none()) {
             let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
-            self.report_unknown(&format!("{at}/task"), Part::Value, "task", task, &tasks);
+            self.report_unknown(&format!("{at}/task"), Part::Value, &text!("task"), task, &tasks);
         }
     }
 
     fn task(&mut self, at: &str, task: &Task) {
         self.unique(
-            "check",
+            &text!("check"),
             task.checks
                 .iter()
                 .enumerate()
@@ -320,9 +277,8 @@ impl Validator<'_> {
         for (index, fault) in task.faults.iter().enumerate() {
             let at = format!("{at}/faults/{index}");
             if fault.at.is_none() && fault.when.is_none() {
-                let message = Text::new(
-                    "the fault has no trigger; add a time such as `at: 3s`, or a condition with `when:`",
-                    "장애가 일어날 시점이 없습니다. `at: 3s`를 넣거나 `when:`과 조건을 넣으세요",
+                let message = text!(
+                    "the fault has no trigger; add a time such as `at: 3s`, or a condition with `when:`"
                 );
                 self.report(&at, message);
             }
@@ -335,7 +291,7 @@ impl Validator<'_> {
         for (index, hint) in task.hints.iter().enumerate() {
             for (field, id) in [("afterFailed", &hint.after_failed), ("untilPassed", &hint.until_passed)] {
                 if let Some(id) = id {
-                    self.one_of(&format!("{at}/hints/{index}/{field}"), "check", id, &checks);
+                    self.one_of(&format!("{at}/hints/{index}/{field}"), &text!("check"), id, &checks);
                 }
             }
         }
@@ -347,13 +303,10 @@ impl Validator<'_> {
                     if checks.contains(&id.as_str()) {
                         self.report(
                             &pointer,
-                            text!(
-                                "`{id}` is defined later; `after` can only refer to earlier checks",
-                                "`{id}`은(는) 뒤에 있습니다. `after`에는 앞에 있는 검사만 적을 수 있습니다"
-                            ),
+                            text!("`{id}` is defined later; `after` can only refer to earlier checks"),
                         )
                     } else {
-                        self.report_unknown(&pointer, Part::Value, "check", id, &checks)
+                        self.report_unknown(&pointer, Part::Value, &text!("check"), id, &checks)
                     }
                 }
             }
@@ -371,15 +324,12 @@ impl Validator<'_> {
         let set: Vec<&str> = timings.iter().filter(|(_, set)| *set).map(|(name, _)| *name).collect();
         if set.len() > 1 {
             let set = list_of(set);
-            self.report(at, text!("{set} are mutually exclusive", "{set}은(는) 함께 쓸 수 없습니다", set));
+            self.report(at, text!("{set} are mutually exclusive"));
         }
         let (name, verb) = check.verb();
         verb.validate(&format!("{at}/{name}"), self);
         if check.live && check.answer.is_none() {
-            let message = Text::new(
-                "`live` can only be used with an `answer` check",
-                "학생의 실행으로 판정할 수 있는 것은 답뿐입니다",
-            );
+            let message = text!("`live` can only be used with an `answer` check");
             self.report(&format!("{at}/live"), message);
         }
     }

@@ -15,7 +15,7 @@ use crate::syntax::cel::Condition;
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::document::Part;
 use crate::syntax::template;
-use crate::text::Text;
+use crate::text::text;
 
 /// Author of a submission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,9 +60,8 @@ pub(super) fn load_own(
     for (name, submission) in &wrong {
         if submission.expect.is_none() {
             let path = join(folder, &format!("wrong/{name}/submission.yaml"));
-            let message = Text::new(
-                "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {fails: [task/check]}",
-                "`expect`가 없습니다. 틀린 답안에는 실패해야 할 검사를 expect: {fails: [task/check]}로 적으세요",
+            let message = text!(
+                "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {{fails: [task/check]}}"
             );
             problems.push(Diagnostic::of_file(&path, message));
         }
@@ -93,14 +92,12 @@ fn script_problem(loaded: &LoadedFile<Submission>, author: Author) -> Option<Dia
     let submission = &loaded.typed;
     submission.script.as_ref()?;
     let problem = match author {
-        Author::Course => Text::new(
-            "a submission that is part of the course cannot use `script`; use `steps` instead",
-            "강의에 든 제출물에는 script를 쓸 수 없습니다. 할 일을 steps로 적으세요",
-        ),
-        Author::Student if !submission.steps.is_empty() => Text::new(
-            "a submission can have `steps` or `script`, but not both",
-            "제출물에는 steps와 script 중 하나만 쓸 수 있습니다. 스크립트가 한 일이 steps가 됩니다",
-        ),
+        Author::Course => {
+            text!("a submission that is part of the course cannot use `script`; use `steps` instead")
+        }
+        Author::Student if !submission.steps.is_empty() => {
+            text!("a submission can have `steps` or `script`, but not both")
+        }
         Author::Student => return None,
     };
     Some(loaded.document.problem("/script", Part::Key, problem))

@@ -115,10 +115,7 @@ impl<'a> Directive<'a> {
         let (first, rest) = argument.split_once(char::is_whitespace).unwrap_or((argument, ""));
         let directive = match (name, argument) {
             ("task" | "hints", "") => {
-                return invalid(text!(
-                    "`{name}` requires a task id: {{{{{name} ID}}}}",
-                    "`{name}`에는 과제의 id가 필요합니다: {{{{{name} ID}}}}"
-                ));
+                return invalid(text!("`{name}` requires a task id: {{{{{name} ID}}}}"));
             }
             ("task", id) => Self::Task(id),
             ("hints", id) => Self::Hints(id),
@@ -142,7 +139,7 @@ impl<'a> Directive<'a> {
             ("solution", "") => Self::Solution,
             ("timeline", "") => Self::Timeline,
             _ if Self::IN_LABS.contains(&name) || Self::IN_CHAPTERS.contains(&name) => {
-                return invalid(text!("`{name}` takes no argument", "`{name}`에는 인자를 쓰지 않습니다"));
+                return invalid(text!("`{name}` takes no argument"));
             }
             _ => return (rest.is_empty() || first.contains('=')).then_some(Kind::Unknown(name)),
         };

@@ -50,10 +50,7 @@ impl<'a> Page<'a> {
             })
         };
 
-        let own_line = Text::new(
-            "a directive must be on its own line",
-            "지시어가 있는 줄에는 다른 내용을 쓸 수 없습니다",
-        );
+        let own_line = text!("a directive must be on its own line");
         let inline = inline.into_iter().filter(|(_, span)| !is_in_code(span));
         let mut misplaced: Vec<_> = inline.map(|(_, span)| (span, own_line.clone())).collect();
         let mut found = markdown_blocks(text, &events, &alone);
@@ -64,10 +61,7 @@ impl<'a> Page<'a> {
             } else if is_secret && let Some(line) = unclosed_fence(&markdown, &events) {
                 misplaced.push((
                     span,
-                    text!(
-                        "this directive is read as code; close the code block that begins in line {line}",
-                        "이 지시어가 코드로 읽힙니다. {line}번째 줄에서 시작하는 코드 블록을 닫으세요"
-                    ),
+                    text!("this directive is read as code; close the code block that begins in line {line}"),
                 ));
             }
         }
@@ -202,12 +196,9 @@ fn apply(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
         }
         Some(Directive::Fold) => {
             let next = after.iter().position(|block| block.kind != Kind::Blank);
-            1 + next.filter(|next| matches!(after[*next].kind, Kind::Code { .. })).ok_or_else(|| {
-                Text::new(
-                    "`fold` must be followed by a code block",
-                    "`fold` 뒤에는 코드 블록이 있어야 합니다",
-                )
-            })?
+            1 + next
+                .filter(|next| matches!(after[*next].kind, Kind::Code { .. }))
+                .ok_or_else(|| text!("`fold` must be followed by a code block"))?
         }
         Some(directive @ (Directive::Quiz | Directive::Notes)) => {
             let name = if directive == Directive::Quiz { "quiz" } else { "notes" };
@@ -216,10 +207,7 @@ fn apply(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
             };
             let first = after.iter().position(|block| !is_lead(&block.kind));
             let first = first.filter(|first| after[*first].kind == Kind::Quote).ok_or_else(|| {
-                text!(
-                    "`{name}` must be followed by a quotation: lines that start with `>`",
-                    "`{name}` 뒤에는 `>`로 시작하는 인용문이 있어야 합니다"
-                )
+                text!("`{name}` must be followed by a quotation: lines that start with `>`")
             })?;
             // Up to the next blank line, only the first line of the quotation needs its `>`.
             let is_quoted =

@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::replace_word;
 use crate::run::verbs::CheckResult;
 use crate::syntax::template::{Piece, expressions, pieces, plain_text};
-use crate::text::Text;
+use crate::text::text;
 
 pub(crate) const MASK: &str = "***";
 
@@ -69,10 +69,7 @@ impl Secrets {
             return result;
         }
         CheckResult {
-            expected: Text::new(
-                "not shown, because it differs for each student",
-                "학생마다 다른 값이라 보여 주지 않습니다",
-            ),
+            expected: text!("not shown, because it differs for each student"),
             error: result.error.as_deref().map(|error| self.found(error)),
             evidence: Default::default(),
             ..result

@@ -34,11 +34,7 @@ pub(super) fn probe(lab: &LabFolder, index: usize) -> Probed {
     let report = grade(lab, &submission, &trusted("pause", SEED));
     let finding = (report.points < report.points_max).then(|| {
         let failed = failure_summary(&report);
-        let what = text!(
-            "a two-hour pause before the last action fails {failed}",
-            "마지막 동작 전에 두 시간 쉬면 실패합니다: {failed}",
-            failed
-        );
+        let what = text!("a two-hour pause before the last action fails {failed}");
         Finding { probe: format!("pause.{}", task.id), what }
     });
     Probed { probes: 1, runs: 1, findings: finding.into_iter().collect() }

@@ -16,7 +16,7 @@ use crate::run::steps::{Step, Wait};
 use crate::syntax::cel::{Cel, Condition};
 use crate::syntax::duration::LabDuration;
 use crate::syntax::objects::ObjectRef;
-use crate::text::{Text, text};
+use crate::text::text;
 
 /// Time for a decoy to start, and for a controller to correct a status.
 const SETTLE_TIME: LabDuration = LabDuration::seconds(10);
@@ -49,24 +49,9 @@ pub(super) fn probe(lab: &LabFolder, index: usize) -> Probed {
         waits.iter().cloned().chain(steps).collect()
     };
     let shortcuts = [
-        (
-            "dry-run",
-            Text::new("dry runs pass", "dry run만 해도 통과합니다:"),
-            own.iter().flat_map(dry_runs).collect(),
-        ),
-        (
-            "status",
-            Text::new("a patched status passes", "status만 고쳐도 통과합니다:"),
-            of_objects(status_patches),
-        ),
-        (
-            "decoy",
-            Text::new(
-                "an object with nothing but the right name and labels passes",
-                "이름과 레이블만 맞는 오브젝트로도 통과합니다:",
-            ),
-            of_objects(decoys),
-        ),
+        ("dry-run", text!("dry runs pass"), own.iter().flat_map(dry_runs).collect()),
+        ("status", text!("a patched status passes"), of_objects(status_patches)),
+        ("decoy", text!("an object with nothing but the right name and labels passes"), of_objects(decoys)),
     ];
     let mut probed = Probed { runs: 2, ..Probed::default() };
     for (name, action, mut steps) in shortcuts {
@@ -81,7 +66,7 @@ pub(super) fn probe(lab: &LabFolder, index: usize) -> Probed {
         let checks =
             gained.map(|(check, _)| format!("{}/{}", task.id, check.id)).collect::<Vec<_>>().join(", ");
         if !checks.is_empty() {
-            let what = text!("{action} {checks}", "{action} {checks}", action);
+            let what = text!("{action} {checks}");
             probed.findings.push(Finding { probe: format!("{name}.{}", task.id), what });
         }
     }

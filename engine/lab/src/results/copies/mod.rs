@@ -157,29 +157,24 @@ impl Evidence {
     /// Describes the evidence to an instructor.
     pub fn text(&self) -> Text {
         match self {
-            Evidence::SameSeed { seed } => text!(
-                "the same random seed, {seed}, which labkit generates whenever a lab is started",
-                "실습을 시작할 때마다 새로 뽑는 난수 시드가 같음: {seed}"
-            ),
-            Evidence::SameTimes { intervals } => text!(
-                "the same timing: {intervals} intervals between steps are equal to the millisecond",
-                "단계 사이의 시간 간격 {intervals}개가 밀리초까지 같음"
-            ),
+            Evidence::SameSeed { seed } => {
+                text!("the same random seed, {seed}, which labkit generates whenever a lab is started")
+            }
+            Evidence::SameTimes { intervals } => {
+                text!("the same timing: {intervals} intervals between steps are equal to the millisecond")
+            }
             Evidence::ScaledTimes { intervals, factor } => text!(
-                "the same timing: {intervals} intervals between steps differ by the constant factor {factor}",
-                "단계 사이의 시간 간격 {intervals}개가 모두 {factor}배 차이"
+                "the same timing: {intervals} intervals between steps differ by the constant factor {factor}"
             ),
             Evidence::SameId { id } => {
-                text!("the same generated ID: {id}", "실행할 때 무작위로 만들어지는 ID가 같음: {id}")
+                text!("the same generated ID: {id}")
             }
-            Evidence::Solution => text!(
-                "the same content as the reference solution, and no run of the student's own",
-                "내용이 모범 답안과 같고, 직접 실습한 기록이 없음"
-            ),
-            Evidence::SeedRemoved => text!(
-                "recorded steps, but the section `played`, which identifies their run, was removed",
-                "기록된 단계는 있지만 어느 실행인지 알려 주는 `played`가 지워짐"
-            ),
+            Evidence::Solution => {
+                text!("the same content as the reference solution, and no run of the student's own")
+            }
+            Evidence::SeedRemoved => {
+                text!("recorded steps, but the section `played`, which identifies their run, was removed")
+            }
         }
     }
 }

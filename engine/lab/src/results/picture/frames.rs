@@ -68,11 +68,7 @@ impl Excerpt {
         let unknown = selection.components.iter().find(|name| !ends().any(|end| is_named(end, name)));
         unknown.map_or(Ok(()), |name| {
             let known = list_of(ends().collect::<BTreeSet<_>>());
-            Err(text!(
-                "the run has no messages of `{name}`; available: {known}",
-                "이 실행에는 `{name}`의 메시지가 없습니다. 사용할 수 있는 컴포넌트: {known}",
-                known
-            ))
+            Err(text!("the run has no messages of `{name}`; available: {known}"))
         })
     }
 

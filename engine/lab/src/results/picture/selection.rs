@@ -21,10 +21,7 @@ impl<'a> Figure<'a> {
         match pairs.find(|(name, _)| ["writes", "request"].contains(name)) {
             None => Selection::parse(options).map(Figure::Messages),
             Some((name, _)) if directive != "diagram" || options.split_whitespace().count() > 1 => {
-                Err(text!(
-                    "`{name}` must be the only option of a `diagram`",
-                    "`{name}` 옵션은 `diagram`에서 단독으로만 쓸 수 있습니다"
-                ))
+                Err(text!("`{name}` must be the only option of a `diagram`"))
             }
             Some(("writes", component)) => Ok(Figure::Writes(component.trim_matches('"'))),
             Some((_, key)) => Ok(Figure::Request(key.trim_matches('"'))),
@@ -52,10 +49,7 @@ impl Selection {
             let (name, value) = option.split_once('=').unwrap_or((option, ""));
             match (name, value.trim_matches('"')) {
                 (_, "") if OPTIONS.contains(&name) => {
-                    return Err(text!(
-                        "`{name}` requires a value: {name}=...",
-                        "`{name}`에는 값이 필요합니다: {name}=..."
-                    ));
+                    return Err(text!("`{name}` requires a value: {name}=..."));
                 }
                 ("task", id) => selection.task = Some(id.to_owned()),
                 ("check", id) => selection.check = Some(id.to_owned()),
@@ -64,11 +58,7 @@ impl Selection {
                 }
                 _ => {
                     let known = list_of(OPTIONS);
-                    return Err(text!(
-                        "unknown option `{name}`; available: {known}",
-                        "`{name}` 옵션은 없습니다. 사용할 수 있는 옵션: {known}",
-                        known
-                    ));
+                    return Err(text!("unknown option `{name}`; available: {known}"));
                 }
             }
         }
@@ -79,19 +69,11 @@ impl Selection {
     pub(crate) fn validate(&self, tasks: &[&str], checks: &[&str]) -> Result<(), Text> {
         if let Some(task) = self.task.as_deref().filter(|task| !tasks.contains(task)) {
             let help = suggestion(task, tasks.iter().copied());
-            return Err(text!(
-                "the lab has no task `{task}`; {help}",
-                "실습에 과제 `{task}`이(가) 없습니다. {help}",
-                help
-            ));
+            return Err(text!("the lab has no task `{task}`; {help}"));
         }
         if let Some(check) = self.check.as_deref().filter(|check| !checks.contains(check)) {
             let known = list_of(checks.iter().copied());
-            return Err(text!(
-                "the lab has no `trace` check `{check}`; available: {known}",
-                "실습에 `trace` 검사 `{check}`이(가) 없습니다. 사용할 수 있는 검사: {known}",
-                known
-            ));
+            return Err(text!("the lab has no `trace` check `{check}`; available: {known}"));
         }
         Ok(())
     }

@@ -81,9 +81,5 @@ fn written_resource(record: &Record) -> Option<String> {
 
 fn not_found(name: &str, known: BTreeSet<&str>) -> Text {
     let known = list_of(known);
-    text!(
-        "the run has recorded no write for `{name}`; available: {known}",
-        "이 실행에는 `{name}`에 해당하는 쓰기 기록이 없습니다. 사용할 수 있는 값: {known}",
-        known
-    )
+    text!("the run has recorded no write for `{name}`; available: {known}")
 }

@@ -19,9 +19,9 @@ impl Report {
             cut(&mut check.expected);
             cut(&mut check.actual);
             check.error.iter_mut().for_each(cut);
-            if let Some(korean) = &mut check.in_korean {
-                cut(&mut korean.expected);
-                cut(&mut korean.actual);
+            for values in check.translations.iter_mut() {
+                cut(&mut values.expected);
+                cut(&mut values.actual);
             }
             cut_all(&mut check.evidence);
         }

@@ -12,7 +12,7 @@ use super::types::{CheckReport, Report, TaskReport, Verdict};
 use super::words::words;
 use super::work::Work;
 use crate::results::copies::{self, Evidence, Finding};
-use crate::text::{Language, Text};
+use crate::text::{Language, Text, text};
 
 /// Results of a class. The same lab and submissions give the same bytes.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -187,14 +187,15 @@ impl GradedSubmission {
 
 impl Outcome {
     /// Label for users.
-    pub fn word(self, language: Language) -> &'static str {
-        match self {
-            Outcome::Graded => language.pick("graded", "채점됨"),
-            Outcome::Refused => language.pick("refused", "거부됨"),
-            Outcome::OverLimit => language.pick("over its limits", "한도 초과"),
-            Outcome::EngineBug => language.pick("engine bug", "엔진 버그"),
-            Outcome::Absent => language.pick("not submitted", "미제출"),
-        }
+    pub fn word(self, language: Language) -> String {
+        let word = match self {
+            Outcome::Graded => text!("graded"),
+            Outcome::Refused => text!("refused"),
+            Outcome::OverLimit => text!("over its limits"),
+            Outcome::EngineBug => text!("engine bug"),
+            Outcome::Absent => text!("not submitted"),
+        };
+        word.in_language(language)
     }
 }
 
@@ -292,7 +293,7 @@ impl ClassReport {
         }
         let findings = self.copies();
         if !findings.is_empty() {
-            let _ = writeln!(out, "\n## {}\n", language.pick("Possible copies", "복사 의심"));
+            let _ = writeln!(out, "\n## {}\n", text!("Possible copies").in_language(language));
         }
         for Finding { students, evidence } in findings {
             let evidence: Vec<Text> = evidence.iter().map(Evidence::text).collect();
@@ -318,14 +319,14 @@ pub(super) mod tests {
     pub(in crate::results::report) fn class() -> ClassReport {
         let check = |id: &str, points, verdict| CheckReport {
             id: id.to_owned(),
-            title: Text::new(&format!("The {id}"), id),
+            title: serde_json::from_value(serde_json::json!({"en": format!("The {id}"), "ko": id})).unwrap(),
             points,
             points_max: 2,
             verdict,
             expected: "a".to_owned(),
             expects_code: false,
             actual: "b".to_owned(),
-            in_korean: None,
+            translations: Default::default(),
             error: None,
             hint: None,
             at_ms: 0,
@@ -352,7 +353,7 @@ pub(super) mod tests {
         use Verdict::{Failed, Passed, Skipped};
         ClassReport {
             lab: "tiny".to_owned(),
-            title: Text::new("Tiny", "작은 실습"),
+            title: text!("Tiny"),
             points_max: 4,
             submissions: vec![
                 graded("=cmd|' /C calc'!A0", Outcome::Graded, [Passed, Passed], &[]),
@@ -366,7 +367,7 @@ pub(super) mod tests {
     #[test]
     fn every_format_includes_the_warnings() {
         let mut class = class();
-        class.submissions[0].warnings = vec![Text::new("played as <a|b>", "<a|b>로 실습함")];
+        class.submissions[0].warnings = vec![text!("played as <a|b>")];
         let markdown = class.to_markdown(Language::Ko);
         assert!(markdown.contains(r"| 4/4 | 채점됨 | &lt;a\|b&gt;로 실습함 |"), "{markdown}");
         assert!(class.to_csv().contains(",7,2,2,played as <a|b>\r\n"), "{}", class.to_csv());

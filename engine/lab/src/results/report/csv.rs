@@ -52,7 +52,7 @@ fn row(graded: &GradedSubmission, [student, seed]: [String; 2], checks: &[String
         graded.points.to_string(),
         graded.points_max.to_string(),
         format!("{percent:.1}"),
-        graded.outcome.word(Language::En).to_owned(),
+        graded.outcome.word(Language::En),
         graded.self_reported.to_string(),
         seed,
     ];

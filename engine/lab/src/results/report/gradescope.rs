@@ -29,7 +29,7 @@ impl GradedSubmission {
             .collect();
         let mut output: Vec<String> = self.problems.clone();
         if self.outcome != Outcome::Graded {
-            output.insert(0, self.outcome.word(language).to_owned());
+            output.insert(0, self.outcome.word(language));
         }
         let word = words(language).warning;
         let warnings = self.warnings.iter().map(|warning| warning.for_language(language));
@@ -84,14 +84,14 @@ impl ClassReport {
             .map(|graded| (graded.student.clone(), graded.to_gradescope(language, visibility)));
         let why = words(language).not_reached;
         let others = self.not_reached.iter();
-        let others = others.map(|student| (student.clone(), gradescope_without_points(Some(student), why)));
+        let others = others.map(|student| (student.clone(), gradescope_without_points(Some(student), &why)));
         graded.chain(others).collect()
     }
 }
 
 fn test(index: usize, task: &str, check: &CheckReport, language: Language, visibility: Visibility) -> Value {
     let passed = check.verdict == Verdict::Passed;
-    let mut output = vec![check.verdict.word(language).to_owned()];
+    let mut output = vec![check.verdict.word(language)];
     if !passed {
         let words = words(language);
         let expected = Some(check.expected_in(language)).filter(|expected| !expected.is_empty());

@@ -52,7 +52,7 @@ impl ClassReport {
             let whose = format!("{}.{}", self.lab, graded.student);
             graded.checks().for_each(|(task, check)| out.push_str(&case(&whose, task, check)));
             for error in errors {
-                out.push_str(&error_case(&whose, graded.outcome.word(Language::En), error));
+                out.push_str(&error_case(&whose, &graded.outcome.word(Language::En), error));
             }
             out.push_str(&printed(graded.notes(Language::En)));
             out.push_str("</testsuite>\n");
@@ -136,7 +136,7 @@ mod tests {
 
     #[test]
     fn an_engine_error_becomes_a_test_case() {
-        let title = Text::new("Tiny", "작은 실습");
+        let title = Text::plain("Tiny");
         let report = Report { bugs: vec!["a bug".to_owned()], title, ..Report::default() };
         let junit = report.to_junit();
         assert!(junit.contains(r#"tests="1" failures="0" errors="1""#), "{junit}");

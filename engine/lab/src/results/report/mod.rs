@@ -9,6 +9,7 @@ mod markdown;
 mod source;
 mod text;
 mod timeline;
+mod translations;
 mod types;
 mod words;
 mod work;
@@ -18,8 +19,8 @@ pub use class::{CheckStatistics, ClassReport, GradedSubmission, Outcome};
 pub use gradescope::{Visibility, gradescope_without_points};
 pub use source::{Platform, Source};
 pub(crate) use timeline::{is_commit_update, relevant_messages, timeline_excerpt};
+pub use translations::{Translations, Values};
 pub use types::{
-    CheckReport, ComponentRow, FaultReport, InKorean, Report, StepReport, Tables, TaskReport, TimelineGap,
-    Verdict,
+    CheckReport, ComponentRow, FaultReport, Report, StepReport, Tables, TaskReport, TimelineGap, Verdict,
 };
 pub use work::{Tries, Work, WorkStep};

@@ -20,7 +20,7 @@ impl Report {
         let took = duration(self.virtual_ms);
         page.line(0, &format!("{} · {} {} · {} {took}", self.submission, words.seed, self.seed, words.took));
         for warning in &self.warnings {
-            page.labelled_at("", words.warning, warning.for_language(language));
+            page.labelled_at("", &words.warning, warning.for_language(language));
         }
         let column =
             self.checks().map(|(_, check)| check.title.for_language(language).width()).max().unwrap_or(0);
@@ -32,20 +32,20 @@ impl Report {
                     page.line(if index == 0 { 2 } else { 4 }, line);
                 }
                 if !check.verdict.is_good() {
-                    page.labelled(words.expected, check.expected_in(language));
-                    page.labelled(words.actual, check.actual_in(language));
+                    page.labelled(&words.expected, check.expected_in(language));
+                    page.labelled(&words.actual, check.actual_in(language));
                     if let Some(error) = &check.error {
-                        page.labelled(words.error, error);
+                        page.labelled(&words.error, error);
                     }
                     if let Some(hint) = &check.hint {
-                        page.labelled(words.hint, hint.for_language(language));
+                        page.labelled(&words.hint, hint.for_language(language));
                     }
                 }
             }
         }
         if !self.faults.is_empty() {
             page.line(0, "");
-            page.line(0, words.faults);
+            page.line(0, &words.faults);
             for fault in &self.faults {
                 let at = duration(fault.at_ms);
                 let healed = fault
@@ -59,15 +59,15 @@ impl Report {
         let failed: Vec<_> = self.steps.iter().filter(|step| step.error.is_some()).collect();
         if !failed.is_empty() {
             page.line(0, "");
-            page.line(0, words.steps);
+            page.line(0, &words.steps);
             for step in failed {
                 page.line(2, &format!("{} {}", duration(step.at_ms), step.command));
-                page.labelled(words.error, step.error.as_deref().unwrap_or_default());
+                page.labelled(&words.error, step.error.as_deref().unwrap_or_default());
             }
         }
         if !self.bugs.is_empty() {
             page.line(0, "");
-            page.line(0, words.bugs);
+            page.line(0, &words.bugs);
             self.bugs.iter().for_each(|bug| page.line(2, bug));
         }
         page.line(0, "");
@@ -131,12 +131,11 @@ fn wrapped(line: &str, width: usize) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::text::Text;
 
     #[test]
     fn warnings_come_before_the_checks() {
-        let title = Text::new("Tiny", "작은 실습");
-        let warnings = vec![Text::new("played as jiu, graded as kim", "jiu로 실습하고 kim으로 채점함")];
+        let title = serde_json::from_value(serde_json::json!({"en": "Tiny", "ko": "작은 실습"})).unwrap();
+        let warnings = vec![serde_json::from_value(serde_json::json!({"en": "played as jiu, graded as kim", "ko": "jiu로 실습하고 kim으로 채점함"})).unwrap()];
         let report = Report { warnings, title, ..Report::default() };
         let (text, markdown) = (report.to_text(Language::En, 80), report.to_markdown(Language::Ko));
         assert!(text.lines().nth(2) == Some("warning: played as jiu, graded as kim"), "{text}");

@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::Translations;
 use crate::text::{Language, Text};
 
 /// The result of grading a submission, or the current state of a live lab.
@@ -66,14 +67,14 @@ pub struct CheckReport {
     pub points: u32,
     pub points_max: u32,
     pub verdict: Verdict,
-    /// English text. `in_korean` has the translation, if it differs.
+    /// English text. `translations` has the other languages.
     pub expected: String,
     /// Whether the check has failed and `expected` is an expression or a command. Readers see the title instead.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub expects_code: bool,
     pub actual: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub in_korean: Option<InKorean>,
+    #[serde(flatten)]
+    pub translations: Translations,
     /// The last error during the evaluation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
@@ -85,37 +86,36 @@ pub struct CheckReport {
     pub evidence: Value,
 }
 
-/// The expected and the actual value in Korean.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct InKorean {
-    pub expected: String,
-    pub actual: String,
-}
-
 impl CheckReport {
     /// Returns the expected value for a reader. It is empty if the title takes its place.
     pub fn expected_in(&self, language: Language) -> &str {
-        match (&self.in_korean, language) {
+        match self.translations.get(language) {
             _ if self.expects_code => "",
-            (Some(korean), Language::Ko) => &korean.expected,
-            _ => &self.expected,
+            Some(values) => &values.expected,
+            None => &self.expected,
         }
     }
 
     pub fn actual_in(&self, language: Language) -> &str {
-        match (&self.in_korean, language) {
-            (Some(korean), Language::Ko) => &korean.actual,
-            _ => &self.actual,
-        }
+        self.translations.get(language).map_or(&self.actual, |values| &values.actual)
+    }
+
+    /// The expected and the actual value for the lab's author, who also sees code.
+    pub(crate) fn values(&self) -> (Text, Text) {
+        let expected = |language| {
+            self.translations.get(language).map_or(&self.expected, |values| &values.expected).clone()
+        };
+        let actual = |language| self.actual_in(language).to_owned();
+        (
+            Text::from_fn(self.translations.languages(), expected),
+            Text::from_fn(self.translations.languages(), actual),
+        )
     }
 
     /// Sets the expected and the actual value.
     pub(crate) fn with_values(self, expected: &Text, actual: &Text) -> CheckReport {
-        let [expected_ko, actual_ko] = [expected, actual].map(|text| text.in_language(Language::Ko));
-        let same = expected_ko == expected.en && actual_ko == actual.en;
         CheckReport {
-            in_korean: (!same).then_some(InKorean { expected: expected_ko, actual: actual_ko }),
+            translations: Translations::of(expected, actual),
             expected: expected.en.clone(),
             actual: actual.en.clone(),
             ..self

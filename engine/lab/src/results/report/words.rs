@@ -1,66 +1,62 @@
-//! Labels for reports in English and Korean.
+//! Labels for reports .
 
 use super::types::Verdict;
-use crate::text::Language;
+use crate::text::{Language, text};
 
 pub(super) struct Words {
-    pub points: &'static str,
-    pub expected: &'static str,
-    pub actual: &'static str,
-    pub error: &'static str,
-    pub hint: &'static str,
-    pub faults: &'static str,
-    pub healed: &'static str,
-    pub bugs: &'static str,
-    pub warning: &'static str,
-    pub not_reached: &'static str,
-    pub steps: &'static str,
-    pub check: &'static str,
-    pub student: &'static str,
-    pub result: &'static str,
-    pub seed: &'static str,
-    pub took: &'static str,
-    pub all_passed: &'static str,
+    pub points: String,
+    pub expected: String,
+    pub actual: String,
+    pub error: String,
+    pub hint: String,
+    pub faults: String,
+    pub healed: String,
+    pub bugs: String,
+    pub warning: String,
+    pub not_reached: String,
+    pub steps: String,
+    pub check: String,
+    pub student: String,
+    pub result: String,
+    pub seed: String,
+    pub took: String,
+    pub all_passed: String,
 }
 
 pub(super) fn words(language: Language) -> Words {
     Words {
-        points: language.pick("points", "점"),
-        expected: language.pick("expected", "기대"),
-        actual: language.pick("actual", "실제"),
-        error: language.pick("error", "오류"),
-        hint: language.pick("hint", "힌트"),
-        faults: language.pick("Faults", "주입된 장애"),
-        healed: language.pick("healed", "복구"),
-        bugs: language.pick(
-            "Engine or lab errors (not your mistake)",
-            "엔진 또는 실습 자체의 문제(여러분의 잘못이 아닙니다)",
-        ),
-        warning: language.pick("warning", "경고"),
-        not_reached: language.pick(
-            "This submission has no score because grading was interrupted.",
-            "이 제출물을 채점하기 전에 중단되어 점수가 없습니다.",
-        ),
-        steps: language.pick("Steps", "실행한 단계"),
-        check: language.pick("Check", "검사 항목"),
-        student: language.pick("Student", "학생"),
-        result: language.pick("Result", "결과"),
-        seed: language.pick("seed", "시드"),
-        took: language.pick("virtual time", "가상 시간"),
-        all_passed: language.pick("All checks passed.", "모든 검사를 통과했습니다."),
+        points: text!("points").in_language(language),
+        expected: text!("expected").in_language(language),
+        actual: text!("actual").in_language(language),
+        error: text!("error").in_language(language),
+        hint: text!("hint").in_language(language),
+        faults: text!("Faults").in_language(language),
+        healed: text!("healed").in_language(language),
+        bugs: text!("Engine or lab errors (not your mistake)").in_language(language),
+        warning: text!("warning").in_language(language),
+        not_reached: text!("This submission has no score because grading was interrupted.")
+            .in_language(language),
+        steps: text!("Steps").in_language(language),
+        check: text!("Check").in_language(language),
+        student: text!("Student").in_language(language),
+        result: text!("Result").in_language(language),
+        seed: text!("seed").in_language(language),
+        took: text!("virtual time").in_language(language),
+        all_passed: text!("All checks passed.").in_language(language),
     }
 }
 
 impl Verdict {
     /// Label for users.
-    pub fn word(self, language: Language) -> &'static str {
-        match self {
-            Verdict::Passed => language.pick("passed", "통과"),
-            Verdict::Failed => language.pick("failed", "실패"),
-            Verdict::Skipped => language.pick("skipped", "건너뜀"),
-            Verdict::NotYet => language.pick("not yet", "아직 아님"),
-            Verdict::SoFar => language.pick("passing so far", "현재까지 충족"),
-        }
+    pub fn word(self, language: Language) -> String {
+        let word = match self {
+            Verdict::Passed => text!("passed"),
+            Verdict::Failed => text!("failed"),
+            Verdict::Skipped => text!("skipped"),
+            Verdict::NotYet => text!("not yet"),
+            Verdict::SoFar => text!("passing so far"),
+        };
+        word.in_language(language)
     }
 
     pub(super) fn mark(self) -> char {

@@ -115,11 +115,7 @@ impl CheckVerb for CanCheck {
             let may = status["allowed"] == true;
             let (actual, listed) =
                 (self.statement(shown.0, shown.1, may, secrets), secrets.found(&groups.join(", ")));
-            let actual = if groups == self.groups {
-                actual
-            } else {
-                text!("{actual} (groups: {listed})", "{actual} (그룹: {listed})", actual)
-            };
+            let actual = if groups == self.groups { actual } else { text!("{actual} (groups: {listed})") };
             CheckResult::one(may == self.is, expected, actual)
                 .with_evidence(json!({"reason": status["reason"]}))
         })
@@ -127,19 +123,15 @@ impl CheckVerb for CanCheck {
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.authorization(at);
-        self.verbs().for_each(|verb| validator.one_of(&format!("{at}/verb"), "verb", verb, VERBS));
+        self.verbs().for_each(|verb| validator.one_of(&format!("{at}/verb"), &text!("verb"), verb, VERBS));
         if self.name.is_some() && !self.except.is_empty() {
             validator.report(at, exclusive_fields("name", "except"));
         }
         let resource = format!("{at}/resource");
         match RbacTarget::of(&self.resource) {
-            RbacTarget::Resource { subresource: Some(_), .. } => validator.report(
-                &resource,
-                Text::new(
-                    "put the subresource in the field `subresource`",
-                    "서브리소스는 `subresource:`에 적으세요",
-                ),
-            ),
+            RbacTarget::Resource { subresource: Some(_), .. } => {
+                validator.report(&resource, text!("put the subresource in the field `subresource`"))
+            }
             _ => validator.resource(&resource, &self.resource),
         }
     }
@@ -222,14 +214,14 @@ impl CanCheck {
         let [user, verb, what, except] =
             [self.user.as_str(), verb, &what, &self.except.join(", ")].map(|text| secrets.written(text));
         let what = if name.is_none() && !except.is_empty() {
-            text!("{what} other than {except}", "{except} 이외의 {what}")
+            text!("{what} other than {except}")
         } else {
             Text::plain(what)
         };
-        let may = if may { Text::new("may", "권한 있음") } else { Text::new("may not", "권한 없음") };
+        let may = if may { text!("may") } else { text!("may not") };
         let place = self.namespace.as_ref().map(|name| secrets.written(name));
-        let place = place.map(|name| text!(" in {name}", " (네임스페이스 {name})")).unwrap_or_default();
-        text!("{user} {may} {verb} {what}{place}", "{user}: {what} {verb} {may}{place}", may, what, place)
+        let place = place.map(|name| text!(" in {name}")).unwrap_or_default();
+        text!("{user} {may} {verb} {what}{place}")
     }
 }
 

@@ -71,7 +71,7 @@ impl CheckVerb for ConditionCheck {
             match found.as_deref().map(objects_of) {
                 Err(error) => CheckResult::failed(self.expected(&description), error),
                 Ok([]) => {
-                    let actual = text!("no {description}", "{description} 없음");
+                    let actual = text!("no {description}");
                     CheckResult::one(false, self.expected(&description), actual)
                 }
                 Ok(objects) => {
@@ -100,18 +100,11 @@ impl ConditionCheck {
         let condition = conditions.into_iter().flatten().find(|one| one["type"] == self.condition_type);
         let Some(condition) = condition else {
             let of = secrets.written(&self.condition_type);
-            return CheckResult::one(
-                false,
-                expected,
-                text!("{name} has no condition {of}", "{name}에 {of} 컨디션 없음"),
-            );
+            return CheckResult::one(false, expected, text!("{name} has no condition {of}"));
         };
         let shown = super::cel::condition(&secrets.found_in(condition)).unwrap_or_default();
         if is_outdated(object, condition) {
-            let actual = text!(
-                "{name}: {shown}, observed before the last spec change",
-                "{name}: {shown}, spec이 마지막으로 바뀌기 전의 값"
-            );
+            let actual = text!("{name}: {shown}, observed before the last spec change");
             return CheckResult::one(false, expected, actual);
         }
         let holds = condition["status"] == self.status.name()

@@ -68,10 +68,7 @@ impl CheckVerb for Count {
             validator.report(at, missing_number());
         }
         if self.of.name.is_some() {
-            let message = Text::new(
-                "`count` does not accept an object name; use `resource` for a single object",
-                "`count`에는 이름을 쓸 수 없습니다. 오브젝트 하나는 `resource`로 검사하세요",
-            );
+            let message = text!("`count` does not accept an object name; use `resource` for a single object");
             validator.report(&format!("{at}/of"), message);
         }
         validator.object(&format!("{at}/of"), &self.of);
@@ -80,10 +77,7 @@ impl CheckVerb for Count {
 
 /// Error message for a counting check without a number.
 pub(super) fn missing_number() -> Text {
-    Text::new(
-        "the expected count is missing; add `is`, `atLeast` or `atMost`",
-        "개수가 없습니다. `is`, `atLeast`, `atMost` 중 하나를 넣으세요",
-    )
+    text!("the expected count is missing; add `is`, `atLeast` or `atMost`")
 }
 
 pub(super) fn within(count: u64, is: Option<u64>, at_least: Option<u64>, at_most: Option<u64>) -> bool {
@@ -94,13 +88,13 @@ pub(super) fn within(count: u64, is: Option<u64>, at_least: Option<u64>, at_most
 
 pub(super) fn expected(is: Option<u64>, at_least: Option<u64>, at_most: Option<u64>, what: &Text) -> Text {
     let number = match (is, at_least, at_most) {
-        (Some(is), ..) => text!("{is}", "{is}개"),
+        (Some(is), ..) => text!("{is}"),
         (_, Some(least), Some(most)) => {
-            text!("{least} to {most}", "{least}~{most}개")
+            text!("{least} to {most}")
         }
-        (_, Some(least), None) => text!("at least {least}", "{least}개 이상"),
-        (_, None, Some(most)) => text!("at most {most}", "{most}개 이하"),
-        (None, None, None) => Text::new("any number of", "몇 개든"),
+        (_, Some(least), None) => text!("at least {least}"),
+        (_, None, Some(most)) => text!("at most {most}"),
+        (None, None, None) => text!("any number of"),
     };
-    text!("{number} {what}", "{what} {number}", number, what)
+    text!("{number} {what}")
 }

@@ -78,16 +78,15 @@ impl CheckVerb for EtcdCheck {
             if let Some(expected) = self.members {
                 let running =
                     members.iter().filter(|member| member.state == ComponentState::Running).count() as u64;
-                let description = text!("{expected} members running", "실행 중인 멤버 {expected}개");
+                let description = text!("{expected} members running");
                 conditions.push(CheckResult::one(
                     running == expected,
                     description,
-                    text!("{running} running", "{running}개 실행 중"),
+                    text!("{running} running"),
                 ));
             }
             if let Some(expected) = self.leader {
-                let description =
-                    if expected { Text::new("a leader", "리더 있음") } else { leader_text(None) };
+                let description = if expected { text!("a leader") } else { leader_text(None) };
                 conditions.push(CheckResult::one(
                     leader.is_some() == expected,
                     description,
@@ -97,28 +96,21 @@ impl CheckVerb for EtcdCheck {
             if let Some(expected) = self.leader_changed {
                 let changed = leader.is_some() && leader != began.leader;
                 let description = if expected {
-                    Text::new("a different leader than before", "이전과 다른 리더")
+                    text!("a different leader than before")
                 } else {
-                    Text::new("the same leader as before", "이전과 같은 리더")
+                    text!("the same leader as before")
                 };
                 let before = began.leader.as_deref().unwrap_or("-");
                 let now = leader_text(leader.as_deref());
-                let actual = text!("{now}, previously {before}", "{now}, 이전에는 {before}", now);
+                let actual = text!("{now}, previously {before}");
                 conditions.push(CheckResult::one(changed == expected, description, actual));
             }
             if let Some(expected) = self.term_grew {
                 let grew = term > began.term;
                 let before = began.term;
-                let description = if expected {
-                    text!("a term above {before}", "{before}보다 큰 TERM")
-                } else {
-                    text!("term {before}", "TERM {before}")
-                };
-                conditions.push(CheckResult::one(
-                    grew == expected,
-                    description,
-                    text!("term {term}", "TERM {term}"),
-                ));
+                let description =
+                    if expected { text!("a term above {before}") } else { text!("term {before}") };
+                conditions.push(CheckResult::one(grew == expected, description, text!("term {term}")));
             }
             for keys in &self.keys {
                 conditions.push(keys.evaluate(run, secrets).await);
@@ -136,8 +128,8 @@ impl CheckVerb for EtcdCheck {
 
 fn leader_text(leader: Option<&str>) -> Text {
     match leader {
-        Some(leader) => text!("leader {leader}", "리더 {leader}"),
-        None => Text::new("no leader", "리더 없음"),
+        Some(leader) => text!("leader {leader}"),
+        None => text!("no leader"),
     }
 }
 
@@ -146,13 +138,13 @@ impl KeysCheck {
         let name = self.key.clone().or_else(|| self.prefix.clone()).unwrap_or_default();
         let (key, prefix) = (secrets.written(&name), secrets.written(&name));
         let (request, what) = match self.key {
-            Some(_) => (RangeRequest::key(name), text!("key {key}", "키 {key}")),
-            None => (RangeRequest::prefix(name), text!("keys under {prefix}", "{prefix} 아래의 키")),
+            Some(_) => (RangeRequest::key(name), text!("key {key}")),
+            None => (RangeRequest::prefix(name), text!("keys under {prefix}")),
         };
         let at_least = self.at_least.or(self.count.is_none().then_some(1));
         let mut description = expected(self.count, at_least, None, &what);
         if let Some(value) = &self.value {
-            description = text!("{what} = {value}", "{what} = {value}", what);
+            description = text!("{what} = {value}");
         }
         match run.cluster.etcd_client(GRADER).range(request).await {
             Err(error) => CheckResult::failed(description, error.to_string()),
@@ -162,15 +154,15 @@ impl KeysCheck {
                 let holds = within(count, self.count, at_least, None)
                     && (self.value.is_none() || self.value == first);
                 let actual = match (&self.value, first.map(|value| secrets.found(&value))) {
-                    (Some(_), Some(value)) => text!("{what} = {value}", "{what} = {value}", what),
-                    _ if holds => text!("{count} found", "{count}개 있음"),
+                    (Some(_), Some(value)) => text!("{what} = {value}"),
+                    _ if holds => text!("{count} found"),
                     // No key is named: finding it may be the task, and the report then omits the expected value.
-                    _ if self.key.is_some() && count == 0 => text!("a key is missing", "있어야 할 키가 없음"),
-                    _ if self.key.is_some() => text!("a key should not exist", "없어야 할 키가 있음"),
+                    _ if self.key.is_some() && count == 0 => text!("a key is missing"),
+                    _ if self.key.is_some() => text!("a key should not exist"),
                     _ if self.count.is_some_and(|wanted| count > wanted) => {
-                        text!("too many keys: {count}", "키가 너무 많음: {count}개")
+                        text!("too many keys: {count}")
                     }
-                    _ => text!("too few keys: {count}", "키가 부족함: {count}개"),
+                    _ => text!("too few keys: {count}"),
                 };
                 CheckResult::one(holds, description, actual)
             }

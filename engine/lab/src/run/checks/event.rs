@@ -57,13 +57,12 @@ impl CheckVerb for EventCheck {
                         (Some(event), _) => {
                             Text::plain(secrets.found(event["message"].as_str().unwrap_or_default()))
                         }
-                        (None, []) => Text::new(
-                            &format!("none of the {} events has this reason", events.len()),
-                            &format!("이벤트 {}개 중 reason이 같은 것이 없음", events.len()),
-                        ),
-                        (None, messages) => Text::new(
-                            &format!("events with this reason do not match: {}", messages.join(" / ")),
-                            &format!("reason이 같은 이벤트는 이것뿐: {}", messages.join(" / ")),
+                        (None, []) => {
+                            text!("none of the {total} events has this reason", total = events.len())
+                        }
+                        (None, messages) => text!(
+                            "events with this reason do not match: {messages}",
+                            messages = messages.join(" / ")
                         ),
                     };
                     let evidence = json!({"events": matching.iter().take(3).map(|event| event["message"].clone()).collect::<Vec<_>>()});

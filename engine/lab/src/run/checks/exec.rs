@@ -62,13 +62,9 @@ impl CheckVerb for ExecCheck {
 impl ExecCheck {
     fn expected(&self) -> Text {
         let (place, command, code) = (self.place.description(), self.command.trim(), self.exit_code);
-        let ends = text!(
-            "{place}: `{command}` exits with code {code}",
-            "{place}: `{command}`의 종료 코드 {code}",
-            place
-        );
+        let ends = text!("{place}: `{command}` exits with code {code}");
         match self.output.as_ref().map(TextMatch::description) {
-            Some(output) => text!("{ends}, and its output {output}", "{ends}, 출력: {output}", ends, output),
+            Some(output) => text!("{ends}, and its output {output}"),
             None => ends,
         }
     }
@@ -83,10 +79,9 @@ impl ExecCheck {
         let output = self.output.as_ref().map_or(stdout.as_str(), |output| output.relevant(stdout));
         let (output, error) = (excerpt(&secrets.found(output)), excerpt(&secrets.found(stderr)));
         let parts = [
-            Some(text!("exit code {code}", "종료 코드 {code}")),
-            (self.output.is_some() || !stdout.is_empty())
-                .then(|| text!("output: {output}", "출력: {output}", output)),
-            (!stderr.is_empty()).then(|| text!("error: {error}", "오류: {error}", error)),
+            Some(text!("exit code {code}")),
+            (self.output.is_some() || !stdout.is_empty()).then(|| text!("output: {output}")),
+            (!stderr.is_empty()).then(|| text!("error: {error}")),
         ];
         (holds, Text::joined(parts.iter().flatten(), "; "))
     }

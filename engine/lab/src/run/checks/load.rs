@@ -53,21 +53,17 @@ impl CheckVerb for LoadCheck {
             });
             if let Some(least) = self.acknowledged_at_least {
                 let holds = counts.acknowledged >= least;
-                let description = text!("at least {least} acknowledged writes", "확인된 쓰기 {least}개 이상");
+                let description = text!("at least {least} acknowledged writes");
                 conditions.push(CheckResult::one(holds, description, counts.acknowledged.to_string()));
             }
             if let Some(most) = self.acknowledged_lost {
-                let description = text!(
-                    "at most {most} acknowledged writes lost",
-                    "확인된 쓰기 중 사라진 것 {most}개 이하"
-                );
+                let description = text!("at most {most} acknowledged writes lost");
                 conditions.push(match load.lost(&run.cluster.etcd_client(GRADER)).await {
                     Err(error) => CheckResult::failed(description, error),
                     Ok(lost) => {
                         evidence["lost"] = json!(lost.iter().take(20).collect::<Vec<_>>());
                         let (lost_count, all) = (lost.len(), counts.acknowledged);
-                        let actual =
-                            text!("{lost_count} of {all} lost", "{all}개 중 {lost_count}개가 사라짐");
+                        let actual = text!("{lost_count} of {all} lost");
                         // A load without acknowledged writes proves nothing.
                         CheckResult::one(
                             lost.len() as u64 <= most && counts.acknowledged > 0,
@@ -80,10 +76,8 @@ impl CheckVerb for LoadCheck {
             if let Some(most) = self.outage_at_most {
                 let outage = std::time::Duration::from_millis(counts.outage_ms);
                 let lasted = format_duration(outage);
-                let actual =
-                    text!("{lasted} without an acknowledged write", "{lasted} 동안 확인된 쓰기 없음");
-                let description =
-                    text!("an acknowledged write at least every {most}", "{most}마다 확인된 쓰기 하나 이상");
+                let actual = text!("{lasted} without an acknowledged write");
+                let description = text!("an acknowledged write at least every {most}");
                 conditions.push(CheckResult::one(outage <= most.0, description, actual));
             }
             CheckResult::all(conditions).with_evidence(evidence)
@@ -91,6 +85,6 @@ impl CheckVerb for LoadCheck {
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
-        validator.one_of(&format!("{at}/id"), "load", &self.id, &validator.names.loads.clone());
+        validator.one_of(&format!("{at}/id"), &text!("load"), &self.id, &validator.names.loads.clone());
     }
 }

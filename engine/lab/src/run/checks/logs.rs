@@ -12,7 +12,7 @@ use super::text_match::{TextMatch, excerpt};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::text::{Text, text};
+use crate::text::text;
 
 /// `logs: {of: {pod: web}, output: {contains: started}}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -35,8 +35,7 @@ impl CheckVerb for LogsCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let (place, conditions) = (self.of.description(), self.output.description());
-            let expected =
-                text!("{place}: the log {conditions}", "{place}의 로그: {conditions}", place, conditions);
+            let expected = text!("{place}: the log {conditions}");
             let read = |container: &PodContainer| {
                 Some(run.cluster.machine(&container.node)?.log_text(container, self.previous))
             };
@@ -51,16 +50,13 @@ impl CheckVerb for LogsCheck {
             }
             let log: String = logs.into_iter().flatten().collect();
             let shown = excerpt(&secrets.found(self.output.relevant(&log)));
-            CheckResult::one(self.output.holds(&log), expected, text!("log: {shown}", "로그: {shown}", shown))
+            CheckResult::one(self.output.holds(&log), expected, text!("log: {shown}"))
         })
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         if self.of.node.is_some() {
-            let message = Text::new(
-                "`logs` reads the log of a pod; to read a file on a node, use `exec`",
-                "`logs`는 Pod의 로그를 읽습니다. 노드의 파일은 `exec`로 읽으세요",
-            );
+            let message = text!("`logs` reads the log of a pod; to read a file on a node, use `exec`");
             validator.report(&format!("{at}/of/node"), message);
         }
         self.of.validate(&format!("{at}/of"), validator);

@@ -48,7 +48,7 @@ impl PodOrNode {
             }
         };
         match &self.container {
-            Some(name) => text!("{place}, container {name}", "{place}, 컨테이너 {name}"),
+            Some(name) => text!("{place}, container {name}"),
             None => Text::plain(place),
         }
     }
@@ -83,18 +83,14 @@ impl PodOrNode {
                 Ok(result) => judge(result),
                 Err(PreviewError::NotRunning) => continue,
                 Err(PreviewError::CannotStart(why)) => (false, Text::plain(secrets.found(&why))),
-                Err(PreviewError::DoesNotEnd) => (
-                    false,
-                    Text::new(
-                        "no result: it keeps waiting or is in a loop",
-                        "결과 없음: 계속 기다리거나 반복 중임",
-                    ),
-                ),
+                Err(PreviewError::DoesNotEnd) => {
+                    (false, text!("no result: it keeps waiting or is in a loop"))
+                }
             };
             last = match host {
                 PreviewHost::Container(PodContainer { pod, .. }) if self.pod.is_none() => {
                     let pod = secrets.found(&pod.name);
-                    (holds, text!("{pod}: {actual}", "{pod}: {actual}", actual))
+                    (holds, text!("{pod}: {actual}"))
                 }
                 _ => (holds, actual),
             };
@@ -110,22 +106,20 @@ impl PodOrNode {
         let [pod, label_selector, node, namespace, container] =
             fields.map(|field| field.as_deref().map(|text| secrets.written(text)));
         let place = PodOrNode { pod, label_selector, node, namespace, container }.description();
-        text!("{place}: not running", "{place}: 실행 중이 아님", place)
+        text!("{place}: not running")
     }
 
     pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.selectors(at, self.label_selector.as_deref(), None);
         let Some(node) = &self.node else {
             if validator.node_names().is_empty() {
-                let message = Text::new(
-                    "this lab has no nodes to run pods; add `nodes: {count: 1}` to its cluster",
-                    "이 실습에는 Pod를 실행할 노드가 없습니다. cluster에 `nodes: {count: 1}`을 넣으세요",
-                );
+                let message =
+                    text!("this lab has no nodes to run pods; add `nodes: {{count: 1}}` to its cluster");
                 validator.report(at, message);
             }
             return;
         };
-        validator.one_of(&format!("{at}/node"), "node", node, &validator.node_names());
+        validator.one_of(&format!("{at}/node"), &text!("node"), node, &validator.node_names());
         for (field, value) in [("namespace", &self.namespace), ("container", &self.container)] {
             if value.is_some() {
                 validator.report(at, exclusive_fields("node", field));

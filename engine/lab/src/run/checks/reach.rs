@@ -66,10 +66,7 @@ impl CheckVerb for ReachCheck {
                 validator.report(at, exclusive_fields("blocked", field));
             } else if is_set && matches!(target, Some((_, Message::Connect))) {
                 let to = &self.to;
-                let message = text!(
-                    "`{field}` requires a URL; write http://{to}",
-                    "`{field}`에는 URL이 필요합니다. 다음과 같이 쓰세요: http://{to}"
-                );
+                let message = text!("`{field}` requires a URL; write http://{to}");
                 validator.report(&format!("{at}/to"), message);
             }
         }
@@ -90,15 +87,12 @@ impl ReachCheck {
     fn expected(&self) -> Text {
         let (from, to) = (self.from.description(), &self.to);
         if self.blocked {
-            return text!("{from}: connections to {to} are blocked", "{from} → {to}: 차단됨", from);
+            return text!("{from}: connections to {to} are blocked");
         }
         let parts = [
-            Some(text!("{from}: {to} is reachable", "{from} → {to}: 연결됨", from)),
-            self.code.map(|code| text!("the status is {code}", "상태 코드 {code}")),
-            self.body
-                .as_ref()
-                .map(TextMatch::description)
-                .map(|body| text!("the body {body}", "본문: {body}", body)),
+            Some(text!("{from}: {to} is reachable")),
+            self.code.map(|code| text!("the status is {code}")),
+            self.body.as_ref().map(TextMatch::description).map(|body| text!("the body {body}")),
         ];
         Text::joined(parts.iter().flatten(), "; ")
     }
@@ -108,14 +102,7 @@ impl ReachCheck {
             results.iter().map(|result| self.judge(result, secrets)).partition(|(holds, _)| *holds);
         let (failed, all) = (wrong.len(), results.len());
         match wrong.pop() {
-            Some((_, actual)) if failed < all => (
-                false,
-                text!(
-                    "{failed} of {all} endpoints: {actual}",
-                    "엔드포인트 {all}개 중 {failed}개: {actual}",
-                    actual
-                ),
-            ),
+            Some((_, actual)) if failed < all => (false, text!("{failed} of {all} endpoints: {actual}")),
             one => one.or_else(|| right.pop()).unwrap_or_default(),
         }
     }
@@ -129,9 +116,9 @@ impl ReachCheck {
                     && self.body.as_ref().is_none_or(|conditions| conditions.holds(&body));
                 let body = self.body.as_ref().map_or(&*body, |conditions| conditions.relevant(&body));
                 let body = excerpt(&secrets.found(body));
-                (holds, text!("{status}; body: {body}", "{status}; 본문: {body}", body))
+                (holds, text!("{status}; body: {body}"))
             }
-            Ok(_) => (!self.blocked, Text::new("the port is open", "포트가 열려 있음")),
+            Ok(_) => (!self.blocked, text!("the port is open")),
             Err(why) => (self.blocked && *why == Unreachable::Blocked, failure(*why)),
         }
     }
@@ -140,18 +127,18 @@ impl ReachCheck {
 fn failure(why: Unreachable) -> Text {
     match why {
         Unreachable::Blocked => {
-            Text::new("the connection or its DNS query is blocked", "연결이나 DNS 질의가 차단됨")
+            text!("the connection or its DNS query is blocked")
         }
-        Unreachable::UnknownHost => Text::new("the name cannot be resolved", "이름을 주소로 바꿀 수 없음"),
-        Unreachable::Failed(ConnectError::Refused) => Text::new("the connection is refused", "연결이 거부됨"),
+        Unreachable::UnknownHost => text!("the name cannot be resolved"),
+        Unreachable::Failed(ConnectError::Refused) => text!("the connection is refused"),
         Unreachable::Failed(ConnectError::Reset) => {
-            Text::new("the server resets the connection", "서버가 연결을 끊음")
+            text!("the server resets the connection")
         }
         Unreachable::Failed(ConnectError::NoRoute) => {
-            Text::new("there is no route to the host", "호스트로 가는 경로가 없음")
+            text!("there is no route to the host")
         }
         Unreachable::Failed(ConnectError::TimedOut) => {
-            Text::new("the connection times out", "연결 시간이 초과됨")
+            text!("the connection times out")
         }
     }
 }
@@ -174,10 +161,7 @@ fn parse_target(to: &str) -> Option<((String, u16), Message)> {
 }
 
 fn invalid_target(to: &str) -> Text {
-    text!(
-        "`{to}` is neither a URL such as http://web/healthz nor a port such as db:5432",
-        "`{to}`: http://web/healthz 같은 URL이나 db:5432 같은 포트가 아닙니다"
-    )
+    text!("`{to}` is neither a URL such as http://web/healthz nor a port such as db:5432")
 }
 
 #[cfg(test)]

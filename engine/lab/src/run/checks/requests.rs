@@ -106,7 +106,7 @@ impl CheckVerb for RequestsCheck {
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.api_server(at);
         if let Some(verb) = &self.verb {
-            validator.one_of(&format!("{at}/verb"), "verb", verb, &[VERBS, METHODS].concat());
+            validator.one_of(&format!("{at}/verb"), &text!("verb"), verb, &[VERBS, METHODS].concat());
         }
         if let Some(resource) = &self.resource {
             validator.resource(&format!("{at}/resource"), resource);
@@ -180,7 +180,7 @@ impl RequestsCheck {
         let fields: Vec<String> =
             fields.iter().filter_map(|(name, value)| Some(format!("{name}={}", value.as_ref()?))).collect();
         let fields = if fields.is_empty() { String::new() } else { format!(" ({})", fields.join(", ")) };
-        text!("requests{fields}", "요청{fields}")
+        text!("requests{fields}")
     }
 }
 

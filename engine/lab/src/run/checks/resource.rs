@@ -42,7 +42,7 @@ impl CheckVerb for ResourceCheck {
         Box::pin(async move {
             let description = secrets.written(&self.of.description());
             let expected = match (&self.object, self.absent) {
-                (_, true) => text!("no {description}", "{description} 없음"),
+                (_, true) => text!("no {description}"),
                 (None, _) => Text::plain(description.clone()),
                 (Some(object), _) => with(&description, &summary(object)),
             };
@@ -58,10 +58,7 @@ impl CheckVerb for ResourceCheck {
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         let of = format!("{at}/of");
         if self.of.name.is_none() {
-            let message = Text::new(
-                "the object name is missing; add `name`",
-                "검사에 오브젝트의 이름이 없습니다. `name:`을 넣으세요",
-            );
+            let message = text!("the object name is missing; add `name`");
             validator.report(&of, message);
         }
         if self.absent && self.object.is_some() {
@@ -76,11 +73,11 @@ fn with(description: &str, what: &str) -> Text {
 }
 
 fn absent_text(description: &str) -> Text {
-    text!("{description} does not exist", "{description} 없음")
+    text!("{description} does not exist")
 }
 
 fn present_text(description: &str) -> Text {
-    text!("{description} exists", "{description} 있음")
+    text!("{description} exists")
 }
 
 fn compare_object(
@@ -106,7 +103,7 @@ fn compare_object(
         json!({"path": difference.path, "expected": difference.expected, "actual": difference.actual})
     }).collect::<Vec<_>>()});
     let (expected, actual) = if differences.is_empty() {
-        (with(description, &summary(expected)), Text::new("as expected", "기대한 대로임"))
+        (with(description, &summary(expected)), text!("as expected"))
     } else {
         (with(description, &side(|d| &d.expected)), Text::plain(side(|d| &d.actual)))
     };

@@ -55,10 +55,10 @@ impl TextMatch {
     pub(super) fn description(&self) -> Text {
         let quote = |value: &Option<Value>| value.as_ref().map(|value| Value::from(plain_text(value)));
         let conditions = [
-            quote(&self.equals).map(|whole| text!("is {whole}", "{whole}")),
-            quote(&self.contains).map(|part| text!("contains {part}", "{part} 포함")),
-            quote(&self.excludes).map(|part| text!("does not contain {part}", "{part} 없음")),
-            self.matches.as_ref().map(|pattern| text!("matches {pattern}", "정규식 {pattern}에 맞음")),
+            quote(&self.equals).map(|whole| text!("is {whole}")),
+            quote(&self.contains).map(|part| text!("contains {part}")),
+            quote(&self.excludes).map(|part| text!("does not contain {part}")),
+            self.matches.as_ref().map(|pattern| text!("matches {pattern}")),
         ];
         Text::joined(conditions.iter().flatten(), ", ")
     }
@@ -74,7 +74,7 @@ impl TextMatch {
             // The lines before the last one repeat the pattern.
             let error = error.to_string();
             let why = error.lines().last().unwrap_or_default().trim_start_matches("error: ");
-            let message = text!("invalid regular expression: {why}", "잘못된 정규식입니다: {why}");
+            let message = text!("invalid regular expression: {why}");
             validator.report(&format!("{at}/matches"), message);
         }
     }
@@ -88,7 +88,7 @@ fn compile(pattern: &str) -> Result<Regex, regex::Error> {
 pub(super) fn excerpt(text: &str) -> Text {
     let text = text.trim();
     if text.is_empty() {
-        return Text::new("empty", "비어 있음");
+        return text!("empty");
     }
     let head = text.char_indices().nth(SHOWN_MAX / 2).map(|(end, _)| end);
     let tail = text.char_indices().nth_back(SHOWN_MAX / 2).map(|(start, _)| start);

@@ -130,12 +130,9 @@ impl CheckVerb for TraceCheck {
                 self.order.iter().map(|pattern| Text::plain(pattern.description(secrets))).collect();
             let expected = Text::joined(&order, " → ");
             let actual = match (missing, matched.last()) {
-                (None, _) => Text::new("in that order", "그 순서대로임"),
-                (Some(missing), None) => text!("no {missing}", "{missing} 없음"),
-                (Some(missing), Some(last)) => Text::new(
-                    &format!("no {missing} after {}", line(last)),
-                    &format!("{} 다음에 {missing} 없음", line(last)),
-                ),
+                (None, _) => text!("in that order"),
+                (Some(missing), None) => text!("no {missing}"),
+                (Some(missing), Some(last)) => text!("no {missing} after {last}", last = line(last)),
             };
             let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
             CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }

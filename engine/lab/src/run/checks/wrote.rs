@@ -95,11 +95,11 @@ impl CheckVerb for WroteCheck {
         let mut known: Vec<String> = validator.writers.clone();
         known.extend(faults.iter().cloned());
 
-        validator.one_of(&format!("{at}/by"), "component", &self.by, &known);
+        validator.one_of(&format!("{at}/by"), &text!("component"), &self.by, &known);
         let healed: Vec<String> = faults.iter().map(|fault| format!("{fault}.{HEALED_AT}")).collect();
         let moments: Vec<&str> =
             [TASK].into_iter().chain(faults.iter().chain(&healed).map(String::as_str)).collect();
-        validator.one_of(&format!("{at}/since"), "start time", &self.since, &moments);
+        validator.one_of(&format!("{at}/since"), &text!("start time"), &self.since, &moments);
     }
 }
 
@@ -108,10 +108,10 @@ impl WroteCheck {
     fn description(&self) -> Text {
         let by = &self.by;
         let since = match self.since.as_str() {
-            TASK => Text::new("the start of the task", "과제 시작"),
+            TASK => text!("the start of the task"),
             moment => Text::plain(moment),
         };
-        text!("writes by {by} since {since}", "{since} 이후 {by}의 쓰기", since)
+        text!("writes by {by} since {since}")
     }
 
     /// Returns the requests of the writes that the check counts.

@@ -40,10 +40,7 @@ pub(crate) async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> O
         for step in steps {
             if let (Err(error), None) = (run_unlisted(run, step).await, &failure) {
                 let verb = step.verb().0;
-                failure = Some(text!(
-                    "the setup of task {id} failed: {verb}: {error}",
-                    "과제 {id}의 준비 단계가 실패했습니다: {verb}: {error}"
-                ));
+                failure = Some(text!("the setup of task {id} failed: {verb}: {error}"));
             }
         }
         failure

@@ -162,7 +162,7 @@ impl Watch {
 /// Changes the expected value of a `never` check, which must not hold.
 fn negated(judged: Judgement) -> Judgement {
     let expected = &judged.result.expected;
-    let expected = text!("never: {expected}", "한 번도 없어야 함: {expected}", expected);
+    let expected = text!("never: {expected}");
     let result = CheckResult { expected, ..judged.result };
     Judgement { result, ..judged }
 }

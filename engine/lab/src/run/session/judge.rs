@@ -201,10 +201,7 @@ impl Session {
                 if !self.advance().await {
                     let index = self.locked().task;
                     if index + 1 == self.lab().tasks.len() {
-                        return Err(Text::new(
-                            "this is the last task",
-                            "마지막 과제입니다. 다음 과제가 없습니다",
-                        ));
+                        return Err(text!("this is the last task"));
                     }
                     let left_at = run.now();
                     self.finish_task(index, self.judge_as_graded(index).await, left_at, false).await;
@@ -253,11 +250,7 @@ impl Session {
             let tasks = &self.lab().tasks;
             let Some(asking) = tasks.iter().position(|task| self.lab().asks(task, id)) else {
                 let ids = list_of(self.lab().answer_ids());
-                return Err(text!(
-                    "this lab has no question `{id}`; available: {ids}",
-                    "이 실습에 질문 `{id}`은(는) 없습니다. 있는 것: {ids}",
-                    ids
-                ));
+                return Err(text!("this lab has no question `{id}`; available: {ids}"));
             };
             // The last action may have completed the task before this question.
             while self.lock_and_advance().await {}
@@ -267,8 +260,7 @@ impl Session {
             };
             if is_over {
                 return Err(text!(
-                    "the task with the question `{id}` has ended, so your answer can no longer be changed",
-                    "`{id}`은(는) 이미 끝난 과제의 질문이라 답을 바꿀 수 없습니다"
+                    "the task with the question `{id}` has ended, so your answer can no longer be changed"
                 ));
             }
             if asking > present {
@@ -297,10 +289,7 @@ impl Session {
         let (theirs, ours) = (title(asking), title(present));
         let (asking, present) = (asking + 1, present + 1);
         text!(
-            "the question `{id}` belongs to task {asking}, \"{theirs}\"; finish task {present}, \"{ours}\", first",
-            "`{id}`은(는) 과제 {asking} \"{theirs}\"의 질문입니다. 먼저 과제 {present} \"{ours}\"을(를) 끝내세요",
-            theirs,
-            ours
+            "the question `{id}` belongs to task {asking}, \"{theirs}\"; finish task {present}, \"{ours}\", first"
         )
     }
 
@@ -370,8 +359,7 @@ impl Session {
                     _ if number == index => task.checks = present.clone(),
                     Some(checks) => task.checks = checks.clone(),
                     None => {
-                        let not_begun =
-                            Text::new("this task has not started", "아직 시작하지 않은 과제입니다");
+                        let not_begun = text!("this task has not started");
                         let waiting = |check: CheckReport| {
                             CheckReport { verdict: Verdict::NotYet, ..check }
                                 .with_values(&Text::default(), &not_begun)

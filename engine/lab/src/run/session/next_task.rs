@@ -45,11 +45,7 @@ impl Session {
     pub(super) async fn set_up_and_begin(&self, index: usize) {
         let setup_began = (!self.lab().tasks[index].setup.is_empty()).then(|| self.inner.run.now());
         if let Some(failure) = run_task_setup(&self.inner.run, self.lab(), index).await {
-            self.warn(text!(
-                "{failure}. Your earlier work may have caused this. To go back, run labkit reset --task {index}",
-                "{failure}. 앞에서 한 작업이 원인일 수 있습니다. 되돌리려면 labkit reset --task {index} 명령을 실행하세요",
-                failure
-            ));
+            self.warn(text!("{failure}. Your earlier work may have caused this. To go back, run labkit reset --task {index}"));
         }
         self.begin(index, setup_began);
     }

@@ -123,10 +123,7 @@ impl Session {
         let now = points(&checks);
         let is_done = self.mode().shows_results() && checks.iter().all(|check| check.verdict.is_good());
         if now < before {
-            self.warn(text!(
-                "your earlier work in task {number} was repeated, but now earns {now} points instead of {before}. Complete the task, or run labkit reset --task to start it over",
-                "과제 {number}에서 전에 한 일을 다시 실행했지만 {before}점이 아니라 {now}점입니다. 과제를 마저 끝내거나 labkit reset --task로 다시 시작하세요"
-            ));
+            self.warn(text!("your earlier work in task {number} was repeated, but now earns {now} points instead of {before}. Complete the task, or run labkit reset --task to start it over"));
         } else if is_done || number < self.lab().tasks.len() {
             self.finish_task(index, checks, ended, is_done).await;
         }
@@ -141,10 +138,7 @@ impl Session {
             let next_ms = work.steps.get(index + 1).map(|next| next.at_ms).or(end_ms).unwrap_or(*at_ms);
             if let Err(error) = self.repeat(done, Duration::from_millis(next_ms - at_ms)).await {
                 let command = step.command();
-                self.warn(text!(
-                    "a step of task {number} failed when it was repeated: {command}: {error}",
-                    "과제 {number}의 단계를 다시 실행하다 실패했습니다: {command}: {error}"
-                ));
+                self.warn(text!("a step of task {number} failed when it was repeated: {command}: {error}"));
             }
         }
         self.sleep_until(at(end_ms.unwrap_or(0))).await;

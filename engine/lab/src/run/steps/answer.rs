@@ -10,6 +10,7 @@ use serde_json::Value;
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
 use crate::syntax::template::plain_text;
+use crate::text::text;
 
 /// `answer: {id: leader, value: etcd2}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -35,7 +36,12 @@ impl StepVerb for AnswerStep {
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
         if validator.in_submission {
-            validator.one_of(&format!("{at}/id"), "answer", &self.id, &validator.names.answers.clone());
+            validator.one_of(
+                &format!("{at}/id"),
+                &text!("answer"),
+                &self.id,
+                &validator.names.answers.clone(),
+            );
         }
     }
 }

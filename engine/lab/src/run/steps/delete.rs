@@ -13,7 +13,7 @@ use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, exclusive_fields,
 };
 use crate::syntax::objects::{ObjectRef, discover, namespace};
-use crate::text::Text;
+use crate::text::text;
 
 /// `delete: {kind: Pod, name: web}`, or `delete: {kind: Pod, labelSelector: app=web}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -123,9 +123,8 @@ impl StepVerb for Delete {
         match (&self.name, selector) {
             (Some(_), Some(selector)) => validator.report(at, exclusive_fields("name", selector)),
             (None, None) => {
-                let message = Text::new(
-                    "no object is specified; add `name`, `labelSelector`, `fieldSelector` or `all: true`",
-                    "지울 대상이 없습니다. `name`, `labelSelector`, `fieldSelector`, `all: true` 중 하나를 넣으세요",
+                let message = text!(
+                    "no object is specified; add `name`, `labelSelector`, `fieldSelector` or `all: true`"
                 );
                 validator.report(at, message);
             }

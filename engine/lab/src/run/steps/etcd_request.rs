@@ -172,7 +172,7 @@ impl StepVerb for EtcdRequest {
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
         if let Err(error) = self.request() {
-            validator.report(at, text!("invalid etcd request: {error}", "잘못된 etcd 요청입니다: {error}"));
+            validator.report(at, text!("invalid etcd request: {error}"));
         }
     }
 

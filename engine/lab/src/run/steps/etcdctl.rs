@@ -11,7 +11,7 @@ use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, text_verb,
 };
 use crate::syntax::shell_words;
-use crate::text::Text;
+use crate::text::{Text, text};
 
 text_verb! {
     /// `etcdctl: put foo bar`
@@ -52,9 +52,8 @@ impl StepVerb for Etcdctl {
         let words = self.parts().map(|(words, _)| words).unwrap_or_default();
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         if ctl::is_lock_or_elect(&words) && step.id.is_none() {
-            let message = Text::new(
-                "this command runs in the background; give the step an `id` so that `stop: etcdctl/ID` can stop it",
-                "이 명령은 백그라운드에서 계속 실행됩니다. `stop: etcdctl/ID`로 끝낼 수 있게 단계에 `id`를 넣으세요",
+            let message = text!(
+                "this command runs in the background; give the step an `id` so that `stop: etcdctl/ID` can stop it"
             );
             validator.report(at, message);
         }

@@ -88,17 +88,13 @@ impl Kubectl {
                 || word.ends_with("/dev/stdin")
         };
         if words[0] == "kubectl" {
-            Some(Text::new("leave out the word `kubectl`", "맨 앞의 `kubectl`을 빼세요"))
+            Some(text!("leave out the word `kubectl`"))
         } else if let Some(operator) = command.split_whitespace().find(is_operator) {
-            Some(text!(
-                "this step runs kubectl without a shell, so it cannot use `{operator}`",
-                "이 단계는 셸 없이 kubectl을 실행하므로 `{operator}`을(를) 쓸 수 없습니다"
-            ))
+            Some(text!("this step runs kubectl without a shell, so it cannot use `{operator}`"))
         } else if !input.trim().is_empty() && !words.iter().any(reads_input) {
-            Some(Text::new(
+            Some(text!(
                 "the lines after the first are standard input, but the command does not read it; add `-f -` or `-i`, or \
-                 write one step for each command",
-                "둘째 줄부터는 표준 입력인데 이 명령은 표준 입력을 읽지 않습니다. `-f -`나 `-i`를 넣거나 명령마다 단계를 따로 쓰세요",
+                 write one step for each command"
             ))
         } else {
             None

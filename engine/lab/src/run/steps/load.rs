@@ -50,10 +50,7 @@ impl LoadStep {
 fn write_of(command: &str) -> Result<(String, String), Text> {
     match shell_words::split(command)?.as_slice() {
         [put, key, value] if put == "put" => Ok((key.clone(), value.clone())),
-        _ => Err(text!(
-            "a load supports only `put KEY VALUE`, not `{command}`",
-            "부하에는 `put KEY VALUE`만 쓸 수 있습니다. `{command}`은(는) 쓸 수 없습니다"
-        )),
+        _ => Err(text!("a load supports only `put KEY VALUE`, not `{command}`")),
     }
 }
 
@@ -82,29 +79,17 @@ impl StepVerb for LoadStep {
     fn validate(&self, at: &str, step: StepContext<'_>, validator: &mut Validator<'_>) {
         let parent = at.trim_end_matches("/load");
         match step.id {
-            None => validator.report(
-                parent,
-                Text::new(
-                    "a load needs an id so that checks can refer to it",
-                    "검사가 가리킬 수 있도록 부하에 id를 넣으세요",
-                ),
-            ),
+            None => validator.report(parent, text!("a load needs an id so that checks can refer to it")),
             Some(id) if RESERVED_NAMES.is_match(id) => validator.report(
                 &format!("{parent}/id"),
-                text!(
-                    "`{id}` is the name of a component; choose another id",
-                    "`{id}`은(는) 컴포넌트의 이름입니다. 다른 이름을 쓰세요"
-                ),
+                text!("`{id}` is the name of a component; choose another id"),
             ),
             Some(_) => {}
         }
         if let Err(message) = write_of(&self.etcdctl.replace("${n}", "1")) {
             validator.report(&format!("{at}/etcdctl"), message);
         } else if !self.etcdctl.contains("${n}") {
-            let message = Text::new(
-                "all writes would be identical; use ${n} in the key or value",
-                "모든 쓰기가 같아집니다. 키나 값에 ${n}을 넣으세요",
-            );
+            let message = text!("all writes would be identical; use ${{n}} in the key or value");
             validator.report(&format!("{at}/etcdctl"), message);
         }
     }

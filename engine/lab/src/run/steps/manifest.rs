@@ -85,26 +85,18 @@ impl Manifest {
     /// Parses the objects, in order.
     pub(crate) fn items(&self) -> Result<Vec<UnresolvedItem>, Text> {
         let file = self.file.as_deref().unwrap_or_default();
-        let value = self
-            .manifest
-            .as_ref()
-            .ok_or_else(|| text!("the file {file} was not loaded", "파일 {file}을(를) 읽지 않았습니다"))?;
+        let value = self.manifest.as_ref().ok_or_else(|| text!("the file {file} was not loaded"))?;
         documents(value)?.into_iter().map(|value| self.item(value)).collect()
     }
 
     fn item(&self, value: Value) -> Result<UnresolvedItem, Text> {
-        let object = Object::from_value(value).map_err(|error| {
-            text!("not a Kubernetes object: {error}", "쿠버네티스 오브젝트가 아닙니다: {error}")
-        })?;
+        let object = Object::from_value(value).map_err(|error| text!("not a Kubernetes object: {error}"))?;
         if object.kind.is_empty() || object.api_version.is_empty() {
-            return Err(Text::new(
-                "an object needs apiVersion and kind",
-                "오브젝트에는 apiVersion과 kind가 있어야 합니다",
-            ));
+            return Err(text!("an object needs apiVersion and kind"));
         }
         if object.metadata.name.is_empty() && object.metadata.generate_name.is_empty() {
             let kind = &object.kind;
-            return Err(text!("this {kind} has no metadata.name", "이 {kind}에 metadata.name이 없습니다"));
+            return Err(text!("this {kind} has no metadata.name"));
         }
         if is_built_in(&object.api_version) {
             resource(&object.kind, Some(&object.api_version))?;

@@ -14,6 +14,7 @@ use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, exclusive_fields,
 };
 use crate::syntax::duration::LabDuration;
+use crate::text::text;
 
 /// Maximum size of the output in a report, in bytes.
 const OUTPUT_MAX: usize = 64 * 1024;
@@ -129,7 +130,7 @@ impl StepVerb for NodeCommand {
     }
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
-        validator.one_of(&format!("{at}/name"), "node", &self.name, &validator.node_names());
+        validator.one_of(&format!("{at}/name"), &text!("node"), &self.name, &validator.node_names());
         let given =
             [("command", !self.command.is_empty()), ("interruptAfter", self.interrupt_after.is_some())];
         for (field, _) in given.into_iter().filter(|(_, is_given)| *is_given && self.terminal.is_some()) {

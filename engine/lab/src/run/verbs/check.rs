@@ -11,7 +11,7 @@ use crate::files::variants::Secrets;
 use crate::run::checks::MessagePattern;
 use crate::run::state::Run;
 use crate::syntax::objects::ObjectRef;
-use crate::text::Text;
+use crate::text::{Text, text};
 
 /// Result of evaluating a check once.
 #[derive(Debug, Clone, PartialEq)]
@@ -49,7 +49,7 @@ impl CheckResult {
         let error = error.into();
         CheckResult {
             error: Some(error),
-            ..CheckResult::one(false, expected, Text::new("could not be evaluated", "확인할 수 없었습니다"))
+            ..CheckResult::one(false, expected, text!("could not be evaluated"))
         }
     }
 

@@ -29,11 +29,7 @@ impl KnownNames {
                 }
                 let known: Vec<&str> = known().chain(self.variants.iter().map(String::as_str)).collect();
                 let help = suggestion(name, known.iter().copied());
-                return Some(text!(
-                    "unknown variable `{name}`; {help}",
-                    "변수 `{name}`은(는) 없습니다. {help}",
-                    help
-                ));
+                return Some(text!("unknown variable `{name}`; {help}"));
             }
         }
         let faults = [&self.faults[..], &self.earlier_faults[..], more_faults].concat();
@@ -42,11 +38,7 @@ impl KnownNames {
                 cel.expression().fields(of).into_iter().find(|name| known.iter().all(|known| known != name))
             {
                 let help = suggestion(name, known.iter().map(String::as_str));
-                return Some(text!(
-                    "`{of}.{name}` is not defined; {help}",
-                    "`{of}.{name}`은(는) 없습니다. {help}",
-                    help
-                ));
+                return Some(text!("`{of}.{name}` is not defined; {help}"));
             }
         }
         None
@@ -55,8 +47,5 @@ impl KnownNames {
 
 /// Message for a variant that is used as a variable. Variants are filled in before an expression is evaluated.
 fn variant_message(name: &str) -> Text {
-    text!(
-        "`{name}` is a variant, not a variable; write it as a template of its own: ${{{name}}}",
-        "`{name}`은(는) 변수가 아니라 변형 값입니다. 별도의 템플릿으로 쓰세요: ${{{name}}}"
-    )
+    text!("`{name}` is a variant, not a variable; write it as a template of its own: ${{{name}}}")
 }

@@ -8,7 +8,7 @@ use labkit_cluster::ClusterSpec;
 use super::names::KnownNames;
 use crate::syntax::cel::Condition;
 use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Document, PROBLEMS_MAX, Part, noun, suggestion};
+use crate::syntax::document::{Document, PROBLEMS_MAX, Part, suggestion};
 use crate::syntax::objects::{CustomKinds, ObjectRef, RbacTarget};
 use crate::syntax::template::escaped;
 use crate::text::{Text, text};
@@ -60,12 +60,11 @@ impl<'a> Validator<'a> {
     }
 
     /// Reports an unknown name and suggests known ones. `what` is the type of the name, such as "task".
-    pub fn report_unknown(&mut self, pointer: &str, part: Part, what: &str, name: &str, known: &[&str]) {
+    pub fn report_unknown(&mut self, pointer: &str, part: Part, what: &Text, name: &str, known: &[&str]) {
         if self.problems.len() >= PROBLEMS_MAX {
             return;
         }
-        let what = noun(what);
-        let message = text!("unknown {what} `{name}`", "{what} `{name}`이(가) 없습니다", what);
+        let message = text!("unknown {what} `{name}`");
         let help = suggestion(name, known.iter().copied());
         self.problems.push(self.document.problem(pointer, part, message).with_help(help));
     }
@@ -133,7 +132,7 @@ impl<'a> Validator<'a> {
         if !is_custom && !served.iter().any(is_served) {
             let known: BTreeSet<&str> = served.iter().map(|resource| resource.plural.as_str()).collect();
             let known: Vec<&str> = known.into_iter().collect();
-            self.report_unknown(at, Part::Value, "resource", text, &known);
+            self.report_unknown(at, Part::Value, &text!("resource"), text, &known);
         }
     }
 
@@ -141,11 +140,9 @@ impl<'a> Validator<'a> {
     pub fn authorization(&mut self, at: &str) {
         self.api_server(at);
         if self.has_api_server && !self.authorizes {
-            let message = Text::new(
-                "this lab's API server allows all requests; add `flags: {authorization-mode: \"Node,RBAC\"}` \
-                 to its apiServer",
-                "이 실습의 API 서버는 누구에게나 모든 것을 허용합니다. apiServer에 \
-                 `flags: {authorization-mode: \"Node,RBAC\"}`를 넣으세요",
+            let message = text!(
+                "this lab's API server allows all requests; add `flags: {{authorization-mode: \"Node,RBAC\"}}` \
+                 to its apiServer"
             );
             self.report(at, message);
         }
@@ -158,16 +155,14 @@ impl<'a> Validator<'a> {
     /// Reports a host name that pods cannot resolve, because the lab has no DNS server.
     pub fn host_name(&mut self, at: &str, host: &str) {
         if !self.has_dns && host != "localhost" && host.parse::<std::net::Ipv4Addr>().is_err() {
-            let message = text!(
-                "this lab has no DNS server to resolve `{host}`; add `network: {{}}` to its cluster",
-                "이 실습에는 `{host}`의 주소를 알려 줄 DNS 서버가 없습니다. cluster에 `network: {{}}`를 넣으세요"
-            );
+            let message =
+                text!("this lab has no DNS server to resolve `{host}`; add `network: {{}}` to its cluster");
             self.report(at, message);
         }
     }
 
     /// Reports a word that is not in `known`.
-    pub fn one_of(&mut self, at: &str, what: &str, word: &str, known: &[impl AsRef<str>]) {
+    pub fn one_of(&mut self, at: &str, what: &Text, word: &str, known: &[impl AsRef<str>]) {
         let known: Vec<&str> = known.iter().map(AsRef::as_ref).collect();
         if !known.contains(&word) {
             self.report_unknown(at, Part::Value, what, word, &known);
@@ -177,10 +172,7 @@ impl<'a> Validator<'a> {
     /// Reports a missing API server, for a verb that needs one.
     pub fn api_server(&mut self, at: &str) {
         if !self.has_api_server {
-            let message = Text::new(
-                "this lab has no API server; add `apiServer: {}` to its cluster",
-                "이 실습에는 API 서버가 없습니다. cluster에 `apiServer: {}`를 넣으세요",
-            );
+            let message = text!("this lab has no API server; add `apiServer: {{}}` to its cluster");
             self.report(at, message);
         }
     }
@@ -205,5 +197,5 @@ fn writers(cluster: &ClusterSpec) -> Vec<String> {
 
 /// Message for two fields that cannot be used together.
 pub(crate) fn exclusive_fields(one: &str, other: &str) -> Text {
-    text!("`{one}` and `{other}` are mutually exclusive", "`{one}`과(와) `{other}`은(는) 함께 쓸 수 없습니다")
+    text!("`{one}` and `{other}` are mutually exclusive")
 }

@@ -10,61 +10,56 @@ use encoding_rs::{EUC_KR, Encoding, UTF_8};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::text::{Text, text};
 
-/// Magic numbers of common binary formats, with their names in English and Korean.
-const BINARY_FORMATS: [(&[u8], &str, &str); 13] = [
-    (b"PK\x03\x04", "a Word document or a ZIP file", "워드 문서나 ZIP 파일"),
-    (b"{\\rtf", "a WordPad or TextEdit document (RTF)", "워드패드나 텍스트 편집기의 문서(RTF)"),
-    (b"\xd0\xcf\x11\xe0", "a Word or Hangul document (DOC, HWP)", "워드나 한글 문서(DOC, HWP)"),
-    (b"HWP Document File", "a Hangul document (HWP)", "한글 문서(HWP)"),
-    (b"%PDF", "a PDF", "PDF"),
-    (b"\x89PNG", "an image (PNG)", "그림(PNG)"),
-    (b"\xff\xd8\xff", "an image (JPEG)", "그림(JPEG)"),
-    (b"\x1f\x8b", "an archive (gzip)", "압축 파일(gzip)"),
-    (b"7z\xbc\xaf", "an archive (7z)", "압축 파일(7z)"),
-    (b"Rar!", "an archive (RAR)", "압축 파일(RAR)"),
-    (b"ALZ\x01", "an archive (ALZ)", "압축 파일(ALZ)"),
-    (b"EGGA", "an archive (EGG)", "압축 파일(EGG)"),
-    (b"bplist00", "a macOS property list", "macOS 속성 목록"),
+type Name = fn() -> Text;
+
+/// Magic numbers of common binary formats, with their names.
+const BINARY_FORMATS: [(&[u8], Name); 13] = [
+    (b"PK\x03\x04", || text!("a Word document or a ZIP file")),
+    (b"{\\rtf", || text!("a WordPad or TextEdit document (RTF)")),
+    (b"\xd0\xcf\x11\xe0", || text!("a Word or Hangul document (DOC, HWP)")),
+    (b"HWP Document File", || text!("a Hangul document (HWP)")),
+    (b"%PDF", || text!("a PDF")),
+    (b"\x89PNG", || text!("an image (PNG)")),
+    (b"\xff\xd8\xff", || text!("an image (JPEG)")),
+    (b"\x1f\x8b", || text!("an archive (gzip)")),
+    (b"7z\xbc\xaf", || text!("an archive (7z)")),
+    (b"Rar!", || text!("an archive (RAR)")),
+    (b"ALZ\x01", || text!("an archive (ALZ)")),
+    (b"EGGA", || text!("an archive (EGG)")),
+    (b"bplist00", || text!("a macOS property list")),
 ];
 
 /// Decodes a file and converts its line endings to `\n`.
 pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
     let refuse = |message: Text| Err(Diagnostic::of_file(file, message).with_help(save_as_utf8()));
-    if let Some((_, en, ko)) = BINARY_FORMATS.iter().find(|(start, _, _)| bytes.starts_with(start)) {
-        return refuse(text!("this is {en}, not a text file", "텍스트가 아니라 {ko}입니다"));
+    if let Some((_, name)) = BINARY_FORMATS.iter().find(|(start, _)| bytes.starts_with(start)) {
+        return refuse(text!("this is {format}, not a text file", format = name()));
     }
     if bytes.starts_with(b"\xff\xfe\0\0") || bytes.starts_with(b"\0\0\xfe\xff") {
-        return refuse(Text::new("UTF-32 is not supported", "UTF-32로 저장된 텍스트입니다"));
+        return refuse(text!("UTF-32 is not supported"));
     }
     if Encoding::for_bom(bytes).is_none() && looks_like_utf16(bytes) {
-        return refuse(Text::new(
-            "UTF-16 without a byte order mark is not supported",
-            "바이트 순서 표시(BOM)가 없는 UTF-16 텍스트입니다",
-        ));
+        return refuse(text!("UTF-16 without a byte order mark is not supported"));
     }
     let (encoding, mark) = Encoding::for_bom(bytes).unwrap_or((UTF_8, 0));
     match encoding.decode_without_bom_handling_and_without_replacement(&bytes[mark..]) {
         Some(text) => match text.find('\0') {
             None => Ok(with_plain_line_ends(text)),
             Some(at) => {
-                let message =
-                    Text::new("the file contains a NUL byte", "텍스트에 있을 수 없는 NUL 바이트가 있습니다");
+                let message = text!("the file contains a NUL byte");
                 Err(Diagnostic::new(file, &text.into(), at..at + 1, message).with_help(save_as_utf8()))
             }
         },
         None if encoding == UTF_8 => Err(encoding_error(file, &bytes[mark..])),
         None => {
             let name = encoding.name();
-            refuse(text!(
-                "the file is not valid {name}; it may be truncated",
-                "앞부분은 {name}이지만 끝까지 그렇지는 않습니다. 파일이 중간에 잘렸을 수 있습니다"
-            ))
+            refuse(text!("the file is not valid {name}; it may be truncated"))
         }
     }
 }
 
 fn save_as_utf8() -> Text {
-    Text::new("save it as plain text with UTF-8 encoding", "UTF-8 일반 텍스트로 저장하세요")
+    text!("save it as plain text with UTF-8 encoding")
 }
 
 /// Windows uses `\r\n`, classic Mac OS `\r`.
@@ -87,18 +82,15 @@ fn encoding_error(file: &str, bytes: &[u8]) -> Diagnostic {
     if let Some(text) = korean.filter(|text| text.chars().any(|c| is_hangul(&c))) {
         let source: Arc<str> = with_plain_line_ends(text).into();
         let at = source.find(|c: char| !c.is_ascii()).unwrap_or_default();
-        let message = Text::new(
-            "the file is encoded in CP949 (EUC-KR), not UTF-8",
-            "UTF-8이 아니라 CP949(EUC-KR)로 저장된 한글입니다",
-        );
+        let message = text!("the file is encoded in CP949 (EUC-KR), not UTF-8");
         return Diagnostic::new(file, &source, at..at + 1, message).with_help(save_as_utf8());
     }
     let at = std::str::from_utf8(bytes).map_or_else(|error| error.valid_up_to(), str::len);
     // A lossy conversion, so that the line can still be shown.
     let source: Arc<str> = String::from_utf8_lossy(bytes).into();
     let byte = bytes.get(at).copied().unwrap_or_default();
-    let message = text!("byte 0x{byte:02x} is not UTF-8", "바이트 0x{byte:02x}은(는) UTF-8이 아닙니다");
-    let help = Text::new("save the file as UTF-8", "파일을 UTF-8로 저장하세요");
+    let message = text!("byte 0x{byte:02x} is not UTF-8");
+    let help = text!("save the file as UTF-8");
     Diagnostic::new(file, &source, at..at + 1, message).with_help(help)
 }
 

@@ -61,15 +61,9 @@ fn lookalike(line: &str) -> Option<Lookalike> {
     let (name, found) = names.into_iter().find_map(|name| Some((name, found.name(name)?)))?;
     let (is_quote, sign, plain) = (name == "quote", found.as_str(), intended_character(found.as_str()));
     let message = if is_quote {
-        text!(
-            "`{sign}` is a typographic quote; YAML requires a plain {plain}",
-            "`{sign}`은(는) 워드 프로세서의 따옴표입니다. YAML에는 일반 따옴표 {plain}을(를) 씁니다"
-        )
+        text!("`{sign}` is a typographic quote; YAML requires a plain {plain}")
     } else {
-        text!(
-            "`{sign}` looks like YAML's `{plain}`, but is a different character",
-            "`{sign}`은(는) YAML의 `{plain}`처럼 보이지만 다른 문자입니다"
-        )
+        text!("`{sign}` looks like YAML's `{plain}`, but is a different character")
     };
     Some(Lookalike { place: found.range(), is_quote, message })
 }
@@ -113,10 +107,7 @@ pub(crate) fn find_cause(source: &str, at: usize) -> Option<(Range<usize>, Text)
     let tab = near.iter().find_map(|(_, offset, line)| {
         let indent = &line[..line.len() - line.trim_start_matches([' ', '\t']).len()];
         let column = indent.find('\t')?;
-        let message = Text::new(
-            "a tab is not allowed in indentation; use spaces",
-            "들여쓰기에 탭이 있습니다. YAML은 공백으로 들여쓰세요",
-        );
+        let message = text!("a tab is not allowed in indentation; use spaces");
         Some((offset + column..offset + column + 1, message))
     });
     tab.or_else(|| {

@@ -24,7 +24,7 @@ impl ManifestError {
     /// 1.
     pub fn within(self, text: &str) -> Text {
         let (line, message) = (text[..self.place.start].matches('\n').count() + 1, self.message);
-        text!("line {line} of the manifest: {message}", "매니페스트 {line}번째 줄: {message}", message)
+        text!("line {line} of the manifest: {message}")
     }
 }
 
@@ -54,8 +54,8 @@ pub(crate) fn parse_manifest(text: &str) -> Result<Vec<Value>, ManifestError> {
     };
     let documents = parsed.map_err(|error| {
         let at = error.location().map_or(0, |place| byte_at(text, place.line(), place.column()));
-        let (place, message) = find_cause(text, at)
-            .unwrap_or_else(|| (at..at, text!("invalid YAML: {error}", "YAML이 아닙니다: {error}")));
+        let (place, message) =
+            find_cause(text, at).unwrap_or_else(|| (at..at, text!("invalid YAML: {error}")));
         ManifestError { place, message }
     })?;
     Ok(documents.into_iter().filter(|document| !document.is_null()).collect())

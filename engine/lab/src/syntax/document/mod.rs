@@ -1,7 +1,7 @@
 //! YAML documents with source positions, and their validation against JSON schemas.
 
 mod decode;
-mod korean;
+
 mod lazy_schema;
 mod lookalikes;
 mod manifest;
@@ -12,7 +12,6 @@ mod tree;
 
 pub use decode::decode;
 
-pub(crate) use korean::noun;
 pub(crate) use lookalikes::{add_quote_help, with_plain_spaces};
 pub(crate) use manifest::parse_manifest;
 pub use scalars::to_yaml;

@@ -7,7 +7,6 @@ use jsonschema::error::{TypeKind, ValidationErrorKind};
 use jsonschema::{Draft, Keyword, ValidationError, ValidationOptions, Validator};
 use serde_json::{Map, Value};
 
-use super::korean::noun;
 use super::lazy_schema::LazySchema;
 use super::suggest::{did_you_mean, list_of};
 use super::tree::{Document, PROBLEMS_MAX, Part};
@@ -24,7 +23,7 @@ type Check = fn(&str) -> Result<(), Text>;
 const FORMATS: &[(&str, Check)] = &[
     ("duration", |text| {
         if text.starts_with("${") {
-            Err(text!("`{text}` is not a variant of this lab", "`{text}`: 이 실습에 그런 변형이 없습니다"))
+            Err(text!("`{text}` is not a variant of this lab"))
         } else {
             crate::syntax::duration::LabDuration::parse(text).map(drop)
         }
@@ -115,11 +114,9 @@ impl Explainer {
             ValidationErrorKind::Required { property } => {
                 let property = property.as_str().unwrap_or_default();
                 let description = self.sibling(error, &["properties", property, "description"]);
-                let problem = at(Part::Key, text!("`{property}` is missing", "`{property}`이(가) 없습니다"));
+                let problem = at(Part::Key, text!("`{property}` is missing"));
                 match description.and_then(Value::as_str).map(translated) {
-                    Some(words) => {
-                        problem.with_help(text!("`{property}`: {words}", "`{property}`: {words}", words))
-                    }
+                    Some(words) => problem.with_help(text!("`{property}`: {words}")),
                     None => problem,
                 }
             }
@@ -130,7 +127,7 @@ impl Explainer {
                     TypeKind::Single(kind)
                         if error.instance().is_boolean() && kind.to_string() == "string" =>
                     {
-                        problem.with_help(Text::new("put it in quotes", "따옴표로 묶으세요"))
+                        problem.with_help(text!("put it in quotes"))
                     }
                     _ => problem,
                 }
@@ -156,46 +153,29 @@ impl Explainer {
                 let text = error.instance().as_str().unwrap_or_default();
                 let why =
                     FORMATS.iter().find(|(name, _)| name == format).and_then(|(_, check)| check(text).err());
-                let why = why.unwrap_or_else(|| {
-                    text!("{found} is not a valid {format}", "{found}은(는) {format}이(가) 아닙니다", found)
-                });
-                at(Part::Value, text!("{name}{why}", "{name}{why}", why))
+                let why = why.unwrap_or_else(|| text!("{found} is not a valid {format}"));
+                at(Part::Value, text!("{name}{why}"))
             }
             ValidationErrorKind::Pattern { .. } => {
                 let hint = self.sibling(error, &["description"]).and_then(Value::as_str).unwrap_or_default();
-                let problem = at(
-                    Part::Value,
-                    text!(
-                        "{name}{found} does not match the required format",
-                        "{name}{found}은(는) 정해진 형식이 아닙니다",
-                        found
-                    ),
-                );
+                let problem = at(Part::Value, text!("{name}{found} does not match the required format"));
                 if hint.is_empty() { problem } else { problem.with_help(translated(hint)) }
             }
-            ValidationErrorKind::MinItems { .. } => at(
-                Part::Key,
-                text!("{name}the list must not be empty", "{name}목록이 비어 있습니다. 하나 이상 필요합니다"),
-            ),
+            ValidationErrorKind::MinItems { .. } => at(Part::Key, text!("{name}the list must not be empty")),
             ValidationErrorKind::MinProperties { .. } => {
                 let fields = list_of(self.known_fields(error));
-                at(
-                    Part::Value,
-                    text!(
-                        "{name}no field is set; add at least one of {fields}",
-                        "{name}비어 있습니다. 다음 중 하나 이상을 넣으세요: {fields}",
-                        fields
-                    ),
-                )
+                at(Part::Value, text!("{name}no field is set; add at least one of {fields}"))
             }
-            ValidationErrorKind::Minimum { limit } => {
-                at(Part::Value, text!("{name}{error}", "{name}{limit} 이상이어야 합니다"))
-            }
-            ValidationErrorKind::Maximum { limit } => {
-                at(Part::Value, text!("{name}{error}", "{name}{limit} 이하여야 합니다"))
-            }
+            ValidationErrorKind::Minimum { limit } => at(
+                Part::Value,
+                text!("{name}{value} is less than the minimum of {limit}", value = error.instance()),
+            ),
+            ValidationErrorKind::Maximum { limit } => at(
+                Part::Value,
+                text!("{name}{value} is greater than the maximum of {limit}", value = error.instance()),
+            ),
             ValidationErrorKind::MinLength { .. } => {
-                at(Part::Value, text!("{name}the string must not be empty", "{name}텍스트가 비어 있습니다"))
+                at(Part::Value, text!("{name}the string must not be empty"))
             }
             ValidationErrorKind::Custom { message, .. } => {
                 let problem = self.sibling(error, &[]).and_then(Value::as_object).and_then(|parent| {
@@ -263,14 +243,14 @@ impl Explainer {
     fn unknown_field(&self, document: &Document, error: &ValidationError<'_>, field: &str) -> Diagnostic {
         let known = self.known_fields(error);
         let help = match did_you_mean(field, known.iter().copied()) {
-            Some(near) => text!("did you mean `{near}`?", "`{near}`인가요?"),
+            Some(near) => text!("did you mean `{near}`?"),
             None => {
                 let known = list_of(known);
-                text!("valid fields: {known}", "여기에 쓸 수 있는 것: {known}", known)
+                text!("valid fields: {known}")
             }
         };
         let pointer = format!("{}/{}", error.instance_path().as_str(), escaped(field));
-        let message = text!("unknown field `{field}`", "모르는 필드 `{field}`");
+        let message = text!("unknown field `{field}`");
         document.problem(&pointer, Part::Key, message).with_help(help)
     }
 
@@ -285,16 +265,16 @@ impl Explainer {
                 match fields.filter(|fields| fields.len() <= 8) {
                     Some(fields) => {
                         let fields = list_of(fields.keys().map(String::as_str));
-                        text!("a mapping with {fields}", "매핑({fields})", fields)
+                        text!("a mapping with {fields}")
                     }
-                    None => Text::new("a mapping", "매핑"),
+                    None => text!("a mapping"),
                 }
             }
-            "array" => Text::new("a list", "목록"),
-            "string" => Text::new("a string", "텍스트"),
-            "integer" => Text::new("an integer", "정수"),
-            "number" => Text::new("a number", "수"),
-            "boolean" => Text::new("true or false", "true 또는 false"),
+            "array" => text!("a list"),
+            "string" => text!("a string"),
+            "integer" => text!("an integer"),
+            "number" => text!("a number"),
+            "boolean" => text!("true or false"),
             other => Text::plain(other),
         });
         join_with_or(&names.collect::<Vec<_>>())
@@ -323,15 +303,10 @@ fn invalid_option(document: &Document, error: &ValidationError<'_>, options: Vec
     let pointer = error.instance_path().as_str();
     let (name, found, known) =
         (field_name(pointer), describe_value(error.instance()), list_of(options.clone()));
-    let message = text!(
-        "{name}found {found}; expected one of {known}",
-        "{name}현재 값은 {found}. 다음 중 하나여야 합니다: {known}",
-        found,
-        known
-    );
+    let message = text!("{name}found {found}; expected one of {known}");
     let problem = document.problem(pointer, Part::Value, message);
     match error.instance().as_str().and_then(|text| did_you_mean(text, options)) {
-        Some(near) => problem.with_help(text!("did you mean `{near}`?", "`{near}`인가요?")),
+        Some(near) => problem.with_help(text!("did you mean `{near}`?")),
         None => problem,
     }
 }
@@ -348,12 +323,7 @@ fn field_name(pointer: &str) -> String {
 }
 
 fn mismatch(name: &str, expected: Text, found: Text) -> Text {
-    text!(
-        "{name}expected {expected}, found {found}",
-        "{name}필요한 값은 {expected}, 현재 값은 {found}",
-        expected,
-        found
-    )
+    text!("{name}expected {expected}, found {found}")
 }
 
 fn join_with_or(texts: &[Text]) -> Text {
@@ -362,15 +332,15 @@ fn join_with_or(texts: &[Text]) -> Text {
 
 fn describe_value(value: &Value) -> Text {
     match value {
-        Value::Null => Text::new("an empty value", "빈 값"),
+        Value::Null => text!("an empty value"),
         Value::Bool(value) => Text::plain(format!("`{value}`")),
-        Value::Number(number) => text!("the number {number}", "수 {number}"),
+        Value::Number(number) => text!("the number {number}"),
         Value::String(text) if text.chars().count() > 40 => {
             Text::plain(format!("`{}…`", text.chars().take(40).collect::<String>()))
         }
         Value::String(text) => Text::plain(format!("`{text}`")),
-        Value::Array(_) => Text::new("a list", "목록"),
-        Value::Object(_) => Text::new("a mapping", "매핑"),
+        Value::Array(_) => text!("a list"),
+        Value::Object(_) => text!("a mapping"),
     }
 }
 
@@ -408,27 +378,17 @@ impl OneOfFields {
         let fields = instance.as_object()?;
         let set: Vec<&str> =
             self.names.iter().map(String::as_str).filter(|name| fields.contains_key(*name)).collect();
-        let what = noun(&self.what);
+        let what = Text::translated(&self.what);
         match set.as_slice() {
             [_] => None,
             [] if fields.keys().any(|field| !self.known.contains(field)) => None,
             [] => {
                 let names = list_of(self.names.iter().map(String::as_str));
-                Some(text!(
-                    "this {what} is incomplete; add one of {names}",
-                    "하는 일이 없는 {what}입니다. 다음 중 하나가 필요합니다: {names}",
-                    what,
-                    names
-                ))
+                Some(text!("this {what} is incomplete; add one of {names}"))
             }
             several => {
                 let (count, names) = (several.len(), list_of(several.iter().copied()));
-                Some(text!(
-                    "this {what} has {count} verbs ({names}), but only one is allowed",
-                    "{what} 하나에 동사가 {count}개 있습니다: {names}. 하나만 써야 합니다",
-                    what,
-                    names
-                ))
+                Some(text!("this {what} has {count} verbs ({names}), but only one is allowed"))
             }
         }
     }

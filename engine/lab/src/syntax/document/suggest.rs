@@ -22,10 +22,10 @@ pub fn did_you_mean<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str
 /// Suggests the closest candidate, or lists all candidates.
 pub(crate) fn suggestion<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str> + Clone) -> Text {
     match did_you_mean(word, candidates.clone()) {
-        Some(near) => text!("did you mean `{near}`?", "`{near}`인가요?"),
+        Some(near) => text!("did you mean `{near}`?"),
         None => {
             let known = list_of(candidates);
-            text!("available: {known}", "있는 것: {known}", known)
+            text!("available: {known}")
         }
     }
 }
@@ -38,15 +38,15 @@ pub(crate) fn list_of<'a>(names: impl IntoIterator<Item = &'a str>) -> Text {
     let shown = if names.len() > COMPLETE_MAX { BEGINNING } else { COMPLETE_MAX };
     let quoted: Vec<String> = names.iter().take(shown).map(|name| format!("`{name}`")).collect();
     match (quoted.as_slice(), names.len()) {
-        ([], _) => Text::new("none", "없음"),
+        ([], _) => text!("none"),
         ([one], _) => Text::plain(one.clone()),
         (shown, all) if all > shown.len() => {
             let (shown, more) = (shown.join(", "), all - shown.len());
-            text!("{shown} and {more} more", "{shown} 외 {more}개")
+            text!("{shown} and {more} more")
         }
         ([first @ .., last], _) => {
             let first = first.join(", ");
-            text!("{first} and {last}", "{first}, {last}")
+            text!("{first} and {last}")
         }
     }
 }
@@ -65,7 +65,11 @@ mod tests {
 
     #[test]
     fn lists_are_joined_with_and() {
-        assert_eq!(list_of(["a", "b", "c"]), Text::new("`a`, `b` and `c`", "`a`, `b`, `c`"));
+        let list = list_of(["a", "b", "c"]);
+        assert_eq!(
+            [list.en.as_str(), list.for_language(crate::Language::Ko)],
+            ["`a`, `b` and `c`", "`a`, `b`, `c`"]
+        );
         assert_eq!(list_of([]).en, "none");
     }
 }

@@ -79,14 +79,8 @@ impl Document {
             return decode(file, bytes);
         }
         let (size, most) = (bytes.len() >> 10, FILE_BYTES_MAX >> 10);
-        let size = text!(
-            "the file size of {size} KiB exceeds the limit of {most} KiB",
-            "파일이 {size} KiB입니다. {most} KiB까지만 읽습니다"
-        );
-        let help = Text::new(
-            "move unrelated data to another file",
-            "실습에 속하지 않는 데이터는 다른 파일로 옮기세요",
-        );
+        let size = text!("the file size of {size} KiB exceeds the limit of {most} KiB");
+        let help = text!("move unrelated data to another file");
         Err(Diagnostic::of_file(file, size).with_help(help))
     }
 
@@ -164,12 +158,7 @@ pub(crate) fn exceeded_limit(text: &str) -> Option<Text> {
     let mut anchors: BTreeMap<usize, usize> = BTreeMap::new();
     let mut open: Vec<(usize, usize)> = Vec::new();
     let mut total = 0_usize;
-    let too_deep = || {
-        text!(
-            "nested more than {MANIFEST_DEPTH_MAX} levels deep",
-            "{MANIFEST_DEPTH_MAX}단계보다 깊이 중첩되었습니다"
-        )
-    };
+    let too_deep = || text!("nested more than {MANIFEST_DEPTH_MAX} levels deep");
     for event in yaml_events(text) {
         let (event, _) = match event {
             Ok(event) => event,
@@ -207,10 +196,7 @@ pub(crate) fn exceeded_limit(text: &str) -> Option<Text> {
             return Some(too_deep());
         }
         if total > MANIFEST_VALUES_MAX {
-            return Some(text!(
-                "more than {MANIFEST_VALUES_MAX} values once aliases are expanded",
-                "별칭을 펼치면 값이 {MANIFEST_VALUES_MAX}개가 넘습니다"
-            ));
+            return Some(text!("more than {MANIFEST_VALUES_MAX} values once aliases are expanded"));
         }
     }
     None
@@ -283,10 +269,7 @@ impl<'a> Reader<'a> {
                     if documents > 1 {
                         self.problem(
                             bytes,
-                            Text::new(
-                                "found a second YAML document; only one is allowed per file",
-                                "여기서 두 번째 문서가 시작됩니다. 파일 하나에 문서 하나여야 합니다",
-                            ),
+                            text!("found a second YAML document; only one is allowed per file"),
                         );
                         return None;
                     }
@@ -311,15 +294,9 @@ impl<'a> Reader<'a> {
             if self.open.len() > DEPTH_MAX || self.values > self.values_max {
                 let (bytes, values_max) = (self.bytes(&span), self.values_max);
                 let message = if self.values > values_max {
-                    text!(
-                        "more than {values_max} values once aliases are expanded",
-                        "별칭을 펼치면 값이 {values_max}개가 넘습니다"
-                    )
+                    text!("more than {values_max} values once aliases are expanded")
                 } else {
-                    text!(
-                        "nested more than {DEPTH_MAX} levels deep",
-                        "{DEPTH_MAX}단계보다 깊이 중첩되었습니다"
-                    )
+                    text!("nested more than {DEPTH_MAX} levels deep")
                 };
                 self.problem(bytes, message);
                 return None;
@@ -327,7 +304,7 @@ impl<'a> Reader<'a> {
         }
         let empty = matches!(&self.root, None | Some(Node { kind: Kind::Scalar(Value::Null, _), .. }));
         if empty && self.problems.is_empty() {
-            self.problem(0..0, Text::new("the file is empty", "파일이 비어 있습니다"));
+            self.problem(0..0, text!("the file is empty"));
         }
         self.root.take()
     }
@@ -383,10 +360,7 @@ impl<'a> Reader<'a> {
         self.values_max = EXPANDED_VALUES_MAX;
         match self.anchors.get(&anchor) {
             None => {
-                let message = Text::new(
-                    "an alias cannot be used inside its own anchor",
-                    "앵커 안에서 자기 자신을 가리키는 별칭입니다",
-                );
+                let message = text!("an alias cannot be used inside its own anchor");
                 self.problem(span.clone(), message);
                 self.complete(Node { span, values: 1, kind: Kind::Scalar(Value::Null, None) }, 0);
             }
@@ -418,10 +392,7 @@ impl<'a> Reader<'a> {
                     Some(key) => {
                         if let Some(earlier) = open.keys.insert(key.clone(), node.span.start) {
                             let line = self.source[..earlier].matches('\n').count() + 1;
-                            let message = text!(
-                                "duplicate key `{key}`; first defined on line {line}",
-                                "키 `{key}`이(가) 중복입니다. {line}번째 줄에 이미 있습니다"
-                            );
+                            let message = text!("duplicate key `{key}`; first defined on line {line}");
                             self.problems.push(Diagnostic::new(
                                 self.file,
                                 self.source,
@@ -433,10 +404,7 @@ impl<'a> Reader<'a> {
                     }
                     None => {
                         open.key = Some((String::new(), node.span.clone()));
-                        self.problem(
-                            node.span,
-                            Text::new("a key must be a string", "키는 텍스트여야 합니다"),
-                        );
+                        self.problem(node.span, text!("a key must be a string"));
                     }
                 },
                 Some((key, key_span)) => {
@@ -451,10 +419,7 @@ impl<'a> Reader<'a> {
     fn refuse_tag(&mut self, tag: Option<&Tag>, span: &Range<usize>) {
         if let Some(tag) = tag {
             let tag = format!("{}{}", tag.handle, tag.suffix);
-            let message = text!(
-                "YAML tags such as `{tag}` are not supported",
-                "여기서는 `{tag}` 같은 태그를 쓰지 않습니다"
-            );
+            let message = text!("YAML tags such as `{tag}` are not supported");
             self.problem(span.clone(), message);
         }
     }
@@ -464,7 +429,7 @@ impl<'a> Reader<'a> {
         if let Some((place, message)) = find_cause(self.source, at) {
             return self.problem(place, message);
         }
-        self.problem(at..at + 1, text!("invalid YAML: {info}", "YAML이 아닙니다: {info}"));
+        self.problem(at..at + 1, text!("invalid YAML: {info}"));
     }
 
     fn problem(&mut self, span: Range<usize>, message: Text) {

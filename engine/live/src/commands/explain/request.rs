@@ -30,16 +30,10 @@ pub async fn run(screen: &Screen, lab: &dyn Client, audit_id: Option<&str>) -> O
 /// Prints the newest requests, oldest first.
 fn list(screen: &Screen, reports: &[RequestReport]) {
     if reports.is_empty() {
-        screen.print(text!("No requests have been recorded yet.", "아직 기록된 요청이 없습니다."));
+        screen.print(text!("No requests have been recorded yet."));
         return;
     }
-    let header = [
-        text!("AUDIT ID", "감사 ID"),
-        text!("TIME", "시각"),
-        text!("USER", "사용자"),
-        text!("CODE", "코드"),
-        text!("REQUEST", "요청"),
-    ];
+    let header = [text!("AUDIT ID"), text!("TIME"), text!("USER"), text!("CODE"), text!("REQUEST")];
     let mut rows = Vec::new();
     for report in &reports[reports.len().saturating_sub(LISTED_MAX)..] {
         let time = report.received.strftime("%T").to_string();

@@ -29,29 +29,23 @@ fn summary(decision: &Decision) -> Text {
     let pod = &decision.pod;
     let Some(chosen) = &decision.chosen else {
         let message = &decision.message;
-        return text!("{pod} is not scheduled. {message}", "{pod}에는 노드가 없습니다. {message}");
+        return text!("{pod} is not scheduled. {message}");
     };
     let feasible: Vec<&NodeResult> =
         decision.nodes.iter().filter(|node| node.filtered_by.is_none()).collect();
     let best = feasible.iter().map(|node| node.total).max();
     let tied = feasible.iter().filter(|node| Some(node.total) == best).count();
     match (feasible.len(), tied) {
-        (1, _) => text!(
-            "{pod} → {chosen}, the only node that can run it",
-            "{pod} → {chosen}. 실행할 수 있는 노드는 여기뿐입니다"
-        ),
+        (1, _) => text!("{pod} → {chosen}, the only node that can run it"),
         (_, 1) => {
-            text!("{pod} → {chosen}, which has the highest score", "{pod} → {chosen}. 점수가 가장 높습니다")
+            text!("{pod} → {chosen}, which has the highest score")
         }
-        _ => text!(
-            "{pod} → {chosen}, chosen at random among the {tied} nodes with the highest score",
-            "{pod} → {chosen}. 점수가 가장 높은 노드 {tied}개 중에서 무작위로 골랐습니다"
-        ),
+        _ => text!("{pod} → {chosen}, chosen at random among the {tied} nodes with the highest score"),
     }
 }
 
 fn print_rejected(screen: &Screen, nodes: &[&NodeResult]) {
-    let header = [text!("REJECTED NODE", "제외된 노드"), text!("FILTER", "필터"), text!("REASON", "이유")];
+    let header = [text!("REJECTED NODE"), text!("FILTER"), text!("REASON")];
     let mut rows = Vec::new();
     for node in nodes {
         if let Some(filter) = &node.filtered_by {
@@ -62,14 +56,8 @@ fn print_rejected(screen: &Screen, nodes: &[&NodeResult]) {
 }
 
 fn print_scores(screen: &Screen, nodes: &[&NodeResult]) {
-    let header = [
-        text!("NODE", "노드"),
-        text!("PLUGIN", "플러그인"),
-        text!("RAW", "원점수"),
-        text!("NORMALIZED", "정규화"),
-        text!("WEIGHT", "가중치"),
-        text!("SCORE", "점수"),
-    ];
+    let header =
+        [text!("NODE"), text!("PLUGIN"), text!("RAW"), text!("NORMALIZED"), text!("WEIGHT"), text!("SCORE")];
     let mut rows = Vec::new();
     for node in nodes.iter().filter(|node| !node.scores.is_empty()) {
         for (index, score) in node.scores.iter().enumerate() {
@@ -78,7 +66,7 @@ fn print_scores(screen: &Screen, nodes: &[&NodeResult]) {
             let numbers = numbers.iter().map(i64::to_string);
             rows.push([name, score.plugin.clone()].into_iter().chain(numbers).collect());
         }
-        let total = screen.localize(text!("total", "합계"));
+        let total = screen.localize(text!("total"));
         let blank = String::new;
         rows.push(vec![blank(), total, blank(), blank(), blank(), node.total.to_string()]);
     }

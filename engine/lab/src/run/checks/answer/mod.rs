@@ -55,9 +55,9 @@ impl CheckVerb for AnswerCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let id = &self.id;
-            let hidden = text!("the correct answer to the question `{id}`", "질문 `{id}`의 정답");
+            let hidden = text!("the correct answer to the question `{id}`");
             let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
-                return CheckResult::one(false, hidden, Text::new("no answer", "답이 없습니다"));
+                return CheckResult::one(false, hidden, text!("no answer"));
             };
             let shown = self.correct_answers(run).await;
             let reported = run.observed(&self.id).filter(|reported| {

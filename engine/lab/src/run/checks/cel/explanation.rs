@@ -29,11 +29,9 @@ pub(super) fn explain(
     for finding in findings {
         let statement = match finding {
             Finding::Read(path) => reader.state(path).filter(|statement| !stated.contains(statement)),
-            Finding::Kept(0) => Some(text!("none of them meets the condition", "그중 조건에 맞는 것 없음")),
-            Finding::Kept(1) => Some(text!("one of them meets the condition", "그중 조건에 맞는 것 1개")),
-            Finding::Kept(count) => {
-                Some(text!("{count} of them meet the condition", "그중 조건에 맞는 것 {count}개"))
-            }
+            Finding::Kept(0) => Some(text!("none of them meets the condition")),
+            Finding::Kept(1) => Some(text!("one of them meets the condition")),
+            Finding::Kept(count) => Some(text!("{count} of them meet the condition")),
         };
         // A count needs the list that it refers to.
         stated.extend(statement.filter(|_| matches!(finding, Finding::Read(_)) || !stated.is_empty()));
@@ -84,16 +82,16 @@ impl Reader<'_> {
         };
         match (&owner, root) {
             (Some(object), Value::Null) => {
-                return Some(text!("{object} does not exist", "{object} 없음", object));
+                return Some(text!("{object} does not exist"));
             }
             (Some(objects), Value::Array(items)) if items.is_empty() => {
-                return Some(text!("no {objects}", "{objects} 없음", objects));
+                return Some(text!("no {objects}"));
             }
             _ if is_etcd
                 && path.get(1).is_some_and(|key| key == "leader")
                 && root["leader"]["name"] == "" =>
             {
-                return Some(text!("etcd has no leader", "etcd에 리더가 없음"));
+                return Some(text!("etcd has no leader"));
             }
             _ => {}
         }
@@ -111,7 +109,7 @@ impl Reader<'_> {
                 (owner, field) = (Some(own), String::new());
             } else if let (Some(state), Some("type" | "status" | "reason")) = (condition(&item), next) {
                 let owner = owner.unwrap_or_else(|| Text::plain(field));
-                return Some(text!("{owner} has the condition {state}", "{owner}의 컨디션 {state}", owner));
+                return Some(text!("{owner} has the condition {state}"));
             } else if let Some(name) = name.filter(|_| next != Some("name")) {
                 field += &format!("[name={name}]");
             } else {
@@ -131,10 +129,10 @@ fn owner_of(item: &Value, index: u64, list: &str, is_etcd: bool) -> Option<Text>
     }
     if is_write(item) {
         let number = index + 1;
-        return Some(text!("write {number} to {list}", "{list}에 대한 {number}번째 쓰기"));
+        return Some(text!("write {number} to {list}"));
     }
     if let Some(name) = item["name"].as_str().filter(|_| is_etcd) {
-        return Some(text!("etcd member {name}", "etcd 멤버 {name}"));
+        return Some(text!("etcd member {name}"));
     }
     Some(named(format!("{} {}", item["kind"].as_str()?, item["metadata"]["name"].as_str()?)))
 }
@@ -142,7 +140,7 @@ fn owner_of(item: &Value, index: u64, list: &str, is_etcd: bool) -> Option<Text>
 /// Turns `Pod ***` into words.
 fn named(object: String) -> Text {
     match object.split_once(' ') {
-        Some((kind, MASK)) => text!("{kind} (name not shown)", "{kind}(이름 숨김)"),
+        Some((kind, MASK)) => text!("{kind} (name not shown)"),
         _ => Text::plain(object),
     }
 }

@@ -27,17 +27,17 @@ pub(super) fn name_values(variables: &BTreeMap<String, Value>) -> String {
 pub(super) fn statement(subject: &Text, value: Option<&Value>) -> Text {
     let shown = match value {
         None | Some(Value::Null) => {
-            return text!("{subject} is not set", "{subject}: 설정되지 않음", subject);
+            return text!("{subject} is not set");
         }
         Some(value) if [json!([]), json!({}), json!("")].contains(value) => {
-            return text!("{subject} is empty", "{subject}: 비어 있음", subject);
+            return text!("{subject} is empty");
         }
         Some(value @ Value::Object(_)) if object(value).is_some() => {
-            return text!("{subject} exists", "{subject} 있음", subject);
+            return text!("{subject} exists");
         }
         Some(Value::Array(items)) if items.iter().all(is_write) => {
             let count = items.len();
-            return text!("writes to the key: {count}", "키에 대한 쓰기 {count}건");
+            return text!("writes to the key: {count}");
         }
         Some(value @ Value::Array(items)) if items.iter().all(|item| object(item).is_some()) => {
             return Text::joined([subject, &Text::plain(brief(value))], ": ");
@@ -46,10 +46,10 @@ pub(super) fn statement(subject: &Text, value: Option<&Value>) -> Text {
         Some(value @ Value::Object(_)) => join_fitting(&leaves(value)),
         Some(scalar) => {
             let shown = brief(scalar);
-            return text!("{subject} is {shown}", "{subject}: {shown}", subject);
+            return text!("{subject} is {shown}");
         }
     };
-    text!("{subject} has {shown}", "{subject}: {shown}", subject)
+    text!("{subject} has {shown}")
 }
 
 /// Maximum length of a displayed value, in characters.
