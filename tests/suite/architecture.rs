@@ -44,9 +44,9 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("lab", &["cluster", "api", "sim", "expr", "text"]),
-    ("book", &["lab", "sim"]),
+    ("book", &["lab", "sim", "text"]),
     ("live", &["lab", "cluster", "sim"]),
-    ("grader", &["lab", "sim"]),
+    ("grader", &["book", "lab", "sim"]),
     ("web", &["live", "lab", "sim"]),
     ("cli", &["book", "live", "grader", "lab", "cluster", "kubectl", "sim"]),
 ];

@@ -7,14 +7,7 @@ use std::path::{Path, PathBuf};
 use regex::Regex;
 
 /// Files and folders with Korean texts, relative to the repository.
-const PLACES: &[&str] = &[
-    "README.ko.md",
-    "book/src/ko",
-    "book/templates/words.json",
-    "engine",
-    "labs",
-    "tests/suite/kubectl_table",
-];
+const PLACES: &[&str] = &["README.ko.md", "book/src/ko", "engine", "labs", "tests/suite/kubectl_table"];
 
 /// A line of the list: `REGEX => right form   # optional reason`.
 struct Term {

@@ -1,6 +1,7 @@
 // Code blocks: colors, and a button that copies the commands without their prompts and output.
 
-import { element, icon, loadScript, word } from "./page.js";
+import { t } from "./messages.js";
+import { element, icon, loadScript } from "./page.js";
 
 /** A command of a terminal session: the prompt, and the line with its continuations. */
 const COMMAND = /^\$ ((?:.*\\\n)*.*)/m;
@@ -58,13 +59,13 @@ async function copy(text) {
 
 /** @param {Element} code */
 function copyButton(code) {
-  const attributes = { type: "button", class: "button icon small clip-button", title: word("Copy", "복사") };
+  const attributes = { type: "button", class: "button icon small clip-button", title: t("Copy") };
   const button = element("button", { ...attributes, "aria-live": "polite" }, icon(COPY));
   button.addEventListener("click", async () => {
     const isCopied = await copy(commandsOf(code));
     button.focus();
     if (!isCopied) return getSelection()?.selectAllChildren(code);
-    button.replaceChildren(icon(COPIED), element("span", { class: "visually-hidden" }, word("Copied", "복사했습니다")));
+    button.replaceChildren(icon(COPIED), element("span", { class: "visually-hidden" }, t("Copied")));
     setTimeout(() => button.replaceChildren(icon(COPY)), 1500);
   });
   return button;

@@ -1,6 +1,7 @@
 // The frame around a chapter: the switches for theme and language, the contents, and the outline of the page.
 
-import { element, store, stored, word } from "./page.js";
+import { t } from "./messages.js";
+import { element, store, stored } from "./page.js";
 
 const root = document.documentElement;
 
@@ -30,8 +31,13 @@ function switchLanguages() {
   if (root.classList.contains("print")) return;
   document.querySelector(".site-header")?.append(document.querySelector(".language-switch") ?? "");
   for (const link of document.querySelectorAll(".language-switch a")) {
-    link.addEventListener("click", () => store("labkit-language", link.getAttribute("lang")));
+    const tag = link.getAttribute("lang") ?? "";
+    // Only a catalogue gives labkit the name of a language.
+    if (link.textContent === tag) link.textContent = new Intl.DisplayNames(tag, { type: "language" }).of(tag) ?? tag;
+    link.addEventListener("click", () => store("labkit-language", tag));
   }
+  const writtenIn = document.querySelector("[data-written-in]")?.getAttribute("data-written-in");
+  if (writtenIn) document.querySelector("main")?.setAttribute("lang", writtenIn);
 }
 
 function revealCurrentPage() {
@@ -52,7 +58,7 @@ function addOutline() {
     const title = section.matches(".task") ? section.querySelector(".label > .title, .label > .id") : section;
     return element("a", { href: `#${section.id}` }, title?.textContent ?? "");
   });
-  const name = word("On this page", "이 페이지의 내용");
+  const name = t("On this page");
   const outline = element("nav", { class: "outline", "aria-label": name }, element("p", {}, name), ...links);
   document.querySelector("main")?.after(outline);
   const highlight = () => {

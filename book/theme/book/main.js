@@ -3,7 +3,8 @@
 
 import { enhanceCode } from "./code.js";
 import { enhanceFrame } from "./frame.js";
-import { element, siteUrl, word } from "./page.js";
+import { t } from "./messages.js";
+import { element, siteUrl } from "./page.js";
 import { showProgress } from "./progress.js";
 
 const isPrintPage = document.documentElement.classList.contains("print");
@@ -18,10 +19,7 @@ async function reportFailure(place, load) {
     await load();
   } catch (error) {
     console.error(error);
-    const text = word(
-      "A part of this page could not be loaded. Check your connection and reload the page.",
-      "페이지의 일부를 불러오지 못했습니다. 네트워크 연결을 확인하고 페이지를 새로 고치세요.",
-    );
+    const text = t("A part of this page could not be loaded. Check your connection and reload the page.");
     place?.before(element("p", { class: "notice failed", role: "alert" }, text));
   }
 }

@@ -1,22 +1,12 @@
-// Functions that all scripts of the book share: the language and address of the page, elements, and local storage.
+// Functions that all scripts of the book share: the address of the page, elements, and local storage.
 
-/** @type {"en" | "ko"} */
-export const language = document.documentElement.lang === "ko" ? "ko" : "en";
+import { t } from "./messages.js";
 
 /** The folder of the book in this language. */
 export const bookUrl = new URL(document.documentElement.dataset.book ?? "./", location.href);
 
 /** The folder that contains all languages and `assets/`. */
 export const siteUrl = new URL("../", bookUrl);
-
-/**
- * Returns the text in the language of the page.
- * @param {string} english
- * @param {string} korean
- */
-export function word(english, korean) {
-  return language === "ko" ? korean : english;
-}
 
 /**
  * Creates an element. Children that are strings become text, never markup.
@@ -62,7 +52,7 @@ function loadOnce(url, loader) {
       loader.onerror = () => {
         loading.delete(url);
         loader.remove();
-        reject(new Error(word(`Cannot load ${url}`, `파일을 불러올 수 없습니다: ${url}`)));
+        reject(new Error(t("Cannot load {url}", { url })));
       };
       document.head.append(loader);
     });

@@ -1,6 +1,7 @@
 // The reader's points in each lab. They are kept in local storage, and shown in the contents and the table of labs.
 
-import { element, siteUrl, store, stored, word } from "./page.js";
+import { t } from "./messages.js";
+import { element, siteUrl, store, stored } from "./page.js";
 
 /** @typedef {{points: number, pointsMax: number, changed: number}} Progress */
 
@@ -35,7 +36,7 @@ export function recordProgress(lab, points, pointsMax) {
 /** @param {Progress | null} progress */
 function mark(progress) {
   if (progress === null) return element("span", { class: "mark" });
-  const [state, name] = isDone(progress) ? ["passed", word("done", "완료")] : ["started", word("started", "진행 중")];
+  const [state, name] = isDone(progress) ? ["passed", t("done")] : ["started", t("started")];
   const style = `--done: ${progress.points / progress.pointsMax}`;
   return element("span", { class: `mark ${state}`, style, role: "img", "aria-label": name });
 }
@@ -61,7 +62,7 @@ function renderSession(session) {
     points.textContent = progress ? `${progress.points} / ${progress.pointsMax}` : points.dataset.initial;
   }
   const done = links.filter((link) => isDone(progressOfLink(link))).length;
-  const count = word(`${done} of ${links.length} done`, `${links.length}개 중 ${done}개 완료`);
+  const count = t("{done} of {total} done", { done, total: links.length });
   session.querySelector(".count")?.replaceChildren(done > 0 ? count : "");
   session.querySelector("progress")?.setAttribute("value", `${done}`);
 }
@@ -76,7 +77,7 @@ function renderContinue() {
   if (latest === 0 || !next || !button) return;
   const name = (next.querySelector(".number") ?? next.querySelector(".title"))?.textContent;
   button.setAttribute("href", next.getAttribute("href") ?? "");
-  button.textContent = word(`Continue with lab ${name}`, `실습 ${name} 이어서 하기`);
+  button.textContent = t("Continue with lab {name}", { name });
 }
 
 function render() {

@@ -1,6 +1,7 @@
 // A quiz reveals its outcome when the reader has chosen a prediction. Without this script, the outcome is only collapsed.
 
-import { element, word } from "./page.js";
+import { t } from "./messages.js";
+import { element } from "./page.js";
 
 /** @param {HTMLElement} quiz */
 export function mount(quiz) {
@@ -16,7 +17,7 @@ export function mount(quiz) {
   const reveal = (chosen) => {
     for (const [index, option] of options.entries()) {
       const isRight = option.hasAttribute("data-right");
-      const verdict = isRight ? word("Correct", "정답") : word("Your prediction", "내 예측");
+      const verdict = isRight ? t("Correct") : t("Your prediction");
       const badge = element("span", { class: `badge ${isRight ? "passed" : "failed"}` }, verdict);
       buttons[index]?.setAttribute("aria-disabled", "true");
       if (isRight || option === chosen) buttons[index]?.append(badge);

@@ -1,16 +1,17 @@
 // The search dialog. This module and the text of the book are loaded when the reader first opens it.
 
-import { bookUrl, element, language, loadScript, siteUrl, word } from "./page.js";
+import { language, plural, t } from "./messages.js";
+import { bookUrl, element, loadScript, siteUrl } from "./page.js";
 import { patternsOf, rank } from "./ranking.js";
 
 const RESULTS_MAX = 30;
 
-/** Length of an excerpt, in characters. Korean letters are twice as wide. */
-const EXCERPT = language === "ko" ? 90 : 160;
+/** Length of an excerpt, in characters. Those of Chinese, Japanese and Korean are twice as wide. */
+const EXCERPT = /^(zh|ja|ko)\b/.test(language) ? 90 : 160;
 
-const name = word("Search this book", "이 책에서 검색");
+const name = t("Search this book");
 const field = element("input", { type: "text", placeholder: name, "aria-label": name, enterkeyhint: "go" });
-const close = element("button", { type: "button", class: "button small" }, word("Close", "닫기"));
+const close = element("button", { type: "button", class: "button small" }, t("Close"));
 const form = element("form", { role: "search", autocomplete: "off", spellcheck: "false" }, field, close);
 const status = element("p", { id: "mdbook-searchresults-header", role: "status" });
 const results = element("ul", { id: "mdbook-searchresults" });
@@ -58,12 +59,9 @@ async function update() {
   results.replaceChildren(...found.slice(0, RESULTS_MAX).map((section) => result(section, matches)));
   results.scrollTo(0, 0);
   if (sections === null) {
-    status.textContent = word(
-      "The search index could not be loaded. Check your connection and try again.",
-      "검색 색인을 불러오지 못했습니다. 네트워크 연결을 확인하고 다시 시도하세요.",
-    );
+    status.textContent = t("The search index could not be loaded. Check your connection and try again.");
   } else if (patterns.length === 0) {
-    status.textContent = word("Enter a term, a command or an error message.", "용어, 명령, 오류 메시지를 입력하세요.");
+    status.textContent = t("Enter a term, a command or an error message.");
   } else {
     status.textContent = summary(found.length);
   }
@@ -71,9 +69,9 @@ async function update() {
 
 /** @param {number} count */
 function summary(count) {
-  if (count === 0) return word("No search results", "검색 결과가 없습니다");
-  if (count <= RESULTS_MAX) return word(`${count} ${count === 1 ? "result" : "results"}`, `검색 결과 ${count}개`);
-  return word(`The first ${RESULTS_MAX} of ${count} results`, `검색 결과 ${count}개 중 처음 ${RESULTS_MAX}개`);
+  if (count === 0) return t("No search results");
+  if (count <= RESULTS_MAX) return plural("{count} result", "{count} results", count);
+  return t("The first {shown} of {count} results", { shown: RESULTS_MAX, count });
 }
 
 /** @param {KeyboardEvent} event */
@@ -102,6 +100,6 @@ export function open(query) {
   if (query !== "") field.value = query;
   if (!dialog.open) dialog.showModal();
   field.select();
-  status.textContent = word("Loading…", "불러오는 중…");
+  status.textContent = t("Loading…");
   return update();
 }

@@ -1,7 +1,8 @@
 // Shows a chapter as slides. Its blocks stay in place; those of other slides are hidden. The address names the current
 // slide, as in `?slides=2#quorum` for the second slide of that section.
 
-import { element, icon, word } from "./page.js";
+import { t } from "./messages.js";
+import { element, icon } from "./page.js";
 import { paginate, partsOf } from "./paginate.js";
 import { closeSpeaker, openSpeaker, showNotes } from "./speaker.js";
 
@@ -30,12 +31,12 @@ const counter = element("span", { role: "status" });
 const progress = element("progress", { "aria-hidden": "true" });
 const controls = element(
   "nav",
-  { class: "slide-controls", "aria-label": word("Slides", "슬라이드") },
-  button(word("Previous slide", "이전 슬라이드"), "m14 6-6 6 6 6", () => move(-1)),
+  { class: "slide-controls", "aria-label": t("Slides") },
+  button(t("Previous slide"), "m14 6-6 6 6 6", () => move(-1)),
   counter,
-  button(word("Next slide", "다음 슬라이드"), "m10 6 6 6-6 6", () => move(1)),
-  button(word("Speaker notes (N)", "발표자 노트 (N)"), "M5 4h14v16H5zM9 9h6M9 13h4", openNotes),
-  button(word("Close the slides (Esc)", "슬라이드 끝내기 (Esc)"), "M6 6l12 12M18 6 6 18", close),
+  button(t("Next slide"), "m10 6 6 6-6 6", () => move(1)),
+  button(t("Speaker notes (N)"), "M5 4h14v16H5zM9 9h6M9 13h4", openNotes),
+  button(t("Close the slides (Esc)"), "M6 6l12 12M18 6 6 18", close),
   progress,
 );
 
@@ -108,7 +109,7 @@ function namedByAddress() {
 
 function openNotes() {
   if (openSpeaker(handleKey)) showNotes(slides, current);
-  else counter.textContent = word("Allow pop-up windows to see the notes.", "노트를 보려면 팝업 창을 허용하세요.");
+  else counter.textContent = t("Allow pop-up windows to see the notes.");
 }
 
 /** @param {KeyboardEvent} event */

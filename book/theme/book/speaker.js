@@ -1,6 +1,7 @@
 // A second window for the lecturer, with the notes of the current slide, the next heading, and a clock.
 
-import { element, word } from "./page.js";
+import { t } from "./messages.js";
+import { element } from "./page.js";
 
 /** @type {Window | null} */
 let speaker = null;
@@ -23,7 +24,7 @@ export function openSpeaker(onKey) {
   for (const { href } of document.styleSheets) if (href) head.append(element("link", { rel: "stylesheet", href }));
   documentElement.lang = document.documentElement.lang;
   documentElement.dataset.theme = document.documentElement.dataset.theme;
-  speaker.document.title = word("Speaker notes", "발표자 노트");
+  speaker.document.title = t("Speaker notes");
   body.append(element("main", { class: "speaker" }, element("p", {}, position, clock), title, notes, next));
   speaker.addEventListener("keydown", onKey);
   const opened = Date.now();
@@ -49,12 +50,12 @@ export function showNotes(slides, current) {
   const slide = slides[current];
   if (speaker === null || speaker.closed || slide === undefined) return;
   const written = slide.notes.flatMap((note) => [...note.cloneNode(true).childNodes]);
-  const none = element("p", { class: "muted" }, word("This section has no notes.", "이 절에는 노트가 없습니다."));
+  const none = element("p", { class: "muted" }, t("This section has no notes."));
   const following = slides.slice(current).find(({ heading }) => heading !== slide.heading)?.heading?.textContent;
   position.textContent = `${current + 1} / ${slides.length}`;
   title.textContent = slide.heading?.textContent ?? "";
   notes.replaceChildren(...(written.length > 0 ? written : [none]));
-  next.textContent = following ? word(`Next: ${following}`, `다음: ${following}`) : "";
+  next.textContent = following ? t("Next: {title}", { title: following }) : "";
 }
 
 addEventListener("pagehide", closeSpeaker);

@@ -1,5 +1,6 @@
 // Connects a page to a lab that runs in a worker. The messages are those of `engine/live/src/page`.
 
+import { t } from "../book/messages.js";
 import { fetchEdition } from "./edition.js";
 
 /**
@@ -8,18 +9,12 @@ import { fetchEdition } from "./edition.js";
  * @typedef {{message?: string, progress?: Progress, closed?: {reason: CloseReason, detail: string}}} WorkerEvent
  */
 
-/** @type {Record<CloseReason, {en: string, ko: string}>} */
+/** @type {Record<CloseReason, string>} */
 const EXPLANATIONS = {
-  download: {
-    en: "The lab could not be downloaded. Check your connection and try again.",
-    ko: "실습을 내려받지 못했습니다. 네트워크 연결을 확인하고 다시 시도하세요.",
-  },
-  unsupported: {
-    en: "This browser cannot run labs. Update it, or allow WebAssembly for this site.",
-    ko: "이 브라우저에서는 실습을 실행할 수 없습니다. 브라우저를 업데이트하거나 이 사이트에서 WebAssembly를 허용하세요.",
-  },
-  crash: { en: "The lab has crashed.", ko: "실습이 비정상 종료되었습니다." },
-  stopped: { en: "The lab has stopped.", ko: "실습이 종료되었습니다." },
+  download: t("The lab could not be downloaded. Check your connection and try again."),
+  unsupported: t("This browser cannot run labs. Update it, or allow WebAssembly for this site."),
+  crash: t("The lab has crashed."),
+  stopped: t("The lab has stopped."),
 };
 
 /**
@@ -64,7 +59,7 @@ export function connect({ onMessage, onProgress, onClose }) {
   /** @type {(reason: CloseReason, detail?: string) => void} */
   const end = (reason, detail) => {
     close();
-    const explanation = EXPLANATIONS[reason][document.documentElement.lang === "ko" ? "ko" : "en"];
+    const explanation = EXPLANATIONS[reason];
     onClose({ reason, message: detail ? `${explanation} (${detail})` : explanation });
   };
   if (!worker) queueMicrotask(() => end("unsupported"));

@@ -1,16 +1,17 @@
 // Draws the checks of a task. Like `labkit watch`, it shows the hint of the first check that does not pass.
 
-import { element, language, word } from "../book/page.js";
+import { localized, localizedValues, t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { button, icon, prose } from "./controls.js";
 
 /** @import { CheckView, Question, TaskView } from "./protocol" */
 
 const VERDICTS = {
-  passed: word("done", "완료"),
-  soFar: word("so far", "현재까지 충족"),
-  notYet: word("not yet", "아직 아님"),
-  failed: word("failed", "맞지 않음"),
-  skipped: word("later", "나중에"),
+  passed: t("done"),
+  soFar: t("so far"),
+  notYet: t("not yet"),
+  failed: t("failed", { context: "running check" }),
+  skipped: t("later"),
 };
 
 /** @param {CheckView} check */
@@ -40,7 +41,7 @@ export function checkList(task, questions, insert) {
         { class: "verdict", role: "img", "aria-label": VERDICTS[verdict], title: VERDICTS[verdict] },
         sign,
       ),
-      element("span", { class: "title" }, ...prose(check.title[language])),
+      element("span", { class: "title" }, ...prose(localized(check.title))),
       question
         ? answerButton(question.id, insert)
         : details
@@ -49,7 +50,7 @@ export function checkList(task, questions, insert) {
       verdict === "soFar" ? element("span", { class: "muted" }, VERDICTS.soFar) : "",
       element("span", { class: "points" }, `${check.points}/${check.pointsMax}`),
       isWrongAnswer ? wrongAnswer(check) : "",
-      check === first && check.hint ? element("p", { class: "advice" }, ...prose(check.hint[language])) : "",
+      check === first && check.hint ? element("p", { class: "advice" }, ...prose(localized(check.hint))) : "",
       details || "",
     );
   });
@@ -66,7 +67,7 @@ function foldButton(key, details, byDefault) {
     show(made.ariaExpanded !== "true");
     isUnfolded.set(key, !details.hidden);
   };
-  const made = button(word("Details", "자세히"), flip, "small quiet");
+  const made = button(t("Details"), flip, "small quiet");
   made.value = key;
   show(isUnfolded.get(key) ?? byDefault);
   return made;
@@ -75,27 +76,24 @@ function foldButton(key, details, byDefault) {
 /** @param {string} question @param {(command: string) => void} insert */
 export function answerButton(question, insert) {
   const command = `labkit answer ${question} `;
-  const made = button(word("Answer", "답하기"), () => insert(command), "small quiet answer");
+  const made = button(t("Answer"), () => insert(command), "small quiet answer");
   made.title = made.value = command;
   return made;
 }
 
 /** @param {CheckView} check */
 function wrongAnswer({ actual }) {
-  const text = word(
-    `“${actual}” is not correct. Answer again, or choose Hint.`,
-    `“${actual}”은(는) 정답이 아닙니다. 다시 답하거나 힌트를 눌러 보세요.`,
-  );
+  const text = t("“{actual}” is not correct. Answer again, or choose Hint.", { actual });
   return element("p", { class: "advice" }, text);
 }
 
 /** @param {CheckView} check */
 function explanation(check) {
-  const { expected, actual } = (language === "ko" && check.inKorean) || check;
+  const { expected = "", actual } = localizedValues(check);
   const rows = [
-    [word("Expected", "기대"), check.shows?.expected ? expected : ""],
-    [word("Found", "실제"), check.shows?.actual === false ? "" : actual],
-    [word("Error", "오류"), check.error ?? ""],
+    [t("Expected"), check.shows?.expected ? expected : ""],
+    [t("Found"), check.shows?.actual === false ? "" : actual],
+    [t("Error"), check.error ?? ""],
   ];
   const shown = rows.filter(([, text]) => text);
   if (shown.length === 0) return undefined;

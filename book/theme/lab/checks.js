@@ -1,6 +1,7 @@
 // The panel with the current task, its checks and its hints. It also marks the checks in the text of the page.
 
-import { element, language, word } from "../book/page.js";
+import { localized, t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { recordProgress } from "../book/progress.js";
 import { answerButton, checkList, verdictOf } from "./check-list.js";
 import { button, icon, prose } from "./controls.js";
@@ -15,7 +16,7 @@ export class Checks {
   #session;
   #insert;
   #meter = element("div", { class: "lab-meter", "aria-hidden": "true" });
-  #task = element("a", { class: "lab-task" }, word("Checks", "검사 항목"));
+  #task = element("a", { class: "lab-task" }, t("Checks"));
   #points = element("span", { class: "badge lab-points", role: "status" });
   #body = element("div", { class: "lab-checks-body", tabindex: "0", role: "group" });
   #note = element("p", { class: "note" });
@@ -32,9 +33,9 @@ export class Checks {
     this.#session = session;
     this.#insert = insert;
     const showHint = () => notices.attempt(async () => this.#showHints(await session.request({ verb: "hint" })));
-    this.#hintButton = button(word("Hint", "힌트"), showHint, "small", "hint");
-    this.#submitButton = button(word("Submit", "제출"), () => submit(session), "small", "download");
-    const label = word("Checks", "검사 항목");
+    this.#hintButton = button(t("Hint"), showHint, "small", "hint");
+    this.#submitButton = button(t("Submit"), () => submit(session), "small", "download");
+    const label = t("Checks");
     const toggle = button(
       label,
       () => this.#expand(this.#body.hidden === true),
@@ -51,7 +52,7 @@ export class Checks {
       this.#submitButton,
     );
     this.#body.append(this.#note, this.#list, this.#hints);
-    this.#body.setAttribute("aria-label", word("Checks of the current task", "현재 과제의 검사 항목"));
+    this.#body.setAttribute("aria-label", t("Checks of the current task"));
     this.element = element("div", { class: "lab-checks", hidden: "" }, this.#meter, head, this.#body);
     this.#expand(true);
     session.on("started", () => this.#hints.replaceChildren());
@@ -85,7 +86,7 @@ export class Checks {
     }
     this.#taskId = task?.id;
     this.#lastPoints = points;
-    const score = exam ? word(`${minutes} min left`, `${minutes}분 남음`) : `${points} / ${pointsMax}`;
+    const score = exam ? t("{minutes} min left", { minutes }) : `${points} / ${pointsMax}`;
     if (this.#points.textContent !== score) this.#points.textContent = score;
     this.#points.classList.toggle("passed", !task);
     this.#submitButton.classList.toggle("primary", !task);
@@ -104,21 +105,18 @@ export class Checks {
   #showTitle(tasks, task) {
     const place = task && `${tasks.indexOf(task) + 1}/${tasks.length}`;
     this.#task.replaceChildren(
-      element("strong", {}, task ? word(`Task ${place}`, `과제 ${place}`) : word("All done", "모두 완료")),
-      element("span", {}, ...prose(task?.title?.[language] ?? "")),
+      element("strong", {}, task ? t("Task {place}", { place }) : t("All done")),
+      element("span", {}, ...prose(localized(task?.title))),
     );
     this.#task.href = `#task-${(task ?? tasks.at(-1))?.id}`;
   }
 
   /** @param {CheckResults} results @param {TaskView | undefined} task */
   #describe({ tasks, questions, exam, bugs }, task) {
-    const lines = bugs.map((bug) =>
-      element("p", { class: "bug" }, word(`Bug in labkit: ${bug}`, `labkit의 버그: ${bug}`)),
-    );
+    const lines = bugs.map((bug) => element("p", { class: "bug" }, t("Bug in labkit: {bug}", { bug })));
     if (!task) {
-      const text = word(
+      const text = t(
         "Every check passes. Choose Submit to download your submission, and read on to learn what happened.",
-        "모든 검사를 통과했습니다. 제출을 눌러 제출물을 내려받고, 본문에서 무슨 일이 있었는지 확인하세요.",
       );
       const next = document.querySelector(".pager a[rel=next]")?.cloneNode(true) ?? "";
       const done = element("p", { class: "done" }, icon("check"), text);
@@ -137,14 +135,11 @@ export class Checks {
         element(
           "li",
           {},
-          element("span", { class: "title" }, ...prose(title[language])),
+          element("span", { class: "title" }, ...prose(localized(title))),
           answerButton(id, this.#insert),
         ),
       );
-    const rule = word(
-      "An exam shows no checks. When you have finished a task, run `labkit next`.",
-      "시험에서는 검사 결과가 보이지 않습니다. 과제를 마치면 `labkit next`를 실행하세요.",
-    );
+    const rule = t("An exam shows no checks. When you have finished a task, run `labkit next`.");
     return [...lines, element("p", { class: "muted" }, ...prose(rule)), element("ul", {}, ...rows)];
   }
 
@@ -152,12 +147,9 @@ export class Checks {
   #showHints({ given, left }) {
     const hints = given.filter(({ task }) => task === this.#taskId);
     const rows = hints.map(({ text }) =>
-      element("p", { class: "hint" }, icon("hint"), element("span", {}, ...prose(text[language]))),
+      element("p", { class: "hint" }, icon("hint"), element("span", {}, ...prose(localized(text)))),
     );
-    const rest =
-      left > 0
-        ? word(`Hints left: ${left}`, `남은 힌트: ${left}개`)
-        : word("No more hints for now.", "지금 볼 수 있는 힌트는 더 없습니다.");
+    const rest = left > 0 ? t("Hints left: {left}", { left }) : t("No more hints for now.");
     this.#hints.replaceChildren(...rows, element("p", { class: "muted" }, rest));
     this.#expand(true);
     this.#body.scrollTop = this.#body.scrollHeight;
@@ -175,18 +167,14 @@ function previousTask(tasks, index) {
   if (index === 0 || tasks[index].checks.some(({ verdict }) => verdict === "passed")) return [];
   const isComplete = tasks[index - 1].checks.every(({ points, pointsMax }) => points === pointsMax);
   if (!isComplete) return [];
-  const link = element(
-    "a",
-    { href: `#task-${tasks[index].id}` },
-    word(`Read task ${index + 1}`, `과제 ${index + 1} 읽기`),
-  );
-  const text = word(`Task ${index} is done.`, `과제 ${index} 완료.`);
+  const link = element("a", { href: `#task-${tasks[index].id}` }, t("Read task {number}", { number: index + 1 }));
+  const text = t("Task {number} is done.", { number: index });
   return [element("p", { class: "done" }, icon("check"), text, link), explanationOf(tasks[index - 1])];
 }
 
 /** In the text, an indented line is a command. @param {TaskView | undefined} task */
 function explanationOf(task) {
-  const text = task?.explanation?.[language].replace(/^ {4}(.+)$/gm, "`$1`");
+  const text = localized(task?.explanation).replace(/^ {4}(.+)$/gm, "`$1`");
   return text ? element("p", { class: "lab-explanation" }, ...prose(text)) : "";
 }
 

@@ -1,16 +1,17 @@
 // The menu that pauses and advances the lab's clock. Counterparts: `labkit clock`, `pause`, `step` and `resume`.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { button, menu } from "./controls.js";
 
 /** @import { Clock } from "./protocol" */
 
 /** @type {[label: string, seconds: number][]} */
 const JUMPS = [
-  [word("Advance 1 second", "1초 앞으로"), 1],
-  [word("Advance 15 seconds", "15초 앞으로"), 15],
-  [word("Advance 1 minute", "1분 앞으로"), 60],
-  [word("Advance 5 minutes", "5분 앞으로"), 300],
+  [t("Advance 1 second"), 1],
+  [t("Advance 15 seconds"), 15],
+  [t("Advance 1 minute"), 60],
+  [t("Advance 5 minutes"), 300],
 ];
 
 /** Formats a duration as `1:05` or `2:01:05`. @param {number} ms */
@@ -32,9 +33,9 @@ export function clockMenu(session, notices) {
   /** @param {Clock} clock */
   const show = ({ elapsedMs, paused }) => {
     isPaused = paused;
-    time.textContent = word(`Lab time ${format(elapsedMs)}`, `실습 시간 ${format(elapsedMs)}`);
-    state.textContent = paused ? word("Paused", "멈춤") : "";
-    toggle.textContent = paused ? word("Resume", "다시 흐르게 하기") : word("Pause", "멈추기");
+    time.textContent = t("Lab time {time}", { time: format(elapsedMs) });
+    state.textContent = paused ? t("Paused") : "";
+    toggle.textContent = paused ? t("Resume") : t("Pause", { context: "clock" });
   };
   // A failure here has the same cause as that of the checks, which show it.
   const refresh = () => session.request({ verb: "clock", forwardMs: 0 }).then(show, () => {});
@@ -48,7 +49,7 @@ export function clockMenu(session, notices) {
       state.textContent = `${Math.floor((100 * done) / total)}%`;
     };
     await session.request(request, showProgress).finally(refresh);
-    notices.show(word(`The clock has advanced by ${format(ms)}.`, `시간이 ${format(ms)}만큼 흘렀습니다.`));
+    notices.show(t("The clock has advanced by {time}.", { time: format(ms) }));
   };
 
   const pauseOrResume = async () => show(await session.request({ verb: isPaused ? "resume" : "pause" }));
@@ -56,7 +57,7 @@ export function clockMenu(session, notices) {
   const jumps = JUMPS.map(([label, seconds]) =>
     button(label, () => notices.attempt(() => advance(1000 * seconds)), "quiet"),
   );
-  const details = menu(word("Clock", "시계"), "clock", time, ...jumps, element("hr", {}), toggle);
+  const details = menu(t("Clock"), "clock", time, ...jumps, element("hr", {}), toggle);
   details.firstElementChild?.append(state);
   details.addEventListener("toggle", () => details.open && refresh());
   return { element: details, refresh };

@@ -1,6 +1,7 @@
 // Makes the commands in the text clickable. A code block holds commands if it has no language, or that of a shell.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 
 const SCRIPT = "main pre > code:is(:not([class*=language-]), .language-sh, .language-bash, .language-shell)";
 
@@ -30,7 +31,7 @@ export const toType = (command) =>
 
 /** @param {string} command */
 function insertButton(command) {
-  const label = word("Put into the terminal", "터미널에 넣기");
+  const label = t("Put into the terminal");
   const text = toType(command);
   return element("button", {
     type: "button",

@@ -1,6 +1,7 @@
 // Icons, buttons, menus and dialogs of the lab page. Text from a lab is never parsed as HTML.
 
-import { icon as drawIcon, element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { icon as drawIcon, element } from "../book/page.js";
 
 const ICONS = {
   check: "M5 12.5l4.5 4.5L19 7.5",
@@ -65,7 +66,7 @@ export function menu(label, image, ...items) {
 
 /** Opens a modal dialog. @param {string} title @param {Node[]} content */
 export function openDialog(title, ...content) {
-  const close = button(word("Close", "닫기"), () => dialog.close(), "small quiet icon", "close");
+  const close = button(t("Close"), () => dialog.close(), "small quiet icon", "close");
   const dialog = element(
     "dialog",
     { class: "lab-dialog", "aria-label": title },

@@ -1,7 +1,8 @@
 // Text that the reader has typed into an editor, until it is in the lab's home folder. Drafts survive a reload, and are
 // written as soon as the lab runs again.
 
-import { store, stored, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { store, stored } from "../book/page.js";
 import { keyOf } from "./storage.js";
 
 /** @import { Notices } from "./notices.js" */
@@ -79,10 +80,7 @@ export class Drafts {
 
   /** @param {string} path */
   #reportRescue(path) {
-    const text = word(
-      `The editor was interrupted. Your text is in \`~/${path}\`.`,
-      `편집이 중단되었습니다. 입력한 내용은 \`~/${path}\` 파일에 있습니다.`,
-    );
+    const text = t("The editor was interrupted. Your text is in `~/{path}`.", { path });
     this.#notices.show(text, { kind: "warning" });
   }
 

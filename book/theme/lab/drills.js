@@ -1,6 +1,7 @@
 // Draws a drill on the page of the drills. The URL has the drill's number, so readers can share it.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { mount as mountLab } from "./main.js";
 
 /** The numbers of drills, by topic and level. @typedef {Record<string, Record<string, number[]>>} Numbers */
@@ -13,7 +14,7 @@ export async function mount(place) {
   place.append(drawForm(JSON.parse(place.dataset.numbers ?? "{}"), query), numberForm(number));
   if (!number) return;
   const command = element("code", {}, `labkit drill ${number}`);
-  const note = element("p", {}, word("In your own terminal: ", "내 터미널에서: "), command);
+  const note = element("p", {}, t("In your own terminal: "), command);
   const start = element("div", { class: "lab-start", "data-lab": `drill-${number}` }, note);
   place.after(start);
   await mountLab(start);
@@ -22,7 +23,7 @@ export async function mount(place) {
 /** @param {Numbers} numbers @param {URLSearchParams} query */
 function drawForm(numbers, query) {
   const [topic, level] = [element("select", { name: "topic" }), element("select", { name: "level" })];
-  topic.append(new Option(word("any", "전체"), ""), ...options(Object.keys(numbers), query.get("topic")));
+  topic.append(new Option(t("any"), ""), ...options(Object.keys(numbers), query.get("topic")));
   const chosen = () => (topic.value ? [numbers[topic.value]] : Object.values(numbers));
   const showLevels = () => {
     const levels = [...new Set(chosen().flatMap(Object.keys))].sort();
@@ -35,9 +36,9 @@ function drawForm(numbers, query) {
     "form",
     {},
     drill,
-    element("label", {}, word("Topic", "주제"), topic),
-    element("label", {}, word("Level", "레벨"), level),
-    element("button", { class: query.has("drill") ? "button" : "button primary" }, word("Draw a drill", "훈련 뽑기")),
+    element("label", {}, t("Topic"), topic),
+    element("label", {}, t("Level"), level),
+    element("button", { class: query.has("drill") ? "button" : "button primary" }, t("Draw a drill")),
   );
   form.addEventListener("submit", () => {
     const candidates = chosen().flatMap((levels) => levels[level.value] ?? []);
@@ -49,8 +50,8 @@ function drawForm(numbers, query) {
 /** @param {string} value */
 function numberForm(value) {
   const input = element("input", { name: "drill", value, required: "", inputmode: "numeric", pattern: "\\d{1,9}" });
-  const open = element("button", { class: "button" }, word("Open", "열기"));
-  return element("form", {}, element("label", {}, word("Number", "번호"), input), open);
+  const open = element("button", { class: "button" }, t("Open"));
+  return element("form", {}, element("label", {}, t("Number"), input), open);
 }
 
 /** @param {string[]} values @param {string | null} selected */

@@ -1,20 +1,21 @@
 // The text editor: CodeMirror, set up for manifests. Its colors are in workbench.css.
 
-import { language } from "../book/page.js";
+import { t } from "../book/messages.js";
 import * as cm from "./vendor/codemirror.js";
 
-const KOREAN = {
-  Find: "찾기",
-  Replace: "바꿀 내용",
-  next: "다음",
-  previous: "이전",
-  all: "모두",
-  "match case": "대소문자 구분",
-  regexp: "정규식",
-  "by word": "단어 단위",
-  replace: "바꾸기",
-  "replace all": "모두 바꾸기",
-  close: "닫기",
+/** The words of CodeMirror's search panel. */
+const PHRASES = {
+  Find: t("Find"),
+  Replace: t("Replace"),
+  next: t("next"),
+  previous: t("previous"),
+  all: t("all"),
+  "match case": t("match case"),
+  regexp: t("regexp"),
+  "by word": t("by word"),
+  replace: t("replace"),
+  "replace all": t("replace all"),
+  close: t("close"),
 };
 
 /**
@@ -41,7 +42,7 @@ export function createEditor({ file, text, onChange, onSave }) {
       ...cm.historyKeymap,
       ...cm.searchKeymap,
     ]),
-    cm.EditorState.phrases.of(language === "ko" ? KOREAN : {}),
+    cm.EditorState.phrases.of(PHRASES),
     cm.EditorView.darkTheme.of(true),
     cm.EditorView.contentAttributes.of({ "aria-label": file, tabindex: "0" }),
     cm.EditorView.updateListener.of((update) => update.docChanged && onChange(update.state.doc.toString())),

@@ -1,6 +1,7 @@
 // Opens a tab for each file that `vi`, `nano` or `kubectl edit` wants edited. The program waits until the tab is closed.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { button } from "./controls.js";
 import { createEditor } from "./editor.js";
 
@@ -33,9 +34,9 @@ export function serveEdits(session, tabs, drafts) {
     const save = () => finish(editor.state.doc.toString());
     const onChange = (/** @type {string} */ text) => drafts.set(draft, { text, isHeld: true });
     const editor = createEditor({ file, text, onChange, onSave: save });
-    const saveButton = button(word("Save and close", "저장하고 닫기"), save, "small primary");
+    const saveButton = button(t("Save and close"), save, "small primary");
     saveButton.title = "Ctrl+S";
-    const discardButton = button(word("Discard", "취소"), () => finish(null), "small quiet");
+    const discardButton = button(t("Discard"), () => finish(null), "small quiet");
     const bar = element(
       "div",
       { class: "lab-editor-bar" },

@@ -1,6 +1,7 @@
 // The tab with the files of the workstation's home folder. Changes are saved as the reader types.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { button, messageOf, openDialog } from "./controls.js";
 import { createEditor } from "./editor.js";
 
@@ -9,12 +10,12 @@ import { createEditor } from "./editor.js";
 /** @import { Session } from "./session.js" */
 
 export class Files {
-  title = word("Files", "파일");
+  title = t("Files");
   icon = /** @type {const} */ ("file");
   #session;
   #notices;
   #drafts;
-  #list = element("select", { "aria-label": word("File", "파일") });
+  #list = element("select", { "aria-label": t("File") });
   #status = element("span", { class: "path" });
   #content = element("div", { class: "lab-editor-content" });
   /** @type {{ path: string, editor: ReturnType<typeof createEditor> } | undefined} */
@@ -25,7 +26,7 @@ export class Files {
     this.#session = session;
     this.#notices = notices;
     this.#drafts = drafts;
-    const create = button(word("New file", "새 파일"), () => this.#askForName(), "small quiet", "plus");
+    const create = button(t("New file"), () => this.#askForName(), "small quiet", "plus");
     const bar = element("div", { class: "lab-editor-bar" }, this.#list, this.#status, create);
     this.element = element("div", { class: "lab-editor" }, bar, this.#content);
     this.#list.addEventListener("change", () => this.#show(this.#list.value));
@@ -50,12 +51,7 @@ export class Files {
     this.#list.replaceChildren(...paths.map((path) => new Option(path, path, false, path === wanted)));
     this.#list.hidden = paths.length === 0;
     if (paths.length > 0) return this.#show(this.#list.value);
-    this.#showMessage(
-      word(
-        "Your home folder is empty. Create a file here, or with a command in the terminal.",
-        "홈 폴더가 비어 있습니다. 여기서 파일을 만들거나 터미널에서 명령으로 만드세요.",
-      ),
-    );
+    this.#showMessage(t("Your home folder is empty. Create a file here, or with a command in the terminal."));
   }
 
   /** @param {string} path */
@@ -90,11 +86,7 @@ export class Files {
 
   #showStatus() {
     const isSaved = this.#open && this.#drafts.get(this.#open.path) === undefined;
-    this.#status.textContent = isSaved
-      ? word("Saved", "저장됨")
-      : this.#open
-        ? word("Not saved yet", "아직 저장 안 됨")
-        : "";
+    this.#status.textContent = isSaved ? t("Saved") : this.#open ? t("Not saved yet") : "";
   }
 
   #askForName() {
@@ -107,20 +99,18 @@ export class Files {
     const form = element(
       "form",
       { method: "dialog" },
-      element("label", {}, word("File name", "파일 이름"), name),
-      element("button", { class: "button primary" }, word("Create", "만들기")),
+      element("label", {}, t("File name"), name),
+      element("button", { class: "button primary" }, t("Create")),
     );
     form.addEventListener("submit", () => this.#notices.attempt(() => this.#create(name.value.trim())));
-    openDialog(word("New file", "새 파일"), form);
+    openDialog(t("New file"), form);
   }
 
   /** Creates a file, or opens it if it exists. @param {string} name */
   async #create(name) {
     const path = name.replace(/^[~.]\//, "");
     if (/(^|\/)(\.|\/|$)/.test(path)) {
-      throw new Error(
-        word("Use a name in the home folder, such as `pod.yaml`.", "`pod.yaml`처럼 홈 폴더 안의 이름을 쓰세요."),
-      );
+      throw new Error(t("Use a name in the home folder, such as `pod.yaml`."));
     }
     const files = await this.#session.request({ verb: "listFiles" });
     if (!files.some((file) => file.path === path)) await this.#session.request({ verb: "writeFile", path, text: "" });

@@ -1,7 +1,8 @@
 // Finds the program that runs the labs of this book: `labkit book serve` if it serves the page, or else the engine in a
 // worker. Both speak the same protocol.
 
-import { stored, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { stored } from "../book/page.js";
 import { connect, findEngine, prepare } from "../engine/connect.js";
 import { runsLab } from "../engine/edition.js";
 
@@ -33,10 +34,7 @@ function openSocket({ onMessage, onClose }) {
   const socket = new WebSocket(`ws://${location.host}/lab?${new URLSearchParams({ token })}`);
   const opened = new Promise((resolve) => socket.addEventListener("open", resolve));
   // A browser does not tell a page whether the server has refused the token or has gone.
-  const message = word(
-    "Check that labkit book serve is running, and open the address that it printed.",
-    "labkit book serve가 실행 중인지 확인하고, 그 명령이 출력한 주소를 여세요.",
-  );
+  const message = t("Check that labkit book serve is running, and open the address that it printed.");
   socket.onmessage = (event) => onMessage(JSON.parse(event.data));
   socket.onclose = () => onClose({ reason: "disconnected", message });
   return {

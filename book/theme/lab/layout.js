@@ -1,6 +1,7 @@
 // Places the workbench beside the text. On a narrow screen it covers the text, and a button switches between the two.
 
-import { element, store, stored, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element, store, stored } from "../book/page.js";
 import { button } from "./controls.js";
 
 const WIDTH = "labkit-workbench-width";
@@ -15,7 +16,7 @@ export function dock(bench, focus) {
   /** @param {boolean} showsText */
   const switchTo = (showsText) => {
     bench.classList.toggle("lowered", showsText);
-    toggle.textContent = showsText ? word("Show the terminal", "터미널 보기") : word("Show the text", "본문 보기");
+    toggle.textContent = showsText ? t("Show the terminal") : t("Show the text");
   };
   const raise = () => {
     switchTo(false);
@@ -65,7 +66,7 @@ function separator() {
     role: "separator",
     tabindex: "0",
     "aria-orientation": "vertical",
-    "aria-label": word("Width of the terminal", "터미널 너비"),
+    "aria-label": t("Width of the terminal"),
   });
   let percent = PERCENT_DEFAULT;
   /** @param {number} wanted */

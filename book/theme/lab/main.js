@@ -1,7 +1,8 @@
 // Starts a lab or the playground in the page. Until the reader asks for that, it loads neither the workbench nor the
 // engine. It mounts on `.lab-start`, whose workbench opens beside the text, and on `.lab-embed`, which contains it.
 
-import { element, store, stored, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element, store, stored } from "../book/page.js";
 import { progressOf } from "../book/progress.js";
 import { enableCommands } from "./commands.js";
 import { button } from "./controls.js";
@@ -21,10 +22,7 @@ export async function mount(place) {
   if (host && (!lab || host.canRun(lab))) {
     (isEmbedded ? embed : offerStart)(place, host);
   } else if (isEmbedded) {
-    const text = word(
-      "To try these commands here, open this book with ",
-      "여기서 이 명령을 실행해 보려면 다음 명령으로 책을 여세요: ",
-    );
+    const text = t("To try these commands here, open this book with ");
     place.append(element("p", {}, text, element("samp", {}, "labkit book serve")));
   }
   place.classList.add("mounted");
@@ -49,10 +47,7 @@ function opener(start, options) {
     } catch (error) {
       console.error(error);
       // A browser does not load a module again after it has failed.
-      failure.textContent = word(
-        "The terminal could not be loaded. Check your connection and reload the page.",
-        "터미널을 불러오지 못했습니다. 네트워크 연결을 확인하고 페이지를 새로 고치세요.",
-      );
+      failure.textContent = t("The terminal could not be loaded. Check your connection and reload the page.");
       start.parentElement?.after(failure);
     }
     start.removeAttribute("aria-busy");
@@ -63,8 +58,8 @@ function opener(start, options) {
 function offerStart(place, host) {
   const lab = place.dataset.lab ?? null;
   const label = () => {
-    if (!lab) return word("Start the cluster", "클러스터 시작");
-    return progressOf(lab) ? word("Continue the lab", "실습 이어서 하기") : word("Start the lab", "실습 시작");
+    if (!lab) return t("Start the cluster");
+    return progressOf(lab) ? t("Continue the lab") : t("Start the lab");
   };
   const start = button(label(), () => open(), "primary", "play");
   const onClose = () => {
@@ -85,7 +80,7 @@ function offerStart(place, host) {
 
 /** @param {HTMLElement} place @param {Host} host */
 function embed(place, host) {
-  const start = button(word("Start a cluster", "클러스터 시작"), () => open(), "primary", "play");
+  const start = button(t("Start a cluster"), () => open(), "primary", "play");
   const open = opener(start, { host, lab: null, container: place, onClose: () => start.focus() });
   const suggestions = [...place.querySelectorAll("code")].map((code) => {
     const suggestion = element("button", { type: "button" }, code);
@@ -100,22 +95,18 @@ function embed(place, host) {
 
 /** @param {Host} host */
 function describe({ isNative, downloadBytes }) {
-  if (isNative) return word("The cluster runs on your computer.", "클러스터는 내 컴퓨터에서 실행됩니다.");
+  if (isNative) return t("The cluster runs on your computer.");
   const size = Math.ceil(downloadBytes / 1e6);
-  return word(
-    `Runs in your browser, after one download of ${size}\u00a0MB.`,
-    `브라우저 안에서 실행됩니다. 처음 한 번만 ${size}\u00a0MB를 내려받습니다.`,
-  );
+  return t("Runs in your browser, after one download of {size} MB.", { size });
 }
 
 function studentField() {
   const input = element("input", { value: stored(STUDENT) ?? "", autocapitalize: "off", spellcheck: "false" });
   input.addEventListener("input", () => store(STUDENT, input.value.trim()));
-  const help = word(
+  const help = t(
     "Enter your ID before you start. If the text has placeholders in capitals, labkit task shows your own values.",
-    "시작하기 전에 ID를 입력하세요. 본문에 대문자로 적힌 자리가 있으면 내 값은 labkit task로 확인하세요.",
   );
-  return element("label", {}, word("Student ID", "학생 ID"), input, element("small", {}, help));
+  return element("label", {}, t("Student ID"), input, element("small", {}, help));
 }
 
 /** Uses session storage, unless the browser forbids it. @template T @param {(storage: Storage) => T} use */

@@ -1,12 +1,12 @@
 // Polls the results of the checks. Evaluating them takes processor time, so polls become rare while nothing changes.
 
-import { word } from "../book/page.js";
+import { t } from "../book/messages.js";
 import { messageOf } from "./controls.js";
 import { Interrupted } from "./session.js";
 
 /** @import { CheckResults } from "./protocol" */
 
-const PAUSED = word("The checks are paused with the clock.", "시간이 멈춘 동안에는 검사도 멈춥니다.");
+const PAUSED = t("The checks are paused with the clock.");
 const INTERVAL_MIN_MS = 200;
 const INTERVAL_MAX_MS = 8000;
 

@@ -1,6 +1,7 @@
 // Messages to the reader, in a corner of the workbench. Warnings, and messages with an action, stay until dismissed.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { button, messageOf, prose } from "./controls.js";
 import { Interrupted } from "./session.js";
 
@@ -21,7 +22,7 @@ export class Notices {
       const [label, run] = action;
       notice.append(button(label, () => this.attempt(run).then(dismiss), "small"));
     }
-    notice.append(button(word("Dismiss", "닫기"), dismiss, "small quiet icon", "close"));
+    notice.append(button(t("Dismiss"), dismiss, "small quiet icon", "close"));
     const others = [...this.element.children].filter((other) => other.textContent !== notice.textContent);
     for (const other of [...this.element.children]) {
       if (!others.slice(1 - COUNT_MAX).includes(other)) other.remove();

@@ -1,6 +1,7 @@
 // The tab with the picture of the cluster. The picture is loaded when the tab is first opened.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 
 /** @param {import("./session.js").Session} session @param {import("./notices.js").Notices} notices @returns {import("./tabs.js").Pane} */
 export function picturePane(session, notices) {
@@ -20,5 +21,5 @@ export function picturePane(session, notices) {
   };
   session.on("started", update);
   session.on("interrupted", update);
-  return { title: word("Cluster", "클러스터"), icon: "cluster", element: pane, setVisible: update };
+  return { title: t("Cluster"), icon: "cluster", element: pane, setVisible: update };
 }

@@ -70,7 +70,7 @@ export type Requests = {
   /** Connects a page. The rest of the connection carries its messages, one per line. */
   page: {
     /** A language of the course. */
-    language: "en" | "ko";
+    language: string;
     /** Messages about the start of the lab, for the page to show. */
     notes: Array<string | {
       /** English. */
@@ -141,7 +141,7 @@ export type FromPage = {
   /** `None` for the playground. */
   lab?: string | null;
   /** A language of the course. */
-  language: "en" | "ko";
+  language: string;
   student?: string | null;
   /** The work that the page has stored. A host with its own storage ignores it. */
   work?: string | null;

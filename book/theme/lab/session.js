@@ -1,7 +1,7 @@
 // The connection to a running lab. It pairs requests with their replies, and reconnects with the saved work if the lab
 // crashes. All other parts of the page listen to its events.
 
-import { language, word } from "../book/page.js";
+import { language, t } from "../book/messages.js";
 import { SavedWork } from "./storage.js";
 
 /** @import { Connection, Halt, Progress, SessionEvent, Verb } from "./connection" */
@@ -13,7 +13,7 @@ const CRASH_INTERVAL_MS = 20_000;
 
 /** The error of a request whose lab has ended. The page explains the cause once, and not for each request. */
 export class Interrupted extends Error {
-  message = word("The lab is not running.", "실습이 실행 중이 아닙니다.");
+  message = t("The lab is not running.");
 }
 
 /** @param {ErrorReply} failure */
@@ -146,10 +146,7 @@ export class Session {
       this.#halt({ reason: "taken", message: "" });
       return;
     }
-    const text = word(
-      "The playground is also open in another tab, so the files of this tab are no longer saved.",
-      "플레이그라운드가 다른 탭에도 열려 있어서 이 탭의 파일은 더 이상 저장되지 않습니다.",
-    );
+    const text = t("The playground is also open in another tab, so the files of this tab are no longer saved.");
     this.#notices.show(text, { kind: "warning" });
   }
 
@@ -178,7 +175,7 @@ export class Session {
     this.#crashedAtMs = performance.now();
     this.#interrupt();
     if (halt.reason === "crash") {
-      const text = word("It restarts from your saved work.", "저장된 작업에서 다시 시작합니다.");
+      const text = t("It restarts from your saved work.");
       this.#notices.show(`${halt.message}\n${text}`, { kind: "warning" });
     }
     this.connect();

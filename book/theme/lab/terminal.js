@@ -1,6 +1,7 @@
 // One terminal: xterm.js, connected to a shell on the lab's workstation.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { FitAddon, Terminal as Xterm } from "./vendor/xterm.js";
 
 /** @import { Session } from "./session.js" */
@@ -97,7 +98,7 @@ export class Terminal {
   /** Draws the terminal. Its element must be visible. */
   attach() {
     this.#xterm.open(this.element.appendChild(this.#viewport));
-    const help = word("Press Shift+Tab to leave the terminal.", "터미널에서 나가려면 Shift+Tab을 누르세요.");
+    const help = t("Press Shift+Tab to leave the terminal.");
     this.#xterm.textarea?.setAttribute("aria-label", `${this.title}. ${help}`);
     this.#resizes.observe(this.element);
     scrollByTouch(this.#viewport, this.#xterm);
@@ -108,9 +109,9 @@ export class Terminal {
   openShell() {
     if (this.#shell++ > 0) {
       const leaveFullScreen = this.#xterm.buffer.active.type === "alternate" ? "\x1b[?1049l" : "";
-      this.#xterm.write(`${leaveFullScreen}${SOFT_RESET}\r\n\x1b[90m── ${word("new shell", "새 셸")} ──\x1b[0m\r\n`);
+      this.#xterm.write(`${leaveFullScreen}${SOFT_RESET}\r\n\x1b[90m── ${t("new shell")} ──\x1b[0m\r\n`);
     } else if (this.#number === 1) {
-      const welcome = word("Click a command, or type help.", "명령을 클릭하거나 help를 입력하세요.");
+      const welcome = t("Click a command, or type help.");
       this.#xterm.write(`\x1b[90m${welcome}\x1b[0m\r\n`);
     }
     this.#setState("starting");
@@ -136,7 +137,7 @@ export class Terminal {
     if (this.state !== "prompt") return;
     this.#pending = undefined;
     this.input(`${CLEAR_LINE}\x1b[200~${command}\x1b[201~`);
-    this.element.dataset.advice = word("Press Enter to run the command", "Enter를 눌러 명령을 실행하세요");
+    this.element.dataset.advice = t("Press Enter to run the command");
     this.#xterm.scrollToBottom();
   }
 

@@ -1,6 +1,7 @@
 // All terminals of a lab: opens and closes them, routes their output, and chooses one for a clicked command.
 
-import { element, store, stored, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element, store, stored } from "../book/page.js";
 import { button } from "./controls.js";
 import { Terminal } from "./terminal.js";
 
@@ -23,18 +24,9 @@ const TOUCH_KEYS = {
 };
 
 export class Terminals {
-  addButton = button(word("New terminal", "새 터미널"), () => this.#add(), "small quiet icon", "plus");
-  wrapButton = button(
-    word("Wrap long lines", "긴 줄 줄바꿈"),
-    () => this.#flip(this.wrapButton),
-    "small quiet icon",
-    "wrap",
-  );
-  screenReaderButton = button(
-    word("Screen reader mode", "화면 낭독기 모드"),
-    () => this.#flip(this.screenReaderButton),
-    "quiet",
-  );
+  addButton = button(t("New terminal"), () => this.#add(), "small quiet icon", "plus");
+  wrapButton = button(t("Wrap long lines"), () => this.#flip(this.wrapButton), "small quiet icon", "wrap");
+  screenReaderButton = button(t("Screen reader mode"), () => this.#flip(this.screenReaderButton), "quiet");
   /** Called when a command has ended. */
   onPrompt = () => {};
   #session;
@@ -79,9 +71,7 @@ export class Terminals {
     if (!this.#session.isRunning || this.#terminals.size >= COUNT_MAX) return undefined;
     // Numbers are not reused in the protocol, because messages of a closed shell may be under way. Titles are reused.
     const number = ++this.#lastNumber;
-    const titles = Array.from({ length: COUNT_MAX }, (_, index) =>
-      word(`Terminal ${index + 1}`, `터미널 ${index + 1}`),
-    );
+    const titles = Array.from({ length: COUNT_MAX }, (_, index) => t("Terminal {number}", { number: index + 1 }));
     const terminal = new Terminal(this.#session, {
       number,
       title: titles.find((title) => ![...this.#terminals.values()].some((other) => other.title === title)) ?? "",

@@ -1,6 +1,7 @@
 // The actions on a lab as a whole: export, import, reset, skip a task, and stop.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { button, download, openDialog } from "./controls.js";
 
 /** @import { Notices } from "./notices.js" */
@@ -28,20 +29,15 @@ export function workItems(session, notices) {
     const work = session.lab && (await session.request({ verb: "export" }));
     await session.request(request);
     const undo = () => work && session.request({ verb: "import", work });
-    notices.show(done, work ? { action: [word("Undo", "되돌리기"), undo] } : {});
+    notices.show(done, work ? { action: [t("Undo"), undo] } : {});
   };
 
   /** @param {File} file */
   const importFile = async (file) => {
     if (file.size > IMPORT_BYTES_MAX) {
-      throw new Error(
-        word(`${file.name} is too large to be an export.`, `${file.name} 파일은 내보낸 작업이라기에는 너무 큽니다.`),
-      );
+      throw new Error(t("{file} is too large to be an export.", { file: file.name }));
     }
-    await replace(
-      { verb: "import", work: await file.text() },
-      word(`Imported ${file.name}.`, `${file.name} 파일을 가져왔습니다.`),
-    );
+    await replace({ verb: "import", work: await file.text() }, t("Imported {file}.", { file: file.name }));
   };
 
   const chooseFile = () => {
@@ -51,35 +47,28 @@ export function workItems(session, notices) {
   };
 
   const askToReset = () => {
-    const task = button(word("Reset this task", "이 과제만 초기화"), () => reset({ verb: "resetTask", task: null }));
-    const all = button(word("Reset everything", "모두 초기화"), () => reset({ verb: "reset" }), "primary");
+    const task = button(t("Reset this task"), () => reset({ verb: "resetTask", task: null }));
+    const all = button(t("Reset everything"), () => reset({ verb: "reset" }), "primary");
     const text = session.lab
-      ? word(
-          "Return to the start of the current task, or start over on a new cluster. Your files are kept.",
-          "현재 과제의 처음으로 돌아가거나 새 클러스터에서 처음부터 시작합니다. 파일은 그대로 남습니다.",
-        )
-      : word(
-          "Start over on a new cluster. Your files are kept.",
-          "새 클러스터에서 처음부터 시작합니다. 파일은 그대로 남습니다.",
-        );
+      ? t("Return to the start of the current task, or start over on a new cluster. Your files are kept.")
+      : t("Start over on a new cluster. Your files are kept.");
     const choices = element("div", { class: "lab-actions" }, session.lab ? task : "", all);
-    const dialog = openDialog(word("Reset", "초기화"), element("p", {}, text), choices);
+    const dialog = openDialog(t("Reset"), element("p", {}, text), choices);
     choices.addEventListener("click", ({ target }) => target !== choices && dialog.close());
   };
   /** @param {Parameters<typeof replace>[0]} request */
-  const reset = (request) =>
-    notices.attempt(() => replace(request, word("The cluster was reset.", "클러스터를 초기화했습니다.")));
+  const reset = (request) => notices.attempt(() => replace(request, t("The cluster was reset.")));
 
-  const skip = () => replace({ verb: "next" }, word("The next task has begun.", "다음 과제를 시작했습니다."));
+  const skip = () => replace({ verb: "next" }, t("The next task has begun."));
   const ofLab = [
-    item(word("Go on to the next task", "다음 과제로 넘어가기"), skip),
-    item(word("Export work", "작업 내보내기"), () => exportWork(session)),
-    item(word("Import work…", "작업 가져오기…"), chooseFile),
+    item(t("Go on to the next task"), skip),
+    item(t("Export work"), () => exportWork(session)),
+    item(t("Import work…"), chooseFile),
   ];
   return [
     ...(session.lab ? ofLab : []),
-    item(word("Reset…", "초기화…"), askToReset),
-    item(word("Stop", "끝내기"), () => session.request({ verb: "stop" })),
+    item(t("Reset…"), askToReset),
+    item(t("Stop"), () => session.request({ verb: "stop" })),
   ];
 }
 
@@ -95,15 +84,12 @@ export function watchStorage(session, notices) {
     }
     const cause =
       error instanceof DOMException && error.name === "QuotaExceededError"
-        ? word("The browser's storage is full.", "브라우저의 저장 공간이 가득 찼습니다.")
-        : word(
-            "The browser does not let this page save data.",
-            "브라우저가 이 페이지의 데이터 저장을 허용하지 않습니다.",
-          );
-    const advice = word("Export your work before you close this tab.", "이 탭을 닫기 전에 작업을 내보내세요.");
+        ? t("The browser's storage is full.")
+        : t("The browser does not let this page save data.");
+    const advice = t("Export your work before you close this tab.");
     warning ??= notices.show(`${cause} ${advice}`, {
       kind: "warning",
-      action: [word("Export", "내보내기"), () => exportWork(session)],
+      action: [t("Export"), () => exportWork(session)],
     });
   });
 }

@@ -1,6 +1,7 @@
 // Assembles the workbench: terminals, editor, picture and checks. It is loaded when the reader starts a lab.
 
-import { element, loadStyle, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element, loadStyle } from "../book/page.js";
 import { Checks } from "./checks.js";
 import { clockMenu } from "./clock.js";
 import { download, menu } from "./controls.js";
@@ -36,7 +37,7 @@ export async function createWorkbench(options) {
 }
 
 class Workbench {
-  #element = element("section", { class: "lab-bench", hidden: "", "aria-label": word("Workbench", "작업 공간") });
+  #element = element("section", { class: "lab-bench", hidden: "", "aria-label": t("Workbench") });
   #session;
   #terminals;
   #dock;
@@ -75,7 +76,7 @@ class Workbench {
       if (isAction && pointerType === "mouse") tabs.current?.focus?.();
     });
     const more = menu(
-      word("More", "더 보기"),
+      t("More"),
       "more",
       ...workItems(session, notices),
       element("hr", {}),

@@ -1,6 +1,7 @@
 // The dashboard: the objects of a resource as the API server's table, and a single object as YAML.
 
-import { element, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element } from "../book/page.js";
 import { toneOf } from "./shapes.js";
 
 /** @import { ObjectRow, Objects } from "../lab/protocol" */
@@ -12,7 +13,7 @@ const RESOURCES = `Pods Deployments ReplicaSets StatefulSets DaemonSets Jobs Cro
 export class Dashboard {
   #resource = element(
     "select",
-    { "aria-label": word("Resource", "리소스") },
+    { "aria-label": t("Resource") },
     ...RESOURCES.map((name) => element("option", { value: name.toLowerCase() }, name)),
   );
   filters = element("span", { class: "filters" }, this.#resource);
@@ -20,7 +21,7 @@ export class Dashboard {
     class: "dashboard",
     tabindex: "0",
     role: "region",
-    "aria-label": word("Objects", "오브젝트"),
+    "aria-label": t("Objects"),
   });
   /** @type {{namespace: string | null, name: string} | undefined} */
   #object;
@@ -70,15 +71,14 @@ export class Dashboard {
 
   /** @param {string} name */
   #heading(name) {
-    const back = element("button", { type: "button", class: "button small" }, word("Back to the list", "목록으로"));
+    const back = element("button", { type: "button", class: "button small" }, t("Back to the list"));
     back.addEventListener("click", () => this.open(this.#resource.value));
     return element("p", {}, back, element("strong", {}, name));
   }
 
   /** @param {Exclude<Objects, { yaml: string }>} table */
   #table({ columns, rows, isComplete }) {
-    if (rows.length === 0)
-      return [element("p", { class: "muted" }, word("There are no such objects.", "오브젝트가 없습니다."))];
+    if (rows.length === 0) return [element("p", { class: "muted" }, t("There are no such objects."))];
     const hasNamespaces = rows.some((row) => row.namespace);
     const headings = [...(hasNamespaces ? ["Namespace"] : []), ...columns].map((name) =>
       element("th", { scope: "col" }, name),
@@ -98,7 +98,7 @@ export class Dashboard {
       element("thead", {}, element("tr", {}, ...headings)),
       element("tbody", {}, ...lines),
     );
-    const more = word(`Only the first ${rows.length} objects are shown.`, `처음 ${rows.length}개만 표시합니다.`);
+    const more = t("Only the first {count} objects are shown.", { count: rows.length });
     return isComplete ? [table] : [table, element("p", { class: "muted" }, more)];
   }
 

@@ -1,6 +1,7 @@
 // The picture and the dashboard of a running lab. The picture asks for new frames while it is visible.
 
-import { element, loadStyle, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element, loadStyle } from "../book/page.js";
 import { Dashboard } from "./dashboard.js";
 import { AGENT_ROWS, faultsOf, instanceOf, kindOf, sceneAt } from "./frames.js";
 import { Player } from "./player.js";
@@ -28,7 +29,7 @@ export function mount(root, { request }) {
 class LiveView {
   #figure = element("figure", { class: "picture" });
   #problem = element("p", { class: "notice failed", role: "alert", hidden: "" });
-  #switches = [word("Picture", "그림"), word("Objects", "오브젝트")].map((name) =>
+  #switches = [t("Picture"), t("Objects")].map((name) =>
     element("button", { type: "button", class: "button small quiet" }, name),
   );
   /** @type {Picture} */
@@ -151,7 +152,7 @@ class LiveView {
         this.#dashboard.open("pods", id.split("/")[1], instanceOf(id));
         this.#show(true);
       };
-      return scene.has(id) ? [{ label: word("Show the object", "오브젝트 보기"), run: open }] : [];
+      return scene.has(id) ? [{ label: t("Show the object"), run: open }] : [];
     }
     if (!state) return [];
     const action = (/** @type {string} */ label, /** @type {Request} */ request) => ({
@@ -162,20 +163,15 @@ class LiveView {
       action(label, { verb: "fault", fault });
     const names = [id, `etcd/${id}`, id.replace(/^node\//, "kubelet/")];
     const own = faultsOf(scene).filter(({ target }) => target.split(" | ").some((side) => names.includes(side)));
-    const heals = own.map(({ id, verb }) => action(word(`Heal ${verb}`, `${verb} 복구`), { verb: "heal", id }));
-    if (state === "down" && heals.length === 0)
-      return [action(word("Start", "시작"), { verb: "startComponent", target: id })];
+    const heals = own.map(({ id, verb }) => action(t("Heal {verb}", { verb }), { verb: "heal", id }));
+    if (state === "down" && heals.length === 0) return [action(t("Start"), { verb: "startComponent", target: id })];
     if (state === "down" || state === "paused") return heals;
     const peers = peersOf(id, scene);
     return [
       ...heals,
-      kind === "node"
-        ? inject(word("Power off", "전원 끄기"), { powerOff: id })
-        : inject(word("Kill", "강제 종료"), { kill: id }),
-      ...(kind === "node" ? [] : [inject(word("Pause", "일시 정지"), { pause: id })]),
-      ...(peers.length > 0
-        ? [inject(word("Disconnect", "연결 끊기"), { partition: `${id} | ${peers.join(", ")}` })]
-        : []),
+      kind === "node" ? inject(t("Power off"), { powerOff: id }) : inject(t("Kill"), { kill: id }),
+      ...(kind === "node" ? [] : [inject(t("Pause"), { pause: id })]),
+      ...(peers.length > 0 ? [inject(t("Disconnect"), { partition: `${id} | ${peers.join(", ")}` })] : []),
     ];
   }
 

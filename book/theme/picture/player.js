@@ -1,7 +1,8 @@
 // Plays a picture: the stage, the caption of the current frame, and the controls. The book, a live lab and the class
 // report all use it.
 
-import { element, icon, word } from "../book/page.js";
+import { t } from "../book/messages.js";
+import { element, icon } from "../book/page.js";
 import { changesOf, explain, headingOf, timeOf } from "./captions.js";
 import { faultsOf, linkFault, rosterOf, sceneAt } from "./frames.js";
 import { describePart } from "./inspector.js";
@@ -50,7 +51,7 @@ export class Player {
   #caption = element("div", { class: "caption", "aria-live": "polite" });
   #faults = element("div", { class: "faults" });
   #inspector = element("div", { class: "inspector", role: "status", hidden: "" });
-  #slider = element("input", { type: "range", min: "0", "aria-label": word("Step", "단계") });
+  #slider = element("input", { type: "range", min: "0", "aria-label": t("Step") });
   #counter = element("span", { class: "counter" });
   #toggle = iconButton("", PLAY, () => (this.#isPlaying ? this.pause() : this.play()));
   #resizes = new ResizeObserver(() => this.#layOut() && this.#draw());
@@ -76,19 +77,18 @@ export class Player {
     const fullScreen = () =>
       document.fullscreenElement === root ? document.exitFullscreen() : root.requestFullscreen();
     const controls = [
-      iconButton(word("Previous step", "이전 단계"), "M15 5l-7 7 7 7", () => this.#step(-1)),
+      iconButton(t("Previous step"), "M15 5l-7 7 7 7", () => this.#step(-1)),
       this.#toggle,
-      iconButton(word("Next step", "다음 단계"), "M9 5l7 7-7 7", () => this.#step(1)),
+      iconButton(t("Next step"), "M9 5l7 7-7 7", () => this.#step(1)),
       this.#slider,
       this.#counter,
       document.fullscreenEnabled
-        ? iconButton(word("Full screen", "전체 화면"), "M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5", fullScreen)
+        ? iconButton(t("Full screen"), "M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5", fullScreen)
         : "",
     ];
     this.#toggle.className = "toggle";
-    this.#view.ariaLabel = word(
+    this.#view.ariaLabel = t(
       "The cluster. The left and right arrow keys step through the run; up and down select a part.",
-      "클러스터 그림. 왼쪽, 오른쪽 화살표 키로 단계를 옮기고, 위, 아래 화살표 키로 요소를 고릅니다.",
     );
     const bar = element("div", { class: "controls" }, ...controls);
     root.replaceChildren(this.#view, this.#inspector, this.#caption, bar, this.#faults);
@@ -141,7 +141,7 @@ export class Player {
   #setPlaying(isPlaying) {
     clearTimeout(this.#timer);
     [this.#isPlaying, this.#timer] = [isPlaying, 0];
-    const label = isPlaying ? word("Pause", "일시 정지") : word("Play", "재생");
+    const label = isPlaying ? t("Pause") : t("Play");
     Object.assign(this.#toggle, { title: label, ariaLabel: label }).replaceChildren(icon(isPlaying ? PAUSE : PLAY));
     this.#caption.ariaLive = isPlaying ? "off" : "polite";
     this.#view.style.removeProperty("--pace");
@@ -231,7 +231,7 @@ export class Player {
     this.#caption.replaceChildren(...(frame ? this.#describe(frame, number, isLost) : this.#introduce()));
     const faults = faultsOf(scene).map(({ verb, target }) => element("span", {}, element("b", {}, verb), ` ${target}`));
     const [nodes, pods] = ["node", "pod"].map((kind) => scene.get(`more/${kind}`)?.count ?? 0);
-    const more = word(`Not drawn: ${nodes} nodes, ${pods} Pods`, `표시하지 않은 노드 ${nodes}개, Pod ${pods}개`);
+    const more = t("Not drawn: {nodes} nodes, {pods} Pods", { nodes, pods });
     this.#faults.replaceChildren(...faults, nodes + pods > 0 ? element("small", {}, more) : "");
     this.#inspect(scene);
     this.#showPosition();
@@ -245,18 +245,9 @@ export class Player {
 
   #introduce() {
     const help = this.#actions
-      ? word(
-          "Run a command to see its messages. Select a part to inject a fault.",
-          "명령을 실행하면 메시지가 나타납니다. 요소를 누르면 장애를 주입할 수 있습니다.",
-        )
-      : word(
-          "Play the run or step through it. Select a part to learn what it does.",
-          "재생하거나 한 단계씩 넘겨 보세요. 요소를 누르면 설명이 나옵니다.",
-        );
-    return [
-      element("p", {}, element("strong", {}, word("The cluster at the start", "처음의 클러스터"))),
-      element("p", {}, help),
-    ];
+      ? t("Run a command to see its messages. Select a part to inject a fault.")
+      : t("Play the run or step through it. Select a part to learn what it does.");
+    return [element("p", {}, element("strong", {}, t("The cluster at the start"))), element("p", {}, help)];
   }
 
   /** @type {(frame: Frame, number: number, isLost: boolean) => HTMLElement[]} */
@@ -276,7 +267,7 @@ export class Player {
       element("time", {}, timeOf(frame.atMs)),
     ];
     const body = [
-      isLost ? word("The message is lost in the partition.", "파티션 때문에 메시지가 유실됩니다.") : explain(frame),
+      isLost ? t("The message is lost in the partition.") : explain(frame),
       ...shown.map((change) => element("span", {}, change)),
     ];
     return [heading, body].map((line) => element("p", {}, ...line.flatMap((item) => [item, " "])));

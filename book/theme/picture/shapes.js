@@ -1,6 +1,6 @@
 // Draws single parts of the picture as SVG, each around its own centre.
 
-import { word } from "../book/page.js";
+import { t } from "../book/messages.js";
 import { nameOf, shortPodName, stateOf } from "./captions.js";
 import { instanceOf, kindOf } from "./frames.js";
 
@@ -154,7 +154,7 @@ export function drawPod(size, { id, part }) {
 export function drawGroup(id, box) {
   if (!box) return [];
   const place = { x: 14 - box.width / 2, y: 16 - box.height / 2, size: 12, room: 200 };
-  const title = id === "plane" && caption("detail", word("Control plane", "컨트롤 플레인"), place);
+  const title = id === "plane" && caption("detail", t("Control plane"), place);
   return [shape("g", { class: `${id}-group`, transform: `translate(${box.x} ${box.y})` }, outline(box, 15), title)];
 }
 

@@ -1,5 +1,5 @@
 //! Writes the folder `assets/`, which the books of all languages share: a copy of each folder of the theme that mdBook
-//! does not handle itself.
+//! does not handle itself, and the messages of the scripts in each language.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::error::BookError;
 use crate::site::write_file;
+use crate::{Language, messages};
 
 /// Folders of the theme that mdBook copies into the book of each language.
 const OF_MDBOOK: [&str; 2] = ["css", "fonts"];
@@ -22,11 +23,11 @@ pub fn has_theme(root: &Path) -> bool {
 }
 
 /// Copies the theme of the book at `root` into the site.
-pub(crate) fn write(root: &Path, site: &Path) -> Result<(), BookError> {
+pub(crate) fn write(root: &Path, site: &Path, languages: &[Language]) -> Result<(), BookError> {
     let (theme, assets) = (root.join("theme"), site.join("assets"));
     let mut modules = BTreeMap::new();
     for path in files(&theme, "")? {
-        if path.split_once('/').is_none_or(|(folder, _)| OF_MDBOOK.contains(&folder)) {
+        if is_for_mdbook(&path) {
             continue;
         }
         let source = theme.join(&path);
@@ -37,9 +38,31 @@ pub(crate) fn write(root: &Path, site: &Path) -> Result<(), BookError> {
             modules.insert(path, String::from_utf8_lossy(&bytes).into_owned());
         }
     }
+    let scripts: String = modules.values().map(String::as_str).collect();
+    for language in languages {
+        let catalogue = messages::catalogue_script(&scripts, *language);
+        write_file(&assets.join(format!("catalogue-{language}.js")), catalogue.as_bytes())?;
+    }
     let source = theme.join(FROM_DISK);
     let script = fs::read_to_string(&source).map_err(BookError::files("read", &source))?;
     write_file(&assets.join(FROM_DISK), format!("{script}\nprovideModules({});\n", json!(modules)).as_bytes())
+}
+
+/// Copies the part of the theme that mdBook handles to the folder `to`, and translates its templates.
+pub(crate) fn write_frame(theme: &Path, to: &Path, language: Language) -> Result<(), BookError> {
+    for path in files(theme, "")?.into_iter().filter(|path| is_for_mdbook(path)) {
+        let source = theme.join(&path);
+        let mut bytes = fs::read(&source).map_err(BookError::files("read", &source))?;
+        if path.ends_with(".hbs") {
+            bytes = messages::translate_template(&String::from_utf8_lossy(&bytes), language).into_bytes();
+        }
+        write_file(&to.join(path), &bytes)?;
+    }
+    Ok(())
+}
+
+fn is_for_mdbook(path: &str) -> bool {
+    path.split_once('/').is_none_or(|(folder, _)| OF_MDBOOK.contains(&folder))
 }
 
 /// Lists the files below a folder, each with `prefix` before its relative path.

@@ -1,10 +1,12 @@
 //! Completes the book in one language: expands directives, inserts the lab chapters at `{{labs}}`, and links every page
-//! to its translation.
+//! to its translations.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use handlebars::html_escape;
 use labkit_lab::page::{Directive, Page};
+use labkit_lab::text;
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::Value;
 
@@ -14,13 +16,14 @@ use crate::error::{BookError, DirectiveError};
 use crate::glossary::Glossary;
 use crate::page::{AuthorPage, CoursePage, LabPage, LinkedPage};
 use crate::templates::Templates;
-use crate::words::Words;
 use crate::{Audience, Language, custom_course, lab_numbers, plain};
 
 /// Everything that the book in one language needs besides the chapters on disk.
 #[derive(Debug)]
 pub struct Contents {
     pub language: Language,
+    /// The language of the chapters on disk. It is another one if they have no translation.
+    pub chapters_in: Language,
     /// All languages of the book. Each page links to its translations.
     pub languages: Vec<Language>,
     pub course: CoursePage,
@@ -55,15 +58,15 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
     let labs_go_after = book.items.iter().position(has_labs);
     book.for_each_chapter_mut(|chapter| {
         let file = chapter.source_path.as_deref().map(|path| path.display().to_string()).unwrap_or_default();
-        let file = format!("src/{}/{file}", contents.language.code());
+        let file = format!("src/{}/{file}", contents.chapters_in.code());
         let depth = chapter.path.as_deref().map_or(0, |path| path.components().count() - 1);
         match expand(&file, &chapter.content, Scope { depth, ..scope }) {
-            Ok(content) => chapter.content = content,
+            Ok(content) => chapter.content = untranslated(contents.chapters_in, scope) + &content,
             Err(found) => errors.extend(found),
         }
     });
     if let Some(index) = labs_go_after {
-        let mut sessions = session_chapters(&contents.course, contents.language, scope, &mut errors);
+        let mut sessions = session_chapters(&contents.course, scope, &mut errors);
         let glossary = glossary(&book.items);
         for item in &mut sessions {
             if let BookItem::Chapter(chapter) = item {
@@ -113,7 +116,6 @@ fn glossary(items: &[BookItem]) -> Glossary {
 /// Returns the chapter and the labs of every session, and then the pages for lecturers.
 fn session_chapters(
     course: &CoursePage,
-    language: Language,
     scope: Scope<'_>,
     errors: &mut Vec<DirectiveError>,
 ) -> Vec<BookItem> {
@@ -128,13 +130,13 @@ fn session_chapters(
             push(&mut items, author_chapter(chapter, scope));
         }
         for lab in &session.labs {
-            push(&mut items, lab_chapter(lab, language, scope));
+            push(&mut items, lab_chapter(lab, scope));
         }
     }
     let lecturers: Vec<&AuthorPage> =
         course.sessions.iter().filter_map(|session| session.lecturer.as_ref()).collect();
     if !lecturers.is_empty() {
-        items.push(BookItem::PartTitle(scope.templates.words.get("forLecturers").to_owned()));
+        items.push(BookItem::PartTitle(text!("Lecturer's notes").in_language(scope.templates.language)));
     }
     for page in lecturers {
         push(&mut items, author_chapter(page, scope));
@@ -147,26 +149,32 @@ fn has_labs(item: &BookItem) -> bool {
     Page::parse(&chapter.content).blocks.iter().any(|block| block.directive() == Some(Directive::Labs))
 }
 
-fn lab_chapter(lab: &LabPage, language: Language, scope: Scope<'_>) -> Result<Chapter, Vec<DirectiveError>> {
-    let readme = language.markdown_file("README");
+fn lab_chapter(lab: &LabPage, scope: Scope<'_>) -> Result<Chapter, Vec<DirectiveError>> {
+    let readme = lab.written_in.markdown_file("README");
     let place = lab.chapter();
     let scope = Scope { depth: depth(&place), lab: Some(lab), ..scope };
     let prose = expand(&format!("labs/{}/{readme}", lab.folder), &lab.prose, scope)?;
     let head = scope.templates.render("lab", lab);
     let number = lab.number.as_ref().map(|number| format!("<span class=\"number\">{number}</span> "));
     let title = number.unwrap_or_default() + &plain::to_markdown(&lab.name);
-    let content = format!("# {title}\n\n{head}\n\n{prose}");
+    let content = format!("# {title}\n\n{head}\n\n{}{prose}", untranslated(lab.written_in, scope));
     chapter(&lab.title, content, &place, &lab.linked_pages, scope)
 }
 
 fn author_chapter(page: &AuthorPage, scope: Scope<'_>) -> Result<Chapter, Vec<DirectiveError>> {
     let scope = Scope { depth: depth(&page.place), ..scope };
-    let mut content = expand(&page.file, &page.text, scope)?;
-    if page.is_untranslated {
-        let note = scope.templates.words.get("untranslated");
-        content.insert_str(0, &format!("<p class=\"absent\">{note}</p>\n\n"));
-    }
+    let content = untranslated(page.written_in, scope) + &expand(&page.file, &page.text, scope)?;
     chapter(&page.title, content, &page.place, &page.linked_pages, scope)
+}
+
+/// Returns the note for a page that is not in the book's language. The theme's script reads the page's language from it.
+fn untranslated(written_in: Language, scope: Scope<'_>) -> String {
+    let language = scope.templates.language;
+    if written_in == language {
+        return String::new();
+    }
+    let note = html_escape(text!("This page has not been translated yet.").for_language(language));
+    format!("<p class=\"absent\" lang=\"{language}\" data-written-in=\"{written_in}\">{note}</p>\n\n")
 }
 
 /// Creates a chapter that has no file under `src/`. Markdown files that it links to become its subchapters.
@@ -203,7 +211,7 @@ fn language_switch(page: &Path, contents: &Contents) -> String {
     let up = "../".repeat(page.components().count());
     let others = contents.languages.iter().filter(|other| **other != contents.language);
     let links = others.map(|other| {
-        let (tag, name) = (other.code(), Words(*other).language_name());
+        let (tag, name) = (other.code(), html_escape(&other.name()));
         format!(
             r#"<a class="button quiet" href="{up}{tag}/{}" lang="{tag}" hreflang="{tag}">{name}</a>"#,
             page.display()

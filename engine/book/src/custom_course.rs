@@ -85,7 +85,7 @@ pub fn welcome_page(course: &CoursePage, templates: &Templates) -> AuthorPage {
         file: "README.md".to_owned(),
         place: "index.md".to_owned(),
         title: course.title.clone(),
-        is_untranslated: false,
+        written_in: templates.language,
         text,
         linked_pages: Vec::new(),
     }

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use labkit_lab::page::{Block, Directive, Kind, Page, without_title};
+use labkit_lab::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -73,7 +74,8 @@ fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<St
         Kind::Code { language: Some(language), code } if language == "mermaid" => {
             // An empty line would end the HTML block of the diagram.
             let code: String = code.split_inclusive('\n').filter(|line| !line.trim().is_empty()).collect();
-            Ok(scope.templates.render("diagram", &Diagram::of_mermaid(&code, scope.templates.words)) + "\n")
+            Ok(scope.templates.render("diagram", &Diagram::of_mermaid(&code, scope.templates.language))
+                + "\n")
         }
         Kind::Invalid(message) => Err(message.en.clone()),
         Kind::Unknown(name) => {
@@ -86,8 +88,9 @@ fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<St
 
 fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, String> {
     let (templates, course) = (scope.templates, scope.course);
-    let details =
-        |name: &str| format!("<details class=\"{name}\"><summary>{}</summary>", templates.words.get(name));
+    let details = |name: &str, summary: Text| {
+        format!("<details class=\"{name}\"><summary>{}</summary>", summary.for_language(templates.language))
+    };
     let of_course = |name| {
         templates.render(
             name,
@@ -102,13 +105,16 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
         Directive::Course => of_course("course"),
         Directive::Drills => course.drills.iter().map(|drills| templates.render("drills", drills)).collect(),
         Directive::Schema(file) => schema(file, scope)?,
-        Directive::Kubectl(table) => templates.render("kubectl", &commands(table, templates.words.0)?),
+        Directive::Kubectl(table) => templates.render("kubectl", &commands(table, templates.language)?),
         Directive::Objectives => templates.render("objectives", lab("objectives", scope)?),
         Directive::Task(id) => templates.render("task", task(id, lab("task", scope)?)?),
         Directive::Hints(id) => templates.render("hints", task(id, lab("hints", scope)?)?),
-        Directive::Fold => details("fold"),
-        Directive::Solution => lab("solution", scope).map(|_| details("solution"))?,
-        Directive::Afterwards => lab("afterwards", scope).map(|_| details("afterwards"))?,
+        Directive::Fold => details("fold", text!("Show the commands")),
+        Directive::Solution => {
+            lab("solution", scope).map(|_| details("solution", text!("Show the solution")))?
+        }
+        Directive::Afterwards => lab("afterwards", scope)
+            .map(|_| details("afterwards", text!("Open this after the tasks: it contains answers")))?,
         Directive::Quiz => templates.render("quiz", &Quiz::new(body)?),
         Directive::Notes => {
             let notes: String = body.iter().map(Block::unquoted).collect();
@@ -116,7 +122,7 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
         }
         Directive::Results => render_run("results", lab("results", scope)?, scope, RunPage::clone),
         Directive::Timeline => render_run("timeline", lab("timeline", scope)?, scope, |run| {
-            timeline(&run.excerpt, templates.words)
+            timeline(&run.excerpt, templates.language)
         }),
         Directive::Figure { name, lab: id, options } => {
             match &id.map_or_else(|| lab(name, scope), |id| lab_of_course(id, scope))?.run {
@@ -145,7 +151,7 @@ fn schema(file: &str, scope: Scope<'_>) -> Result<String, String> {
     let files = || scope.schemas.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
     let schema =
         scope.schemas.get(file).ok_or_else(|| format!("unknown schema {file}; available: {}", files()))?;
-    Ok(scope.templates.render("schema", &Schema::of(schema, scope.templates.words)))
+    Ok(scope.templates.render("schema", &Schema::of(schema, scope.templates.language)))
 }
 
 /// Renders a template with the lab's run, or a short note if the lab has no run.
@@ -167,7 +173,11 @@ fn render_run<D: Serialize>(
 }
 
 fn not_run(scope: Scope<'_>) -> String {
-    format!("<p class=\"absent\">{}</p>", scope.templates.words.get("notRun"))
+    format!(
+        "<p class=\"absent\">{}</p>",
+        text!("The reference solution has not been run for this book.")
+            .for_language(scope.templates.language)
+    )
 }
 
 #[cfg(test)]

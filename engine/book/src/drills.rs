@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use labkit_lab::drills::Catalogue;
 use labkit_lab::page::{Kind, Page, Reader};
+use labkit_lab::translations::choose;
 use serde::Serialize;
 
 use crate::Language;
@@ -26,7 +27,7 @@ impl DrillsPage {
                 numbers.entry(&cause.topic).or_default().entry(drill.level).or_default().push(drill.number);
             }
         }
-        let readme = catalogue.readme.get(&language).or(catalogue.readme.values().next());
+        let readme = choose(&catalogue.readme, language).map(|(_, readme)| readme);
         let blocks =
             Page::parse(readme.map_or("", String::as_str)).blocks_for(Reader::Terminal { commands: false });
         let text = blocks.into_iter().map(|block| match block.kind {

@@ -4,24 +4,26 @@ use labkit_lab::Text;
 use labkit_lab::picture::{Excerpt, Figure, Selection};
 use serde_json::json;
 
+use crate::Language;
 use crate::diagram::{Diagram, writes};
 use crate::page::RunPage;
 use crate::templates::Templates;
-use crate::words::Words;
 
 /// Maximum number of messages in a diagram, and in a picture.
 const DIAGRAM_MAX: usize = 36;
 const PICTURE_MAX: usize = 90;
 
 pub fn render(directive: &str, options: &str, run: &RunPage, templates: &Templates) -> Result<String, Text> {
-    let (excerpt, words) = (&run.excerpt, templates.words);
+    let (excerpt, language) = (&run.excerpt, templates.language);
     let diagram = match Figure::parse(directive, options)? {
         Figure::Messages(selection) if directive == "picture" => {
             return player(excerpt, &selection, templates);
         }
-        Figure::Messages(selection) => Diagram::of_picture(&excerpt.picture(&selection, DIAGRAM_MAX)?, words),
-        Figure::Writes(component) => writes::of_component(&excerpt.writes.by(component)?, words),
-        Figure::Request(key) => writes::of_request(excerpt.writes.request(key)?, words),
+        Figure::Messages(selection) => {
+            Diagram::of_picture(&excerpt.picture(&selection, DIAGRAM_MAX)?, language)
+        }
+        Figure::Writes(component) => writes::of_component(&excerpt.writes.by(component)?, language),
+        Figure::Request(key) => writes::of_request(excerpt.writes.request(key)?, language),
     };
     Ok(templates.render("diagram", &diagram))
 }
@@ -33,8 +35,8 @@ fn player(excerpt: &Excerpt, selection: &Selection, templates: &Templates) -> Re
     Ok(templates.render("picture", &json!({"picture": picture})))
 }
 
-pub fn diagram_of_report(excerpt: &Excerpt, words: Words) -> Diagram {
+pub fn diagram_of_report(excerpt: &Excerpt, language: Language) -> Diagram {
     let picture =
         excerpt.picture(&Selection::default(), DIAGRAM_MAX).expect("the default selection is valid");
-    Diagram::of_picture(&picture, words)
+    Diagram::of_picture(&picture, language)
 }

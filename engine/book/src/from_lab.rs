@@ -2,18 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_lab::translations::choose;
 use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Task, Text, Verdict};
 
 use crate::ReferenceRun;
 use crate::chapters::Contents;
 use crate::custom_course;
+use crate::diagram::component;
 use crate::drills::DrillsPage;
 use crate::links::{LinkedFiles, Places, Source, follow_links};
 use crate::page::{
     AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, ResultRow, RunPage, SessionPage, TaskPage,
 };
 use crate::templates::Templates;
-use crate::words::Words;
 use crate::{Audience, Language, plain};
 
 /// Input for the book in all languages.
@@ -31,7 +32,12 @@ pub(crate) struct BookInput<'a> {
 }
 
 /// Converts a course to the contents of the book in one language. `languages` are all languages of the book.
-pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[Language]) -> Contents {
+pub(crate) fn contents(
+    input: BookInput<'_>,
+    language: Language,
+    chapters_in: Language,
+    languages: &[Language],
+) -> Contents {
     let BookInput { course, runs, audience, .. } = input;
     let places = places(input);
     let mut files = BTreeMap::new();
@@ -73,8 +79,10 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
         let written = pages.iter().filter_map(|page| {
             let mut page = author_page(page, &course.title, language)?;
             (page.text, page.linked_pages) = followed(&page.file, &page.place, &page.text);
-            // A book in a single language needs no note about missing translations.
-            page.is_untranslated &= languages.len() > 1;
+            if languages.len() == 1 {
+                // A book in a single language needs no note about missing translations.
+                page.written_in = language;
+            }
             Some(page)
         });
         let welcome = (!pages.iter().any(Page::is_first))
@@ -83,7 +91,17 @@ pub(crate) fn contents(input: BookInput<'_>, language: Language, languages: &[La
     });
     let schemas = labkit_lab::schemas().into_iter().map(|(file, schema)| (file.to_owned(), schema)).collect();
     let commands = crate::commands::pages((input.program)(language));
-    Contents { language, languages: languages.to_vec(), course, pages, audience, schemas, commands, files }
+    Contents {
+        language,
+        chapters_in,
+        languages: languages.to_vec(),
+        course,
+        pages,
+        audience,
+        schemas,
+        commands,
+        files,
+    }
 }
 
 /// Prefixes the title of a session with the number that its labs share, unless the author has numbered it.
@@ -95,17 +113,13 @@ fn numbered(title: String, labs: &[LabPage]) -> String {
     }
 }
 
-/// Maps the files of pages to their paths in the book. Both languages of a page have the same path.
+/// Maps the files of pages to their paths in the book. All languages of a page have the same path.
 fn places(input: BookInput<'_>) -> Places {
     let labs =
-        input.course.labs.keys().map(|path| (format!("{path}/README"), format!("labs/{path}/index.md")));
+        input.course.labs.keys().map(|path| (format!("{path}/README.md"), format!("labs/{path}/index.md")));
     let of_sessions = input.course.sessions.values().flat_map(|pages| [&pages.chapter, &pages.lecturer]);
     let pages = input.pages.into_iter().flatten().chain(of_sessions.flatten());
-    let pages = pages.map(|page| (page.path.trim_end_matches(".md").to_owned(), place(page)));
-    let both = |(stem, place): (String, String)| {
-        Language::ALL.map(|language| (language.markdown_file(&stem), place.clone()))
-    };
-    labs.chain(pages).flat_map(both).collect()
+    labs.chain(pages.map(|page| (page.path.clone(), place(page)))).collect()
 }
 
 fn place(page: &Page) -> String {
@@ -120,7 +134,7 @@ fn place(page: &Page) -> String {
 /// Converts a page written by the author. If there is no translation, the existing language is used. `default_title` is
 /// the title of a first page or chapter without a heading.
 fn author_page(page: &Page, default_title: &str, language: Language) -> Option<AuthorPage> {
-    let (written_in, text) = page.text.get_key_value(&language).or(page.text.iter().next())?;
+    let (written_in, text) = choose(&page.text, language)?;
     let file = written_in.markdown_file(page.path.trim_end_matches(".md"));
     let name = page.path.rsplit('/').next().unwrap_or_default().trim_end_matches(".md");
     let other = if name == "README" { default_title } else { name };
@@ -128,7 +142,7 @@ fn author_page(page: &Page, default_title: &str, language: Language) -> Option<A
         file,
         place: place(page),
         title: labkit_lab::page::Page::parse(text).title().unwrap_or(other).to_owned(),
-        is_untranslated: *written_in != language,
+        written_in,
         text: text.clone(),
         linked_pages: Vec::new(),
     })
@@ -140,7 +154,7 @@ fn translated(text: &Text, language: Language) -> String {
 
 fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language: Language) -> LabPage {
     let folder = folder.with_placeholders();
-    let lab = &folder.lab;
+    let (lab, readme) = (&folder.lab, choose(&folder.readme, language));
     LabPage {
         id: folder.name().to_owned(),
         folder: path.to_owned(),
@@ -157,18 +171,17 @@ fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language
         needs_student: lab.mode().assigns_variants() || !lab.variants.is_empty(),
         tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
         run: run.map(|run| run_page(run, language)),
-        prose: folder.readme.get(&language).cloned().unwrap_or_default(),
-        is_untranslated: !folder.languages().contains(&language),
+        prose: readme.map(|(_, text)| text.clone()).unwrap_or_default(),
+        written_in: readme.map_or(language, |(written_in, _)| written_in),
         linked_pages: Vec::new(),
     }
 }
 
 /// Components of the lab, in the order in which they handle a request.
 fn components(lab: &Lab, language: Language) -> Vec<String> {
-    let words = Words(language);
     let times = |key: &str, count: u16| match count {
-        1 => words.get(key).to_owned(),
-        count => format!("{} × {count}", words.get(key)),
+        1 => component(key, language),
+        count => format!("{} × {count}", component(key, language)),
     };
     let cluster = &lab.cluster;
     let booted = [
@@ -215,6 +228,7 @@ fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language: Language)
         points: check.points.into(),
         points_max: check.points_max.into(),
         verdict: check.verdict,
+        label: check.verdict.word(language),
         unmet: !check.verdict.is_good(),
         expected: check.expected_in(language).to_owned(),
         actual: check.actual_in(language).to_owned(),

@@ -117,7 +117,7 @@ mod tests {
     #[test]
     fn every_table_has_rows_and_a_title_in_both_languages() {
         for (name, _) in TABLES {
-            let [en, ko] = Language::ALL.map(|language| commands(name, language).unwrap());
+            let [en, ko] = [Language::En, Language::Ko].map(|language| commands(name, language).unwrap());
             assert!(en.title != ko.title && !en.rows.is_empty(), "{name}");
         }
         assert!(commands("nope", Language::En).unwrap_err().contains("available: reads, writes"));

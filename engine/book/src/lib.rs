@@ -1,8 +1,9 @@
-//! Builds the course as a book with mdBook, in English and Korean. Results, diagrams and timelines come from graded
+//! Builds the course as a book with mdBook, in each of its languages. Results, diagrams and timelines come from graded
 //! runs.
 //!
 //! - `page`: types for the templates, in one language. `from_lab` creates them from the lab engine's types.
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
+//! - [`messages`]: translates the messages of templates and scripts.
 //! - `figure`: the player or the diagram of a run. `diagram` draws diagrams as SVG, and `timeline` lists the messages.
 //! - `schema`: reference tables for lab files, from their JSON schemas. `commands`: those for the commands, from clap.
 //! - `quiz`: the parts of a quiz. `plain`: formats titles and hints.
@@ -31,6 +32,7 @@ mod glossary;
 mod kubectl;
 mod lab_numbers;
 mod links;
+pub mod messages;
 mod page;
 mod plain;
 mod playable;
@@ -44,7 +46,6 @@ mod search;
 mod site;
 mod templates;
 mod timeline;
-mod words;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -124,8 +125,13 @@ pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
         program: options.program,
     };
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
-    let languages: Vec<Language> = course.languages().into_iter().filter(is_authored).collect();
-    let contents = |language: &Language| from_lab::contents(input, *language, &languages);
+    let languages = course.languages();
+    let contents = |language: &Language| {
+        let candidates = [*language, Language::En].into_iter().chain(languages.iter().copied());
+        let authored: Vec<Language> = candidates.chain(Language::built_in()).filter(is_authored).collect();
+        let chapters_in = language.closest(authored.iter().copied()).or(authored.first().copied());
+        from_lab::contents(input, *language, chapters_in.unwrap_or(*language), &languages)
+    };
     site::build(
         &options.root,
         &options.out,
@@ -136,7 +142,7 @@ pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
 
 /// Formats a run as a sequence diagram in Mermaid's syntax.
 pub fn diagram_of_run(report: &Report, language: Language) -> String {
-    figure::diagram_of_report(&Excerpt::of_report(report), words::Words(language)).mermaid
+    figure::diagram_of_report(&Excerpt::of_report(report), language).mermaid
 }
 
 /// Formats a run as a single HTML page with its diagram and a timeline that can be filtered.
@@ -150,8 +156,8 @@ pub fn page_of_run(report: &Report, language: Language) -> String {
         "language": language.code(),
         "title": report.title.for_language(language),
         "style": styles.concat(),
-        "run": timeline::timeline(&excerpt, templates.words),
-        "diagram": figure::diagram_of_report(&excerpt, templates.words),
+        "run": timeline::timeline(&excerpt, templates.language),
+        "diagram": figure::diagram_of_report(&excerpt, templates.language),
     });
     templates.render("run", &page)
 }
@@ -172,5 +178,7 @@ pub fn preprocess(
         audience: Audience::Everyone,
         program,
     };
-    preprocess::process(input, |language| from_lab::contents(book_input, language, &course.languages()))
+    preprocess::process(input, |language| {
+        from_lab::contents(book_input, language, language, &course.languages())
+    })
 }

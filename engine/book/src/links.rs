@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 
 use labkit_lab::Files;
 use labkit_lab::page::{Link, Page, within};
+use labkit_lab::translations::without_language;
 
 use crate::Audience;
 use crate::page::LinkedPage;
 
-/// Paths of pages in the book, by their paths relative to `course.yaml`.
+/// Paths of pages in the book, by their paths relative to `course.yaml` and without a language.
 pub type Places = BTreeMap<String, String>;
 
 /// A page whose links are followed.
@@ -48,7 +49,7 @@ fn follow_page(files: &dyn Files, places: &Places, page: Source<'_>, linked: &mu
     for link in Page::parse(&text).links.into_iter().rev() {
         let Some(file) = link.file() else { continue };
         let Some(source) = within(folder, &file) else { continue };
-        match places.get(&source) {
+        match places.get(&without_language(&source)) {
             _ if is_for_students && is_for_lecturers(&source) => text.replace_range(link.span, "#"),
             Some(other) => text.replace_range(link.span.clone(), &relative_link(place, other, &link)),
             None => add_file(files, places, &source, within(place, &file), page.audience, linked),
@@ -90,8 +91,9 @@ fn add_file(
 
 /// Whether a file of the course contains answers, a solution or notes for lecturers.
 fn is_for_lecturers(file: &str) -> bool {
-    let names = ["solution", "right", "wrong", "lab.yaml", "lecturer.md", "lecturer.ko.md"];
-    file.split('/').any(|name| names.contains(&name))
+    let names = ["solution", "right", "wrong", "lab.yaml"];
+    file.split('/')
+        .any(|name| names.contains(&name) || name.starts_with("lecturer.") && name.ends_with(".md"))
 }
 
 fn folder_of(file: &str) -> &str {

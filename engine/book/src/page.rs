@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use labkit_lab::Verdict;
 use labkit_lab::picture::Excerpt;
+use labkit_lab::{Language, Verdict};
 use serde::{Serialize, Serializer};
 
 #[derive(Debug, Clone, Serialize)]
@@ -55,8 +55,8 @@ pub struct LabPage {
     /// README text, before directives are expanded.
     #[serde(skip)]
     pub prose: String,
-    /// Whether the README exists only in the other language.
-    pub is_untranslated: bool,
+    /// The language of the README, which is not the book's if the README has no translation.
+    pub written_in: Language,
     #[serde(skip)]
     pub linked_pages: Vec<LinkedPage>,
 }
@@ -79,8 +79,8 @@ pub struct AuthorPage {
     /// Path in the book.
     pub place: String,
     pub title: String,
-    /// Whether the page exists only in the other language.
-    pub is_untranslated: bool,
+    /// The language of the text, which is not the book's if the page has no translation.
+    pub written_in: Language,
     /// Markdown text, before directives are expanded.
     pub text: String,
     pub linked_pages: Vec<LinkedPage>,
@@ -135,8 +135,10 @@ pub struct ResultRow {
     pub title: String,
     pub points: u64,
     pub points_max: u64,
-    /// Its serialized name is a key of `words.json` and a CSS class.
+    /// Its serialized name is a CSS class.
     pub verdict: Verdict,
+    /// The verdict as a word.
+    pub label: String,
     /// Whether the expected and the actual value are shown.
     pub unmet: bool,
     pub expected: String,

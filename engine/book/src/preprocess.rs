@@ -40,7 +40,8 @@ pub(crate) fn process(input: &str, contents: impl FnOnce(Language) -> Contents) 
     let out = context.root.join(&context.config.build.build_dir);
     let site = out.parent().unwrap_or(&out);
     if assets::has_theme(&context.root) {
-        assets::write(&context.root, site)?;
+        assets::write(&context.root, site, &[language])?;
+        assets::write_frame(&context.root.join("theme"), &site.join("theme"), language)?;
         search::write(&book, language, site)?;
     }
     serde_json::to_string(&book).map_err(|error| BookError::Protocol(error.into()))

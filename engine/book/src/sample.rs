@@ -16,7 +16,8 @@ use crate::{Audience, Language};
 pub(crate) fn contents(language: Language) -> Contents {
     Contents {
         language,
-        languages: Language::ALL.to_vec(),
+        chapters_in: language,
+        languages: Language::built_in().collect(),
         course: course(language),
         pages: None,
         audience: Audience::Everyone,
@@ -54,14 +55,14 @@ fn schemas() -> BTreeMap<String, Value> {
 }
 
 fn course(language: Language) -> CoursePage {
-    let say = |en: &str, ko: &str| language.pick(en, ko).to_owned();
+    let say = |en: &str, ko: &str| if language == Language::Ko { ko } else { en }.to_owned();
     let labs = vec![lab(language)];
     let title = say("How Kubernetes works inside", "쿠버네티스 내부 들여다보기");
     let page = |name: &str, text: &str| AuthorPage {
         file: format!("session-2/{name}.md"),
         place: format!("labs/session-2/{name}.md"),
         title: text.to_owned(),
-        is_untranslated: false,
+        written_in: language,
         text: format!("# {text}\n\n{{{{diagram kill-the-leader}}}}\n"),
         linked_pages: Vec::new(),
     };
@@ -76,7 +77,7 @@ fn course(language: Language) -> CoursePage {
 }
 
 pub(crate) fn lab(language: Language) -> LabPage {
-    let say = |en: &str, ko: &str| language.pick(en, ko).to_owned();
+    let say = |en: &str, ko: &str| if language == Language::Ko { ko } else { en }.to_owned();
     let prose = "# Repeated\n\n{{objectives}}\n\n## Survive\n\n{{task survive}}\n\nDo it.\n\n{{hints survive}}\n\n## Run\n\n{{results}}\n\n{{diagram}}\n\n{{timeline}}\n";
     let check = |id: &str, title: String, points| CheckPage { id: id.to_owned(), title, points };
     let lost = say("No acknowledged write is lost", "확인된 쓰기는 남는다");
@@ -109,8 +110,8 @@ pub(crate) fn lab(language: Language) -> LabPage {
             seed: 1,
             virtual_ms: 12_340,
             rows: vec![
-                row("no-write-lost", lost, (6, 6), Verdict::Passed, ("0 lost", "0 lost of 120")),
-                row("new-leader", leader, (0, 4), Verdict::Failed, ("etcd3", "etcd1 <dead>")),
+                row(language, "no-write-lost", lost, (6, 6), Verdict::Passed, ("0 lost", "0 lost of 120")),
+                row(language, "new-leader", leader, (0, 4), Verdict::Failed, ("etcd3", "etcd1 <dead>")),
             ],
             faults: vec![Fault {
                 id: "crash".to_owned(),
@@ -121,12 +122,19 @@ pub(crate) fn lab(language: Language) -> LabPage {
             excerpt: excerpt().into(),
         }),
         prose: prose.to_owned(),
-        is_untranslated: false,
+        written_in: language,
         linked_pages: Vec::new(),
     }
 }
 
-fn row(id: &str, title: String, points: (u64, u64), verdict: Verdict, seen: (&str, &str)) -> ResultRow {
+fn row(
+    language: Language,
+    id: &str,
+    title: String,
+    points: (u64, u64),
+    verdict: Verdict,
+    seen: (&str, &str),
+) -> ResultRow {
     ResultRow {
         task: "survive".to_owned(),
         id: id.to_owned(),
@@ -134,6 +142,7 @@ fn row(id: &str, title: String, points: (u64, u64), verdict: Verdict, seen: (&st
         points: points.0,
         points_max: points.1,
         verdict,
+        label: verdict.word(language),
         unmet: verdict == Verdict::Failed,
         expected: seen.0.to_owned(),
         actual: seen.1.to_owned(),

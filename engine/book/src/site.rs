@@ -16,7 +16,6 @@ use crate::chapters::{Contents, complete};
 use crate::error::BookError;
 use crate::playable::{self, Engine};
 use crate::templates::Templates;
-use crate::words::Words;
 use crate::{assets, custom_course, redirects, search};
 
 /// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
@@ -54,6 +53,7 @@ pub(crate) fn build(
 
 fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookError> {
     let languages: Vec<Language> = contents.iter().map(|contents| contents.language).collect();
+    let sources: Vec<Language> = contents.iter().map(|contents| contents.chapters_in).collect();
     let own = contents.first().filter(|contents| contents.pages.is_some());
     let (is_own, title) = (own.is_some(), own.map(|contents| contents.course.title.clone()));
     let title = title.unwrap_or_else(|| "labkit".to_owned());
@@ -64,8 +64,7 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
         files.extend(taken.map(|(place, bytes)| (folder.join(place), bytes)));
         build_language(root, fresh, contents)?;
     }
-    for (language, other) in languages.iter().flat_map(|one| languages.iter().map(move |other| (one, other)))
-    {
+    for (language, other) in languages.iter().flat_map(|one| sources.iter().map(move |other| (one, other))) {
         let (source, built) = (root.join("src").join(other.code()), fresh.join(language.code()));
         share_files(&source, &built)?;
         if is_own {
@@ -76,11 +75,9 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
     for (path, bytes) in files {
         write_file(&path, &bytes)?;
     }
-    assets::write(root, fresh)?;
-    let languages: Vec<_> = languages
-        .iter()
-        .map(|language| json!({"tag": language.code(), "name": Words(*language).language_name()}))
-        .collect();
+    assets::write(root, fresh, &languages)?;
+    let languages: Vec<_> =
+        languages.iter().map(|language| json!({"tag": language.code(), "name": language.name()})).collect();
     let index = json!({"title": title, "languages": languages});
     write_file(&fresh.join("index.html"), Templates::new(Language::En).render("index", &index).as_bytes())?;
     write_file(&fresh.join(MARKER), b"")
@@ -134,21 +131,29 @@ fn remove_copied(source: &Path, built: &Path) -> Result<(), BookError> {
 }
 
 fn build_language(root: &Path, fresh: &Path, contents: Contents) -> Result<(), BookError> {
-    let config = config(root, fresh, &contents).map_err(BookError::MdBook)?;
+    let mut config = config(root, fresh, &contents).map_err(BookError::MdBook)?;
+    let theme = fresh.join("theme");
+    assets::write_frame(
+        &config.html_config().unwrap_or_default().theme_dir(root),
+        &theme,
+        contents.language,
+    )?;
+    config.set("output.html.theme", &theme).map_err(BookError::MdBook)?;
     let mut book = MDBook::load_with_config(root, config).map_err(BookError::MdBook)?;
     // Replaces the preprocessor command from book.toml.
     book.with_preprocessor(InProcess { contents, site: fresh.to_owned() });
     book.build().map_err(|error| match error.downcast::<BookError>() {
         Ok(ours) => ours,
         Err(error) => BookError::MdBook(error),
-    })
+    })?;
+    remove(&theme)
 }
 
 fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Config> {
     let tag = contents.language.code();
     let mut config = Config::from_disk(root.join("book.toml"))?;
     config.book.language = Some(tag.to_owned());
-    config.book.src = ["src", tag].iter().collect();
+    config.book.src = ["src", contents.chapters_in.code()].iter().collect();
     config.book.title = Some(contents.course.title.clone());
     if contents.pages.is_some() {
         // The description in book.toml is about labkit's own course.
@@ -205,7 +210,7 @@ mod tests {
     }
 
     fn built(out: &Path) -> Result<BuiltBook, BookError> {
-        build(&book(), out, Language::ALL.into_iter().map(sample::contents).collect(), None)
+        build(&book(), out, Language::built_in().map(sample::contents).collect(), None)
     }
 
     /// All files in a folder, as relative paths.

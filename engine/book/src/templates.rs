@@ -1,13 +1,12 @@
-//! Handlebars templates from `book/templates`, compiled into the binary, and their helpers: `{{t "points"}}` inserts a
-//! word, `{{n 3 "nPoints"}}` a number with its unit, `{{duration ms}}` a duration, and `{{md text}}` a line with `code`
-//! and **bold** text.
+//! Handlebars templates from `book/templates`, compiled into the binary, and their helpers: `{{t "English"}}` inserts a
+//! translated message, `{{duration ms}}` a duration, and `{{md text}}` a line with `code` and **bold** text.
 
-use handlebars::{Context, Handlebars, Helper, HelperResult, Output, RenderContext, RenderErrorReason};
+use handlebars::Handlebars;
+use labkit_lab::text;
 use serde::Serialize;
 
-use crate::Language;
-use crate::plain;
-use crate::words::Words;
+use crate::messages::{self, argument, register};
+use crate::{Language, plain};
 
 /// Name and content of each template.
 const TEMPLATES: &[(&str, &str)] = &[
@@ -35,30 +34,18 @@ const TEMPLATES: &[(&str, &str)] = &[
 #[derive(Debug)]
 pub struct Templates {
     registry: Handlebars<'static>,
-    pub words: Words,
+    pub language: Language,
 }
 
 impl Templates {
     pub fn new(language: Language) -> Templates {
-        let words = Words(language);
-        let mut registry = Handlebars::new();
-        registry.set_strict_mode(true);
-        for (name, text) in TEMPLATES {
-            registry.register_template_string(name, text).expect("the templates are checked by a test");
-        }
-        let word = move |helper: &Helper<'_>, out: &mut dyn Output| Ok(out.write(words.get(text(helper)?))?);
-        register(&mut registry, "t", word);
-        register(&mut registry, "n", move |helper, out| {
-            let number = helper.param(0).map(|number| number.value().to_string()).unwrap_or_default();
-            let unit = helper.param(1).and_then(|unit| unit.value().as_str()).unwrap_or_default();
-            Ok(out.write(&words.get(unit).replace('#', &number))?)
-        });
-        register(&mut registry, "md", |helper, out| Ok(out.write(&plain::to_html(text(helper)?))?));
-        register(&mut registry, "duration", move |helper, out| {
+        let mut registry = messages::templates(TEMPLATES, language);
+        register(&mut registry, "md", |helper| plain::to_html(argument(helper)));
+        register(&mut registry, "duration", move |helper| {
             let ms = helper.param(0).and_then(|ms| ms.value().as_u64()).unwrap_or(0);
-            Ok(out.write(&words.duration(ms))?)
+            handlebars::html_escape(&duration(ms, language))
         });
-        Templates { registry, words }
+        Templates { registry, language }
     }
 
     /// Renders a template.
@@ -67,23 +54,14 @@ impl Templates {
     }
 }
 
-fn register(
-    registry: &mut Handlebars<'static>,
-    name: &str,
-    helper: impl Fn(&Helper<'_>, &mut dyn Output) -> HelperResult + Send + Sync + 'static,
-) {
-    let call = move |given: &Helper<'_>,
-                     _: &Handlebars<'_>,
-                     _: &Context,
-                     _: &mut RenderContext<'_, '_>,
-                     out: &mut dyn Output|
-          -> HelperResult { helper(given, out) };
-    registry.register_helper(name, Box::new(call));
-}
-
-fn text<'a>(helper: &'a Helper<'_>) -> Result<&'a str, RenderErrorReason> {
-    let param = helper.param(0).ok_or(RenderErrorReason::ParamNotFoundForIndex("text", 0))?;
-    Ok(param.value().as_str().unwrap_or_default())
+/// Formats a duration: `0.12 s`, `40.0 s`, `5 min 40 s`.
+pub fn duration(ms: u64, language: Language) -> String {
+    let (minutes, seconds) = match ms {
+        0..10_000 => (0, format!("{}.{:02}", ms / 1_000, ms % 1_000 / 10)),
+        10_000..120_000 => (0, format!("{}.{}", ms / 1_000, ms % 1_000 / 100)),
+        _ => (ms / 60_000, format!("{:02}", ms % 60_000 / 1_000)),
+    };
+    if minutes == 0 { text!("{seconds} s") } else { text!("{minutes} min {seconds} s") }.in_language(language)
 }
 
 #[cfg(test)]
@@ -91,17 +69,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_word_in_a_template_exists() {
-        let asked = regex::Regex::new(r#"\{\{(?:t|n \w+) "([^"]+)"\}\}"#).unwrap();
-        for (name, text) in TEMPLATES {
-            for word in asked.captures_iter(text) {
-                assert_ne!(
-                    Words(Language::Ko).get(&word[1]),
-                    &word[1],
-                    "{name}.hbs: {{{{t {:?}}}}}",
-                    &word[1]
-                );
-            }
-        }
+    fn long_durations_have_fewer_decimals() {
+        let spans = [120, 3_204, 40_050, 340_900].map(|ms| duration(ms, Language::En));
+        assert_eq!(spans, ["0.12 s", "3.20 s", "40.0 s", "5 min 40 s"]);
+        assert_eq!([3_204, 340_900].map(|ms| duration(ms, Language::Ko)), ["3.20초", "5분 40초"]);
     }
 }

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use labkit_lab::picture::{Excerpt, FrameKind};
 use serde::Serialize;
 
-use crate::words::Words;
+use crate::Language;
+use crate::templates::duration;
 
 /// Limit for a page that loads quickly. The report has the whole timeline.
 const ROWS_MAX: usize = 400;
@@ -39,7 +40,7 @@ pub struct Row {
 }
 
 /// Creates the timeline of a run.
-pub fn timeline(excerpt: &Excerpt, words: Words) -> Timeline {
+pub fn timeline(excerpt: &Excerpt, language: Language) -> Timeline {
     let summary = excerpt.summary(ROWS_MAX);
     let row_of: BTreeMap<u64, u64> =
         summary.groups.iter().flat_map(|group| group.ids.iter().map(|id| (*id, group.first.id))).collect();
@@ -48,7 +49,7 @@ pub fn timeline(excerpt: &Excerpt, words: Words) -> Timeline {
         .iter()
         .map(|group| Row {
             id: group.first.id,
-            time: words.duration(group.first.at_ms),
+            time: duration(group.first.at_ms, language),
             from: group.first.from.clone(),
             to: if group.kind == FrameKind::Event { String::new() } else { group.first.to.clone() },
             kind: group.first.kind.clone(),

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_grader::SubmissionFiles;
 use labkit_lab::drills::{self, Catalogue};
+use labkit_lab::translations::install_catalogues;
 use labkit_lab::{
     Course, CourseSession, Diagnostic, Files, LabFolder, LabOutline, LoadedCourse, Submission, Text,
     did_you_mean, load_course, load_drills, load_lab, load_lab_by_name, load_lab_names, load_outline,
@@ -191,6 +192,16 @@ pub fn drills(global: &Global) -> Result<Option<Catalogue>, Failure> {
     load(global, load_drills).map(|(catalogue, _)| catalogue)
 }
 
+/// Installs the catalogues of the course that is named, else of the one around the working folder. Their problems are
+/// left to the commands that load the course.
+pub fn use_catalogues(named: Option<&Path>) {
+    if let Some(folder) =
+        named.map_or_else(std::env::current_dir, Path::canonicalize).ok().and_then(|here| course_above(&here))
+    {
+        let _ = install_catalogues(&FolderFiles::new(&folder));
+    }
+}
+
 /// Loads something from the course's files. Returns it with the course's folder, if the course is not the built-in one.
 fn load<T>(
     global: &Global,
@@ -198,7 +209,9 @@ fn load<T>(
 ) -> Result<(T, Option<PathBuf>), Failure> {
     let folder = folder(global)?;
     let shown = folder.as_deref().unwrap_or(Path::new("(built-in course)"));
-    let loaded = read(files(folder.as_deref()).as_ref()).map_err(|problems| with_folder(shown, problems));
+    let files = files(folder.as_deref());
+    let loaded = install_catalogues(files.as_ref()).and_then(|()| read(files.as_ref()));
+    let loaded = loaded.map_err(|problems| with_folder(shown, problems));
     let place = folder.and_then(|folder| folder.canonicalize().ok());
     loaded.map(|loaded| (loaded, place)).map_err(Failure::diagnostics)
 }
@@ -300,6 +313,7 @@ pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
         let message = text!("there is no lab.yaml in {shown}");
         return Err(Failure::usage(message).next(text!("a lab is a folder that contains lab.yaml")));
     }
+    use_catalogues(Some(root));
     let name = name.to_string_lossy();
     let read = load_lab(&FolderFiles::new(root), &name);
     read.map_err(|mut problems| {

@@ -53,10 +53,14 @@ fn main() -> ExitCode {
     if let Some(arguments) = arguments_of("etcdctl", &command_line) {
         commands::etcdctl::run(arguments);
     }
+    course::use_catalogues(None);
     let (arguments, screen) = match help::parse(command_line) {
         Ok(parsed) => parsed,
         Err(exit) => return ExitCode::from(exit as u8),
     };
+    if let Some(named) = &arguments.global.course {
+        course::use_catalogues(Some(named));
+    }
 
     let outcome = catch_unwind(AssertUnwindSafe(|| commands::run(&screen, arguments)));
     let outcome = outcome.unwrap_or_else(|_| {

@@ -31,7 +31,7 @@ const PATIENCE_WITH_CLOCK: Duration = Duration::from_secs(2 * 3600);
 pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<Pasted>> {
     Box::pin(async move {
         let options = LiveOptions::new(lab.clone(), None, Language::En);
-        let page = lab.readme.get(&Language::En)?;
+        let page = lab.readme_in(Language::En)?;
         let cluster = Cluster::boot(&world, &lab.lab.cluster).await.ok()?;
         let (session, _) = options.start_session(cluster, None).await;
         let live = Arc::new(LiveLab::new(session.clone(), options, Forgetful));

@@ -25,9 +25,6 @@ impl Language {
 }
 
 impl Language {
-    /// The languages of labkit's own course.
-    pub const ALL: [Language; 2] = [Language::En, Language::Ko];
-
     pub(crate) const fn new(tag: &str) -> Language {
         let mut bytes = [0; 13];
         bytes.split_at_mut(tag.len()).0.copy_from_slice(tag.as_bytes());

@@ -109,45 +109,24 @@ fn of_latin(written: &str) -> Sound {
 mod tests {
     use super::*;
 
-    #[track_caller]
-    fn check(words: &str, expected: &str) {
-        for word in words.split(", ") {
-            let particles = ["을(를)", "이(가)", "은(는)", "와(과)", "(으)로", "(이)라"].map(|particle| {
-                let mut text = word.to_owned();
-                append(&mut text, particle);
-                text[word.len()..].to_owned()
-            });
-            assert_eq!(particles.join(" "), expected, "{word}");
+    /// `book/theme/book/particles.js` has the same rule for scripts, and is tested with the same file.
+    #[test]
+    fn a_particle_follows_the_last_sound() {
+        let cases = include_str!("../testdata/particles.txt").lines().filter(|line| !line.starts_with('#'));
+        for (expected, words) in cases.map(|line| line.split_once(" | ").unwrap()) {
+            for word in words.split(", ") {
+                let particles =
+                    ["을(를)", "이(가)", "은(는)", "와(과)", "(으)로", "(이)라"].map(|particle| {
+                        let mut text = word.to_owned();
+                        append(&mut text, particle);
+                        text[word.len()..].to_owned()
+                    });
+                assert_eq!(particles.join(" "), expected, "{word}");
+            }
         }
-    }
-
-    #[test]
-    fn a_particle_follows_a_vowel() {
-        let expected = "를 가 는 와 로 라";
-        check("과제, 과제 2, 4, 15, 1.9, 50%, 5s, `*`, 값 ``, \u{1100}\u{1161}", expected);
-        check("Pod, etcd, Service, Deployment, Lease, worker2, leader, nginx, config, root, check", expected);
-        check(
-            "API, podIP, ip, tcp, db, HTTP, CIDR, README.md, `default`, \"node\", [etcd], (etcd)",
-            expected,
-        );
-    }
-
-    #[test]
-    fn a_particle_follows_a_consonant() {
-        let expected = "을 이 은 과 으로 이라";
-        check("실습, 0, 3, 16, 20, 100, worker3, \u{1100}\u{1161}\u{11a8}", expected);
-        check(
-            "web, kubelet, ConfigMap, ReplicaSet, Secret, Job, app, name, token, spec, group, timeout",
-            expected,
-        );
-        check("JSON, RBAC, VM, GET, `web`, 'kube-system', ‘ping’, web(v2), `web` (etcd), /app/", expected);
-    }
-
-    #[test]
-    fn a_final_rieul_takes_ro() {
-        check(
-            "파일, 1, 17, 8, worker1, YAML, lab.yaml, URL, CSR, kubectl, Role, `table`",
-            "을 이 은 과 로 이라",
-        );
+        let listed = Vec::from_iter(include_str!("../testdata/particles.txt").split([' ', ',', '\n']));
+        for word in EXCEPTIONS.iter().flat_map(|(_, words)| *words) {
+            assert!(listed.contains(word), "add {word} to particles.txt");
+        }
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use labkit_lab::translations::install_catalogues;
 use labkit_lab::{LabFolder, MemoryFiles, load_lab, text};
 use labkit_live::Failure;
 use serde::Deserialize;
@@ -24,5 +25,6 @@ pub(crate) fn load(name: &str, packed: Option<&str>) -> Result<LabFolder, Failur
     let decode = |(path, content)| (path, BASE64_STANDARD.decode(content).expect("the files are in Base64"));
     // All drills share the files of their catalogue.
     let folder = if folder == labkit_lab::drills::FOLDER { name } else { &folder };
-    load_lab(&MemoryFiles(files.into_iter().map(decode).collect()), folder).map_err(Failure::diagnostics)
+    let files = MemoryFiles(files.into_iter().map(decode).collect());
+    install_catalogues(&files).and_then(|()| load_lab(&files, folder)).map_err(Failure::diagnostics)
 }

@@ -1,6 +1,7 @@
 //! Compares the built-in catalogues with the messages in the source. With `LABKIT_BLESS=1`, it adds the missing entries
 //! and removes the stale ones.
 
+mod pages;
 mod rust;
 mod schemas;
 
@@ -11,7 +12,7 @@ use std::path::{Path, PathBuf};
 use labkit_text::{Catalogue, Language, Message, placeholders};
 use regex::Regex;
 
-const SOURCES: &[fn(&mut Messages)] = &[rust::extract, schemas::extract];
+const SOURCES: &[fn(&mut Messages)] = &[pages::extract, rust::extract, schemas::extract];
 
 /// The English plural of each message, by id and context.
 #[derive(Default)]

@@ -14,9 +14,10 @@ mod svg;
 pub mod writes;
 
 use labkit_lab::picture::Picture;
+use labkit_lab::text;
 use serde::Serialize;
 
-use crate::words::Words;
+use crate::Language;
 use sequence::Sequence;
 
 /// The data for the template `diagram`.
@@ -31,9 +32,10 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    pub fn of_picture(picture: &Picture, words: Words) -> Diagram {
-        let sequence = Sequence::of_picture(picture, words);
-        let svg = lifelines::draw(&sequence).finish(words.get("sequenceDiagram"));
+    pub fn of_picture(picture: &Picture, language: Language) -> Diagram {
+        let sequence = Sequence::of_picture(picture, language);
+        let svg = lifelines::draw(&sequence)
+            .finish(text!("Sequence diagram. Its text follows.").for_language(language));
         Diagram {
             svg: Some(svg),
             mermaid: sequence.to_mermaid(),
@@ -41,15 +43,18 @@ impl Diagram {
         }
     }
 
-    pub fn of_mermaid(source: &str, words: Words) -> Diagram {
+    pub fn of_mermaid(source: &str, language: Language) -> Diagram {
         let mut lines = source.lines().map(str::trim).filter(|line| !line.is_empty());
         let header: Vec<&str> = lines.next().unwrap_or_default().split_whitespace().collect();
         let lines = lines.filter(|line| !line.starts_with("%% "));
         let svg = match header[..] {
-            ["sequenceDiagram"] => Sequence::parse(lines)
-                .map(|sequence| lifelines::draw(&sequence).finish(words.get("sequenceDiagram"))),
+            ["sequenceDiagram"] => Sequence::parse(lines).map(|sequence| {
+                lifelines::draw(&sequence)
+                    .finish(text!("Sequence diagram. Its text follows.").for_language(language))
+            }),
             ["flowchart" | "graph", direction @ ("LR" | "TB" | "TD")] => {
-                flowchart::draw(lines, direction == "LR").map(|svg| svg.finish(words.get("flowchart")))
+                flowchart::draw(lines, direction == "LR")
+                    .map(|svg| svg.finish(text!("Flowchart. Its text follows.").for_language(language)))
             }
             _ => None,
         };
@@ -66,6 +71,20 @@ fn label_lines(label: &str) -> Option<Vec<String>> {
     (!has_markup).then(|| label.lines().map(|line| line.trim().to_owned()).collect())
 }
 
+/// Returns the name of a kind of component, such as `apiServer`.
+pub(crate) fn component(kind: &str, language: Language) -> String {
+    let name = match kind {
+        "apiServer" => text!("API server"),
+        "controllerManager" => text!("controller manager"),
+        "scheduler" => text!("scheduler"),
+        "cloudControllerManager" => text!("cloud controller manager"),
+        "cloud" => text!("cloud"),
+        "nodes" => text!("worker node"),
+        other => other.into(),
+    };
+    name.in_language(language)
+}
+
 #[cfg(test)]
 mod tests {
     use std::path::{Path, PathBuf};
@@ -74,7 +93,7 @@ mod tests {
     use crate::Language;
 
     fn svg(source: &str) -> Option<String> {
-        Diagram::of_mermaid(source, Words(Language::En)).svg
+        Diagram::of_mermaid(source, Language::En).svg
     }
 
     fn markdown_files(folder: &Path) -> Vec<PathBuf> {

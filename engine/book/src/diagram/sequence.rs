@@ -5,10 +5,13 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use labkit_lab::picture::{Frame, FrameKind, Picture, apply};
+use labkit_lab::text;
 use regex::Regex;
 
+use super::component;
 use super::label_lines;
-use crate::words::Words;
+use crate::Language;
+use crate::templates::duration;
 
 /// A wait of at least this length gets a row of its own.
 const WAIT_MS: u64 = 1_000;
@@ -60,8 +63,8 @@ impl Row {
 }
 
 impl Sequence {
-    pub fn of_picture(picture: &Picture, words: Words) -> Sequence {
-        let mut sequence = Sequence { participants: participants(picture, words), rows: Vec::new() };
+    pub fn of_picture(picture: &Picture, language: Language) -> Sequence {
+        let mut sequence = Sequence { participants: participants(picture, language), rows: Vec::new() };
         let all = (0, sequence.participants.len() - 1);
         let (mut faults, mut count, mut last_ms) = (0_usize, 0, None);
         let mut scene = picture.scene.clone();
@@ -72,7 +75,8 @@ impl Sequence {
             }
             let wait_ms = last_ms.map_or(0, |last_ms| frame.at_ms.saturating_sub(last_ms));
             if wait_ms >= WAIT_MS {
-                let lines = vec![words.get("later").replace('#', &words.duration(wait_ms))];
+                let lines =
+                    vec![text!("{time} later", time = duration(wait_ms, language)).in_language(language)];
                 sequence.rows.push(Row { ends: all, lines, is_shaded: faults > 0, ..Row::default() });
             }
             match frame.kind {
@@ -84,17 +88,20 @@ impl Sequence {
                 (from, Some(to)) => (from.unwrap_or(to), to),
                 _ => all,
             };
-            let time = words.duration(frame.at_ms);
-            let (mut kind, mut lines) = (frame.kind, label(frame, words));
+            let time = duration(frame.at_ms, language);
+            let (mut kind, mut lines) = (frame.kind, label(frame, language));
             if scene.values().any(|part| part.status == "partition" && separates(&part.on, frame)) {
-                (kind, lines) = (FrameKind::Failure, vec![format!("{} ({})", lines[0], words.get("lost"))]);
+                (kind, lines) = (
+                    FrameKind::Failure,
+                    vec![format!("{} ({})", lines[0], text!("lost").for_language(language))],
+                );
             }
             sequence.rows.push(Row {
                 kind,
                 ends,
                 lines,
                 number: frame.kind.is_message().then_some(count),
-                time: last_ms.is_none_or(|last_ms| words.duration(last_ms) != time).then_some(time),
+                time: last_ms.is_none_or(|last_ms| duration(last_ms, language) != time).then_some(time),
                 is_shaded: faults > 0,
             });
             last_ms = Some(frame.at_ms);
@@ -167,11 +174,11 @@ fn statement(row: &Row) -> String {
     }
 }
 
-fn label(frame: &Frame, words: Words) -> Vec<String> {
+fn label(frame: &Frame, language: Language) -> Vec<String> {
     let Frame { text, agent, to, .. } = frame;
     let first = match frame.kind {
-        FrameKind::Fault => format!("{}: {text} {to}", words.get("fault")),
-        FrameKind::Healed => format!("{}: {text} {to}", words.get("healed")),
+        FrameKind::Fault => format!("{}: {text} {to}", text!("fault").for_language(language)),
+        FrameKind::Healed => format!("{}: {text} {to}", text!("healed").for_language(language)),
         FrameKind::Command => format!("$ {text}"),
         FrameKind::Request if !agent.is_empty() => format!("{agent}: {text}"),
         _ => text.clone(),
@@ -195,7 +202,7 @@ fn column(name: &str) -> String {
 }
 
 /// Returns the ends of all messages, in the order clients, API servers, etcd, controllers, schedulers, nodes.
-fn participants(picture: &Picture, words: Words) -> Vec<(String, Vec<String>)> {
+fn participants(picture: &Picture, language: Language) -> Vec<(String, Vec<String>)> {
     const ORDER: [&str; 12] = [
         "apiServer/",
         "etcd",
@@ -217,9 +224,9 @@ fn participants(picture: &Picture, words: Words) -> Vec<(String, Vec<String>)> {
         Some((kind, "0"))
             if !names.iter().any(|other| other != name && other.starts_with(&format!("{kind}/"))) =>
         {
-            vec![words.get(kind).to_owned()]
+            vec![component(kind, language)]
         }
-        Some((kind, instance)) => vec![words.get(kind).to_owned(), instance.to_owned()],
+        Some((kind, instance)) => vec![component(kind, language), instance.to_owned()],
         None => vec![name.clone()],
     };
     let mut participants: Vec<_> = names.iter().map(|name| (name.clone(), heading(name))).collect();

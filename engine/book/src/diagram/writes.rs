@@ -6,15 +6,17 @@ use labkit_lab::RequestStages;
 use labkit_lab::picture::Writer;
 
 use super::Diagram;
-use crate::words::Words;
+use super::component;
+use crate::Language;
 
 /// Number of resources that are named for a controller. The namespace controller deletes all kinds.
 const RESOURCES_MAX: usize = 5;
 
 /// Draws each controller with its own resources. Other writers share one store, behind their receivers.
-pub fn of_component(writes: &[(&Writer, &BTreeSet<String>)], words: Words) -> Diagram {
+pub fn of_component(writes: &[(&Writer, &BTreeSet<String>)], language: Language) -> Diagram {
     let node = |name: &str| {
-        let title = name.split_once('/').map(|(kind, instance)| format!("{} {instance}", words.get(kind)));
+        let title =
+            name.split_once('/').map(|(kind, instance)| format!("{} {instance}", component(kind, language)));
         let id = name.replace(|c: char| !c.is_alphanumeric(), "_");
         format!("{id}[{}]", label(&[title.as_deref().unwrap_or(name)]))
     };
@@ -39,21 +41,21 @@ pub fn of_component(writes: &[(&Writer, &BTreeSet<String>)], words: Words) -> Di
             label(&Vec::from_iter(stored))
         );
     }
-    Diagram::of_mermaid(&source, words)
+    Diagram::of_mermaid(&source, language)
 }
 
 /// Draws the stages of a request. The results of a stage label the edge to the next one.
-pub fn of_request((request, stages): (String, RequestStages), words: Words) -> Diagram {
+pub fn of_request((request, stages): (String, RequestStages), language: Language) -> Diagram {
     let mut source = format!("flowchart TB\n  request[{}] --> stage0\n", label(&[request]));
     for (index, (name, results)) in stages.iter().enumerate() {
-        let lines = Vec::from_iter([name].into_iter().chain(results).map(|text| text.for_language(words.0)));
+        let lines = Vec::from_iter([name].into_iter().chain(results).map(|text| text.for_language(language)));
         source += &if index + 1 < stages.len() {
             format!("  stage{index}[{}] -->|{}| stage{}\n", label(&lines[..1]), label(&lines[1..]), index + 1)
         } else {
             format!("  stage{index}[{}]\n", label(&[lines.join(" ")]))
         };
     }
-    Diagram::of_mermaid(&source, words)
+    Diagram::of_mermaid(&source, language)
 }
 
 /// Quotes lines, and replaces the characters that Mermaid would read as markup.
@@ -71,13 +73,12 @@ mod tests {
     #[test]
     fn names_and_results_stay_text() {
         let stages = std::array::from_fn(|_| (Text::plain("stage"), vec![Text::plain("role \"a\"; <b>|]")]));
-        let svg = of_request(("create /a".to_owned(), stages), Words(Language::En)).svg.unwrap();
+        let svg = of_request(("create /a".to_owned(), stages), Language::En).svg.unwrap();
         assert_eq!((svg.matches(">stage<").count(), svg.matches("b&gt;|]").count()), (6, 7));
 
         let writer = Writer { from: "apiServer/1".to_owned(), controller: None, to: "etcd2".to_owned() };
-        let svg = of_component(&[(&writer, &["/registry/pods".to_owned()].into())], Words(Language::Ko))
-            .svg
-            .unwrap();
+        let svg =
+            of_component(&[(&writer, &["/registry/pods".to_owned()].into())], Language::Ko).svg.unwrap();
         assert!(svg.contains(">API 서버 1<") && svg.contains(">/registry/pods<"), "{svg}");
     }
 }

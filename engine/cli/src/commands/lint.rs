@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use labkit_lab::drills::{self, Catalogue};
 use labkit_lab::executor::{Executor, in_order};
 use labkit_lab::{
-    Files, LabFolder, LintOptions, LintResult, Page, Pasted, lint_drills, lint_with, load_pages, text,
+    Files, LabFolder, LintOptions, LintResult, Page, Pasted, lint_drills, lint_languages, lint_with,
+    load_pages, misnamed_pages, text,
 };
 use labkit_live::{Exit, Failure, Outcome, Screen, Style, paste};
 use labkit_sim::Pace;
@@ -21,7 +22,7 @@ const LAB_PASTED_PERCENT_MAX: u32 = 50;
 const COURSE_PASTED_PERCENT_MAX: u32 = 25;
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
-    let (labs, catalogues) = (labs(global, arguments)?, catalogues(global, arguments)?);
+    let (labs, catalogues) = (labs(screen, global, arguments)?, catalogues(global, arguments)?);
     let progress = Progress::of_steps(screen, labs.len() as u64);
     let lint = |lab: &LabFolder, executor: Executor<'_>| {
         progress.set_message(lab.name());
@@ -61,17 +62,20 @@ fn on_all_cores(count: usize, job: &(dyn Fn(usize) + Sync)) {
 }
 
 /// Loads the named labs, or the whole course. Reports the problems of all files together.
-fn labs(global: &Global, arguments: &LintArguments) -> Result<Vec<LabFolder>, Failure> {
+fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<Vec<LabFolder>, Failure> {
     if arguments.labs.is_empty() {
-        return of_course(global);
+        return of_course(screen, global);
     }
     let (mut labs, mut problems) = (Vec::new(), Vec::new());
     for path in arguments.labs.iter().filter(|path| in_catalogue(path).is_none()) {
         let read = if is_course(path) {
-            of_course(&Global { course: Some(path.clone()), ..global.clone() })
+            of_course(screen, &Global { course: Some(path.clone()), ..global.clone() })
         } else if path.join("lab.yaml").exists() || path.is_file() {
             let is_file = path.ends_with("lab.yaml");
             let folder = if is_file { path.parent().unwrap_or(Path::new(".")) } else { path };
+            misnamed_pages(&FolderFiles::new(folder), "")
+                .into_iter()
+                .for_each(|warning| screen.warn(warning));
             course::read_lab(folder).map(|lab| vec![lab])
         } else {
             course::find(global, &path.to_string_lossy()).map(|found| vec![found.folder])
@@ -114,10 +118,12 @@ fn in_catalogue(path: &Path) -> Option<(PathBuf, Option<String>)> {
 }
 
 /// Loads all labs of a course, and checks the pages beside them.
-fn of_course(global: &Global) -> Result<Vec<LabFolder>, Failure> {
+fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure> {
     let course = course::open(global)?;
     if let Some(folder) = course::folder(global)? {
-        pages(&folder, &FolderFiles::new(&folder))?;
+        let files = FolderFiles::new(&folder);
+        pages(&folder, &files)?;
+        lint_languages(&files, &course.loaded).into_iter().for_each(|warning| screen.warn(warning));
     }
     Ok(course.labs().map(|(_, lab)| lab.clone()).collect())
 }

@@ -20,6 +20,7 @@ mod home;
 #[cfg(target_os = "linux")]
 mod hostile_submissions;
 mod kubectl;
+mod languages;
 mod lecture_commands;
 #[path = "../../../../tests/linearizability.rs"]
 mod linearizability;

@@ -103,7 +103,7 @@ fn an_untranslated_page_is_marked() {
     );
     home.write("notes/chapters/plan.svg", "<svg xmlns='http://www.w3.org/2000/svg'/>");
     build(&home);
-    let untranslated = "아직 영어로만";
+    let untranslated = "아직 번역되지";
     assert!(text(&home, "site/ko/labs/two-replicas/index.html").contains(untranslated));
     assert!(!text(&home, "site/ko/labs/second/index.html").contains(untranslated));
     assert!(text(&home, "site/ko/chapters/1-rules.html").contains(untranslated));

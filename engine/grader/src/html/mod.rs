@@ -17,7 +17,6 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use handlebars::{Context, Handlebars, Helper, HelperResult, Output, RenderContext};
 use labkit_lab::copies::Finding;
 use labkit_lab::{Language, Text};
 use serde_json::{Value, json};
@@ -54,7 +53,7 @@ impl Gradebook {
             copies: self.labs.iter().map(|lab| lab.class.copies()).collect(),
             language,
         };
-        let templates = templates(language);
+        let templates = labkit_book::messages::templates(&TEMPLATES, language);
         let render = |name: &str, data: &Value| {
             templates.render(name, data).expect("the templates are checked by a test")
         };
@@ -64,7 +63,7 @@ impl Gradebook {
         let data = json!({
             "language": language.code(),
             "style": include_str!("templates/report.css"),
-            "player": students.contains("<button").then(|| json!({"style": player::STYLE, "script": player::script()})),
+            "player": students.contains("<button").then(|| json!({"style": player::STYLE, "script": player::script(language)})),
             "title": page.localize(title),
             "isCourse": page.is_course(),
             "overview": page.overview(),
@@ -109,26 +108,6 @@ impl Page<'_> {
         }
         all
     }
-}
-
-/// Returns the templates, with the helper `{{t "English" "한국어"}}`.
-fn templates(language: Language) -> Handlebars<'static> {
-    let mut registry = Handlebars::new();
-    registry.set_strict_mode(true);
-    for (name, text) in TEMPLATES {
-        registry.register_template_string(name, text).expect("the templates are checked by a test");
-    }
-    let translate = move |helper: &Helper<'_>,
-                          _: &Handlebars<'_>,
-                          _: &Context,
-                          _: &mut RenderContext<'_, '_>,
-                          out: &mut dyn Output|
-          -> HelperResult {
-        let text = helper.param(language.pick(0, 1)).and_then(|text| text.value().as_str());
-        Ok(out.write(text.unwrap_or_default())?)
-    };
-    registry.register_helper("t", Box::new(translate));
-    registry
 }
 
 /// Returns a share in whole percent.

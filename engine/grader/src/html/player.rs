@@ -7,6 +7,8 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
+use labkit_book::messages::catalogue_script;
+use labkit_lab::Language;
 use labkit_lab::picture::{Excerpt, Selection};
 use regex::Regex;
 use serde_json::{Value, json};
@@ -26,6 +28,8 @@ pub(super) const STYLE: &str = theme!("picture/standalone.css", "picture/picture
 
 /// Each module follows those that it imports.
 const MODULES: &str = theme!(
+    "book/particles.js",
+    "book/messages.js",
     "book/page.js",
     "picture/frames.js",
     "picture/captions.js",
@@ -49,10 +53,10 @@ pub(crate) fn pack(excerpt: &Excerpt) -> Option<String> {
     (!picture.frames.is_empty() && packed.len() <= PACKED_MAX).then_some(packed)
 }
 
-/// Returns the modules as one script, and the digest by which the report's security policy allows only this script.
-pub(super) fn script() -> Value {
+/// Returns the modules and their messages as one script, and the digest by which the report's security policy allows only this script.
+pub(super) fn script(language: Language) -> Value {
     // Browsers compute the digest after they have converted the line ends.
-    let text = IMPORT.replace_all(&MODULES.replace('\r', ""), "").into_owned();
+    let text = catalogue_script(MODULES, language) + &IMPORT.replace_all(&MODULES.replace('\r', ""), "");
     json!({"digest": STANDARD.encode(Sha256::digest(&text)), "text": text})
 }
 

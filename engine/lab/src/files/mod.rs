@@ -13,4 +13,5 @@ pub mod policy;
 pub mod schema;
 pub(crate) mod source;
 pub(crate) mod submission;
+pub mod translations;
 pub(crate) mod variants;

@@ -21,7 +21,7 @@ use crate::results::report::{Report, Verdict};
 use crate::run::checks::Timing;
 use crate::run::grade::{grade, trusted};
 use crate::syntax::template::plain_text;
-use crate::text::{Language, Text, text};
+use crate::text::{Text, text};
 
 /// Maximum number of seeds for grading mutants. The lab's own submissions are graded on all seeds.
 const MUTANT_SEEDS_MAX: u64 = 3;
@@ -323,11 +323,20 @@ fn commands_by_task(readme: &str) -> BTreeMap<String, Vec<String>> {
     commands
 }
 
-/// Reports commands that only one of README.md and README.ko.md has.
+/// Compares the commands of each translation with those of the first README.
 fn differing_commands(lab: &LabFolder) -> Vec<Text> {
-    let of = |language| lab.readme.get(&language).map(|readme| commands_by_task(readme)).unwrap_or_default();
-    let (english, korean) = (of(Language::En), of(Language::Ko));
-    let names: BTreeSet<&String> = english.keys().chain(korean.keys()).collect();
+    let pages =
+        lab.readme.iter().map(|(language, page)| (language.markdown_file("README"), commands_by_task(page)));
+    let pages = Vec::from_iter(pages);
+    pages.iter().skip(1).flat_map(|other| missing_commands(&pages[0], other)).collect()
+}
+
+/// The name of a README, and its commands by task.
+type Commands = (String, BTreeMap<String, Vec<String>>);
+
+/// Reports commands that only one of two READMEs has.
+fn missing_commands((first_file, first): &Commands, (other_file, other): &Commands) -> Vec<Text> {
+    let names: BTreeSet<&String> = first.keys().chain(other.keys()).collect();
     let mut problems = Vec::new();
     for name in names {
         let place = match name.as_str() {
@@ -335,11 +344,9 @@ fn differing_commands(lab: &LabFolder) -> Vec<Text> {
             name => text!("in task {name}"),
         };
         let lines = |of: &BTreeMap<String, Vec<String>>| of.get(name).cloned().unwrap_or_default();
-        let (english, korean) = (lines(&english), lines(&korean));
+        let (first, other) = (lines(first), lines(other));
         let missing = |of: &[String], other: &[String]| of.iter().find(|line| !other.contains(line)).cloned();
-        for (file, line) in
-            [("README.ko.md", missing(&english, &korean)), ("README.md", missing(&korean, &english))]
-        {
+        for (file, line) in [(other_file, missing(&first, &other)), (first_file, missing(&other, &first))] {
             problems.extend(line.map(|line| {
                 text!("{file} is missing a command that appears {place} in the other README: {line}")
             }));

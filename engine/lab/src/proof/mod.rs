@@ -4,6 +4,7 @@
 pub mod executor;
 pub(crate) mod lint;
 pub(crate) mod lint_drills;
+pub(crate) mod lint_languages;
 pub(crate) mod mutants;
 pub(crate) mod probes;
 pub(crate) mod record;

@@ -138,8 +138,8 @@ fn a_single_readme_is_used_for_both_languages() {
         let mut files = good();
         files.0.remove(&format!("good/{gone}"));
         let lab = load_lab(&files, "good").unwrap();
-        assert_eq!(lab.languages(), [left]);
-        assert_eq!(lab.readme[&Language::En], lab.readme[&Language::Ko]);
+        assert_eq!(Vec::from_iter(lab.readme.keys()), [&left]);
+        assert_eq!(lab.readme_in(Language::En), lab.readme_in(Language::Ko));
         assert_eq!(
             labkit_lab::lint_lab(&lab, 1).problems.len(),
             1,
@@ -147,7 +147,7 @@ fn a_single_readme_is_used_for_both_languages() {
         );
     }
     let mut files = good();
-    assert_eq!(load_lab(&files, "good").unwrap().languages(), Language::ALL);
+    assert_eq!(load_lab(&files, "good").unwrap().readme.len(), 2);
     files.0.retain(|path, _| !path.contains("README"));
     let problems = load_lab(&files, "good").unwrap_err();
     assert_eq!(problems[0].to_string(), "good/README.md:1:1: there is no README.md");

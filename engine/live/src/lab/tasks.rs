@@ -1,6 +1,6 @@
 //! Finds a task by its number or id, and its text in the lab's page.
 
-use labkit_lab::{Text, text};
+use labkit_lab::{Language, Text, text};
 
 use super::{LiveLab, checks};
 use crate::failure::Failure;
@@ -37,12 +37,12 @@ pub(super) async fn text(live: &LiveLab, wanted: Option<&str>, unfolds: bool) ->
     })
 }
 
-/// Returns the text of a task, or the introduction, in both languages, with the student's variants.
+/// Returns the text of a task, or the introduction, in each language, with the student's variants.
 pub(super) fn from_page(live: &LiveLab, unfolds: bool, task: Option<&str>) -> Text {
     let in_language = |language| {
-        let page = live.options.lab.readme.get(&language);
+        let page = live.options.lab.readme_in(language);
         let part = page.map(|page| readme::part(page, task, language, unfolds));
         live.session.fill_in_variants(&part.unwrap_or_default())
     };
-    Text::from_fn(live.options.lab.readme.keys().copied(), in_language)
+    Text::from_fn(Language::built_in().chain(live.options.lab.readme.keys().copied()), in_language)
 }

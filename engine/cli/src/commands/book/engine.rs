@@ -5,6 +5,7 @@ use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_book::Engine;
+use labkit_lab::translations::LOCALES;
 use labkit_lab::{Files, Text, drills, load_drills, text};
 use labkit_live::{Failure, Screen};
 use serde_json::json;
@@ -56,10 +57,8 @@ pub(super) fn with_labs(
         labs.insert(name.to_owned(), encode(&lab.dir, &files.0));
     }
     if let Ok(Some(_)) = load_drills(source) {
-        labs.insert(
-            drills::FOLDER.to_owned(),
-            encode(Path::new(drills::FOLDER), &files_below(source, drills::FOLDER)),
-        );
+        let files = [drills::FOLDER, LOCALES].into_iter().flat_map(|folder| files_below(source, folder));
+        labs.insert(drills::FOLDER.to_owned(), encode(Path::new(drills::FOLDER), &files.collect()));
     }
     Engine { module, labs }
 }

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
-use labkit_lab::{GradeOptions, Language, LoadedCourse, Report, grade_with_excerpt, text};
+use labkit_lab::{GradeOptions, Language, LoadedCourse, Report, grade_with_excerpt, lint_languages, text};
 use labkit_live::layout::{format_duration, truncate};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
@@ -82,6 +82,9 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     let course = course::open(global)?;
     let source = Source::find(screen, global)?;
     let pages = source.pages()?;
+    lint_languages(source.files.as_ref(), &course.loaded)
+        .into_iter()
+        .for_each(|warning| screen.warn(warning));
     // The book leaves out drills that do not load, so report their problems here.
     course::drills(global)?;
     let handout = if arguments.for_students { Handout::Practice } else { Handout::WithAnswers };

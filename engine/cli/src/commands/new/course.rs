@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use include_dir::{Dir, include_dir};
-use labkit_lab::{schema_text, schemas, text};
+use labkit_lab::{Language, schema_text, schemas, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
@@ -18,7 +18,8 @@ static COURSE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-course");
 const FIRST_LAB: &str = "two-replicas";
 
 pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
-    let (name, language) = (&arguments.new_name, screen.language);
+    let (name, language) =
+        (&arguments.new_name, screen.language.closest(Language::built_in()).unwrap_or_default());
     let folder = new_folder("course", name, arguments.dir.as_deref())?;
     let whole = std::path::absolute(&folder).map_err(|error| cannot_read(&folder, &error))?;
     let values = TemplateValues {

@@ -98,10 +98,10 @@ fn suggestion(name: &str, what: &str) -> String {
     if name.is_empty() { format!("my-{what}") } else { name.to_owned() }
 }
 
-/// Returns the languages of the course, or both if there is no readable course.
+/// Returns the languages of the course, or the built-in ones if there is no readable course.
 fn languages(course: Option<&Path>) -> Vec<Language> {
     let course = course.and_then(|folder| load_course(&FolderFiles::new(folder)).ok());
-    course.map_or_else(|| Language::ALL.to_vec(), |course| course.languages())
+    course.map_or_else(|| Language::built_in().collect(), |course| course.languages())
 }
 
 fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {

@@ -27,8 +27,8 @@ pub fn write(
 ) -> Result<Vec<PathBuf>, Failure> {
     let (mut written, mut files) = (Vec::new(), Vec::new());
     collect(template, &mut files);
-    for (path, text) in files.into_iter().filter(|(path, _)| values.has_language_of(path)) {
-        let target = folder.join(path);
+    for (path, text) in files {
+        let Some(target) = values.name_of(path).map(|name| folder.join(name)) else { continue };
         write_file(&target, values.fill(text, &target))?;
         written.push(target);
     }
@@ -47,17 +47,29 @@ fn collect(folder: &'static Dir<'static>, files: &mut Vec<(&'static Path, &'stat
 }
 
 impl TemplateValues<'_> {
-    fn has_language_of(&self, path: &Path) -> bool {
-        match path.to_str() {
-            Some("README.md") => self.languages.contains(&Language::En),
-            Some("README.ko.md") => self.languages.contains(&Language::Ko),
-            _ => true,
-        }
+    /// The wanted languages in which the template is written.
+    fn written(&self) -> Vec<Language> {
+        [Language::En, Language::Ko]
+            .into_iter()
+            .filter(|language| self.languages.contains(language))
+            .collect()
+    }
+
+    /// Returns `None` for a README that is not wanted. A course in other languages gets the English one to translate.
+    fn name_of(&self, path: &Path) -> Option<PathBuf> {
+        let language = match path.to_str() {
+            Some("README.md") if self.written().is_empty() => self.languages.first().unwrap_or(&Language::En),
+            Some("README.md") => self.languages.iter().find(|language| **language == Language::En)?,
+            Some("README.ko.md") => self.languages.iter().find(|language| **language == Language::Ko)?,
+            _ => return Some(path.to_owned()),
+        };
+        Some(language.markdown_file("README").into())
     }
 
     fn fill(&self, text: &str, target: &Path) -> String {
-        let mut text = match self.languages {
-            [only] => in_one_language(text, *only),
+        let mut text = match self.written()[..] {
+            [] => in_one_language(text, Language::En),
+            [only] => in_one_language(text, only),
             _ => text.to_owned(),
         };
         for (mark, name) in self.names {
@@ -96,7 +108,7 @@ fn keep_language(line: &str, language: Language) -> String {
         let (before, rest) = line.split_once("{en: ")?;
         let (english, rest) = rest.split_once(", ko: ")?;
         let (korean, after) = rest.split_once('}')?;
-        Some(format!("{before}{}{after}", language.pick(english, korean)))
+        Some(format!("{before}{}{after}", if language == Language::Ko { korean } else { english }))
     };
     pair(line).unwrap_or_else(|| line.to_owned())
 }
@@ -129,7 +141,7 @@ mod tests {
     #[test]
     fn files_begin_with_a_schema_line() {
         check(
-            &Language::ALL,
+            &[Language::En, Language::Ko],
             "@@SCHEMA:lab@@\nname: @@NAME@@\ntitle: {en: A, ko: 가}\n",
             "# yaml-language-server: $schema=../../schemas/lab.schema.json\nname: mine\ntitle: {en: A, ko: 가}\n",
         );

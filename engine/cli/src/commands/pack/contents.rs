@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use labkit_lab::page::{Link, Page, Reader, within};
-use labkit_lab::{Files, LabFolder, Language};
+use labkit_lab::{Files, LabFolder};
 use labkit_live::Failure;
 
 use crate::files::cannot_read;
@@ -77,7 +77,7 @@ pub fn resolve_links(
     files: &mut BTreeMap<String, Vec<u8>>,
 ) {
     let folder = lab.dir.to_string_lossy();
-    for language in Language::ALL {
+    for language in lab.readme.keys() {
         let path = format!("{folder}/{}", language.markdown_file("README"));
         let Some(mut page) = files.get(&path).map(|page| String::from_utf8_lossy(page).into_owned()) else {
             continue;

@@ -116,6 +116,10 @@ fn collect(
 ) -> Result<Contents, Failure> {
     let mut all = Contents::default();
     all.files.insert("course.yaml".to_owned(), course_of(open_course, chosen));
+    for (_, path) in labkit_lab::translations::catalogues(source) {
+        let bytes = source.read(&path).map_err(|error| cannot_read(Path::new(&path), &error))?;
+        all.files.insert(path, bytes);
+    }
     for lab in chosen {
         let Contents { files, left_out } = of_lab(source, lab, handout)?;
         all.files.extend(files);
@@ -154,8 +158,8 @@ fn own_files(
         let text = decode(&name, &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))?;
         if matches!(handout, Handout::Practice) { answers::obfuscate(&text).unwrap_or(text) } else { text }
     };
-    let pages = lab.languages().iter().map(|language| {
-        (language.markdown_file("README"), Page::parse(&lab.readme[language]).markdown_for(handout.reader()))
+    let pages = lab.readme.iter().map(|(language, page)| {
+        (language.markdown_file("README"), Page::parse(page).markdown_for(handout.reader()))
     });
     Ok(pages.chain([("lab.yaml".to_owned(), definition)]).collect())
 }

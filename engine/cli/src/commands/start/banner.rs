@@ -40,7 +40,7 @@ impl Started {
         if screen.json {
             return screen.print_json(&Ready { resumed: start.resumed(), ..ready.clone() });
         }
-        let page = lab.readme.get(&language).map_or("", String::as_str);
+        let page = lab.readme_in(language).map_or("", String::as_str);
         screen.print_prose(screen.paint(Style::Bold, &lab.lab.title));
         for message in &start.messages {
             screen.print("");

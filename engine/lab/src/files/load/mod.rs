@@ -25,6 +25,7 @@ use crate::files::course::Course;
 use crate::files::lab::{Lab, Metadata};
 use crate::files::source::{Files, join};
 use crate::files::submission::Submission;
+use crate::files::translations::choose;
 use crate::files::variants::{self, Secrets, Variant};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::document::Part;
@@ -34,6 +35,7 @@ use crate::text::{Language, text};
 pub use course_file::add_lab_to_course;
 pub use drills::{drill_files, load_drills};
 pub use images::load_images;
+pub(crate) use pages::CHAPTERS;
 pub use pages::{Page, load_pages};
 pub use policy::PolicyFile;
 use reader::{FileKind, LoadedFile};
@@ -48,7 +50,7 @@ pub struct LabFolder {
     pub dir: PathBuf,
     /// The lab, with the first sample value of each variant.
     pub lab: Lab,
-    /// README text by language. If there is only one README, it is used for both languages.
+    /// README text by language.
     pub readme: BTreeMap<Language, String>,
     pub start: Submission,
     /// Empty in the copy for students.
@@ -59,8 +61,6 @@ pub struct LabFolder {
     pub right: BTreeMap<String, Submission>,
     /// Wrong submissions by folder name.
     pub wrong: BTreeMap<String, Submission>,
-    /// Languages with a README file.
-    languages: Vec<Language>,
     /// Content of `lab.yaml` and the files that it refers to, before variants are filled in.
     document: Value,
 }
@@ -102,7 +102,7 @@ impl LoadedCourse {
     /// Languages of the labs. Some labs may lack one of them.
     pub fn languages(&self) -> Vec<Language> {
         let languages: BTreeSet<Language> =
-            self.labs.values().flat_map(|lab| lab.languages()).copied().collect();
+            self.labs.values().flat_map(|lab| lab.readme.keys()).copied().collect();
         languages.into_iter().collect()
     }
 }
@@ -134,7 +134,6 @@ impl LabFolder {
             is_students_copy: false,
             right: BTreeMap::new(),
             wrong: BTreeMap::new(),
-            languages: Vec::new(),
             document: Value::Null,
         }
     }
@@ -143,9 +142,9 @@ impl LabFolder {
         &self.lab.metadata.name
     }
 
-    /// Languages with a README file.
-    pub fn languages(&self) -> &[Language] {
-        &self.languages
+    /// The README for a reader of this language. It is in another one if there is no translation.
+    pub fn readme_in(&self, language: Language) -> Option<&String> {
+        choose(&self.readme, language).map(|(_, page)| page)
     }
 
     /// Draws the variants from a seed. Returns the lab with the values filled in, and the values.
@@ -399,33 +398,10 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
             let is_students_copy = solution.is_none();
             let solution = solution.unwrap_or_else(|| Submission::new(&loaded.typed.metadata.name));
             let dir = PathBuf::from(folder);
-            let languages = readme.keys().copied().collect();
-            let readme = in_every_language(readme);
-            Ok(LabFolder {
-                dir,
-                lab,
-                readme,
-                start,
-                solution,
-                is_students_copy,
-                right,
-                wrong,
-                languages,
-                document,
-            })
+            Ok(LabFolder { dir, lab, readme, start, solution, is_students_copy, right, wrong, document })
         }
         _ => Err(problems),
     }
-}
-
-/// Uses the text of the existing language for a missing one.
-fn in_every_language(mut text: BTreeMap<Language, String>) -> BTreeMap<Language, String> {
-    if let Some(first) = text.values().next().cloned() {
-        for language in Language::ALL {
-            text.entry(language).or_insert_with(|| first.clone());
-        }
-    }
-    text
 }
 
 fn read_first_sample(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {

@@ -1,16 +1,17 @@
 //! Pages of a course other than its labs: README.md, which is the first page of the book, the files in `chapters/`, and
-//! the pages of the sessions. Each has an English file, a Korean file (`README.ko.md`, `chapters/rules.ko.md`), or both.
+//! the pages of the sessions. Each has a file for one or more languages: `chapters/rules.md`, `chapters/rules.ja.md`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::readme::{broken_links, languages_of};
+use super::readme::broken_links;
 use crate::files::page;
 use crate::files::source::{Files, join};
+use crate::files::translations::{languages_of, split};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::text::{Language, text};
 
 /// Folder with the course's chapters.
-const CHAPTERS: &str = "chapters";
+pub(crate) const CHAPTERS: &str = "chapters";
 
 /// File name of a session's chapter, which the book shows before the labs of the session.
 pub(super) const CHAPTER: &str = "README";
@@ -68,8 +69,9 @@ pub(super) fn load_page(
 /// Folder and base name of each page.
 fn names(files: &dyn Files) -> Vec<(&'static str, String)> {
     let chapters = files.list(CHAPTERS);
-    let chapters = chapters.iter().filter_map(|file| file.strip_suffix(".md"));
-    let chapters: BTreeSet<&str> = chapters.map(|name| name.strip_suffix(".ko").unwrap_or(name)).collect();
+    let stems =
+        chapters.iter().filter_map(|file| split(file).map(|(stem, _)| stem).or(file.strip_suffix(".md")));
+    let chapters: BTreeSet<&str> = stems.collect();
     let chapters = chapters.into_iter().map(|name| (CHAPTERS, name.to_owned()));
     std::iter::once(("", "README".to_owned())).chain(chapters).collect()
 }
@@ -89,6 +91,8 @@ mod tests {
             ("chapters/2-marks.md", "# Marks"),
             ("chapters/1-rules.ko.md", "# 규칙"),
             ("chapters/1-rules.md", "# Rules"),
+            ("chapters/1-rules.pt-BR.md", "# Regras"),
+            ("chapters/node.js.md", "# Node.js"),
             ("chapters/plan.svg", "<svg/>"),
             ("README.ko.md", "![](chapters/plan.svg)"),
         ]);
@@ -101,8 +105,9 @@ mod tests {
             found,
             [
                 ("README.md", vec!["ko"]),
-                ("chapters/1-rules.md", vec!["en", "ko"]),
+                ("chapters/1-rules.md", vec!["en", "ko", "pt-BR"]),
                 ("chapters/2-marks.md", vec!["en"]),
+                ("chapters/node.js.md", vec!["en"]),
             ]
         );
         assert!(pages[0].is_first() && !pages[1].is_first());

@@ -1,4 +1,4 @@
-//! Validates README.md and README.ko.md: at least one must exist, directives must be known, every task must be
+//! Validates the README in each language: at least one must exist, directives must be known, every task must be
 //! included, and links must lead to existing files.
 
 use std::collections::BTreeMap;
@@ -7,17 +7,12 @@ use std::sync::Arc;
 
 use crate::files::lab::Lab;
 use crate::files::page::{Block, Directive, Kind, Link, Page, within};
-use crate::files::source::{Files, is_absent, join};
+use crate::files::source::{Files, join};
+use crate::files::translations::languages_of;
 use crate::results::picture::{Figure, Selection};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::document::{decode, list_of, suggestion};
 use crate::text::{Language, Text, text};
-
-/// Languages in which a Markdown file exists.
-pub(super) fn languages_of(files: &dyn Files, folder: &str, stem: &str) -> Vec<Language> {
-    let is_there = |language: &Language| !is_absent(files, &join(folder, &language.markdown_file(stem)));
-    Language::ALL.into_iter().filter(is_there).collect()
-}
 
 /// Loads the README files. At least one must exist.
 pub(super) fn load(
@@ -31,7 +26,7 @@ pub(super) fn load(
     if languages.is_empty() {
         let missing = text!("there is no README.md");
         problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(text!(
-            "write the instructions in README.md (English), README.ko.md (Korean), or both"
+            "write the instructions in README.md for English, or in a file such as README.ko.md for another language"
         )));
     }
     for language in languages {
