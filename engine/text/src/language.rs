@@ -90,11 +90,6 @@ impl Language {
         if name == "English" && self != Language::En { self.to_string() } else { name }
     }
 
-    /// Returns the value for this language.
-    pub fn pick<T>(self, en: T, ko: T) -> T {
-        if self == Language::Ko { ko } else { en }
-    }
-
     /// Name of a Markdown file in this language: `README.md` or `README.ko.md`.
     pub fn markdown_file(self, stem: &str) -> String {
         if self == Language::En { format!("{stem}.md") } else { format!("{stem}.{self}.md") }

@@ -17,12 +17,6 @@ use crate::{Language, Text, catalogue, particles};
 /// ```
 #[macro_export]
 macro_rules! text {
-    ($en:literal, $ko:literal $(, $part:ident)*) => {
-        $crate::Text::from_fn(std::iter::once($crate::Language::Ko)$(.chain($part.languages()))*, |_language| {
-            $(let $part = $part.for_language(_language);)*
-            if _language == $crate::Language::Ko { format!($ko) } else { format!($en) }
-        })
-    };
     ($id:literal $(| $plural:literal)?, context = $context:literal $(, $name:ident = $value:expr)* $(,)?) => {{
         $(let $name = &$value;)*
         $crate::Message { context: $context, id: $id, plural: concat!($($plural)?) }

@@ -21,10 +21,6 @@ pub struct Text {
 }
 
 impl Text {
-    pub fn new(en: &str, ko: &str) -> Text {
-        Text::from_fn([Language::Ko], |language| language.pick(en, ko).to_owned())
-    }
-
     /// Creates a text that is the same in all languages, such as the output of a tool.
     pub fn plain(text: impl Into<String>) -> Text {
         Text { en: text.into(), translations: BTreeMap::new() }

@@ -78,8 +78,7 @@ impl Visitor<'_> {
         let tokens: Vec<TokenTree> = tokens.into_iter().collect();
         let words: Vec<String> = tokens.iter().map(ToString::to_string).collect();
         let string = |index: usize| Some(syn::parse_str::<LitStr>(words.get(index)?).ok()?.value());
-        let is_old_form = || words.get(1).is_some_and(|word| word == ",") && string(2).is_some();
-        if let Some(id) = string(0).filter(|_| is_message && !is_old_form()) {
+        if let Some(id) = string(0).filter(|_| is_message) {
             let plural = string(2).unwrap_or_default();
             let context =
                 words.windows(2).position(|pair| pair == ["context", "="]).and_then(|at| string(at + 2));
