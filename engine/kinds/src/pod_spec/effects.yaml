@@ -53,7 +53,7 @@ warned:
     ko: 종료된 컨테이너만 다시 시작합니다.
   - fields: [containers.*Probe.terminationGracePeriodSeconds]
     en: The pod's grace period applies.
-    ko: Pod의 유예 기간이 적용됩니다.
+    ko: Pod의 유예 시간이 적용됩니다.
   - fields: [containers.*Probe.tcpSocket.host]
     en: The probe connects to the pod's address.
     ko: 프로브는 Pod의 주소로 연결합니다.
@@ -99,7 +99,7 @@ partial:
     ko: IPC를 사용하는 프로그램이 없습니다.
   - fields: [imagePullSecrets]
     en: A missing Secret is reported. No registry asks for credentials.
-    ko: 시크릿이 없으면 알려 줍니다. 자격 증명을 요구하는 레지스트리는 없습니다.
+    ko: Secret이 없으면 알려 줍니다. 자격 증명을 요구하는 레지스트리는 없습니다.
   - fields: [containers.resources]
     en: A CPU limit slows nothing down. The memory limit is compared with the usage that the image declares.
     ko: CPU 제한이 실행을 느리게 하지는 않습니다. 메모리 제한은 이미지가 선언한 사용량과 비교합니다.
