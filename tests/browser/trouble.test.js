@@ -69,6 +69,24 @@ check("work survives a reload and a crash", async (student) => {
   student.errors.length = 0;
 });
 
+check("work that release 2718534 stored in the browser is continued", async (student) => {
+  const text = readFileSync("engine/cli/tests/samples/2718534/browser/kill-the-leader.labkit.json", "utf8");
+  await student.page.goto(LAB);
+  /** @param {string} text */
+  const store = (text) =>
+    new Promise((resolve) => {
+      localStorage.setItem("labkit-student", "20260001");
+      const opening = indexedDB.open("labkit", 1);
+      opening.onupgradeneeded = () =>
+        opening.result.createObjectStore("work").put(text, ["labkit:/course/kill-the-leader", "text"]);
+      opening.onsuccess = resolve;
+    });
+  await student.page.evaluate(store, text);
+  await student.start(LAB);
+  await student.run("history");
+  await student.reads("labkit answer outage 1.5");
+});
+
 check("a cleared screen stays clear when a wide table stops the wrapping", async (student) => {
   await student.start(LAB);
   await student.run("seq 1001 1100");
