@@ -7,6 +7,8 @@ use polib::message::MessageView;
 use crate::catalogue::{BUILT_IN, Entry};
 use crate::{Catalogue, Language, Message, Text, placeholders, plural, text};
 
+const DEFAULT_HEADER: &str = "msgid \"\"\nmsgstr \"Plural-Forms: nplurals=2; plural=(n != 1);\"\n";
+
 /// A mistake in a PO file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CatalogueError {
@@ -19,14 +21,16 @@ impl Catalogue {
     /// Parses a PO file. A translation can leave out a placeholder of its message, but cannot add one.
     pub fn parse(source: &str) -> Result<Catalogue, Vec<CatalogueError>> {
         let in_header = |message| vec![CatalogueError { line: 1, message }];
-        let file = polib::po_file::parse_from_reader(normalize(source)?.as_bytes())
+        // polib requires a header, of which only the plural rule matters here.
+        let header = if source.contains("Plural-Forms") { "" } else { DEFAULT_HEADER };
+        let file = polib::po_file::parse_from_reader([header, &normalize(source)?].concat().as_bytes())
             .map_err(|error| in_header(text!("the header is invalid: {error}")))?;
         let (rule, form_count) = (&file.metadata.plural_rules.expr, file.metadata.plural_rules.nplurals);
         if !(0..1000).all(|count| plural::evaluate(rule, count).is_some_and(|form| form < form_count)) {
             return Err(in_header(text!("`Plural-Forms` has an invalid rule: {rule}")));
         }
         let (mut entries, mut errors) = (Vec::new(), Vec::new());
-        for message in file.messages() {
+        for message in file.messages().filter(|message| !message.msgid().is_empty()) {
             match entry(message, form_count) {
                 Ok(entry) => entries.push(entry),
                 Err(problem) => {
@@ -206,7 +210,7 @@ msgstr "otwarty"
         check(&format!("{POLISH}msgid \"a\"\nmsgid \"b\"\nmsgstr \"c\""), 4, "unexpected line");
         check(&format!("{POLISH}\nmsgid \"{{a}}\"\nmsgstr \"{{b}}\""), 4, "no placeholder `{b}`");
         check(&format!("{POLISH}msgid \"a\"\nmsgid_plural \"b\"\nmsgstr[0] \"c\""), 3, "nplurals=3");
-        check("msgid \"a\"\nmsgstr \"b\"", 1, "header");
+        check("msgid \"a\"\nmsgstr \"{b}\"", 1, "no placeholder");
         for rule in ["n", "n %", "n / 0", "(0", "0 0", &"(".repeat(100_000)] {
             check(
                 &format!("msgid \"\"\nmsgstr \"Plural-Forms: nplurals=2; plural={rule};\""),
