@@ -42,7 +42,7 @@ function lastSound(text) {
 function soundOfLatin(written) {
   const word = written.toLowerCase();
   if (/^(check|ip|vip|readme|oidc)$/.test(word)) return "vowel";
-  if (/^(get|put|set|job|web|nat|top|pem)$/.test(word)) return "consonant";
+  if (/^(get|put|set|job|web|nat|top|pem|type)$/.test(word)) return "consonant";
   const isAcronym = !/[aeiouy]/.test(word) || /^[A-Z]{1,3}$/.test(written);
   if ((isAcronym ? /[lr]$/ : /le?$/).test(word)) return "rieul";
   const closed = isAcronym ? /[mn]$/ : /([mn]e?|ng|ck|app|ook|oup|out|(?<![aeiouy])[aeiouy][bckpt])$/;

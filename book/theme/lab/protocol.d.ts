@@ -69,7 +69,6 @@ export type Requests = {
   };
   /** Connects a page. The rest of the connection carries its messages, one per line. */
   page: {
-    /** A language of the course. */
     language: string;
     /** Messages about the start of the lab, for the page to show. */
     notes: Array<string | {
@@ -140,7 +139,6 @@ export type FromPage = {
   type: "start";
   /** `None` for the playground. */
   lab?: string | null;
-  /** A language of the course. */
   language: string;
   student?: string | null;
   /** The work that the page has stored. A host with its own storage ignores it. */
@@ -179,6 +177,7 @@ export type TaskView = {
   explanation?: Text | null;
 };
 
+/** Has only the languages in which a value differs from English. Korean has a field of its own in the JSON. */
 export type CheckView = {
   id: string;
   title: Text;
@@ -189,14 +188,15 @@ export type CheckView = {
   unanswered: string | null;
   /** Whether the check fails now, but will pass as soon as the cluster reaches the expected state. */
   canStillPass: boolean;
-  /** In English. `in_korean` has the Korean texts. */
+  /** In English. */
   expected: string;
   /** Whether `expected` is an expression or a command of the lab file. */
   expectsExpression?: boolean;
   /** Whether `expected` describes messages or requests. They may contain the answer to a question. */
   expectsMessages?: boolean;
   actual: string;
-  inKorean?: InKorean | null;
+  inKorean?: Values | null;
+  inOtherLanguages?: Record<string, Values>;
   error: string | null;
   hint: Text | null;
   /** Id of the question whose answer this check evaluates. */
@@ -208,8 +208,8 @@ export type CheckView = {
 /** Result of a check. */
 export type Verdict = "passed" | "failed" | "skipped" | "notYet" | "soFar";
 
-/** The expected and the actual value in Korean. */
-export type InKorean = { expected: string; actual: string };
+/** The expected and the actual value of a check in one language. */
+export type Values = { expected: string; actual: string };
 
 export type ShownValues = { expected: boolean; actual: boolean };
 
@@ -240,9 +240,10 @@ export type LostPoints = {
   title: Text;
   live: number;
   graded: number;
-  /** What the graded run found, in English. `in_korean` has the Korean text. */
+  /** What the graded run found, in English. */
   actual: string;
-  inKorean?: InKorean | null;
+  inKorean?: Values | null;
+  inOtherLanguages?: Record<string, Values>;
   /** Steps that succeeded in the running lab but failed in grading, with the error. */
   failedSteps?: Array<string>;
   /** Verbs and actions that the submission leaves out. */

@@ -4,7 +4,7 @@
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Sound {
     Vowel,
-    /// ㄹ, which takes 로 like a vowel.
+    /// ㄹ, after which (으)로 is the same as after a vowel.
     Rieul,
     Consonant,
 }
@@ -25,7 +25,7 @@ const PARTICLES: [(&str, &str, &str); 7] = [
 /// Words that are not read as the rules of [`of_latin`] predict.
 const EXCEPTIONS: [(Sound, &[&str]); 2] = [
     (Vowel, &["check", "ip", "vip", "readme", "oidc"]),
-    (Consonant, &["get", "put", "set", "job", "web", "nat", "top", "pem"]),
+    (Consonant, &["get", "put", "set", "job", "web", "nat", "top", "pem", "type"]),
 ];
 
 /// Appends a part of a template to a text, with one form of each particle.

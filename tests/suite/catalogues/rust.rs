@@ -1,6 +1,6 @@
 //! The messages of the Rust source outside tests: the calls of `text!`, and the doc comments that clap prints as help.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use labkit_text::Message;
 use proc_macro2::{TokenStream, TokenTree};
@@ -10,7 +10,7 @@ use syn::{Attribute, Expr, ExprLit, Fields, Lit, LitStr, Meta};
 use super::{Messages, files};
 
 pub(super) fn extract(messages: &mut Messages) {
-    let mut visitor = Visitor { messages, help: BTreeMap::new(), hidden: BTreeSet::new() };
+    let mut visitor = Visitor { messages, help: BTreeMap::new(), hidden: BTreeMap::new() };
     for path in files("engine", "rs") {
         let source = std::fs::read_to_string(&path).unwrap();
         let is_test = path
@@ -22,7 +22,7 @@ pub(super) fn extract(messages: &mut Messages) {
             visitor.visit_file(&syn::parse_file(&source).unwrap());
         }
     }
-    let shown = visitor.help.into_iter().filter(|(name, _)| !visitor.hidden.contains(name));
+    let shown = visitor.help.into_iter().filter(|(name, _)| visitor.hidden.get(name) != Some(&true));
     for comment in shown.flat_map(|(_, comments)| comments) {
         // As in `labkit_live::help`, the first paragraph is one message, and the rest is another.
         comment.splitn(2, "\n\n").for_each(|id| visitor.messages.add(Message::new(id)));
@@ -33,8 +33,8 @@ struct Visitor<'a> {
     messages: &'a mut Messages,
     /// The doc comments of each of clap's types.
     help: BTreeMap<String, Vec<String>>,
-    /// The types of the arguments of hidden commands.
-    hidden: BTreeSet<String>,
+    /// Whether only hidden commands use a type of arguments.
+    hidden: BTreeMap<String, bool>,
 }
 
 impl Visit<'_> for Visitor<'_> {
@@ -60,13 +60,15 @@ impl Visit<'_> for Visitor<'_> {
 
     fn visit_item_enum(&mut self, item: &syn::ItemEnum) {
         for variant in item.variants.iter().filter(|_| has(&item.attrs, "derive", "Subcommand")) {
-            if !has(&variant.attrs, "command", "hide") {
+            let is_hidden = has(&variant.attrs, "command", "hide");
+            if !is_hidden {
                 let comments = self.help.entry(item.ident.to_string()).or_default();
                 comments.extend([doc_comment(&variant.attrs)].into_iter().chain(of_fields(&variant.fields)));
-            } else if let Some(syn::Type::Path(arguments)) =
-                variant.fields.iter().next().map(|field| &field.ty)
+            }
+            if let Some(syn::Type::Path(arguments)) = variant.fields.iter().next().map(|field| &field.ty)
+                && let Some(name) = arguments.path.get_ident()
             {
-                self.hidden.extend(arguments.path.get_ident().map(ToString::to_string));
+                *self.hidden.entry(name.to_string()).or_insert(true) &= is_hidden;
             }
         }
     }

@@ -301,7 +301,7 @@ pub struct RunArguments {
     #[arg(long, value_name = "DIR")]
     pub submission: Option<PathBuf>,
     /// Seed for the variants and for any random choices that the submission does not record [default: the seed of the
-    /// student who recorded the submission, or 1]
+    /// student who recorded the submission, or 1].
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
     /// Grade the submission as this student, using the same variants and random choices as `labkit grade`.

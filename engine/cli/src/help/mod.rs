@@ -223,7 +223,10 @@ mod tests {
         assert_ne!(text(english.get_about()), text(korean.get_about()), "{path}");
         let long = text(english.get_long_about());
         assert!(long.is_none() || long != text(korean.get_long_about()), "{path}, at length");
-        for argument in english.get_arguments().filter(|argument| argument.get_help().is_some()) {
+        for argument in english
+            .get_arguments()
+            .filter(|argument| argument.get_help().is_some() && !argument.is_hide_set())
+        {
             let other = korean.get_arguments().find(|other| other.get_id() == argument.get_id()).unwrap();
             assert_ne!(text(argument.get_help()), text(other.get_help()), "{path} {}", argument.get_id());
         }

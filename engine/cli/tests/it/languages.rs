@@ -63,9 +63,9 @@ fn a_translation_reaches_the_book_the_terminal_and_the_handout() {
     assert!(searched.contains("作成") && !searched.contains("秘密"));
 
     run(&home, "pack --student --out handout").exits_with(0);
-    let page = read(&home, "handout/two-replicas/README.ja.md");
+    let page = read(&home, "handout/labs/two-replicas/README.ja.md");
     assert!(page.contains("作成") && !page.contains("秘密"), "{page}");
-    assert_eq!(read(&home, "handout/locales/ja.po"), CATALOGUE);
+    assert_eq!(read(&home, "handout/labs/locales/ja.po"), CATALOGUE);
 
     run(&home, "start two-replicas").exits_with(0);
     for (locale, task) in [("ja_JP.UTF-8", "作成"), ("fr_FR.UTF-8", "Create a Deployment")] {

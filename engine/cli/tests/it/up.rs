@@ -210,7 +210,7 @@ fn invalid_kubeadm_files_are_refused_and_unsupported_fields_are_warnings() {
     let refused = home.run(&["up", "--config", "kubeadm.yaml"]).exits_with(2);
     assert!(refused.err.contains("v1beta9\" is not supported"), "{}", refused.err);
     let korean = home.run(&["up", "--config", "kubeadm.yaml", "--lang", "ko"]).exits_with(2);
-    assert!(korean.err.contains("은(는) 지원하지"), "{}", korean.err);
+    assert!(korean.err.contains("v1beta9\"는 지원하지"), "{}", korean.err);
     home.run(&["up", "--config", "absent.yaml"]).exits_with(2);
     let text = "apiVersion: kubeadm.k8s.io/v1beta3\nkind: ClusterConfiguration\ncertificatesDir: /pki\n\
         networking: {serviceSubnet: nowhere}\n";

@@ -312,6 +312,10 @@ fn first_problem(graded: &GradedSubmission) -> Option<&str> {
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
+
+    fn in_both(en: &str, ko: &str) -> Text {
+        serde_json::from_value(serde_json::json!({"en": en, "ko": ko})).unwrap()
+    }
     use crate::results::report::Visibility;
 
     /// Results of three students: one with full marks, one with a failed and a skipped check, and one whose submission
@@ -353,7 +357,7 @@ pub(super) mod tests {
         use Verdict::{Failed, Passed, Skipped};
         ClassReport {
             lab: "tiny".to_owned(),
-            title: text!("Tiny"),
+            title: in_both("Tiny", "작은 실습"),
             points_max: 4,
             submissions: vec![
                 graded("=cmd|' /C calc'!A0", Outcome::Graded, [Passed, Passed], &[]),
@@ -367,7 +371,7 @@ pub(super) mod tests {
     #[test]
     fn every_format_includes_the_warnings() {
         let mut class = class();
-        class.submissions[0].warnings = vec![text!("played as <a|b>")];
+        class.submissions[0].warnings = vec![in_both("played as <a|b>", "<a|b>로 실습함")];
         let markdown = class.to_markdown(Language::Ko);
         assert!(markdown.contains(r"| 4/4 | 채점됨 | &lt;a\|b&gt;로 실습함 |"), "{markdown}");
         assert!(class.to_csv().contains(",7,2,2,played as <a|b>\r\n"), "{}", class.to_csv());
