@@ -155,15 +155,21 @@ fn translated(text: &Text, language: Language) -> String {
 fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language: Language) -> LabPage {
     let folder = folder.with_placeholders();
     let (lab, readme) = (&folder.lab, choose(&folder.readme, language));
+    let mut name = translated(&lab.title, language);
+    // A translator may have written only the README. Its heading is then the only title in that language.
+    if let Some((_, text)) =
+        readme.filter(|(written_in, _)| *written_in == language && language != Language::En)
+        && name == lab.title.en
+        && let Some(heading) = labkit_lab::page::Page::parse(text).title()
+    {
+        name = heading.to_owned();
+    }
     LabPage {
         id: folder.name().to_owned(),
         folder: path.to_owned(),
-        title: match &lab.metadata.number {
-            Some(number) => format!("{number} {}", translated(&lab.title, language)),
-            None => translated(&lab.title, language),
-        },
+        title: lab.metadata.number.as_ref().map_or_else(|| name.clone(), |number| format!("{number} {name}")),
         number: lab.metadata.number.clone(),
-        name: translated(&lab.title, language),
+        name,
         minutes: lab.minutes.into(),
         points_max: lab.points_max().into(),
         objectives: lab.objectives.iter().map(|objective| translated(objective, language)).collect(),

@@ -75,6 +75,16 @@ fn a_translation_reaches_the_book_the_terminal_and_the_handout() {
 }
 
 #[test]
+fn the_heading_of_a_translation_is_its_title_if_the_lab_has_none() {
+    let home = Home::new();
+    home.run(&["new", "course", "notes"]).exits_with(0);
+    let page = read(&home, "notes/two-replicas/README.md").replace("# Two replicas", "# レプリカ二つ");
+    home.write("notes/two-replicas/README.ja.md", page);
+    run(&home, "book build --out site").exits_with(0);
+    assert!(read(&home, "site/ja/labs/two-replicas/index.html").contains("<title>レプリカ二つ"));
+}
+
+#[test]
 fn a_course_needs_no_english() {
     let home = course(&["README.ja.md"]);
     std::fs::remove_file(home.path().join("notes/two-replicas/README.md")).unwrap();
