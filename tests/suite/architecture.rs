@@ -10,6 +10,7 @@ use labkit_test_host::isolated;
 const LAYERS: &[(&str, &[&str])] = &[
     ("sim", &[]),
     ("text", &["placeholders"]),
+    ("templates", &["text"]),
     ("api", &["sim"]),
     ("etcd", &["sim"]),
     ("client", &["api", "sim"]),
@@ -44,9 +45,9 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("lab", &["cluster", "api", "sim", "expr", "text"]),
-    ("book", &["lab", "sim", "text"]),
+    ("book", &["lab", "sim", "templates"]),
     ("live", &["lab", "cluster", "sim"]),
-    ("grader", &["book", "lab", "sim"]),
+    ("grader", &["lab", "sim", "templates"]),
     ("web", &["live", "lab", "sim"]),
     ("cli", &["book", "live", "grader", "lab", "cluster", "kubectl", "sim"]),
 ];

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
+use labkit_templates::{catalogue_script, translate_template};
 use serde_json::json;
 
+use crate::Language;
 use crate::error::BookError;
 use crate::site::write_file;
-use crate::{Language, messages};
 
 /// Folders of the theme that mdBook copies into the book of each language.
 const OF_MDBOOK: [&str; 2] = ["css", "fonts"];
@@ -40,7 +41,7 @@ pub(crate) fn write(root: &Path, site: &Path, languages: &[Language]) -> Result<
     }
     let scripts: String = modules.values().map(String::as_str).collect();
     for language in languages {
-        let catalogue = messages::catalogue_script(&scripts, *language);
+        let catalogue = catalogue_script(&scripts, *language);
         write_file(&assets.join(format!("catalogue-{language}.js")), catalogue.as_bytes())?;
     }
     let source = theme.join(FROM_DISK);
@@ -54,7 +55,7 @@ pub(crate) fn write_frame(theme: &Path, to: &Path, language: Language) -> Result
         let source = theme.join(&path);
         let mut bytes = fs::read(&source).map_err(BookError::files("read", &source))?;
         if path.ends_with(".hbs") {
-            bytes = messages::translate_template(&String::from_utf8_lossy(&bytes), language).into_bytes();
+            bytes = translate_template(&String::from_utf8_lossy(&bytes), language).into_bytes();
         }
         write_file(&to.join(path), &bytes)?;
     }

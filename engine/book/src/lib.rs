@@ -3,7 +3,6 @@
 //!
 //! - `page`: types for the templates, in one language. `from_lab` creates them from the lab engine's types.
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
-//! - [`messages`]: translates the messages of templates and scripts.
 //! - `figure`: the player or the diagram of a run. `diagram` draws diagrams as SVG, and `timeline` lists the messages.
 //! - `schema`: reference tables for lab files, from their JSON schemas. `commands`: those for the commands, from clap.
 //! - `quiz`: the parts of a quiz. `plain`: formats titles and hints.
@@ -32,7 +31,6 @@ mod glossary;
 mod kubectl;
 mod lab_numbers;
 mod links;
-pub mod messages;
 mod page;
 mod plain;
 mod playable;

@@ -3,9 +3,9 @@
 
 use handlebars::Handlebars;
 use labkit_lab::text;
+use labkit_templates::{argument, register, templates};
 use serde::Serialize;
 
-use crate::messages::{self, argument, register};
 use crate::{Language, plain};
 
 /// Name and content of each template.
@@ -39,7 +39,7 @@ pub struct Templates {
 
 impl Templates {
     pub fn new(language: Language) -> Templates {
-        let mut registry = messages::templates(TEMPLATES, language);
+        let mut registry = templates(TEMPLATES, language);
         register(&mut registry, "md", |helper| plain::to_html(argument(helper)));
         register(&mut registry, "duration", move |helper| {
             let ms = helper.param(0).and_then(|ms| ms.value().as_u64()).unwrap_or(0);

@@ -1,6 +1,6 @@
 //! The messages of templates and scripts.
 
-use labkit_book::messages::{in_script, in_template};
+use labkit_templates::{in_script, in_template};
 use regex::Regex;
 
 use super::{Messages, files};

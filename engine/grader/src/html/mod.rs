@@ -53,7 +53,7 @@ impl Gradebook {
             copies: self.labs.iter().map(|lab| lab.class.copies()).collect(),
             language,
         };
-        let templates = labkit_book::messages::templates(&TEMPLATES, language);
+        let templates = labkit_templates::templates(&TEMPLATES, language);
         let render = |name: &str, data: &Value| {
             templates.render(name, data).expect("the templates are checked by a test")
         };

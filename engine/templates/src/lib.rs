@@ -75,7 +75,7 @@ pub fn templates(sources: &[(&str, &str)], language: Language) -> Handlebars<'st
 }
 
 /// Adds a helper that returns HTML.
-pub(crate) fn register(
+pub fn register(
     registry: &mut Handlebars<'static>,
     name: &str,
     helper: impl Fn(&Helper<'_>) -> String + Send + Sync + 'static,
@@ -89,12 +89,13 @@ pub(crate) fn register(
     registry.register_helper(name, Box::new(call));
 }
 
-pub(crate) fn argument<'a>(helper: &'a Helper<'_>) -> &'a str {
+/// The first argument of a helper, if it is a string.
+pub fn argument<'a>(helper: &'a Helper<'_>) -> &'a str {
     helper.param(0).and_then(|text| text.value().as_str()).unwrap_or_default()
 }
 
 /// Replaces the messages of a template that mdBook renders by their translations.
-pub(crate) fn translate_template(source: &str, language: Language) -> String {
+pub fn translate_template(source: &str, language: Language) -> String {
     let translate = |found: &Captures<'_>| {
         html_escape(message(found).format(0, &[]).for_language(language)).replace('{', "&#123;")
     };
