@@ -9,8 +9,19 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{Text, catalogue, text};
 
-/// The tags that [`Language::from_str`] accepts.
-pub(crate) const TAG_PATTERN: &str = "^([a-z]{2}|[a-z]{2,3}(-([A-Z][a-z]{3}|[A-Z]{2}|[0-9]{3})){1,2})$";
+/// The languages of ISO 639-1, except for Kanuri: its `kr` is the usual mistake for `ko`.
+const ISO_639_1: &str = "\
+    aa|ab|ae|af|ak|am|an|ar|as|av|ay|az|ba|be|bg|bi|bm|bn|bo|br|bs|ca|ce|ch|co|cr|cs|cu|cv|cy|da|de|dv|dz|ee|el|en|\
+    eo|es|et|eu|fa|ff|fi|fj|fo|fr|fy|ga|gd|gl|gn|gu|gv|ha|he|hi|ho|hr|ht|hu|hy|hz|ia|id|ie|ig|ii|ik|io|is|it|iu|ja|\
+    jv|ka|kg|ki|kj|kk|kl|km|kn|ko|ks|ku|kv|kw|ky|la|lb|lg|li|ln|lo|lt|lu|lv|mg|mh|mi|mk|ml|mn|mr|ms|mt|my|na|nb|nd|\
+    ne|ng|nl|nn|no|nr|nv|ny|oc|oj|om|or|os|pa|pi|pl|ps|pt|qu|rm|rn|ro|ru|rw|sa|sc|sd|se|sg|si|sk|sl|sm|sn|so|sq|sr|\
+    ss|st|su|sv|sw|ta|te|tg|th|ti|tk|tl|tn|to|tr|ts|tt|tw|ty|ug|uk|ur|uz|ve|vi|vo|wa|wo|xh|yi|yo|za|zh|zu";
+
+/// Matches the tags that [`Language::from_str`] accepts.
+pub(crate) fn tag_pattern() -> String {
+    let subtag = "(-([A-Z][a-z]{3}|[A-Z]{2}|[0-9]{3}))";
+    format!("^(({ISO_639_1}){subtag}{{0,2}}|[a-z]{{3}}{subtag}{{1,2}})$")
+}
 
 /// A language with an optional script and region: `ko`, `pt-BR`, `zh-Hant-TW`.
 ///
@@ -109,14 +120,11 @@ impl FromStr for Language {
             other => other,
         };
         let shape: String = tag.chars().map(shape).collect();
-        let is_valid = match shape.split('-').collect::<Vec<_>>().as_slice() {
-            ["aa"] => true,
-            ["aa" | "aaa", rest @ ..] => {
-                matches!(rest.len(), 1 | 2)
-                    && rest.iter().all(|subtag| ["Aaaa", "AA", "000"].contains(subtag))
-            }
-            _ => false,
-        };
+        let parts: Vec<&str> = shape.split('-').collect();
+        let is_known = ISO_639_1.split('|').any(|code| tag.split('-').next() == Some(code));
+        let is_valid = (is_known || parts[0] == "aaa" && parts.len() > 1)
+            && parts.len() <= 3
+            && parts[1..].iter().all(|subtag| ["Aaaa", "AA", "000"].contains(subtag));
         match tag {
             "en" => Ok(Language::En),
             _ if is_valid => Ok(Language::new(tag)),
@@ -155,7 +163,7 @@ impl JsonSchema for Language {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        json_schema!({"type": "string", "pattern": TAG_PATTERN})
+        json_schema!({"type": "string", "pattern": tag_pattern()})
     }
 }
 
@@ -173,7 +181,8 @@ mod tests {
 
     #[test]
     fn words_are_not_tags() {
-        for word in ["enn", "old", "old-copy", "JA", "ja-", "", "ja-JP-JP-JP", "한글"] {
+        for word in ["enn", "kr", "jp", "js-JS", "old", "old-copy", "JA", "ja-", "", "ja-JP-JP-JP", "한글"]
+        {
             assert!(word.parse::<Language>().is_err(), "{word}");
         }
         assert_eq!("fil-Latn-Latn".parse::<Language>().unwrap().code(), "fil-Latn-Latn");

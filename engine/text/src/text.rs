@@ -9,7 +9,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Value, json};
 
 use crate::Language;
-use crate::language::TAG_PATTERN;
+use crate::language::tag_pattern;
 
 /// A text in English and its translations.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -148,7 +148,7 @@ pub fn with_languages(schema: &mut Schema) {
         ("type", json!(["string", "object"])),
         ("additionalProperties", json!(false)),
         ("properties", json!(properties)),
-        ("patternProperties", json!({TAG_PATTERN: {"type": "string", "minLength": 1}})),
+        ("patternProperties", json!({(tag_pattern()): {"type": "string", "minLength": 1}})),
         ("minLength", json!(1)),
         ("if", json!({"propertyNames": {"enum": without_translation}})),
         ("then", json!({"required": ["en"], "properties": {"en": english}})),
@@ -180,7 +180,7 @@ mod tests {
 
     #[test]
     fn a_mapping_needs_a_language_and_nothing_else() {
-        for written in ["{}", r#"{"en":"a","enn":"b"}"#] {
+        for written in ["{}", r#"{"en":"a","enn":"b"}"#, r#"{"en":"a","kr":"b"}"#] {
             assert!(serde_json::from_str::<Text>(written).is_err(), "{written}");
         }
     }

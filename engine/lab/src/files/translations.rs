@@ -14,20 +14,11 @@ use crate::text::Language;
 /// Folder with the course's catalogues.
 pub const LOCALES: &str = "locales";
 
-/// The languages of ISO 639-1. With other letters, as in `node.js.md` or `README.jp.md`, a page is no translation.
-const ISO_639_1: &str = "aa ab ae af ak am an ar as av ay az ba be bg bi bm bn bo br bs ca ce ch co cr cs cu cv cy da de \
-    dv dz ee el en eo es et eu fa ff fi fj fo fr fy ga gd gl gn gu gv ha he hi ho hr ht hu hy hz ia id ie ig ii ik io is \
-    it iu ja jv ka kg ki kj kk kl km kn ko kr ks ku kv kw ky la lb lg li ln lo lt lu lv mg mh mi mk ml mn mr ms mt my na \
-    nb nd ne ng nl nn no nr nv ny oc oj om or os pa pi pl ps pt qu rm rn ro ru rw sa sc sd se sg si sk sl sm sn so sq sr \
-    ss st su sv sw ta te tg th ti tk tl tn to tr ts tt tw ty ug uk ur uz ve vi vo wa wo xh yi yo za zh zu";
-
 /// Reads a tag, also if it is spelled like `JA` or `zh_CN`.
 pub(crate) fn language_of(tag: &str) -> Option<Language> {
     let language = tag.parse().unwrap_or_else(|_| Language::of_tag(tag));
     let primary = language.code().split('-').next()?;
-    let is_known =
-        primary.len() == 3 && language.code() != primary || ISO_639_1.split(' ').any(|code| code == primary);
-    (is_known && tag.split(['-', '_']).next()?.eq_ignore_ascii_case(primary)).then_some(language)
+    tag.split(['-', '_']).next()?.eq_ignore_ascii_case(primary).then_some(language)
 }
 
 /// Splits `rules.ko.md` into `rules` and Korean. Returns `None` unless the file is a translation.
@@ -93,9 +84,15 @@ mod tests {
         for tag in ["ko", "ja", "pt-BR", "zh-Hant", "fil-PH", "es-419"] {
             assert_eq!(without_language(&format!("a.b/README.{tag}.md")), "a.b/README.md");
         }
-        for file in
-            ["README.md", "README.en.md", "README.JA.md", "README.zh_CN.md", "README.old.md", "node.js.md"]
-        {
+        for file in [
+            "README.md",
+            "README.en.md",
+            "README.JA.md",
+            "README.zh_CN.md",
+            "README.old.md",
+            "node.js.md",
+            "README.kr.md",
+        ] {
             assert_eq!(split(file), None, "{file}");
         }
     }
