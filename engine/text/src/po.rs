@@ -22,7 +22,7 @@ impl Catalogue {
     pub fn parse(source: &str) -> Result<Catalogue, Vec<CatalogueError>> {
         let in_header = |message| vec![CatalogueError { line: 1, message }];
         // polib requires a header, of which only the plural rule matters here.
-        let header = if source.contains("Plural-Forms") { "" } else { DEFAULT_HEADER };
+        let header = if source.contains("Plural-Forms:") { "" } else { DEFAULT_HEADER };
         let file = polib::po_file::parse_from_reader([header, &normalize(source)?].concat().as_bytes())
             .map_err(|error| in_header(text!("the header is invalid: {error}")))?;
         let (rule, form_count) = (&file.metadata.plural_rules.expr, file.metadata.plural_rules.nplurals);
@@ -101,6 +101,10 @@ fn normalize(source: &str) -> Result<String, Vec<CatalogueError>> {
         }
         let _ = writeln!(output, "{}", format!("{keyword} {string}").trim_start());
         previous = if keyword.is_empty() { previous } else { keyword };
+    }
+    if errors.is_empty() && !previous.starts_with("msgstr") {
+        let message = text!("the last entry has no `msgstr`");
+        errors.push(CatalogueError { line: source.trim_end().lines().count(), message });
     }
     if errors.is_empty() { Ok(output) } else { Err(errors) }
 }
@@ -207,6 +211,8 @@ msgstr "otwarty"
             check(&format!("{POLISH}msgid \"a\"\nmsgstr {string}"), 4, "double quotes");
         }
         check("\"a\"", 1, "unexpected line");
+        check(&format!("{POLISH}msgid \"a\"\n"), 3, "no `msgstr`");
+        check("msgid \"`Plural-Forms`\"\nmsgstr \"{b}\"", 1, "no placeholder");
         check(&format!("{POLISH}msgid \"a\"\nmsgid \"b\"\nmsgstr \"c\""), 4, "unexpected line");
         check(&format!("{POLISH}\nmsgid \"{{a}}\"\nmsgstr \"{{b}}\""), 4, "no placeholder `{b}`");
         check(&format!("{POLISH}msgid \"a\"\nmsgid_plural \"b\"\nmsgstr[0] \"c\""), 3, "nplurals=3");
