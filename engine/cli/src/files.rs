@@ -45,22 +45,22 @@ impl Files for FolderFiles {
 
 /// Reads a regular file of limited size. Refuses paths and links that lead out of `root`.
 fn read_regular(root: &Path, path: &Path) -> io::Result<Vec<u8>> {
-    let refused = |kind, message: &str| Err(io::Error::new(kind, message.to_owned()));
+    let refused = |kind, message: Text| Err(message.into_io_error(kind));
     if path.components().any(|part| !matches!(part, Component::Normal(_) | Component::CurDir)) {
-        return refused(ErrorKind::PermissionDenied, "the path points outside its folder");
+        return refused(ErrorKind::PermissionDenied, text!("the path points outside its folder"));
     }
     let whole = root.join(path).canonicalize()?;
     if !whole.starts_with(root.canonicalize()?) {
-        return refused(ErrorKind::PermissionDenied, "the link points outside its folder");
+        return refused(ErrorKind::PermissionDenied, text!("the link points outside its folder"));
     }
     // Checked before opening, because opening a pipe blocks until it has a writer.
     if !whole.metadata()?.is_file() {
-        return refused(ErrorKind::InvalidInput, "not a regular file");
+        return refused(ErrorKind::InvalidInput, text!("not a regular file"));
     }
     let mut bytes = Vec::new();
     File::open(&whole)?.take(FILE_MAX + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > FILE_MAX {
-        return refused(ErrorKind::FileTooLarge, "larger than 8 MiB, the limit per file");
+        return refused(ErrorKind::FileTooLarge, text!("larger than 8 MiB, the limit per file"));
     }
     Ok(bytes)
 }
@@ -126,17 +126,17 @@ pub fn executable() -> Result<PathBuf, Failure> {
 }
 
 pub fn cannot_read(path: &Path, error: &io::Error) -> Failure {
-    let (path, reason) = (path.display(), reason(error));
+    let (path, reason) = (path.display(), Text::of_io_error(error));
     Failure::usage(text!("cannot read {path}: {reason}"))
 }
 
 pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
-    let (path, reason) = (path.display(), reason(error));
+    let (path, reason) = (path.display(), Text::of_io_error(error));
     write_failure(text!("cannot write {path}: {reason}"), error)
 }
 
 pub fn cannot_create(path: &Path, error: &io::Error) -> Failure {
-    let (path, reason) = (path.display(), reason(error));
+    let (path, reason) = (path.display(), Text::of_io_error(error));
     write_failure(text!("cannot create {path}: {reason}"), error)
 }
 
@@ -154,23 +154,6 @@ fn write_failure(message: Text, error: &io::Error) -> Failure {
 /// Whether the disk or the user's quota on it is full.
 pub fn is_disk_full(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
-}
-
-/// Translates common I/O errors. English, and other errors, keep the system's text.
-fn reason(error: &io::Error) -> Text {
-    let mut reason = match error.kind() {
-        ErrorKind::AlreadyExists => text!("File exists"),
-        ErrorKind::IsADirectory => text!("Is a directory"),
-        ErrorKind::NotADirectory => text!("Not a directory"),
-        ErrorKind::NotFound => text!("No such file or directory"),
-        ErrorKind::PermissionDenied => text!("Permission denied"),
-        ErrorKind::QuotaExceeded => text!("Disk quota exceeded"),
-        ErrorKind::ReadOnlyFilesystem => text!("Read-only file system"),
-        ErrorKind::StorageFull => text!("No space left on device"),
-        _ => Text::default(),
-    };
-    reason.en = error.to_string();
-    reason
 }
 
 #[cfg(test)]

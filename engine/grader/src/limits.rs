@@ -3,6 +3,7 @@
 
 use std::io;
 
+use labkit_lab::{Text, text};
 use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage, setrlimit};
 use nix::sys::time::TimeVal;
 
@@ -27,7 +28,7 @@ impl Limits {
 
 /// Sets the limits for the whole life of the process. Returns those that the system refuses, with the reason. For
 /// example, macOS refuses a memory limit below the address space that every process reserves.
-pub fn restrict_process(limits: Limits) -> Vec<String> {
+pub fn restrict_process(limits: Limits) -> Vec<Text> {
     let open_files = getrlimit(Resource::RLIMIT_NOFILE).map_or(OPEN_FILES, |(_, hard)| hard.min(OPEN_FILES));
     let results = [
         // RLIMIT_DATA counts private writable memory even if it is unused. The allocator reserves more than it uses.
@@ -40,14 +41,19 @@ pub fn restrict_process(limits: Limits) -> Vec<String> {
         #[cfg(target_os = "linux")]
         ("PR_SET_PDEATHSIG", end_with_parent()),
     ];
-    results.into_iter().filter_map(|(name, result)| Some(format!("{name}: {}", result.err()?))).collect()
+    let refused =
+        results.into_iter().filter_map(|(name, result)| Some((name, Text::of_io_error(&result.err()?))));
+    refused.map(|(name, problem)| text!("{name}: {problem}")).collect()
 }
 
 /// Sets the soft and the hard limit. A lower hard limit stays in force, even for root, and is an error.
 fn lower_limit(resource: Resource, wanted: u64) -> io::Result<()> {
     let limit = wanted.min(getrlimit(resource)?.1);
     setrlimit(resource, limit, limit)?;
-    if limit < wanted { Err(io::Error::other(format!("the hard limit is {limit}"))) } else { Ok(()) }
+    if limit < wanted {
+        return Err(text!("the hard limit is {limit}").into_io_error(io::ErrorKind::Other));
+    }
+    Ok(())
 }
 
 /// Returns the memory limit that is in force, in MiB.

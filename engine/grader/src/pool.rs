@@ -37,7 +37,7 @@ pub enum GradeResult {
 
 /// Why a worker process did not start.
 #[derive(Debug)]
-pub struct StartError(pub String);
+pub struct StartError(pub Text);
 
 /// The options for worker processes.
 #[derive(Debug)]
@@ -272,7 +272,7 @@ impl Worker {
         // The worker gets no other environment variables. mimalloc must not commit the memory that it only reserves,
         // because RLIMIT_DATA counts it.
         command.env_clear().env("MIMALLOC_ARENA_EAGER_COMMIT", "0").env("RUST_BACKTRACE", "0");
-        let mut child = command.spawn().map_err(|error| StartError(error.to_string()))?;
+        let mut child = command.spawn().map_err(|error| StartError(Text::of_io_error(&error)))?;
         let requests = child.stdin.take();
         let stdout = child.stdout.take().expect("it is piped");
         let mut stderr = child.stderr.take().expect("it is piped");
@@ -305,12 +305,13 @@ impl Worker {
                 Ok(Some(worker))
             }
             WorkerReply::Interrupted => Ok(None),
-            WorkerReply::TimedOut => {
-                Err(StartError(format!("loading the lab took more than {} s", START_TIMEOUT.as_secs())))
-            }
+            WorkerReply::TimedOut => Err(StartError(text!(
+                "loading the lab took more than {seconds} s",
+                seconds = START_TIMEOUT.as_secs()
+            ))),
             WorkerReply::Answer(_) | WorkerReply::Exited => {
                 let exit = worker.end();
-                Err(StartError(format!("{}; {}", exit.status, exit.stderr_tail.trim())))
+                Err(StartError(format!("{}; {}", exit.status, exit.stderr_tail.trim()).into()))
             }
         }
     }

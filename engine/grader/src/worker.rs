@@ -34,7 +34,7 @@ const PROBLEM_LENGTH_MAX: usize = 1000;
 #[derive(Debug)]
 pub struct Worker {
     limits: Limits,
-    refused_limits: Vec<String>,
+    refused_limits: Vec<Text>,
 }
 
 impl Worker {
@@ -49,14 +49,14 @@ impl Worker {
             // If the lab itself does not fit, the worker must fail here. Later the failure would count against a student.
             drop(grade(lab, &lab.start, &GradeOptions::default()));
         }
-        send(&Answer::Ready(self.refused_limits))?;
+        send(&Answer::Ready(self.refused_limits.iter().map(|limit| limit.in_language(language)).collect()))?;
         for line in io::stdin().lock().lines() {
             let request = serde_json::from_str(&line?)?;
             // A refusal was reported at the start. The pool's timeout still applies.
             let _ = limits::allow_cpu_seconds(self.limits.cpu_seconds);
             let answer = catch_unwind(AssertUnwindSafe(|| answer(lab, request, self.limits, language)));
             send(&answer.unwrap_or_else(|_| {
-                Answer::Panicked("labkit panicked while reading the submission".to_owned())
+                Answer::Panicked(text!("labkit panicked while reading the submission").in_language(language))
             }))?;
         }
         Ok(())

@@ -148,20 +148,20 @@ impl Sandbox {
         handout: &MemoryFiles,
         private: &[&Path],
         limits: Limits,
-    ) -> Result<Sandbox, String> {
+    ) -> Result<Sandbox, Text> {
         let tried = Command::new("bwrap").args(ISOLATION).args(system_mounts()).args(["--", "true"]).output();
-        let tried = tried.map_err(|error| error.to_string())?;
+        let tried = tried.map_err(|error| Text::of_io_error(&error))?;
         if !tried.status.success() {
             let why = String::from_utf8_lossy(&tried.stderr).trim().to_owned();
             // Without `--disable-userns` and `--size`, a script could evade the limits.
-            let version = if why.contains("Unknown option") {
-                " (labkit requires bubblewrap 0.8 or later)"
+            let is_old = why.contains("Unknown option");
+            return Err(if is_old {
+                text!("{why} (labkit requires bubblewrap 0.8 or later)")
             } else {
-                ""
-            };
-            return Err(format!("{why}{version}"));
+                why.into()
+            });
         }
-        let handout = write_copy(handout).map_err(|error| error.to_string())?;
+        let handout = write_copy(handout).map_err(|error| Text::of_io_error(&error))?;
         let hidden = in_system_folders(private.iter().filter_map(|path| path.canonicalize().ok()).collect());
         Ok(Sandbox { program: program.to_owned(), lab: lab.to_owned(), handout, hidden, limits })
     }

@@ -4,9 +4,10 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::io::{self, Read, Seek};
+use std::io::{self, ErrorKind, Read, Seek};
 
 use encoding_rs::EUC_KR;
+use labkit_lab::text;
 use zip::ZipArchive;
 use zip::result::ZipError;
 
@@ -42,8 +43,8 @@ impl Archive {
     pub fn open(source: Box<dyn Source>) -> io::Result<Archive> {
         let zip = ZipArchive::new(source).map_err(io_error)?;
         if zip.len() > ENTRIES_MAX {
-            let message = format!("a ZIP file with more than {ENTRIES_MAX} files");
-            return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
+            let message = text!("a ZIP file with more than {ENTRIES_MAX} files");
+            return Err(message.into_io_error(ErrorKind::FileTooLarge));
         }
         let mut entries = BTreeMap::new();
         for index in 0..zip.len() {
@@ -85,7 +86,7 @@ impl Archive {
     /// Reads at most `bytes_max` bytes of a file.
     pub fn read(&self, path: &str, bytes_max: u64) -> io::Result<Vec<u8>> {
         let Some(packed) = self.entries.get(path).filter(|packed| packed.kind != EntryKind::Folder) else {
-            return Err(io::Error::new(io::ErrorKind::NotFound, "no such file"));
+            return Err(io::Error::new(ErrorKind::NotFound, "no such file"));
         };
         if packed.kind == EntryKind::Link {
             return Err(super::file_tree::link_error());
@@ -110,14 +111,15 @@ fn normalize_path(raw: &[u8]) -> String {
 }
 
 fn io_error(error: ZipError) -> io::Error {
-    match error {
-        ZipError::Io(error) => error,
+    let reason = match error {
+        ZipError::Io(error) => return error,
         ZipError::InvalidPassword | ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED) => {
-            io::Error::other("a password-protected ZIP file")
+            text!("a password-protected ZIP file")
         }
-        ZipError::CompressionMethodNotSupported(_) | ZipError::UnsupportedArchive(_) => io::Error::other(
-            "an unsupported ZIP format; create the file with your operating system's built-in tool",
-        ),
-        error => io::Error::other(format!("a damaged ZIP file: {error}")),
-    }
+        ZipError::CompressionMethodNotSupported(_) | ZipError::UnsupportedArchive(_) => {
+            text!("an unsupported ZIP format; create the file with your operating system's built-in tool")
+        }
+        _ => text!("a damaged ZIP file"),
+    };
+    reason.into_io_error(ErrorKind::Other)
 }

@@ -10,6 +10,7 @@ use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 use std::time::SystemTime;
 
+use labkit_lab::text;
 use nix::fcntl::OFlag;
 
 use super::archive::{Archive, Source};
@@ -106,8 +107,8 @@ impl FileTree {
             FileTree::Archive(_) => {
                 let bytes = self.read(path, INNER_ARCHIVE_MAX + 1)?;
                 if bytes.len() as u64 > INNER_ARCHIVE_MAX {
-                    let message = "a nested ZIP file larger than 32 MiB";
-                    return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
+                    let message = text!("a nested ZIP file larger than 32 MiB");
+                    return Err(message.into_io_error(io::ErrorKind::FileTooLarge));
                 }
                 Box::new(Cursor::new(bytes))
             }
@@ -146,7 +147,7 @@ fn open(root: &Path, path: &Path) -> io::Result<File> {
         }
     }
     if !whole.symlink_metadata()?.is_file() {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "not a regular file"));
+        return Err(text!("not a regular file").into_io_error(io::ErrorKind::InvalidInput));
     }
     // O_NONBLOCK: opening a pipe would block until it has a writer.
     let flags = (OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_NOCTTY).bits();
@@ -164,11 +165,11 @@ fn archive_path(path: &Path) -> io::Result<String> {
 }
 
 fn outside_error() -> io::Error {
-    io::Error::new(io::ErrorKind::PermissionDenied, "the path points outside its folder")
+    text!("the path points outside its folder").into_io_error(io::ErrorKind::PermissionDenied)
 }
 
 pub(super) fn link_error() -> io::Error {
-    io::Error::new(io::ErrorKind::PermissionDenied, "a link, which is not allowed in a submission")
+    text!("a link, which is not allowed in a submission").into_io_error(io::ErrorKind::PermissionDenied)
 }
 
 impl From<FileType> for EntryKind {

@@ -143,7 +143,7 @@ impl SubmissionFiles {
 
 impl Files for SubmissionFiles {
     fn read(&self, path: &str) -> io::Result<Vec<u8>> {
-        let refused = |message: &str| Err(io::Error::new(io::ErrorKind::FileTooLarge, message.to_owned()));
+        let refused = |message: Text| Err(message.into_io_error(io::ErrorKind::FileTooLarge));
         let file = if path == SUBMISSION { Some(&self.submission) } else { self.resolve(path) };
         let at = match file {
             Some(file) => file.at.clone(),
@@ -154,10 +154,10 @@ impl Files for SubmissionFiles {
         let bytes = self.tree.read(&at, FILE_MAX + 1)?;
         let size = bytes.len() as u64;
         if size > FILE_MAX {
-            return refused("larger than 8 MiB, the limit per file");
+            return refused(text!("larger than 8 MiB, the limit per file"));
         }
         let Some(left) = self.left.get().checked_sub(size) else {
-            return refused("the total size of the files exceeds 8 MiB, the limit per submission");
+            return refused(text!("the total size of the files exceeds 8 MiB, the limit per submission"));
         };
         self.left.set(left);
         Ok(bytes)
@@ -350,7 +350,7 @@ fn has_line(tree: &FileTree, file: &Path, line: &str) -> bool {
 }
 
 fn unreadable(error: &io::Error) -> Text {
-    text!("cannot be read: {error}")
+    text!("cannot be read: {error}", error = Text::of_io_error(error))
 }
 
 fn ambiguous(candidates: &[&FoundFile]) -> Text {

@@ -48,7 +48,9 @@ fn check(files: &[Packed<'_>], expected: &str) -> SubmissionFiles {
 fn check_refusal(files: &[Packed<'_>], says: &str) {
     let refusal = SubmissionFiles::find(folder(files).path(), "note").expect_err("nothing is to be found");
     assert!(refusal.en.contains(says), "{}", refusal.en);
-    assert_ne!(refusal.for_language(Language::Ko), refusal.en);
+    let words = Vec::from_iter(refusal.for_language(Language::Ko).split(' '));
+    let is_english = |word: &&str| word.chars().all(|letter| letter.is_ascii_lowercase());
+    assert!(!words.windows(2).any(|pair| pair.iter().all(is_english)), "{words:?}");
 }
 
 #[test]

@@ -51,7 +51,7 @@ impl Diagnostic {
 
     /// Creates a diagnostic for a file that cannot be read.
     pub(crate) fn unreadable(file: &str, error: &std::io::Error) -> Diagnostic {
-        Diagnostic::of_file(file, text!("cannot read the file: {error}"))
+        Diagnostic::of_file(file, text!("cannot read the file: {error}", error = Text::of_io_error(error)))
     }
 
     pub fn with_help(mut self, help: impl Into<Text>) -> Diagnostic {

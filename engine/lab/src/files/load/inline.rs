@@ -104,7 +104,9 @@ fn read_file(files: &dyn Files, folder: &str, file: &str) -> Result<Vec<u8>, Tex
     if file.starts_with('/') || file.split('/').any(|part| part == "..") {
         return Err(text!("`{file}` is outside the lab's folder"));
     }
-    let bytes = files.read(&join(folder, file)).map_err(|error| text!("cannot read `{file}`: {error}"))?;
+    let bytes = files
+        .read(&join(folder, file))
+        .map_err(|error| text!("cannot read `{file}`: {error}", error = Text::of_io_error(&error)))?;
     if bytes.len() > 1 << 20 {
         return Err(text!("`{file}` is larger than 1 MiB"));
     }
