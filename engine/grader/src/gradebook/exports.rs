@@ -22,13 +22,13 @@ struct Table<'a> {
     rows: Vec<&'a Row>,
 }
 
-/// Whether a file has the name of a [`Table`].
-pub(super) fn is_table(file_name: &str) -> bool {
-    let platform = file_name.strip_suffix(".csv").and_then(|stem| stem.split('-').next());
-    matches!(platform, Some("canvas" | "moodle"))
-}
-
 impl Gradebook {
+    /// Returns every name that a [`Table`] of these labs can have.
+    pub(super) fn table_names(&self) -> impl Iterator<Item = String> {
+        let labs = self.labs.iter().map(|lab| format!("-{}", lab.class.lab)).chain([String::new()]);
+        labs.flat_map(|lab| [format!("canvas{lab}.csv"), format!("moodle{lab}.csv")])
+    }
+
     /// Returns the name and the content of each file that the course's platforms can import.
     pub(super) fn exports(
         &self,

@@ -9,7 +9,6 @@ use labkit_lab::report::csv::{id_cell, line};
 use labkit_lab::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 
-use super::exports::is_table;
 use super::{Change, Grade, Gradebook, KnownLab, Marks, Row, Rules, Status};
 use crate::results::write_private;
 use crate::roster::{Enrollment, Roster, Student};
@@ -86,11 +85,8 @@ impl Gradebook {
         let exports = self.exports(roster, rules, language).into_iter();
         files.extend(exports.map(|(name, text)| (out.join("import").join(name), text)));
         // A table of an earlier run would bring old grades back.
-        for entry in fs::read_dir(out.join("import")).into_iter().flatten().flatten() {
-            if entry.file_name().to_str().is_some_and(is_table) {
-                fs::remove_file(entry.path())?;
-            }
-        }
+        let tables = self.table_names().map(|name| out.join("import").join(name));
+        tables.filter(|path| path.exists()).try_for_each(fs::remove_file)?;
         for (path, text) in &files {
             fs::create_dir_all(path.parent().unwrap_or(out))?;
             write_private(path, text)?;

@@ -90,6 +90,18 @@ fn a_submission_that_could_not_be_graded_is_no_zero() {
 }
 
 #[test]
+fn only_the_import_files_of_an_earlier_run_are_removed() {
+    let out = tempfile::tempdir().unwrap();
+    std::fs::create_dir(out.path().join("import")).unwrap();
+    let files = ["canvas.csv", "moodle-web.csv", "canvas-backup.csv"];
+    let files = files.map(|name| out.path().join("import").join(name));
+    files.iter().for_each(|file| std::fs::write(file, "").unwrap());
+    let gradebook = gradebook("", Outcome::Graded, Source::default());
+    gradebook.write(out.path(), &roster(), &Rules::default(), &[], Language::En).unwrap();
+    assert_eq!(files.map(|file| file.exists()), [false, false, true]);
+}
+
+#[test]
 fn an_invalid_policy_is_reported_with_its_line() {
     check_problem(
         "labs:\n  web: {due: 2026-10-05 23:59}\n",
