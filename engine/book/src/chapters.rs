@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use handlebars::html_escape;
-use labkit_lab::page::{Directive, Page};
+use labkit_lab::page::{Directive, Page, without_title};
 use labkit_lab::text;
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::Value;
@@ -154,6 +154,9 @@ fn lab_chapter(lab: &LabPage, scope: Scope<'_>) -> Result<Chapter, Vec<Directive
     let place = lab.chapter();
     let scope = Scope { depth: depth(&place), lab: Some(lab), ..scope };
     let prose = expand(&format!("labs/{}/{readme}", lab.folder), &lab.prose, scope)?;
+    // The title comes from lab.yaml.
+    let start = without_title(&Page::parse(&prose).blocks).first().map_or(prose.len(), |block| block.start);
+    let prose = &prose[start..];
     let head = scope.templates.render("lab", lab);
     let number = lab.number.as_ref().map(|number| format!("<span class=\"number\">{number}</span> "));
     let title = number.unwrap_or_default() + &plain::to_markdown(&lab.name);
@@ -220,5 +223,23 @@ fn language_switch(page: &Path, contents: &Contents) -> String {
     match links.collect::<Vec<_>>().join(" ") {
         links if links.is_empty() => links,
         links => format!("<div class=\"language-switch\">{links}</div>\n\n"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample;
+
+    #[test]
+    fn the_readme_of_a_lab_loses_its_title_but_a_linked_page_does_not() {
+        let mut contents = sample::contents(Language::En);
+        let more =
+            LinkedPage { file: "more.md".into(), place: "labs/more.md".into(), text: "# More\n".into() };
+        contents.course.sessions[0].labs[0].linked_pages.push(more);
+        let labs = Chapter::new("", "{{labs}}\n".to_owned(), "index.md", Vec::new());
+        let book = complete(Book::new_with_items(vec![labs.into()]), &contents).unwrap();
+        let text: String = book.chapters().map(|chapter| chapter.content.as_str()).collect();
+        assert!(text.contains("# More\n") && !text.contains("# Repeated"), "{text}");
     }
 }

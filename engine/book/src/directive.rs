@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::page::{Block, Directive, Kind, Page, without_title};
+use handlebars::html_escape;
+use labkit_lab::page::{Block, Directive, Kind, Page};
 use labkit_lab::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -41,8 +42,7 @@ pub struct Scope<'a> {
 /// Expands the directives of a chapter. Returns all errors if there are any.
 pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec<DirectiveError>> {
     let blocks = Page::parse(content).blocks_for(scope.audience.reader());
-    // The title of a lab's chapter comes from lab.yaml.
-    let mut rest = if scope.lab.is_some() { without_title(&blocks) } else { &blocks };
+    let mut rest = &blocks[..];
     let (mut expanded, mut errors) = (String::with_capacity(content.len()), Vec::new());
     // The offsets at which the open `<details>` end, with the innermost last.
     let mut open = Vec::new();
@@ -89,7 +89,10 @@ fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<St
 fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, String> {
     let (templates, course) = (scope.templates, scope.course);
     let details = |name: &str, summary: Text| {
-        format!("<details class=\"{name}\"><summary>{}</summary>", summary.for_language(templates.language))
+        format!(
+            "<details class=\"{name}\"><summary>{}</summary>",
+            html_escape(summary.for_language(templates.language))
+        )
     };
     let of_course = |name| {
         templates.render(
@@ -173,11 +176,8 @@ fn render_run<D: Serialize>(
 }
 
 fn not_run(scope: Scope<'_>) -> String {
-    format!(
-        "<p class=\"absent\">{}</p>",
-        text!("The reference solution has not been run for this book.")
-            .for_language(scope.templates.language)
-    )
+    let note = text!("The reference solution has not been run for this book.");
+    format!("<p class=\"absent\">{}</p>", html_escape(note.for_language(scope.templates.language)))
 }
 
 #[cfg(test)]
