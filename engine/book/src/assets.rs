@@ -2,15 +2,14 @@
 //! does not handle itself, and the messages of the scripts in each language.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 
 use labkit_templates::{catalogue_script, translate_template};
 use serde_json::json;
 
 use crate::Language;
+use crate::disk::{list_files, read_file, write_file};
 use crate::error::BookError;
-use crate::site::write_file;
 
 /// Folders of the theme that mdBook copies into the book of each language.
 const OF_MDBOOK: [&str; 2] = ["css", "fonts"];
@@ -27,16 +26,12 @@ pub fn has_theme(root: &Path) -> bool {
 pub(crate) fn write(root: &Path, site: &Path, languages: &[Language]) -> Result<(), BookError> {
     let (theme, assets) = (root.join("theme"), site.join("assets"));
     let mut modules = BTreeMap::new();
-    for path in files(&theme, "")? {
-        if is_for_mdbook(&path) {
-            continue;
-        }
-        let source = theme.join(&path);
-        let bytes = fs::read(&source).map_err(BookError::files("read", &source))?;
-        write_file(&assets.join(&path), &bytes)?;
-        let is_library = path.ends_with(".min.js") || path.contains("vendor/");
-        if path.ends_with(".js") && !is_library {
-            modules.insert(path, String::from_utf8_lossy(&bytes).into_owned());
+    for path in list_files(&theme)?.iter().filter(|path| !is_for_mdbook(path)) {
+        let (name, bytes) = (path.display().to_string(), read_file(&theme.join(path))?);
+        write_file(&assets.join(path), &bytes)?;
+        let is_library = name.ends_with(".min.js") || name.contains("vendor/");
+        if name.ends_with(".js") && !is_library {
+            modules.insert(name, String::from_utf8_lossy(&bytes).into_owned());
         }
     }
     let scripts: String = modules.values().map(String::as_str).collect();
@@ -44,17 +39,15 @@ pub(crate) fn write(root: &Path, site: &Path, languages: &[Language]) -> Result<
         let catalogue = catalogue_script(&scripts, *language);
         write_file(&assets.join(format!("catalogue-{language}.js")), catalogue.as_bytes())?;
     }
-    let source = theme.join(FROM_DISK);
-    let script = fs::read_to_string(&source).map_err(BookError::files("read", &source))?;
+    let script = String::from_utf8_lossy(&read_file(&theme.join(FROM_DISK))?).into_owned();
     write_file(&assets.join(FROM_DISK), format!("{script}\nprovideModules({});\n", json!(modules)).as_bytes())
 }
 
 /// Copies the part of the theme that mdBook handles to the folder `to`, and translates its templates.
 pub(crate) fn write_frame(theme: &Path, to: &Path, language: Language) -> Result<(), BookError> {
-    for path in files(theme, "")?.into_iter().filter(|path| is_for_mdbook(path)) {
-        let source = theme.join(&path);
-        let mut bytes = fs::read(&source).map_err(BookError::files("read", &source))?;
-        if path.ends_with(".hbs") {
+    for path in list_files(theme)?.iter().filter(|path| is_for_mdbook(path)) {
+        let mut bytes = read_file(&theme.join(path))?;
+        if path.extension().is_some_and(|extension| extension == "hbs") {
             bytes = translate_template(&String::from_utf8_lossy(&bytes), language).into_bytes();
         }
         write_file(&to.join(path), &bytes)?;
@@ -62,20 +55,6 @@ pub(crate) fn write_frame(theme: &Path, to: &Path, language: Language) -> Result
     Ok(())
 }
 
-fn is_for_mdbook(path: &str) -> bool {
-    path.split_once('/').is_none_or(|(folder, _)| OF_MDBOOK.contains(&folder))
-}
-
-/// Lists the files below a folder, each with `prefix` before its relative path.
-fn files(folder: &Path, prefix: &str) -> Result<Vec<String>, BookError> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(folder).map_err(BookError::files("read", folder))? {
-        let entry = entry.map_err(BookError::files("read", folder))?;
-        match entry.file_name().to_string_lossy() {
-            name if name.starts_with('.') || name == "node_modules" => {}
-            name if entry.path().is_dir() => found.extend(files(&entry.path(), &format!("{prefix}{name}/"))?),
-            name => found.push(format!("{prefix}{name}")),
-        }
-    }
-    Ok(found)
+fn is_for_mdbook(path: &Path) -> bool {
+    path.iter().count() == 1 || OF_MDBOOK.iter().any(|folder| path.starts_with(folder))
 }

@@ -6,13 +6,13 @@ use std::path::Path;
 
 use handlebars::html_escape;
 use labkit_lab::page::{Directive, Page, without_title};
-use labkit_lab::text;
+use labkit_lab::{Text, text};
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::Value;
 
 use crate::commands::CommandPage;
 use crate::directive::{Scope, expand};
-use crate::error::{BookError, DirectiveError};
+use crate::error::BookError;
 use crate::glossary::Glossary;
 use crate::page::{AuthorPage, CoursePage, LabPage, LinkedPage};
 use crate::templates::Templates;
@@ -51,7 +51,7 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
         schemas,
         commands: &contents.commands,
     };
-    let mut errors: Vec<DirectiveError> = Vec::new();
+    let mut errors: Vec<Text> = Vec::new();
     if contents.pages.is_some() {
         book.items = custom_course::keep_student_chapters(std::mem::take(&mut book.items), course);
     }
@@ -114,13 +114,9 @@ fn glossary(items: &[BookItem]) -> Glossary {
 }
 
 /// Returns the chapter and the labs of every session, and then the pages for lecturers.
-fn session_chapters(
-    course: &CoursePage,
-    scope: Scope<'_>,
-    errors: &mut Vec<DirectiveError>,
-) -> Vec<BookItem> {
+fn session_chapters(course: &CoursePage, scope: Scope<'_>, errors: &mut Vec<Text>) -> Vec<BookItem> {
     let mut items: Vec<BookItem> = Vec::new();
-    let mut push = |items: &mut Vec<BookItem>, chapter: Result<Chapter, Vec<DirectiveError>>| match chapter {
+    let mut push = |items: &mut Vec<BookItem>, chapter: Result<Chapter, Vec<Text>>| match chapter {
         Ok(chapter) => items.push(chapter.into()),
         Err(found) => errors.extend(found),
     };
@@ -149,7 +145,7 @@ fn has_labs(item: &BookItem) -> bool {
     Page::parse(&chapter.content).blocks.iter().any(|block| block.directive() == Some(Directive::Labs))
 }
 
-fn lab_chapter(lab: &LabPage, scope: Scope<'_>) -> Result<Chapter, Vec<DirectiveError>> {
+fn lab_chapter(lab: &LabPage, scope: Scope<'_>) -> Result<Chapter, Vec<Text>> {
     let readme = lab.written_in.markdown_file("README");
     let place = lab.chapter();
     let scope = Scope { depth: depth(&place), lab: Some(lab), ..scope };
@@ -164,7 +160,7 @@ fn lab_chapter(lab: &LabPage, scope: Scope<'_>) -> Result<Chapter, Vec<Directive
     chapter(&lab.title, content, &place, &lab.linked_pages, scope)
 }
 
-fn author_chapter(page: &AuthorPage, scope: Scope<'_>) -> Result<Chapter, Vec<DirectiveError>> {
+fn author_chapter(page: &AuthorPage, scope: Scope<'_>) -> Result<Chapter, Vec<Text>> {
     let scope = Scope { depth: depth(&page.place), ..scope };
     let content = untranslated(page.written_in, scope) + &expand(&page.file, &page.text, scope)?;
     chapter(&page.title, content, &page.place, &page.linked_pages, scope)
@@ -187,7 +183,7 @@ fn chapter(
     place: &str,
     linked_pages: &[LinkedPage],
     scope: Scope<'_>,
-) -> Result<Chapter, Vec<DirectiveError>> {
+) -> Result<Chapter, Vec<Text>> {
     let mut chapter = Chapter::new(title, content, place, Vec::new());
     chapter.source_path = None;
     for linked_page in linked_pages {

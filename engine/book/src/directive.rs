@@ -12,7 +12,6 @@ use serde_json::{Value, json};
 use crate::Audience;
 use crate::commands::CommandPage;
 use crate::diagram::Diagram;
-use crate::error::DirectiveError;
 use crate::figure;
 use crate::kubectl::commands;
 use crate::page::{CoursePage, LabPage, RunPage, TaskPage};
@@ -39,8 +38,8 @@ pub struct Scope<'a> {
     pub commands: &'a [CommandPage],
 }
 
-/// Expands the directives of a chapter. Returns all errors if there are any.
-pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec<DirectiveError>> {
+/// Expands the directives of a chapter. Returns all errors if there are any, each with its position.
+pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec<Text>> {
     let blocks = Page::parse(content).blocks_for(scope.audience.reader());
     let mut rest = &blocks[..];
     let (mut expanded, mut errors) = (String::with_capacity(content.len()), Vec::new());
@@ -59,7 +58,7 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec
             Ok(text) => expanded.extend(text.lines().flat_map(|line| [line, "\n"])),
             Err(message) => {
                 let line = content[..block.start].lines().count() + 1;
-                errors.push(DirectiveError { file: file.to_owned(), line, message });
+                errors.push(text!("{file}:{line}: {message}"));
             }
         }
     }
@@ -68,7 +67,7 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec
 }
 
 /// `body` is what a quiz or speaker notes consist of.
-fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, String> {
+fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, Text> {
     match &block.kind {
         Kind::Directive(directive) => Ok(format!("\n{}\n\n", render(*directive, body, scope)?.trim_end())),
         Kind::Code { language: Some(language), code } if language == "mermaid" => {
@@ -77,16 +76,16 @@ fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<St
             Ok(scope.templates.render("diagram", &Diagram::of_mermaid(&code, scope.templates.language))
                 + "\n")
         }
-        Kind::Invalid(message) => Err(message.en.clone()),
+        Kind::Invalid(message) => Err(message.clone()),
         Kind::Unknown(name) => {
             let known = [&Directive::IN_LABS[..], &Directive::IN_CHAPTERS].concat().join(", ");
-            Err(format!("unknown directive `{name}`; available: {known}"))
+            Err(text!("unknown directive `{name}`; available: {known}"))
         }
         _ => Ok(block.source.to_string()),
     }
 }
 
-fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, String> {
+fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, Text> {
     let (templates, course) = (scope.templates, scope.course);
     let details = |name: &str, summary: Text| {
         format!(
@@ -129,31 +128,34 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
         }),
         Directive::Figure { name, lab: id, options } => {
             match &id.map_or_else(|| lab(name, scope), |id| lab_of_course(id, scope))?.run {
-                Some(run) => figure::render(name, options, run, templates).map_err(|error| error.en)?,
+                Some(run) => figure::render(name, options, run, templates)?,
                 None => not_run(scope),
             }
         }
     })
 }
 
-fn lab<'a>(name: &str, scope: Scope<'a>) -> Result<&'a LabPage, String> {
-    scope.lab.ok_or_else(|| format!("{{{{{name}}}}} can only be used in a lab's README"))
+fn lab<'a>(name: &str, scope: Scope<'a>) -> Result<&'a LabPage, Text> {
+    scope.lab.ok_or_else(|| text!("`{name}` can only be used in a lab's README"))
 }
 
-fn lab_of_course<'a>(id: &str, scope: Scope<'a>) -> Result<&'a LabPage, String> {
+fn lab_of_course<'a>(id: &str, scope: Scope<'a>) -> Result<&'a LabPage, Text> {
     let mut labs = scope.course.sessions.iter().flat_map(|session| &session.labs);
-    labs.find(|lab| lab.id == id).ok_or_else(|| format!("the course has no lab {id}"))
+    labs.find(|lab| lab.id == id).ok_or_else(|| text!("there is no lab {name} in this course", name = id))
 }
 
-fn task<'a>(id: &str, lab: &'a LabPage) -> Result<&'a TaskPage, String> {
+fn task<'a>(id: &str, lab: &'a LabPage) -> Result<&'a TaskPage, Text> {
     let ids = || lab.tasks.iter().map(|task| task.id.as_str()).collect::<Vec<_>>().join(", ");
-    lab.task(id).ok_or_else(|| format!("{} has no task {id}; available: {}", lab.id, ids()))
+    lab.task(id)
+        .ok_or_else(|| text!("{name} has no task {id}; available: {known}", name = lab.id, known = ids()))
 }
 
-fn schema(file: &str, scope: Scope<'_>) -> Result<String, String> {
+fn schema(file: &str, scope: Scope<'_>) -> Result<String, Text> {
     let files = || scope.schemas.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
-    let schema =
-        scope.schemas.get(file).ok_or_else(|| format!("unknown schema {file}; available: {}", files()))?;
+    let schema = scope
+        .schemas
+        .get(file)
+        .ok_or_else(|| text!("unknown schema {file}; available: {known}", known = files()))?;
     Ok(scope.templates.render("schema", &Schema::of(schema, scope.templates.language)))
 }
 
@@ -164,13 +166,8 @@ fn render_run<D: Serialize>(
     scope: Scope<'_>,
     data: impl FnOnce(&RunPage) -> D,
 ) -> String {
-    #[derive(Serialize)]
-    struct RunData<D> {
-        lab: String,
-        run: D,
-    }
     match &lab.run {
-        Some(run) => scope.templates.render(template, &RunData { lab: lab.id.clone(), run: data(run) }),
+        Some(run) => scope.templates.render(template, &json!({"lab": lab.id, "run": data(run)})),
         None => not_run(scope),
     }
 }
@@ -187,7 +184,7 @@ mod tests {
     use crate::sample;
 
     #[track_caller]
-    fn expanded(language: Language, content: &str) -> Result<String, Vec<DirectiveError>> {
+    fn expanded(language: Language, content: &str) -> Result<String, Vec<Text>> {
         let templates = Templates::new(language);
         let contents = sample::contents(language);
         let lab = sample::lab(language);
@@ -237,7 +234,7 @@ mod tests {
         let drawn = expanded(Language::En, "{{diagram kill-the-leader components=etcd2, etcd3}}\n").unwrap();
         assert!(drawn.contains(">1.20 s later</text>") && !drawn.contains("writer"), "{drawn}");
         let errors = expanded(Language::En, "{{picture task=nope}}\n").unwrap_err();
-        assert!(errors[0].message.starts_with("the lab has no task `nope`"), "{errors:?}");
+        assert!(errors[0].en.contains(":1: the lab has no task `nope`"), "{errors:?}");
     }
 
     #[test]
@@ -274,7 +271,7 @@ mod tests {
             "labs/x/README.md:1: the quiz has no right option; mark one with `- [x]`",
             "labs/x/README.md:5: `notes` must be followed by a quotation: lines that start with `>`",
         ];
-        assert_eq!(errors.iter().map(DirectiveError::to_string).collect::<Vec<_>>(), expected);
+        assert_eq!(Vec::from_iter(errors.into_iter().map(String::from)), expected);
     }
 
     #[test]
@@ -292,7 +289,7 @@ mod tests {
             "{{task nope}}\n\n{{taks survive}}\n{{hints}}\n{{results x}}\n{{schema y}}\n",
         )
         .unwrap_err();
-        let errors: Vec<String> = errors.iter().map(DirectiveError::to_string).collect();
+        let errors: Vec<String> = errors.into_iter().map(String::from).collect();
         let expected = [
             "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
             "labs/x/README.md:3: unknown directive `taks`; available: hints, task, diagram, picture, afterwards, fold, notes, objectives, quiz, results, solution, timeline, begin, commands, course, drills, kubectl, labs, schema",

@@ -1,51 +1,45 @@
 //! Errors that authors of a book may see.
 
 use std::fmt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use thiserror::Error;
+use labkit_lab::{Text, text};
 
 /// An error while building a book.
-#[derive(Debug, Error)]
+#[derive(Debug)]
 pub enum BookError {
-    /// All directive errors of all chapters, one per line.
-    #[error("{}", lines(.0))]
-    Directives(Vec<DirectiveError>),
-    #[error("{} is not a labkit book; choose an empty or new folder", .0.display())]
+    /// The directives of all chapters that cannot be expanded, each as `FILE:LINE: MESSAGE`.
+    Directives(Vec<Text>),
     NotABook(PathBuf),
-    #[error("cannot {attempt} {}: {error}", path.display())]
-    Files { attempt: &'static str, path: PathBuf, error: std::io::Error },
-    #[error("mdBook: {0:#}")]
+    Files(Text),
     MdBook(anyhow::Error),
-    #[error("mdBook {0} is not supported; labkit requires mdBook 0.5")]
     UnsupportedMdBook(String),
-    #[error("invalid preprocessor input: {0:#}")]
     Protocol(anyhow::Error),
 }
 
-/// A directive that cannot be expanded, with its position.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct DirectiveError {
-    /// Path of the chapter: `labs/2-etcd/kill-the-leader/README.md`.
-    pub file: String,
-    /// Line number, starting at 1.
-    pub line: usize,
-    pub message: String,
-}
-
-impl fmt::Display for DirectiveError {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}:{}: {}", self.file, self.line, self.message)
-    }
-}
-
 impl BookError {
-    pub(crate) fn files(attempt: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> BookError {
-        let path = path.to_owned();
-        move |error| BookError::Files { attempt, path, error }
+    pub fn message(&self) -> Text {
+        match self {
+            BookError::Directives(errors) => Text::joined(errors, "\n"),
+            BookError::NotABook(path) => {
+                text!("{path} is not a labkit book; choose an empty or new folder", path = path.display())
+            }
+            BookError::Files(message) => message.clone(),
+            BookError::MdBook(error) => format!("mdBook: {error:#}").into(),
+            BookError::UnsupportedMdBook(version) => {
+                text!("mdBook {version} is not supported; labkit requires mdBook 0.5")
+            }
+            BookError::Protocol(error) => {
+                text!("invalid preprocessor input: {error}", error = format!("{error:#}"))
+            }
+        }
     }
 }
 
-fn lines(errors: &[DirectiveError]) -> String {
-    errors.iter().map(DirectiveError::to_string).collect::<Vec<_>>().join("\n")
+impl fmt::Display for BookError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.message().en)
+    }
 }
+
+impl std::error::Error for BookError {}

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Language, Text};
-use serde::{Deserialize, Serialize};
+use labkit_lab::{Language, Text, text};
+use serde::Deserialize;
+use serde_json::{Value, json};
 
 /// Name and content of each table, in the order of the page.
 const TABLES: [(&str, &str); 7] = [
@@ -36,50 +37,19 @@ struct Line {
     err: String,
 }
 
-/// A table for the template.
-#[derive(Debug, Serialize)]
-pub struct Commands {
-    pub title: String,
-    pub rows: Vec<Row>,
-}
-
-/// A command line with its output.
-#[derive(Debug, Serialize)]
-pub struct Row {
-    pub run: String,
-    pub files: Vec<File>,
-    pub printed: String,
-    pub code: i32,
-}
-
-#[derive(Debug, Serialize)]
-pub struct File {
-    pub name: String,
-    pub text: String,
-}
-
-/// Returns a table by name. The error message lists all tables.
-pub fn commands(name: &str, language: Language) -> Result<Commands, String> {
-    let names = || TABLES.map(|(name, _)| name).join(", ");
-    let (_, text) = TABLES
-        .iter()
-        .find(|(known, _)| *known == name)
-        .ok_or_else(|| format!("unknown table {name}; available: {}", names()))?;
-    let table: Table = serde_yaml::from_str(text).expect("the tables are checked by a test");
-    let row = |line: Line| Row {
-        run: line.run,
-        files: line
-            .files
-            .into_iter()
-            .map(|(name, text)| File { name, text: text.trim_end().to_owned() })
-            .collect(),
-        printed: aligned(format!("{}{}", line.out, line.err).trim_end()),
-        code: line.code,
+/// Returns a table for the template. The error message lists all tables.
+pub fn commands(name: &str, language: Language) -> Result<Value, Text> {
+    let Some((_, source)) = TABLES.iter().find(|(known, _)| *known == name) else {
+        let known = TABLES.map(|(name, _)| name).join(", ");
+        return Err(text!("unknown table {name}; available: {known}"));
     };
-    Ok(Commands {
-        title: table.title.for_language(language).to_owned(),
-        rows: table.rows.into_iter().map(row).collect(),
-    })
+    let table: Table = serde_yaml::from_str(source).expect("the tables are checked by a test");
+    let rows = table.rows.iter().map(|Line { run, files, code, out, err }| {
+        let files = files.iter().map(|(name, text)| json!({"name": name, "text": text.trim_end()}));
+        let printed = aligned(format!("{out}{err}").trim_end());
+        json!({"run": run, "files": Vec::from_iter(files), "printed": printed, "code": code})
+    });
+    Ok(json!({"title": table.title.for_language(language), "rows": Vec::from_iter(rows)}))
 }
 
 /// Aligns columns, which are separated by two spaces in the table files. Consecutive lines belong together if they have
@@ -118,8 +88,8 @@ mod tests {
     fn every_table_has_rows_and_a_title_in_both_languages() {
         for (name, _) in TABLES {
             let [en, ko] = [Language::En, Language::Ko].map(|language| commands(name, language).unwrap());
-            assert!(en.title != ko.title && !en.rows.is_empty(), "{name}");
+            assert!(en["title"] != ko["title"] && en["rows"][0].is_object(), "{name}");
         }
-        assert!(commands("nope", Language::En).unwrap_err().contains("available: reads, writes"));
+        assert!(commands("nope", Language::En).unwrap_err().en.contains("available: reads, writes"));
     }
 }

@@ -10,7 +10,7 @@
 //! - `search`: the text of each section, for the search dialog.
 //! - `links`: copies the files that pages link to.
 //! - `chapters`: completes the book in one language. `custom_course` adapts it to a course other than labkit's own.
-//! - `site`: writes the books of all languages, and `assets` the scripts that they share.
+//! - `site`: writes the books of all languages, and `assets` the scripts that they share. `disk` handles the files.
 //! - `redirects`: keeps the addresses of released books working.
 //! - `playable`: adds the engine, with which labs run in a browser.
 //! - `preprocess`: the preprocessor for plain mdBook.
@@ -23,6 +23,7 @@ mod commands;
 mod custom_course;
 mod diagram;
 mod directive;
+mod disk;
 mod drills;
 mod error;
 mod figure;
@@ -55,7 +56,7 @@ use labkit_lab::picture::Excerpt;
 use labkit_lab::{Files, LoadedCourse, MemoryFiles, Page, Report};
 
 pub use assets::has_theme;
-pub use error::{BookError, DirectiveError};
+pub use error::BookError;
 pub use labkit_lab::Language;
 pub use playable::Engine;
 pub use preprocess::{root, supports};

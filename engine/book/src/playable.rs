@@ -8,8 +8,8 @@ use std::path::Path;
 use labkit_sim::seed::fnv1a;
 use serde_json::json;
 
+use crate::disk::{cannot_write, list_files, read_file, write_file};
 use crate::error::BookError;
-use crate::site::write_file;
 
 /// Larger files are stored for offline visits only if a page has loaded them.
 const OFFLINE_BYTES_MAX: usize = 1 << 20;
@@ -43,10 +43,14 @@ fn write_engine(site: &Path, engine: &Engine) -> Result<serde_json::Value, BookE
     }
     // A service worker serves only the folder that it is in.
     let service_worker = site.join("assets/engine/service-worker.js");
-    fs::rename(&service_worker, site.join("service-worker.js"))
-        .map_err(BookError::files("move", &service_worker))?;
+    fs::rename(&service_worker, site.join("service-worker.js")).map_err(cannot_write(&service_worker))?;
     let mut assets = BTreeMap::new();
-    hash_small_files(site, "assets", &mut assets)?;
+    for path in list_files(&site.join("assets"))?.iter().map(|path| Path::new("assets").join(path)) {
+        let bytes = read_file(&site.join(&path))?;
+        if bytes.len() <= OFFLINE_BYTES_MAX {
+            assets.insert(path.display().to_string(), fnv1a(&bytes));
+        }
+    }
     // Some servers would treat a `.gz` file as an encoding of another file.
     let module = write_with_hash("module", "bin", &engine.module)?;
     Ok(json!({
@@ -55,21 +59,4 @@ fn write_engine(site: &Path, engine: &Engine) -> Result<serde_json::Value, BookE
         "labs": labs,
         "assets": assets.keys().map(String::as_str).chain(["assets/engine/edition.json"]).collect::<Vec<_>>(),
     }))
-}
-
-fn hash_small_files(site: &Path, folder: &str, hashes: &mut BTreeMap<String, u64>) -> Result<(), BookError> {
-    let whole = site.join(folder);
-    for entry in fs::read_dir(&whole).map_err(BookError::files("read", &whole))? {
-        let entry = entry.map_err(BookError::files("read", &whole))?;
-        let (file, name) = (entry.path(), format!("{folder}/{}", entry.file_name().display()));
-        if file.is_dir() {
-            hash_small_files(site, &name, hashes)?;
-            continue;
-        }
-        let bytes = fs::read(&file).map_err(BookError::files("read", &file))?;
-        if bytes.len() <= OFFLINE_BYTES_MAX {
-            hashes.insert(name, fnv1a(&bytes));
-        }
-    }
-    Ok(())
 }

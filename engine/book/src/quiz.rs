@@ -1,6 +1,7 @@
 //! Converts the blocks of a `{{quiz}}` to the data of its template.
 
 use labkit_lab::page::{Block, Kind};
+use labkit_lab::{Text, text};
 use serde::Serialize;
 
 /// A question that the reader answers before the page reveals the outcome. Its texts are Markdown.
@@ -20,7 +21,7 @@ struct QuizOption {
 }
 
 impl Quiz {
-    pub fn new(blocks: &[Block<'_>]) -> Result<Quiz, String> {
+    pub fn new(blocks: &[Block<'_>]) -> Result<Quiz, Text> {
         let (mut question, mut options, mut outcome) = (String::new(), Vec::new(), String::new());
         for block in blocks {
             match (block.option(), options.last_mut()) {
@@ -33,7 +34,7 @@ impl Quiz {
             }
         }
         if !options.is_empty() && !options.iter().any(|option| option.is_right) {
-            return Err("the quiz has no right option; mark one with `- [x]`".to_owned());
+            return Err(text!("the quiz has no right option; mark one with `- [x]`"));
         }
         Ok(Quiz { question: question.trim().to_owned(), options, outcome: outcome.trim_end().to_owned() })
     }

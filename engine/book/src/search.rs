@@ -12,8 +12,8 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::Language;
+use crate::disk::write_file;
 use crate::error::BookError;
-use crate::site::write_file;
 
 /// Matches the tags of elements whose content is left out, including any Markdown between them.
 static CONCEALING: LazyLock<Regex> = LazyLock::new(|| {

@@ -13,6 +13,7 @@ use serde_json::json;
 use crate::BuiltBook;
 use crate::Language;
 use crate::chapters::{Contents, complete};
+use crate::disk::{cannot_write, list_files, read_file, remove, write_file};
 use crate::error::BookError;
 use crate::playable::{self, Engine};
 use crate::templates::Templates;
@@ -30,23 +31,23 @@ pub(crate) fn build(
     languages: Vec<Contents>,
     engine: Option<&Engine>,
 ) -> Result<BuiltBook, BookError> {
-    let out = std::path::absolute(out).map_err(BookError::files("resolve", out))?;
+    let out = std::path::absolute(out).map_err(cannot_write(out))?;
     check_output_folder(&out)?;
     let folder = out.parent().unwrap_or(&out).to_owned();
     let name = out.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let (fresh, old) = (folder.join(format!(".{name}.new")), folder.join(format!(".{name}.old")));
     remove(&fresh)?;
     remove(&old)?;
-    fs::create_dir_all(fresh.join("assets")).map_err(BookError::files("create", &fresh))?;
+    fs::create_dir_all(fresh.join("assets")).map_err(cannot_write(&fresh))?;
     let written = write(root, &fresh, languages).and_then(|()| playable::write(&fresh, engine));
     if written.is_err() {
         remove(&fresh)?;
     }
     written?;
     if out.exists() {
-        fs::rename(&out, &old).map_err(BookError::files("replace", &out))?;
+        fs::rename(&out, &old).map_err(cannot_write(&out))?;
     }
-    fs::rename(&fresh, &out).map_err(BookError::files("write", &out))?;
+    fs::rename(&fresh, &out).map_err(cannot_write(&out))?;
     remove(&old)?;
     Ok(BuiltBook { index: out.join("index.html") })
 }
@@ -83,21 +84,11 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
     write_file(&fresh.join(MARKER), b"")
 }
 
-pub(crate) fn write_file(path: &Path, bytes: &[u8]) -> Result<(), BookError> {
-    let folder = path.parent().unwrap_or(path);
-    fs::create_dir_all(folder).map_err(BookError::files("create", folder))?;
-    fs::write(path, bytes).map_err(BookError::files("write", path))
-}
-
 /// Copies pictures from one language to another, unless they exist there already.
 fn share_files(from: &Path, to: &Path) -> Result<(), BookError> {
-    for entry in fs::read_dir(from).map_err(BookError::files("read", from))? {
-        let path = entry.map_err(BookError::files("read", from))?.path();
-        let target = to.join(path.file_name().unwrap_or_default());
-        if path.is_dir() {
-            share_files(&path, &target)?;
-        } else if path.extension().is_none_or(|extension| extension != "md") && !target.exists() {
-            write_file(&target, &fs::read(&path).map_err(BookError::files("read", &path))?)?;
+    for path in list_files(from)? {
+        if path.extension().is_none_or(|extension| extension != "md") && !to.join(&path).exists() {
+            write_file(&to.join(&path), &read_file(&from.join(&path))?)?;
         }
     }
     Ok(())
@@ -105,28 +96,16 @@ fn share_files(from: &Path, to: &Path) -> Result<(), BookError> {
 
 /// Removes files that belong to omitted chapters. mdBook copies all files from the source folder.
 fn remove_omitted_chapters(source: &Path, built: &Path) -> Result<(), BookError> {
-    for entry in fs::read_dir(source).map_err(BookError::files("read", source))? {
-        let path = entry.map_err(BookError::files("read", source))?.path();
-        let name = Path::new(path.file_name().unwrap_or_default());
-        if path.is_dir() && !custom_course::has_student_chapters(name) {
-            remove_copied(&path, &built.join(name))?;
+    for path in list_files(source)? {
+        let folders =
+            Vec::from_iter(path.ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty()));
+        let copy = built.join(&path);
+        if copy.is_file() && folders.last().is_some_and(|top| !custom_course::has_student_chapters(top)) {
+            fs::remove_file(&copy).map_err(cannot_write(&copy))?;
+            // This fails for a folder that contains other files, which must be kept.
+            let _ = folders.iter().try_for_each(|folder| fs::remove_dir(built.join(folder)));
         }
     }
-    Ok(())
-}
-
-fn remove_copied(source: &Path, built: &Path) -> Result<(), BookError> {
-    for entry in fs::read_dir(source).map_err(BookError::files("read", source))? {
-        let path = entry.map_err(BookError::files("read", source))?.path();
-        let target = built.join(path.file_name().unwrap_or_default());
-        if path.is_dir() {
-            remove_copied(&path, &target)?;
-        } else if target.is_file() {
-            fs::remove_file(&target).map_err(BookError::files("remove", &target))?;
-        }
-    }
-    // This fails if the folder contains files of the course, which must be kept.
-    let _ = fs::remove_dir(built);
     Ok(())
 }
 
@@ -191,14 +170,6 @@ fn check_output_folder(out: &Path) -> Result<(), BookError> {
     if is_empty || out.join(MARKER).exists() { Ok(()) } else { Err(BookError::NotABook(out.to_owned())) }
 }
 
-fn remove(folder: &Path) -> Result<(), BookError> {
-    if folder.exists() {
-        fs::remove_dir_all(folder).map_err(BookError::files("remove", folder))
-    } else {
-        Ok(())
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -213,37 +184,21 @@ mod tests {
         build(&book(), out, Language::built_in().map(sample::contents).collect(), None)
     }
 
-    /// All files in a folder, as relative paths.
-    fn files(folder: &Path) -> Vec<PathBuf> {
-        let mut found = Vec::new();
-        let mut folders = vec![folder.to_owned()];
-        while let Some(next) = folders.pop() {
-            for entry in fs::read_dir(next).unwrap() {
-                let path = entry.unwrap().path();
-                if path.is_dir() {
-                    folders.push(path)
-                } else {
-                    found.push(path.strip_prefix(folder).unwrap().to_owned())
-                }
-            }
-        }
-        found.sort();
-        found
-    }
-
     fn pages(folder: &Path) -> Vec<PathBuf> {
-        files(folder)
-            .into_iter()
-            .filter(|path| path.extension().is_some_and(|extension| extension == "html"))
-            .collect()
+        let mut files = list_files(folder).unwrap();
+        files.retain(|path| path.extension().is_some_and(|extension| extension == "html"));
+        files
     }
 
     #[test]
-    fn the_book_has_all_pages_and_no_broken_links() {
+    fn the_book_replaces_the_old_one_and_has_all_pages_and_no_broken_links() {
         let folder = tempfile::tempdir().unwrap();
         let out = folder.path().join("book");
-        let index = built(&out).unwrap().index;
-        assert!(index.is_file());
+        for old in [MARKER, "en/stale.html"] {
+            write_file(&out.join(old), b"").unwrap();
+        }
+        assert!(built(&out).unwrap().index.is_file());
+        assert!(out.join(MARKER).is_file() && !out.join("en/stale.html").exists());
         assert_eq!(pages(&out.join("en")), pages(&out.join("ko")), "both languages have the same pages");
         assert!(out.join("ko/labs/session-2/kill-the-leader/index.html").is_file());
         needs_no_network(&out);
@@ -279,7 +234,7 @@ mod tests {
     #[track_caller]
     fn needs_no_network(out: &Path) {
         let loads = regex::Regex::new(r#"<(?:script|link|img|iframe|source)[^>]*(?:src|href)="(?:https?:)?//[^"]*"|url\(['"]?(?:https?:)?//|@import"#).unwrap();
-        for path in files(out) {
+        for path in list_files(out).unwrap() {
             let is_text = path
                 .extension()
                 .is_some_and(|extension| ["html", "css"].iter().any(|text| extension == *text));
@@ -328,16 +283,6 @@ mod tests {
             }
         }
         assert_eq!(broken, Vec::<String>::new());
-    }
-
-    #[test]
-    fn a_new_book_replaces_the_old_one() {
-        let folder = tempfile::tempdir().unwrap();
-        let out = folder.path().join("book");
-        built(&out).unwrap();
-        fs::write(out.join("en/stale.html"), "old").unwrap();
-        built(&out).unwrap();
-        assert!(!out.join("en/stale.html").exists());
     }
 
     #[test]

@@ -87,26 +87,24 @@ pub(crate) fn component(kind: &str, language: Language) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::path::{Path, PathBuf};
+    use std::path::Path;
 
     use super::*;
-    use crate::Language;
+    use crate::disk::list_files;
 
     fn svg(source: &str) -> Option<String> {
         Diagram::of_mermaid(source, Language::En).svg
-    }
-
-    fn markdown_files(folder: &Path) -> Vec<PathBuf> {
-        let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-        let files = paths.flat_map(|path| if path.is_dir() { markdown_files(&path) } else { vec![path] });
-        files.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
     }
 
     #[test]
     fn no_page_of_the_book_needs_mermaid() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let mut drawn = 0;
-        for path in ["book/src", "labs"].into_iter().flat_map(|folder| markdown_files(&root.join(folder))) {
+        let files = ["book/src", "labs"].into_iter().flat_map(|folder| {
+            let folder = root.join(folder);
+            list_files(&folder).unwrap().into_iter().map(move |path| folder.join(path))
+        });
+        for path in files.filter(|path| path.extension().is_some_and(|extension| extension == "md")) {
             let text = std::fs::read_to_string(&path).unwrap();
             let page = labkit_lab::page::Page::parse(&text);
             for (_, source) in page.fenced_code().filter(|(language, _)| *language == "mermaid") {

@@ -158,16 +158,13 @@ fn hold_interrupts() -> Result<Arc<AtomicBool>, Failure> {
 }
 
 fn failure(error: BookError) -> Failure {
-    match &error {
-        BookError::NotABook(_) => Failure::usage(error.to_string()).next("labkit book build --out DIR"),
-        BookError::Directives(_) | BookError::Files { .. } | BookError::Protocol(_) => {
-            Failure::usage(error.to_string())
-        }
-        BookError::UnsupportedMdBook(version) => {
-            Failure::usage(text!("mdBook {version} is not supported; labkit requires mdBook 0.5"))
-                .next(text!("install mdBook 0.5, or run labkit book build, which does not need mdBook"))
-        }
-        BookError::MdBook(_) => Failure::failed(error.to_string()),
+    let message = error.message();
+    match error {
+        BookError::NotABook(_) => Failure::usage(message).next("labkit book build --out DIR"),
+        BookError::Directives(_) | BookError::Files(_) | BookError::Protocol(_) => Failure::usage(message),
+        BookError::UnsupportedMdBook(_) => Failure::usage(message)
+            .next(text!("install mdBook 0.5, or run labkit book build, which does not need mdBook")),
+        BookError::MdBook(_) => Failure::failed(message),
     }
 }
 
