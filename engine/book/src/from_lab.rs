@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_lab::translations::choose;
-use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Task, Text, Verdict};
+use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Task, Verdict};
 
 use crate::ReferenceRun;
 use crate::chapters::Contents;
@@ -12,7 +12,7 @@ use crate::diagram::component;
 use crate::drills::DrillsPage;
 use crate::links::{LinkedFiles, Places, Source, follow_links};
 use crate::page::{
-    AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, ResultRow, RunPage, SessionPage, TaskPage,
+    AuthorPage, CheckPage, CoursePage, HintPage, LabPage, ResultRow, RunPage, SessionPage, TaskPage,
 };
 use crate::templates::Templates;
 use crate::{Audience, Language, plain};
@@ -57,7 +57,7 @@ pub(crate) fn contents(
             page
         });
         let labs: Vec<LabPage> = labs.collect();
-        let title = translated(&session.title, language);
+        let title = session.title.in_language(language);
         let pages = course.sessions.get(&session.id);
         let mut page = |page: Option<&Page>| {
             let mut page = author_page(page?, &title, language)?;
@@ -74,7 +74,7 @@ pub(crate) fn contents(
         .ok()
         .flatten()
         .map(|catalogue| DrillsPage::new(&catalogue, language));
-    let course = CoursePage { title: translated(&course.course.title, language), sessions, drills };
+    let course = CoursePage { title: course.course.title.in_language(language), sessions, drills };
     let pages = input.pages.map(|pages| {
         let written = pages.iter().filter_map(|page| {
             let mut page = author_page(page, &course.title, language)?;
@@ -148,14 +148,10 @@ fn author_page(page: &Page, default_title: &str, language: Language) -> Option<A
     })
 }
 
-fn translated(text: &Text, language: Language) -> String {
-    text.for_language(language).to_owned()
-}
-
 fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language: Language) -> LabPage {
     let folder = folder.with_placeholders();
     let (lab, readme) = (&folder.lab, choose(&folder.readme, language));
-    let mut name = translated(&lab.title, language);
+    let mut name = lab.title.in_language(language);
     // A translator may have written only the README. Its heading is then the only title in that language.
     if let Some((_, text)) =
         readme.filter(|(written_in, _)| *written_in == language && language != Language::En)
@@ -172,7 +168,7 @@ fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language
         name,
         minutes: lab.minutes.into(),
         points_max: lab.points_max().into(),
-        objectives: lab.objectives.iter().map(|objective| translated(objective, language)).collect(),
+        objectives: lab.objectives.iter().map(|objective| objective.in_language(language)).collect(),
         components: components(lab, language),
         needs_student: lab.mode().assigns_variants() || !lab.variants.is_empty(),
         tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
@@ -209,7 +205,7 @@ fn task_page(task: &Task, language: Language) -> TaskPage {
         .iter()
         .map(|check| CheckPage {
             id: check.id.clone(),
-            title: translated(&check.title, language),
+            title: check.title.in_language(language),
             points: check.points.into(),
         })
         .collect();
@@ -219,18 +215,18 @@ fn task_page(task: &Task, language: Language) -> TaskPage {
     });
     TaskPage {
         id: task.id.clone(),
-        title: task.title.as_ref().map(|title| translated(title, language)),
+        title: task.title.as_ref().map(|title| title.in_language(language)),
         points_max: checks.iter().map(|check| check.points).sum(),
         checks,
         hints: hints.collect(),
     }
 }
 
-fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language: Language) -> RunPage {
+pub(crate) fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language: Language) -> RunPage {
     let rows = report.checks().map(|(task, check)| ResultRow {
         task: task.to_owned(),
         id: check.id.clone(),
-        title: translated(&check.title, language),
+        title: check.title.in_language(language),
         points: check.points.into(),
         points_max: check.points_max.into(),
         verdict: check.verdict,
@@ -240,12 +236,6 @@ fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language: Language)
         actual: check.actual_in(language).to_owned(),
         error: check.error.clone(),
     });
-    let faults = report.faults.iter().filter(|fault| fault.error.is_none()).map(|fault| Fault {
-        id: fault.id.clone(),
-        target: fault.target.clone(),
-        at_ms: fault.at_ms,
-        healed_ms: fault.healed_ms,
-    });
     RunPage {
         points: report.points.into(),
         points_max: report.points_max.into(),
@@ -253,7 +243,7 @@ fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language: Language)
         seed: report.seed,
         virtual_ms: report.virtual_ms,
         rows: rows.collect(),
-        faults: faults.collect(),
+        faults: report.faults.iter().filter(|fault| fault.error.is_none()).cloned().collect(),
         excerpt: excerpt.clone(),
     }
 }

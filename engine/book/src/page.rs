@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use labkit_lab::picture::Excerpt;
-use labkit_lab::{Language, Verdict};
+use labkit_lab::{FaultReport, Language, Verdict};
 use serde::{Serialize, Serializer};
 
 #[derive(Debug, Clone, Serialize)]
@@ -116,12 +116,11 @@ pub struct CheckPage {
 pub struct RunPage {
     pub points: u64,
     pub points_max: u64,
-
     pub verdict: Verdict,
     pub seed: u64,
     pub virtual_ms: u64,
     pub rows: Vec<ResultRow>,
-    pub faults: Vec<Fault>,
+    pub faults: Vec<FaultReport>,
     #[serde(skip)]
     pub excerpt: Arc<Excerpt>,
 }
@@ -144,16 +143,6 @@ pub struct ResultRow {
     pub expected: String,
     pub actual: String,
     pub error: Option<String>,
-}
-
-/// A fault of a run, with its resolved target.
-#[derive(Debug, Clone, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Fault {
-    pub id: String,
-    pub target: String,
-    pub at_ms: u64,
-    pub healed_ms: Option<u64>,
 }
 
 fn serialize_place<S: Serializer>(page: &Option<AuthorPage>, serializer: S) -> Result<S::Ok, S::Error> {

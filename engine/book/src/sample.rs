@@ -3,15 +3,14 @@
 use std::collections::BTreeMap;
 
 use clap::Command;
+use labkit_lab::Report;
 use labkit_lab::picture::Excerpt;
-use labkit_lab::{Report, Verdict};
 use serde_json::{Value, json};
 
 use crate::chapters::Contents;
-use crate::page::{
-    AuthorPage, CheckPage, CoursePage, Fault, HintPage, LabPage, ResultRow, RunPage, SessionPage, TaskPage,
-};
-use crate::{Audience, Language};
+use crate::from_lab::run_page;
+use crate::page::{AuthorPage, CheckPage, CoursePage, HintPage, LabPage, SessionPage, TaskPage};
+use crate::{Audience, Language, ReferenceRun};
 
 pub(crate) fn contents(language: Language) -> Contents {
     Contents {
@@ -103,55 +102,36 @@ pub(crate) fn lab(language: Language) -> LabPage {
             checks: vec![check("no-write-lost", lost.clone(), 6), check("new-leader", leader.clone(), 4)],
             hints: vec![HintPage { number: 1, text: say("Look at the *term*.", "*TERM*을 보세요.") }],
         }],
-        run: Some(RunPage {
-            points: 6,
-            points_max: 10,
-            verdict: Verdict::Failed,
-            seed: 1,
-            virtual_ms: 12_340,
-            rows: vec![
-                row(language, "no-write-lost", lost, (6, 6), Verdict::Passed, ("0 lost", "0 lost of 120")),
-                row(language, "new-leader", leader, (0, 4), Verdict::Failed, ("etcd3", "etcd1 <dead>")),
-            ],
-            faults: vec![Fault {
-                id: "crash".to_owned(),
-                target: "etcd/etcd1".to_owned(),
-                at_ms: 3_000,
-                healed_ms: Some(9_000),
-            }],
-            excerpt: excerpt().into(),
-        }),
+        run: Some(run_page(&run(&lost, &leader), language)),
         prose: prose.to_owned(),
         written_in: language,
         linked_pages: Vec::new(),
     }
 }
 
-fn row(
-    language: Language,
-    id: &str,
-    title: String,
-    points: (u64, u64),
-    verdict: Verdict,
-    seen: (&str, &str),
-) -> ResultRow {
-    ResultRow {
-        task: "survive".to_owned(),
-        id: id.to_owned(),
-        title,
-        points: points.0,
-        points_max: points.1,
-        verdict,
-        label: verdict.word(language),
-        unmet: verdict == Verdict::Failed,
-        expected: seen.0.to_owned(),
-        actual: seen.1.to_owned(),
-        error: None,
+/// Returns a run in which the first of two checks has passed.
+fn run(passed: &str, failed: &str) -> ReferenceRun {
+    let checks = json!([
+        {
+            "id": "no-write-lost", "title": passed, "points": 6, "pointsMax": 6, "verdict": "passed",
+            "expected": "0 lost", "actual": "0 lost of 120", "atMs": 0,
+        },
+        {
+            "id": "new-leader", "title": failed, "points": 0, "pointsMax": 4, "verdict": "failed",
+            "expected": "etcd3", "actual": "etcd1 <dead>", "atMs": 0,
+        },
+    ]);
+    let tasks = serde_json::from_value(json!([{"id": "survive", "checks": checks}])).unwrap();
+    let messages = messages();
+    let excerpt = Excerpt::of_report(&messages).into();
+    ReferenceRun {
+        report: Report { points: 6, points_max: 10, seed: 1, virtual_ms: 12_340, tasks, ..messages },
+        excerpt,
     }
 }
 
 /// Returns the sample messages: client writes to a cluster with three members, before and after its leader is killed.
-fn excerpt() -> Excerpt {
+fn messages() -> Report {
     let mut messages: Vec<Value> = Vec::new();
     let mut say = |at_ms: u64, (from, to): (&str, &str), kind: &str, text: String, cause: Option<u64>| {
         let id = messages.len() as u64 + 1;
@@ -178,5 +158,5 @@ fn excerpt() -> Excerpt {
     });
     let (timeline, fault) =
         (serde_json::from_value(json!(messages)).unwrap(), serde_json::from_value(fault).unwrap());
-    Excerpt::of_report(&Report { timeline, faults: vec![fault], ..Report::default() })
+    Report { timeline, faults: vec![fault], ..Report::default() }
 }
